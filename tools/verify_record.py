@@ -268,7 +268,7 @@ contest  id id; text title body college; =list ballot; list*1-255 lists; evote/d
     seats; =highest-average|largest-remainder method; tie*1-4 tie_rule; =vacant|second incomplete;
     section*1-1000 sections; bool accept_small; id substitutes_of
 contest:questions  id id; text title body college; =questions ballot; question*1-50 questions; section*1-1000
-    sections; bool accept_small; id substitutes_of
+    sections; bool accept_small; id substitutes_of; ratio quorum; =people quorum_of
 question  id id; text title; option*0-255 options; evote/drawing*0-1 drawing; 0-255 least; 1-255 most; bool
     blank strike; decision result; text*1-100 details; profession attachment
 decision:seats  =seats rule; 1-1000 seats; =highest-average|largest-remainder method; tie*1-4 tie_rule;
@@ -454,6 +454,7 @@ PATTERNS["dotted"] = rf"{PATTERNS['id']}(\.{PATTERNS['id']})?"
 def optional(kind: str) -> set[str]:
     """ENC-5, RNK-9: the fields that an object of this kind may lack."""
     own = {"decided": {"table", "order"}, "evote/minutes:4": {"quotient", "shares"}}
+    own["contest:questions"] = {"substitutes_of", "quorum", "quorum_of"}
     return own.get(kind, OPTIONAL | OPTIONAL_4 | OPTIONAL_5)
 
 
@@ -1006,11 +1007,11 @@ def winners(q: Object, found: Object, least: int) -> list[str]:
     votes = {
         name: v for name, v in zip(ids(q.options), found.votes) if name not in rule.get("abstentions", ())
     }
-    able = [name for name, v in votes.items() if v >= least]
+    able = [name for name, v in votes.items() if v >= least and found.quorum]
     ranked = sorted(able, key=lambda name: -votes[name])
     if rule.rule == "answer":
         alone = len(ranked) < 2 or votes[ranked[0]] > votes[ranked[1]]
-        found.winners = ranked[:1] * (found.quorum and alone)
+        found.winners = ranked[:1] * alone
         return []
     return fill_seats(q, found, tiers({name: -votes[name] for name in able}))
 
@@ -1288,6 +1289,7 @@ class Verifier:
         for c in m.contests:
             c.version, c.questions = 1 if c.ballot == "list" else 2, questions(c)
             check(c.version <= m.version, f"ENC-5 {c.id} (questions in version 1)")
+            check(m.version >= 5 or not {"quorum", "quorum_of"} & c.keys(), f"ENC-5 {c.id} (needs version 5)")
         self.questions = [q for c in m.contests for q in c.questions]
         people = [x for q in self.questions for item in q.options for x in item.candidates]
         for item in [m, *m.contests, *self.questions, *people, *(q.result for q in self.questions)]:
@@ -1366,6 +1368,7 @@ class Verifier:
             )  # PAR-4: M = 2^b
             check(c.version == 2 or c.b * (len(c.lists) + 1) <= room, f"MAN-6 {c.id}")
             check(distinct(ids(c.questions)), f"QST-1 {c.id}")
+            check(0 < ratio(c.quorum) <= 1 if "quorum" in c else "quorum_of" not in c, f"QST-14 {c.id}")
             for q in c.questions:
                 self.question_rules(c, q, room)
                 self.option_rules(c, q)
@@ -2222,11 +2225,15 @@ class Verifier:
         valid = counts["weight"] - blank - sum(counts[q.id, x] for x in rule.get("abstentions", ()))
         present = counts["weight"] if rule.rule == "answer" else valid  # SEA-15
         present, roll = (counts["ballots"], c.voters) if "quorum_of" in rule else (present, c.weight)
+        turnout, everybody = (
+            (counts["ballots"], c.voters) if "quorum_of" in c else (counts["weight"], c.weight)
+        )
+        void = c.withheld or "quorum" in c and q.options and turnout < ratio(c.quorum) * everybody  # SEA-26
         found = Object(
             figures_of(q, counts),
             question=q.id,
             votes_cast=valid,
-            quorum=not c.withheld and ("quorum" not in rule or present >= ratio(rule.quorum) * roll),
+            quorum=not void and ("quorum" not in rule or present >= ratio(rule.quorum) * roll),
             lists=[],
             steps=[],
             unions=[],
@@ -2245,12 +2252,13 @@ class Verifier:
         elif rule.rule in PREFERENTIAL:
             found.table = table_of(q, counts)
             found.votes, found.order = [*map(sum, found.table)], order_of(q, found.table, valid)
-            drew = fill_seats(q, found, found.order if valid else [])
+            drew = fill_seats(q, found, found.order if valid and found.quorum else [])
         elif rule.rule != "counts":
             q.needed = needed(rule, valid=valid, voters=counts["weight"], registered=c.weight)
             drew = winners(q, found, q.needed)
         elif rule.grades:  # SEA-18
             found.median = [x.id for x, v in zip(q.options, accumulate(found.votes)) if 2 * v > valid][:1]
+            found.median *= found.quorum
         check(drew or not lots, f"SEA-8 lots of {q.name}")
         for drawing in lots:
             self.drawing_rules(drawing, "tie", q.name, drew, self.election)

@@ -146,7 +146,9 @@ def read(
     outcomes, contests = {}, []
     for contest, registered, found in held:
         nothing = map(no_votes, contest.questions)
-        counted = ContestCount(contest, tuple(found or nothing), registered, withheld=not found)
+        counted = ContestCount(
+            contest, tuple(found or nothing), registered, withheld=not found, ballots=voters[contest.id]
+        )
         if acts:
             (counted,) = add_paper([counted], acts[-1])
             course = replace(course, paper=acts, counts=[counted])

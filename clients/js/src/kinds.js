@@ -106,7 +106,8 @@ const OF_LISTS = { ...CONTEST, ballot: oneOf("list"), lists: list(LIST, 1, 255),
 function contests(version) {
   const paired = version >= 3 ? { substitutes_of: identifier } : undefined;
   const ofQuestions = { ...CONTEST, ballot: oneOf("questions"), questions: list(question(version), 1, 50) };
-  return list(either(object(OF_LISTS, paired), object(ofQuestions, paired)), 1, 1000);
+  const optional = version >= 5 ? { ...paired, quorum: THRESHOLD, quorum_of: oneOf("people") } : paired;
+  return list(either(object(OF_LISTS, paired), object(ofQuestions, optional)), 1, 1000);
 }
 
 const GROUP = object({
@@ -181,6 +182,8 @@ const UNIT = object({
  * @property {Question[]} [questions] In a contest of questions only.
  * @property {{ id: string, name: string }[]} sections
  * @property {string} [substitutes_of] In a contest of substitutes, the id of the full members' contest.
+ * @property {Threshold} [quorum] The fraction of the roll that must vote for any of the questions to be decided.
+ * @property {"people"} [quorum_of] That quorum counts people, not weighted votes.
  */
 
 /** @typedef {{ name: string, release: string, digest: string }} Software */

@@ -200,6 +200,14 @@ export type Contest = {
      * In a contest of substitutes, the id of the full members' contest.
      */
     substitutes_of?: string | undefined;
+    /**
+     * The fraction of the roll that must vote for any of the questions to be decided.
+     */
+    quorum?: Threshold | undefined;
+    /**
+     * That quorum counts people, not weighted votes.
+     */
+    quorum_of?: "people" | undefined;
 };
 export type Software = {
     name: string;

@@ -10,7 +10,7 @@ from evote import Office
 from evote.errors import EvoteError
 from evote.frontend.drafts import SECOND_ROUND_SUFFIX
 from evote.frontend.files import ElectionFolder, hold_lock, make_folder
-from evote.frontend.text import read_contest_result, run_off_options
+from evote.frontend.text import QuestionResult, is_undecided, read_contest_result, run_off_options
 from evote.manifest import regime_of
 from evote.web._hosting.result_publishing import is_published
 from voting_site.desk import birth_dates
@@ -23,24 +23,34 @@ def vacant_seats(desk_election: DeskElection) -> int:
 
     After a second round, and under a regime that offers none, it is 0 too, unless the sealed rule calls for a run-off.
     """
+    if not _may_be_followed(desk_election):
+        return 0
+    return sum(result.outcome.vacant for result in _results(desk_election))
+
+
+def undecided_questions(desk_election: DeskElection) -> int:
+    """Return how many questions without seats a second round would ask again; 0 where none is offered."""
+    if not _may_be_followed(desk_election):
+        return 0
+    return sum(is_undecided(result.question, result.outcome) for result in _results(desk_election))
+
+
+def _may_be_followed(desk_election: DeskElection) -> bool:
+    manifest = ElectionFolder(desk_election.folder).record.election().manifest
+    is_last = desk_election.is_second_round or not regime_of(manifest).offers_second_round
+    return not desk_election.notes.rehearsal and (not is_last or needs_run_off(desk_election))
+
+
+def _results(desk_election: DeskElection) -> list[QuestionResult]:
     record = ElectionFolder(desk_election.folder).record
     public = record.election()
-    is_last = desk_election.is_second_round or not regime_of(public.manifest).offers_second_round
-    if desk_election.notes.rehearsal or (is_last and not needs_run_off(desk_election)):
-        return 0
     contests = (read_contest_result(record, public, contest) for contest in public.manifest.contests)
-    return sum(question.outcome.vacant for contest in contests for question in contest.questions)
+    return [result for contest in contests for result in contest.questions]
 
 
 def needs_run_off(desk_election: DeskElection) -> bool:
     """Tell whether a counted election has a tie that its rule leaves to a run-off."""
-    record = ElectionFolder(desk_election.folder).record
-    public = record.election()
-    return any(
-        run_off_options(result.question, result.outcome)
-        for contest in public.manifest.contests
-        for result in read_contest_result(record, public, contest).questions
-    )
+    return any(run_off_options(result.question, result.outcome) for result in _results(desk_election))
 
 
 def _with_origin(origin: str) -> DeskElection | None:
@@ -67,8 +77,10 @@ def other_round_of(desk_election: DeskElection) -> DeskElection | None:
 
 
 def existing_or_new(first: DeskElection) -> DeskElection | None:
-    """Return an election's second round, creating it if need be; None unless it was counted and left seats vacant."""
-    if first.is_copy or not is_published(first.folder) or not vacant_seats(first):
+    """Return an election's second round, creating it if need be; None unless its count left something undecided."""
+    if first.is_copy or not is_published(first.folder):
+        return None
+    if not (vacant_seats(first) or undecided_questions(first)):
         return None
     make_folder(first.desk_path(""), mode=0o700)
     with hold_lock(first.desk_path("second-round.lock")):  # a double click must not make two

@@ -77,18 +77,18 @@ def results_context(desk_election: DeskElection) -> dict[str, Any]:
     if not is_published(desk_election.folder):
         return {}
     files, record = results_folder(desk_election.folder), ElectionFolder(desk_election.folder).record
-    public, vacant = (
-        record.election(),
-        0 if desk_election.is_purged else second_round.vacant_seats(desk_election),
-    )
+    public = record.election()
+    vacant = 0 if desk_election.is_purged else second_round.vacant_seats(desk_election)
+    undecided = 0 if desk_election.is_purged else second_round.undecided_questions(desk_election)
     return {
         "documents": {name: words for name, words in _DOCUMENTS.items() if is_file(files / name)},
         "results": contest_results(desk_election),
         "audience": audience_context(record, public),
         "server_held_key": public.manifest.policy.is_server_held,
         "vacant": vacant,
+        "undecided": undecided,
         "run_off": vacant and second_round.needs_run_off(desk_election),
-        "second_round": vacant and second_round.second_round_of(desk_election),
+        "second_round": (vacant or undecided) and second_round.second_round_of(desk_election),
         "minutes_file": f"minutes-{language()}.pdf",
     }
 

@@ -9,7 +9,7 @@ import click
 
 from evote.cli.terminal.console import say_each
 from evote.cli.terminal.options import folder_argument
-from evote.documents.question_text import describe_winning_rule
+from evote.documents.question_text import describe_contest_quorum, describe_winning_rule
 from evote.errors import ParameterError
 from evote.manifest import AnswerRule, Question
 from evote.office.organiser_api import Office
@@ -52,12 +52,14 @@ def rules(
         changed = _with_quorum_of(name, changed, quorum_of)
     if none_of_the_above is not None:
         changed = changed.with_none_of_the_above(none_of_the_above or None)
-    weighted = name.partition(".")[0] in weighted_contests(office.voters())
+    contest = draft.contest(name.partition(".")[0])
+    weighted = contest.id in weighted_contests(office.voters())
     draft = draft.with_question(name, changed)
     as_sealed = completed_draft(office.folder, draft).questions[name]
     if changed != before:
         office.revise(draft)
     say_each(describe_winning_rule(as_sealed, weighted=weighted))
+    say_each(describe_contest_quorum(contest, weighted=weighted))
 
 
 def _with_reserved_to(name: str, question: Question, reserved_to: str) -> Question:

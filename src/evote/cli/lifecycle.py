@@ -54,7 +54,7 @@ _TEMPLATES = {"cspm-2024": cspm_2024, "small": small_list_election, **QUESTION_T
 @click.option("--from", "rehearsal", type=options.FOLDER_PATH,
               help="Rehearsal folder: copy only its manifest, switched to REAL mode.")  # fmt: skip
 @click.option("--second-round", "first", type=options.FOLDER_PATH,
-              help="Folder of a counted first round: elect the seats that it left vacant.")  # fmt: skip
+              help="Folder of a counted first round: ask again what it left vacant or undecided.")  # fmt: skip
 @options.regime_option
 def new(
     directory: Path, template: str, rehearsal: Path | None, first: Path | None, regime: RegimeId | None
@@ -106,7 +106,12 @@ def new(
 
 def _new_second_round(directory: Path, first: Path) -> None:
     draft = create_second_round(directory, first)
-    say("Created {directory}/manifest.json for the vacant seats, with the same roll:", directory=directory)
+    say(
+        "Created {directory}/manifest.json for the vacant seats, with the same roll:"
+        if all(question.seats for question in draft.questions.values())
+        else "Created {directory}/manifest.json for what is undecided, with the same roll:",
+        directory=directory,
+    )
     empty = awaiting_candidates(draft)
     for name, question in draft.questions.items():
         short = short_name(draft, name)

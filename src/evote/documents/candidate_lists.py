@@ -32,6 +32,7 @@ from evote.documents.question_minutes import text_blocks
 from evote.documents.question_text import (
     candidate_label,
     describe_affiliation,
+    describe_contest_quorum,
     describe_joint_list,
     describe_question,
     describe_seats,
@@ -107,13 +108,14 @@ def _seats_cell(question: Question) -> Cell:
 
 def _chapter(contest: AnyContest, *, weighted: bool) -> Chapter:
     first, *others = contest.questions
-    lead: list[Block] = []
+    lead: list[Block] = list(map(Paragraph, describe_contest_quorum(contest, weighted=weighted)))
     if is_proportional(contest):
         lead += [] if first.title == contest.title else [Paragraph(first.title, kind="strong")]
         lead += [*text_blocks(first), _rules_paragraph(contest, first, weighted=weighted)]
         sections = [Section(option.name, tuple(_candidate_blocks(option))) for option in first.options]
     elif not others and first.title == contest.title:
-        lead, sections = list(_question_blocks(contest, first, weighted=weighted)), []
+        lead += _question_blocks(contest, first, weighted=weighted)
+        sections = []
     else:
         sections = [
             Section(question.title, tuple(_question_blocks(contest, question, weighted=weighted)))

@@ -28,7 +28,7 @@ from evote.documents.building_blocks import (
 from evote.documents.identifier_display_names import MACHINES, ROLES, display_name
 from evote.documents.list_vote_minutes import list_sections
 from evote.documents.operations_minutes import closing_sections, incident_blocks
-from evote.documents.outcome_text import decision_thresholds, describe_verdict, describe_weighting
+from evote.documents.outcome_text import describe_weighting, turnout_thresholds
 from evote.documents.paper_minutes import channel_blocks, describe_paper_hours, paper_notices
 from evote.documents.question_minutes import question_blocks
 from evote.documents.question_text import contest_name, describe_second_round, fills_seats, join_sentences
@@ -52,7 +52,8 @@ def contest_chapter(reading: RecordContents, counted: ContestResult) -> Chapter:
     """
     minutes, stood = counted.minutes, counted.contest.has_candidates
     if stood:
-        sections = [Section(Phrase("Turnout and votes"), tuple(_turnout_blocks(reading, counted)))]
+        figures = (*_turnout_blocks(reading, counted), *quorum_blocks(counted))
+        sections = [Section(Phrase("Turnout and votes"), figures)]
         sections += () if counted.is_withheld else _result_sections(reading, counted)
         hourly = Phrase("Electronic turnout by hour" if minutes.paper else "Turnout by hour")
         sections.append(Section(hourly, tuple(_hourly_turnout_blocks(counted))))
@@ -121,9 +122,7 @@ def _blocks_without_candidates(counted: ContestResult) -> Iterator[Block]:
         (Phrase("Candidates"), 0),
     )
     yield Table(Phrase("Result"), _FIGURES, rows)
-    yield Paragraph(
-        join_sentences(describe_verdict(each.question, each.outcome, each.registered)), kind="strong"
-    )
+    yield Paragraph(join_sentences(each.verdict), kind="strong")
 
 
 def _result_sections(reading: RecordContents, counted: ContestResult) -> Iterator[Section]:
@@ -151,10 +150,16 @@ def _result_sections(reading: RecordContents, counted: ContestResult) -> Iterato
 
 def turnout(counted: ContestResult, *, in_votes: bool = False) -> Ratio:
     """Return a contest's turnout as a percentage to print, which rounding never moves across a quorum or majority."""
-    limits = tuple(limit for question in counted.contest.questions for limit in decision_thresholds(question))
+    limits = turnout_thresholds(counted.contest)
     if in_votes:
         return Ratio(counted.minutes.weight, counted.registered, percent=True, thresholds=limits)
     return Ratio(counted.minutes.voters, counted.minutes.registered, percent=True, thresholds=limits)
+
+
+def quorum_blocks(counted: ContestResult) -> Iterator[Block]:
+    """Yield the paragraph on the quorum that holds for all of a contest's questions, if it has one."""
+    if sentences := counted.quorum_verdict:
+        yield Paragraph(join_sentences(sentences), kind="strong")
 
 
 def _procedure_summary(reading: RecordContents, counted: ContestResult) -> Phrase:

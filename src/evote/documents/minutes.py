@@ -36,7 +36,6 @@ from evote.documents.outcome_text import (
     describe_candidate_tie,
     describe_list_ties,
     describe_valid_votes,
-    describe_verdict,
     describe_weighting,
 )
 from evote.documents.paper_minutes import paper_notices
@@ -284,7 +283,7 @@ def _decided_rows(reading: RecordContents) -> Iterator[tuple[Cell, ...]]:
                 )
             else:
                 said = (
-                    *describe_verdict(result.question, result.outcome, result.registered),
+                    *result.verdict,
                     *describe_candidate_tie(result.question, result.outcome),
                     *describe_valid_votes(result.question),
                 )

@@ -24,7 +24,16 @@ from evote.documents.question_text import (
     fraction_in_words,
     seats_in_words,
 )
-from evote.manifest import AnswerRule, MostVotesRule, Option, Question, SeatsRule, abstention_options
+from evote.manifest import (
+    AnswerRule,
+    AnyContest,
+    MostVotesRule,
+    Option,
+    Question,
+    SeatsRule,
+    abstention_options,
+)
+from evote.manifest.contest_quorum import QuorumCount
 from evote.phrases import Joined, Phrase
 from evote.record.tally import QuestionOutcome
 from evote.seats.majority_and_motion_results import (
@@ -41,6 +50,34 @@ def decision_thresholds(question: Question) -> tuple[Fraction, ...]:
     rule = question.result
     majority = (rule.majority.fraction,) if isinstance(rule, AnswerRule | MostVotesRule) else ()
     return (*majority, rule.quorum.fraction) if isinstance(rule, AnswerRule | SeatsRule) else majority
+
+
+def turnout_thresholds(contest: AnyContest) -> tuple[Fraction, ...]:
+    """Return the limits that a contest's rounded turnout must not cross: its quorum, and those of its questions."""
+    limits = tuple(limit for question in contest.questions for limit in decision_thresholds(question))
+    return (*limits, contest.quorum.fraction) if contest.quorum else limits
+
+
+def describe_quorum_count(
+    contest: AnyContest, count: QuorumCount | None, *, weighted: bool
+) -> Iterator[Phrase]:
+    """Yield sentences on whether a contest reached the quorum for all its questions, if it has one (SEA-26)."""
+    if contest.quorum is None or count is None:
+        return
+    yield Phrase(
+        "The quorum ({part}) is reached."
+        if count.is_reached
+        else "The quorum ({part}) is not reached, so nothing is decided.",
+        part=fraction_in_words(contest.quorum.fraction),
+    )
+    yield Phrase(
+        "Votes of those who voted: {present} of {roll}, {needed} needed."
+        if weighted and not contest.quorum_of
+        else "Voters: {present} of {roll}, {needed} needed.",
+        present=count.present,
+        roll=count.roll,
+        needed=count.needed,
+    )
 
 
 def quorum_needed(question: Question, registered: int) -> int:
@@ -93,7 +130,9 @@ def describe_valid_votes(question: Question) -> Iterator[Phrase]:
         yield Phrase("Under the sealed rule, abstentions count as valid votes.")
 
 
-def describe_verdict(question: Question, outcome: QuestionOutcome, registered: int) -> Iterator[Phrase]:
+def describe_verdict(
+    question: Question, outcome: QuestionOutcome, registered: int, *, is_void: bool = False
+) -> Iterator[Phrase]:
     """Yield sentences that state a question's result: adopted or rejected, who is elected, which seats are vacant.
 
     The arguments are the fields of a `QuestionResult`. Do not call it for a contest that `is_withheld`.
@@ -101,7 +140,10 @@ def describe_verdict(question: Question, outcome: QuestionOutcome, registered: i
     if not question.options:
         yield Phrase("No candidate stood.")
     elif not outcome.quorum:
-        yield _describe_missed_quorum(question, outcome, registered)
+        if is_void or not quorum_needed(question, registered):  # the contest's figures are stated once
+            yield Phrase("Not decided, for lack of a quorum.")
+        else:
+            yield _describe_missed_quorum(question, outcome, registered)
     elif isinstance(question.result, AnswerRule) and not (outcome.blank or any(outcome.votes)):
         is_motion = motion_result(question, outcome, registered) is not None
         yield Phrase("Not adopted: nobody voted." if is_motion else "Nothing is decided: nobody voted.")
@@ -133,7 +175,12 @@ def _describe_seats(question: Question, outcome: QuestionOutcome) -> Iterator[Ph
     if tied:
         yield _describe_run_off(question, tied)
         return
-    if outcome.vacant and outcome.votes_cast and len(outcome.winners) < len(question.contenders):
+    if (
+        outcome.quorum
+        and outcome.vacant
+        and outcome.votes_cast
+        and len(outcome.winners) < len(question.contenders)
+    ):
         yield from describe_none_of_the_above(question)
     if outcome.vacant and fills_seats(question):
         yield describe_vacancies(question, outcome.vacant)
@@ -290,7 +337,12 @@ def _describe_chosen(question: Question, outcome: QuestionOutcome) -> Iterator[P
 
 
 def describe_outcome(
-    question: Question, outcome: QuestionOutcome, registered: int, *, has_paper: bool = False
+    question: Question,
+    outcome: QuestionOutcome,
+    registered: int,
+    *,
+    has_paper: bool = False,
+    is_void: bool = False,
 ) -> Iterator[Phrase]:
     """Yield a question's votes per option and its result, as lines to read aloud.
 
@@ -299,7 +351,7 @@ def describe_outcome(
     yield from describe_totals(question, outcome, has_paper=has_paper)
     yield from (_describe_standings if question.preferential else _describe_votes)(question, outcome)
     yield from describe_candidate_tie(question, outcome)
-    yield from describe_verdict(question, outcome, registered)
+    yield from describe_verdict(question, outcome, registered, is_void=is_void)
 
 
 def describe_totals(

@@ -32,7 +32,6 @@ from evote.documents.outcome_text import (
     decision_thresholds,
     describe_tied,
     describe_valid_votes,
-    describe_verdict,
     valid_votes_label,
     winning_options,
 )
@@ -95,7 +94,7 @@ def question_blocks(result: QuestionResult, *, weighted: bool) -> Iterator[Block
             if result.drawing
             else [prose("The oldest candidate goes first.")]
         )
-    if decided := tuple(describe_verdict(result.question, result.outcome, result.registered)):
+    if decided := result.verdict:
         yield Paragraph(Lines(decided), kind="strong")
 
 

@@ -114,7 +114,12 @@ def with_contest_names(election: Election, text: Phrase) -> Phrase:
 
 def describe_second_round(election: Election) -> Iterator[Phrase]:
     """Yield a note that the results cover only an election's second round; nothing if this is not a second round."""
-    if round_of(election) > 2:
+    if is_second_round(election) and not all(question.seats for question in election.questions.values()):
+        yield Phrase(
+            "This is round {number}, for what was left undecided. Earlier decisions are in the minutes of their round.",
+            number=round_of(election),
+        )
+    elif round_of(election) > 2:
         yield Phrase(
             "This is round {number}, for the seats that are still vacant. Anybody elected in an earlier round is named "
             "in that round's minutes.",

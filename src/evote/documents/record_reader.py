@@ -11,10 +11,12 @@ from dataclasses import dataclass
 
 from evote.board.operations_journal import read_chain
 from evote.board.record_folder import RecordFolder, fallback_count_folder
-from evote.documents.outcome_text import quorum_needed, votes_to_win
+from evote.documents.outcome_text import describe_quorum_count, describe_verdict, quorum_needed, votes_to_win
 from evote.errors import StateError
 from evote.manifest import AnyContest, Drawing, Option, Question, SeatsRule
 from evote.manifest.ballot_encoding_plan import QuestionCount
+from evote.manifest.contest_quorum import QuorumCount, count_quorum
+from evote.phrases import Phrase
 from evote.record import (
     AnyOutcome,
     Closing,
@@ -51,6 +53,7 @@ class QuestionResult:
         registered: The total weight of the contest's roll; without weights, the number of registered voters.
         ballots: How many people voted, of the `electors` on the roll.
         has_paper: Whether the figures include paper ballots, so that the outcome's `blank` includes void ones.
+        is_void: Whether its contest missed the quorum that holds for all its questions (SEA-26).
     """
 
     question: Question
@@ -60,6 +63,12 @@ class QuestionResult:
     ballots: int = 0
     electors: int = 0
     has_paper: bool = False
+    is_void: bool = False
+
+    @property
+    def verdict(self) -> tuple[Phrase, ...]:
+        """The sentences that state the result: adopted or rejected, who is elected, which seats are vacant."""
+        return tuple(describe_verdict(self.question, self.outcome, self.registered, is_void=self.is_void))
 
     @property
     def lists(self) -> tuple[tuple[Option, ListOutcome], ...]:
@@ -115,7 +124,12 @@ class QuestionResult:
 
     @property
     def quorum(self) -> int:
-        """The fewest votes, or people if the rule counts them, that reach the quorum; 0 if there is none (SEA-15)."""
+        """The fewest votes, or people if the rule counts them, that reach the question's own quorum (SEA-15).
+
+        It is 0 if there is none, or if the result `is_void`, so that it played no part.
+        """
+        if self.is_void:
+            return 0
         return quorum_needed(
             self.question, self.electors if self.question.quorum_counts_people else self.registered
         )
@@ -159,6 +173,29 @@ class ContestResult:
         return self.outcome.withheld and self.contest.has_candidates
 
     @property
+    def quorum_count(self) -> QuorumCount | None:
+        """The turnout against the quorum that holds for all the questions; None without one (SEA-26)."""
+        minutes = self.minutes
+        return count_quorum(
+            self.contest,
+            voters=minutes.voters,
+            electors=minutes.registered,
+            weight=minutes.weight,
+            registered=self.registered,
+        )
+
+    @property
+    def is_void(self) -> bool:
+        """Whether the contest missed the quorum that holds for all its questions (SEA-26)."""
+        count = self.quorum_count
+        return count is not None and not count.is_reached
+
+    @property
+    def quorum_verdict(self) -> tuple[Phrase, ...]:
+        """The sentences on the contest's quorum, if any, with the number needed; also for a withheld result."""
+        return tuple(describe_quorum_count(self.contest, self.quorum_count, weighted=self.is_weighted))
+
+    @property
     def questions(self) -> tuple[QuestionResult, ...]:
         """The result of each of the contest's questions, in ballot order; a vote for lists is one question."""
         both = zip(self.contest.by_name.items(), self.outcome.questions, strict=True)
@@ -171,6 +208,7 @@ class ContestResult:
                 self.minutes.voters,
                 self.minutes.registered,
                 self.minutes.paper is not None,
+                self.is_void,
             )
             for (name, question), outcome in both
         )

@@ -19,7 +19,6 @@ from evote.documents.outcome_text import (
     decision_thresholds,
     describe_candidate_tie,
     describe_valid_votes,
-    describe_verdict,
     describe_weighting,
     winning_options,
 )
@@ -50,6 +49,8 @@ _OF_QUESTIONS: Final = ("question", "question_title", "quorum", "wins", "median"
 """Further columns, in an election that has questions."""
 _OF_PREFERENCES: Final = ("method", "rank", "points", "majority_grade", "table_row")
 """Further columns, in an election that has a ranking or a judgment."""
+_OF_QUORUM: Final = ("quorum_of", "quorum_needed", "quorum_reached")
+"""Further columns, in an election in which a contest has one quorum for all its questions."""
 _OF_PAPER: Final = (
     "verified_scope", "electronic_voters", "paper_voters", "paper_station", "paper_post", "paper_represented",
     "paper_set_aside", "electronic_blank", "paper_blank", "paper_void", "electronic_votes", "paper_votes",
@@ -89,6 +90,8 @@ def results_csv(reading: RecordContents, *, excel: bool = False) -> bytes:
         columns += _OF_PREFERENCES
     if reading.election.manifest.paper:
         columns += _OF_PAPER
+    if any(counted.quorum_count for counted in reading.contests):
+        columns += _OF_QUORUM
     rows = (["" if row.get(column) is None else row[column] for column in columns] for row in _rows(reading))
     return write_table([columns, *rows], separator=";" if excel else ",", mark=excel)
 
@@ -141,6 +144,12 @@ def _contest_fields(counted: ContestResult) -> dict[str, Any]:
     }
     if counted.is_weighted:
         head |= {"registered_weight": counted.registered, "voters_weight": minutes.weight}
+    if quorum := counted.quorum_count:
+        head |= {
+            "quorum_of": "votes" if counted.is_weighted and not counted.contest.quorum_of else "people",
+            "quorum_needed": quorum.needed,
+            "quorum_reached": quorum.is_reached,
+        }
     if isinstance(counted.contest, Contest):
         head |= _vote_fields(counted.questions[0])
     else:
@@ -318,6 +327,8 @@ def _contest_rows(reading: RecordContents, counted: ContestResult) -> Iterator[_
         head |= {"electronic_voters": paper.ballots, "paper_voters": paper.last.count.envelopes}
         mandates += describe_paper_basis(reading.election.manifest)
         mandates += describe_paper_remarks(reading.election.manifest, [counted])
+    if sentences := counted.quorum_verdict:
+        yield head | {"result": join_sentences(sentences)}
     for index, result in enumerate(counted.questions):
         question = result.question
         head["question"] = "" if question.title == contest.title else question.title
@@ -325,7 +336,7 @@ def _contest_rows(reading: RecordContents, counted: ContestResult) -> Iterator[_
             yield head | {"result": Phrase("Too few ballots to open.")}
             continue
         said = [
-            *describe_verdict(question, result.outcome, result.registered),
+            *result.verdict,
             *describe_candidate_tie(question, result.outcome),
             *describe_order(question, result.outcome),
         ]

@@ -25,7 +25,7 @@ from evote.documents.building_blocks import (
     ZoneName,
     prose,
 )
-from evote.documents.contest_minutes import annex_sections, turnout
+from evote.documents.contest_minutes import annex_sections, quorum_blocks, turnout
 from evote.documents.operations_minutes import (
     closing_sections,
     has_incidents,
@@ -37,7 +37,6 @@ from evote.documents.outcome_text import (
     describe_scores,
     describe_totals,
     describe_valid_votes,
-    describe_verdict,
     describe_weighting,
 )
 from evote.documents.paper_minutes import describe_paper_hours, paper_notices
@@ -89,7 +88,9 @@ def signature_page(reading: RecordContents) -> Iterator[Block]:
     yield Paragraph(join_sentences(course))
     yield from paper_notices(reading, reading.contests)
     yield Paragraph(Phrase("What was decided"), kind="heading")
-    yield from (_results_table(reading, counted) for counted in reading.contests)
+    for counted in reading.contests:
+        yield _results_table(reading, counted)
+        yield from quorum_blocks(counted)
     observations, signatures = closing_sections(reading)
     yield Paragraph(observations.title, kind="heading")
     if _has_long_remarks(reading):
@@ -171,7 +172,7 @@ def _describe_turnout(reading: RecordContents, counted: ContestResult) -> Iterat
 def _row(result: QuestionResult) -> tuple[Cell, ...]:
     question, outcome = result.question, result.outcome
     verdict = (
-        *describe_verdict(question, outcome, result.registered),
+        *result.verdict,
         *describe_candidate_tie(question, outcome),
     )
     figures = [

@@ -18,6 +18,7 @@ from evote.documents.paper_results_text import describe_paper_basis, describe_pa
 from evote.documents.proxy_text import describe_proxies
 from evote.documents.question_text import (
     contest_name,
+    describe_contest_quorum,
     describe_joint_list,
     describe_question,
     join_sentences,
@@ -245,6 +246,7 @@ def group_by_lists(contests: Iterable[AnyContest]) -> Iterator[tuple[list[Contes
 
 def describe_questions(contest: QuestionContest, *, weighted: bool = False) -> Iterator[Phrase]:
     """Yield lines that describe each question of a contest: its title, text, voting rules and options."""
+    yield from describe_contest_quorum(contest, weighted=weighted)
     for question in contest.questions:
         if question.title != contest.title:
             yield Phrase("{text}", text=question.title)
@@ -317,6 +319,8 @@ def _describe_answers(name: str, counted: ContestResult) -> Lines:
     yield Phrase(
         "  {contest}: {voters} of {registered} voted.", contest=name, voters=voters, registered=registered
     )
+    if sentences := counted.quorum_verdict:
+        yield Phrase("  {line}", line=join_sentences(sentences))
     if counted.is_withheld:
         yield Phrase("  Too few ballots to open, overall or of one weight, under the sealed plan.")
         return
@@ -324,7 +328,11 @@ def _describe_answers(name: str, counted: ContestResult) -> Lines:
         if result.question.title != counted.contest.title:
             yield Phrase("    {lists}", lists=result.question.title)
         for line in describe_outcome(
-            result.question, result.outcome, result.registered, has_paper=result.has_paper
+            result.question,
+            result.outcome,
+            result.registered,
+            has_paper=result.has_paper,
+            is_void=result.is_void,
         ):
             yield Phrase("      {line}", line=line)
 

@@ -37,6 +37,7 @@ if TYPE_CHECKING:
     )  # fmt: skip
     from evote.office.count.provisional_results import ProvisionalResult, read_provisional_results
     from evote.seats.majority_and_motion_results import run_off_options
+    from evote.seats.undecided_questions import is_undecided
     from evote.notices import Notices, collect_notices, notice
     from evote.phrases import Phrase, printable
 
@@ -93,6 +94,7 @@ __all__ = [
     "describe_winning_rule",
     "display_zone",
     "fills_seats",
+    "is_undecided",
     "is_visible",
     "join_sentences",
     "language_of_locale",

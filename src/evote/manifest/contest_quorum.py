@@ -7,9 +7,39 @@ Spec: SEA-26
 from __future__ import annotations
 
 from math import ceil
+from typing import NamedTuple
 
+from evote.manifest.contests import AnyContest
 from evote.manifest.model import Manifest
 from evote.manifest.questions import AnswerRule
+
+
+class QuorumCount(NamedTuple):
+    """A contest's turnout against its quorum, all in people or all in weighted votes."""
+
+    present: int
+    roll: int
+    needed: int
+
+    @property
+    def is_reached(self) -> bool:
+        """Whether enough have voted: the quorum need not be exceeded."""
+        return self.present >= self.needed
+
+
+def count_quorum(
+    contest: AnyContest, *, voters: int, electors: int, weight: int, registered: int
+) -> QuorumCount | None:
+    """Return a contest's turnout against its quorum; None if it has no quorum, or no candidates.
+
+    `weight` is that of the `voters`, and `registered` that of all the `electors`.
+
+    Spec: SEA-26
+    """
+    if not (contest.quorum and contest.has_candidates):
+        return None
+    present, roll = (voters, electors) if contest.quorum_of == "people" else (weight, registered)
+    return QuorumCount(present, roll, ceil(contest.quorum.fraction * roll))
 
 
 def voters_for_quorum(manifest: Manifest, contest_id: str) -> int | None:

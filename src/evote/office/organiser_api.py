@@ -791,9 +791,9 @@ class Office(Generic[LocationT_co]):
     @overload
     def second_round(self, folder: LocationLike) -> Office[Location]: ...
     def second_round(self, folder: Any) -> Office[Location]:
-        """Create the election for the seats that this one left vacant, with the same roll, and return its office.
+        """Create the election for what this one left vacant or undecided, with the same roll, and return its office.
 
-        Warnings about its candidates are logged. Raises `StateError` if no seat is vacant (BOX-21).
+        Warnings about its candidates and its quorum are logged. Raises `StateError` if nothing is left (BOX-21).
         """
         from evote.office.setup.second_round import create_second_round
 

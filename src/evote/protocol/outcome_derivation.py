@@ -24,6 +24,7 @@ from evote.manifest import (
     verify_drawing,
 )
 from evote.manifest.ballot_encoding_plan import QuestionCount
+from evote.manifest.contest_quorum import count_quorum
 from evote.protocol.sum_verification import ContestCount
 from evote.record.sealed_election_data import PublicElection, verify_usable
 from evote.record.tally import (
@@ -62,7 +63,8 @@ class _OutcomeContext(NamedTuple):
     """What a contest's outcome depends on besides the votes.
 
     That is the manifest's version, the registered voters' total weight, and the full members already elected.
-    For a quorum of people, it is also how many voted, and how many are on the roll.
+    For a quorum of people, it is also how many voted, and how many are on the roll. `is_void` says that the contest
+    missed the quorum that holds for all its questions.
     """
 
     version: int
@@ -70,6 +72,7 @@ class _OutcomeContext(NamedTuple):
     full_members: frozenset[str]
     ballots: int = 0
     electors: int = 0
+    is_void: bool = False
 
 
 def _outcome_context(
@@ -86,12 +89,23 @@ def _outcome_context(
         names = elected_names(earlier[full])
     if election.manifest.paper and counted.contest.has_candidates and not counted.electronic:
         raise ParameterError("These counts lack the paper votes; pass them through add_paper.", check="PAP-6")
+    contest = counted.contest
     context = _OutcomeContext(election.manifest.version, counted.registered, frozenset(names))
-    if not any(question.quorum_counts_people for question in counted.contest.questions):
-        return context
-    if counted.ballots is None:
-        raise ParameterError("A quorum of people needs the number of ballots in the count.", check="SEA-1")
-    return context._replace(ballots=counted.ballots, electors=election.manifest.voters_of(counted.contest.id))
+    if contest.quorum_of or any(question.quorum_counts_people for question in contest.questions):
+        if counted.ballots is None:
+            raise ParameterError(
+                "A quorum of people needs the number of ballots in the count.", check="SEA-1"
+            )
+        context = context._replace(ballots=counted.ballots, electors=election.manifest.voters_of(contest.id))
+    first = counted.questions[0]  # every ballot answers every question
+    quorum = count_quorum(
+        contest,
+        voters=context.ballots,
+        electors=context.electors,
+        weight=first.valid + first.blank,
+        registered=counted.registered,
+    )
+    return context._replace(is_void=quorum is not None and not quorum.is_reached)
 
 
 def counting_order(
@@ -200,7 +214,7 @@ def derive_outcome(
         TallyMismatch: Lots were drawn without a tie (SEA-8).
         VerificationError: A drawing is invalid or has another subject (LOT).
 
-    Spec: SEA-1 to SEA-19, SEA-23 to SEA-25, RNK-9
+    Spec: SEA-1 to SEA-19, SEA-23 to SEA-26, RNK-9
     """
     ties = _ties_of(election, counted, earlier)
     for name in counted.contest.by_name:
@@ -266,8 +280,10 @@ def _apply_rule(
     rule, votes = question.result, dict(zip(question.ids, count.votes, strict=True))
     if isinstance(rule, SeatsRule):
         return _allocate_to_lists(question, rule, count, context, lots)
+    if context.is_void:
+        return {"quorum": False, "vacant": question.seats, **_table_and_order(question, count)}
     if isinstance(rule, RankingRule | JudgmentRule):
-        return _elect_by_tiers(question, rule, count, lots) if question.options else {"vacant": rule.seats}
+        return _elect_by_tiers(question, count, lots) if question.options else {"vacant": rule.seats}
     if not isinstance(rule, AnswerRule | MostVotesRule):
         return {"median": median_grade(votes) if rule.grades else ()}
     voters = count.valid + count.blank
@@ -297,17 +313,24 @@ def _elect_highest(
     return {"winners": winners, "tied": tied, "vacant": question.seats - len(winners)}
 
 
-def _elect_by_tiers(
-    question: Question, rule: RankingRule | JudgmentRule, count: QuestionCount, lots: Sequence[str]
-) -> dict[str, Any]:
-    """Order the options of a ranking or judgment, and fill the seats tier by tier (RNK-9)."""
+def _table_and_order(question: Question, count: QuestionCount) -> dict[str, Any]:
+    """Return the table of a ranking or judgment, and its options in tiers; nothing for another question (RNK-9)."""
+    rule = question.result
     if isinstance(rule, JudgmentRule):
         tiers = judgment_order(count.table)
-    else:
+    elif isinstance(rule, RankingRule):
         tiers = schulze_order(count.table) if rule.method == "schulze" else borda_order(count.table)
-    order = [[question.options[index].id for index in tier] for tier in tiers]
-    scores = {option: score for score, tier in enumerate(reversed(order)) for option in tier if count.valid}
-    return {"table": count.table, "order": order, **_elect_highest(question, scores, 0, lots)}
+    else:
+        return {}
+    return {"table": count.table, "order": [[question.options[index].id for index in tier] for tier in tiers]}
+
+
+def _elect_by_tiers(question: Question, count: QuestionCount, lots: Sequence[str]) -> dict[str, Any]:
+    """Fill the seats of a ranking or judgment tier by tier (RNK-9)."""
+    found = _table_and_order(question, count)
+    worst_first = reversed(found["order"])
+    scores = {option: score for score, tier in enumerate(worst_first) for option in tier if count.valid}
+    return found | _elect_highest(question, scores, 0, lots)
 
 
 def _valid_votes(question: Question, count: QuestionCount) -> int:
@@ -329,9 +352,10 @@ def _allocate_to_lists(
 ) -> dict[str, Any]:
     """Allocate a question's seats among the candidate lists, and order each list's candidates for election.
 
-    If the turnout quorum is not met, no seat is won (SEA-13 to SEA-15, SEA-19).
+    If a quorum is not met, no seat is won (SEA-13 to SEA-15, SEA-19, SEA-26).
     """
-    lists, quorum = question.options, count.valid >= rule.quorum.fraction * context.registered
+    lists = question.options
+    quorum = not context.is_void and count.valid >= rule.quorum.fraction * context.registered
     youngest = max((candidate.age_rank for option in lists for candidate in option.candidates), default=0)
     tallies, names = [], []
     for index, (option, votes) in enumerate(zip(lists, count.votes, strict=True)):

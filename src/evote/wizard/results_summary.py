@@ -5,23 +5,28 @@ from __future__ import annotations
 
 from pathlib import Path
 
-from evote.documents.outcome_text import describe_outcome, describe_weighting
+from evote.board.record_folder import RecordFolder
+from evote.documents.outcome_text import describe_outcome, describe_quorum_count, describe_weighting
 from evote.documents.paper_results_text import describe_paper_basis
 from evote.documents.question_text import fills_seats, seats_in_words
 from evote.documents.works_council_results_text import audience_title, describe_audience, describe_mandates
 from evote.manifest import AnyContest, Manifest
+from evote.manifest.contest_quorum import QuorumCount, count_quorum
 from evote.manifest.regime import regime_of
 from evote.office.count.pipeline import Outcome
 from evote.office.setup.first_round_winners import NO_FURTHER_ROUND, follows_first_round
 from evote.phrases import Phrase
+from evote.record import paths
+from evote.record.minutes import AnyMinutes, minutes_kind
 from evote.record.tally import AnyOutcome, SeatsRecord
+from evote.seats.undecided_questions import is_undecided
 from evote.wizard.prompts import tell, tell_each, tell_in_terminal
 
 
 def show_results(manifest: Manifest, outcome: Outcome, directory: Path) -> None:
     """Show every contest's votes and seats and, in a works council's first round, each union's share of the votes."""
     for contest in manifest.contests:
-        show_contest_result(manifest, contest, outcome.seats[contest.id])
+        show_contest_result(manifest, contest, outcome.seats[contest.id], _quorum(manifest, contest, outcome))
         for sentence in describe_mandates(manifest, outcome.seats, contest.id):
             tell("  {line}", line=sentence)
     if audience := list(describe_audience(manifest, outcome.seats)):
@@ -31,17 +36,26 @@ def show_results(manifest: Manifest, outcome: Outcome, directory: Path) -> None:
     tell_in_terminal("")
     for sentence in describe_paper_basis(manifest):
         tell(sentence)
-    vacant = any(
-        result.vacant and fills_seats(question)
+    results = [
+        (question, result)
         for contest in manifest.contests
         if not isinstance(outcome.seats[contest.id], SeatsRecord)
         for question, result in zip(contest.questions, outcome.seats[contest.id].questions, strict=True)
+    ]
+    vacant = any(result.vacant and fills_seats(question) for question, result in results)
+    undecided = any(
+        is_undecided(question, result)
+        or (question.options and not result.quorum and not fills_seats(question))
+        for question, result in results
     )
-    if vacant and follows_first_round(directory, manifest):
-        tell_in_terminal(NO_FURTHER_ROUND)
-    elif vacant and regime_of(manifest).offers_second_round:
+    if follows_first_round(directory, manifest):
+        if vacant:
+            tell_in_terminal(NO_FURTHER_ROUND)
+    elif (vacant or undecided) and regime_of(manifest).offers_second_round:
         tell_in_terminal(
-            "For the vacant seats, a second round can be prepared: evote new {folder} --second-round {directory}",
+            "For what is undecided, a second round can be prepared: evote new {folder} --second-round {directory}"
+            if undecided
+            else "For the vacant seats, a second round can be prepared: evote new {folder} --second-round {directory}",
             folder=f"{directory if directory.name not in ('', '..') else directory.resolve()}-2",
             directory=directory,
         )
@@ -52,22 +66,46 @@ def show_results(manifest: Manifest, outcome: Outcome, directory: Path) -> None:
         )
 
 
-def show_contest_result(manifest: Manifest, contest: AnyContest, seats: AnyOutcome) -> None:
+def _quorum(manifest: Manifest, contest: AnyContest, outcome: Outcome) -> QuorumCount | None:
+    """Return a contest's turnout against its quorum. Only the minutes have it, if the ballots were not opened."""
+    if contest.quorum is None:
+        return None
+    minutes: AnyMinutes = RecordFolder(outcome.folder).read(
+        paths.minutes_path(contest.id), minutes_kind(contest)
+    )
+    return count_quorum(
+        contest,
+        voters=minutes.voters,
+        electors=minutes.registered,
+        weight=minutes.weight,
+        registered=manifest.weight_of(contest.id),
+    )
+
+
+def show_contest_result(
+    manifest: Manifest, contest: AnyContest, seats: AnyOutcome, quorum: QuorumCount | None = None
+) -> None:
     """Show a contest's vote totals, then each candidate list's votes, seats and elected candidates."""
     tell_in_terminal("")
     tell(Phrase("{text}", text=", ".join(dict.fromkeys((contest.title, contest.college)))))
+    tell_each(describe_quorum_count(contest, quorum, weighted=manifest.is_weighted(contest.id)))
     if seats.withheld and contest.has_candidates:
         tell("  Too few ballots to open, overall or of one weight, under the sealed plan.")
         return
     if manifest.is_weighted(contest.id) and contest.has_candidates:
         tell("  {line}", line=describe_weighting())
     if not isinstance(seats, SeatsRecord):
+        is_void = quorum is not None and not quorum.is_reached
         for question, outcome in zip(contest.questions, seats.questions, strict=True):
             if question.title != contest.title:
                 tell("  {line}", line=question.title)
             tell_each(
                 describe_outcome(
-                    question, outcome, manifest.weight_of(contest.id), has_paper=bool(manifest.paper)
+                    question,
+                    outcome,
+                    manifest.weight_of(contest.id),
+                    has_paper=bool(manifest.paper),
+                    is_void=is_void,
                 )
             )
         return

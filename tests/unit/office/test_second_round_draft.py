@@ -41,7 +41,14 @@ def test_motion_without_quorum_goes_with_the_vacant_seats_and_a_decided_one_does
     motion = motion.replace(result=motion.result.replace(quorum=motion.result.majority))
     asked = second((decided, votes(2, 3)), (motion, votes(5, 0)), BOARD).contests[0].questions
     assert ([one.title for one in asked], asked[0].result) == (["Statutes", "Board"], motion.result)
-    assert second((motion, votes(5, 0))) is None
+    assert second((motion, votes(5, 0))).contests[0].questions == (motion,)
+    assert second((decided, votes(2, 3))) is None
+
+
+def test_question_on_which_no_answer_won_is_asked_again() -> None:
+    colour = Question.of_motion("Colour", ["Red", "Green", "Blue"])
+    assert second((colour, votes(2, 2, 1))).contests[0].questions == (colour,)
+    assert second((colour, votes(3, 1, 1))) is None
 
 
 def test_shuffled_names_are_kept_only_if_people_are_still_to_be_elected() -> None:

@@ -152,6 +152,9 @@ function electorateOf(manifest, contest) {
   return { units, rolls, voters, weight };
 }
 
+/** @param {Contest} contest */
+const hasCandidates = (contest) => questionsOf(contest).every(({ options }) => options.length > 0);
+
 /** A contest without its questions. @param {Manifest} manifest @param {Contest} contest */
 export function describeContest(manifest, contest) {
   const { units, rolls, voters, weight } = electorateOf(manifest, contest);
@@ -166,6 +169,10 @@ export function describeContest(manifest, contest) {
       weight !== voters && [t("Their total weight"), number(weight)],
       units.length > 1 && [t("Counted separately"), bullets(units.map((unit, place) => [sections(unit.sections), " (", number(rolls[place].voters), ")"]))],
       paired && [t("Substitutes for"), paired.title],
+      contest.quorum && hasCandidates(contest) && [
+        t("Quorum for all the questions"),
+        t("Nothing is decided unless those who vote make up {part} {base}.", { part: atLeast(contest.quorum), base: (weight === voters || contest.quorum_of ? RULES : WEIGHTED_BASES).registered }),
+      ],
     ),
     /** @type {any} */ (contest).accept_small &&
       notice("wait", t("This contest is counted however few people vote. With very few, the result can show how they voted.")),
@@ -310,6 +317,7 @@ export function contestName(manifest, id) {
 }
 
 const WITHHELD = t("Too few ballots: this contest is not counted, to keep the votes secret.");
+const NOBODY_STOOD = t("No candidate stood.");
 
 /** @param {Manifest} manifest @param {import("../verify/index.js").Box} box @param {import("../verify/index.js").Box["contests"]} smallCounts Those to warn of. */
 export const describeTurnout = (manifest, box, smallCounts) => [
@@ -317,7 +325,9 @@ export const describeTurnout = (manifest, box, smallCounts) => [
     [t("Contest"), t("On the roll"), manifest.paper ? t("Online votes") : t("Ballots")],
     box.contests.map(({ contest, registered, ballots }) => row(contestName(manifest, contest), [registered, ballots])),
   ),
-  ...box.contests.filter((one) => one.withheld).map((one) => notice("wait", strong(contestName(manifest, one.contest)), WITHHELD)),
+  ...box.contests
+    .filter((one) => one.withheld)
+    .map((one) => notice("wait", strong(contestName(manifest, one.contest)), hasCandidates(contestOf(manifest, one.contest)) ? WITHHELD : NOBODY_STOOD)),
   ...box.contests.map((counted) => {
     const [contest, { fewest }] = [contestOf(manifest, counted.contest), counted];
     const isFew = smallCounts.includes(counted);
@@ -340,15 +350,18 @@ function describeExposure({ ballots, fewest }) {
 export const describeResults = ({ election: { manifest, paperActs }, box, results, stated }) =>
   results.map((result, order) => {
     const contest = contestOf(manifest, result.contest);
-    const { registered, ballots } = box.contests.filter((one) => one.contest === contest.id)[0];
+    const { registered, ballots, weight: cast } = box.contests.filter((one) => one.contest === contest.id)[0];
     const questions = questionsOf(contest);
     const units = manifest.counting.units.filter((unit) => unit.contest === contest.id).map(({ id }) => id);
     const weight = manifest.roll.reduce((sum, roll) => sum + (units.includes(roll.unit) ? roll.weight : 0), 0);
     const onPaper = paperCountOf(paperActs.at(-1), contest.id);
+    const envelopes = onPaper?.envelopes ?? 0;
+    const voters = ballots + envelopes;
     return paper(
       h2(contestName(manifest, contest.id)),
-      small(t("On the roll: {registered}. Voted: {ballots}.", { registered, ballots: ballots + (onPaper?.envelopes ?? 0) })),
-      result.withheld && p(WITHHELD),
+      small(t("On the roll: {registered}. Voted: {ballots}.", { registered, ballots: voters })),
+      hasCandidates(contest) && describeQuorum(contest, weight !== registered, contest.quorum_of ? [voters, registered] : [cast + envelopes, weight]),
+      result.withheld && p(hasCandidates(contest) ? WITHHELD : NOBODY_STOOD),
       !result.withheld && weight !== registered &&
         small(t("The totals for each choice count votes, not people. Turnout in votes: {cast} of {weight}.", { cast: result.weight, weight })),
       ...result.questions.map((counts, place) => {
@@ -361,6 +374,20 @@ export const describeResults = ({ election: { manifest, paperActs }, box, result
       }),
     );
   });
+
+/** The quorum for all the questions, from the verified turnout and not from the minutes (SEA-26). @param {Contest} contest @param {boolean} weighted @param {number[]} figures */
+function describeQuorum({ quorum, quorum_of: quorumOf }, weighted, [present, roll]) {
+  if (!quorum) return undefined;
+  const [numerator, denominator] = [BigInt(quorum.numerator), BigInt(quorum.denominator)];
+  const needed = Number((numerator * BigInt(roll) + denominator - 1n) / denominator);
+  const figures = { present, roll, needed };
+  return p(
+    sentences(
+      present >= needed ? t("The quorum is reached.") : t("The quorum is not reached, so nothing is decided."),
+      weighted && !quorumOf ? t("Votes of those who voted: {present} of {roll}, {needed} needed.", figures) : t("Voters: {present} of {roll}, {needed} needed.", figures),
+    ),
+  );
+}
 
 /** @param {import("../../src/kinds.js").Question} question @param {import("../verify/index.js").ContestResult["questions"][0]} counts */
 function describeVotes(question, { blank, votes, struck }) {
@@ -419,7 +446,7 @@ function describeOutcome(contest, { options, result }, { lists, winners = [], ti
   const describeTier = (/** @type {string[]} */ ids) => sentences(listed(ids.map(nameOf)), ids.length > 1 && t("(equal)"));
   const isRunOff = tied.length > 0 && /** @type {any} */ (result).tie_rule?.includes("run-off");
   const lines = [
-    quorum === false && t("The quorum is not reached."),
+    options.length === 0 ? NOBODY_STOOD : quorum === false && t("The quorum is not reached."),
     ...filled.map(({ list, elected }) => t("Elected from {list}: {names}", { list: nameOf(list), names: listed(elected) })),
     result.rule === "most-votes" && winners.length > 0 && whoIsElected,
     order && winners.length > 0 &&
@@ -431,7 +458,7 @@ function describeOutcome(contest, { options, result }, { lists, winners = [], ti
     vacant > 0 && !isRunOff && t("Vacant seats: {vacant}", { vacant }),
   ].filter(Boolean);
   const why =
-    vacant > 0 && quorum !== false && Boolean(contest.substitutes_of) &&
+    vacant > 0 && quorum !== false && options.length > 0 && Boolean(contest.substitutes_of) &&
     small(t("Whoever is elected as a full member cannot also be a substitute, so a list may have too few candidates left for its seats.")); // prettier-ignore
-  return lines.length > 0 && notice("plain", small(t("According to the minutes")), ...lines.map((line) => p(strong(line))), order && valid > 0 && bullets(order.map(describeTier), "ol"), why);
+  return lines.length > 0 && notice("plain", small(t("According to the minutes")), ...lines.map((line) => p(strong(line))), order && valid > 0 && quorum !== false && bullets(order.map(describeTier), "ol"), why);
 }

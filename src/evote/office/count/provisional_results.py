@@ -105,7 +105,9 @@ def _results(manifest: Manifest, saved: _Saved) -> Iterator[ProvisionalResult]:
             weighted = weight > manifest.voters_of(contest.id)
             said = (*describe_winning_rule(question, weighted=weighted), *describe_tie_rule(question))
         else:
-            said = (*describe_verdict(question, outcome, weight), *describe_candidate_tie(question, outcome))
+            # Only the outcomes were saved, and they do not tell which of two quorums was missed.
+            verdict = describe_verdict(question, outcome, weight, is_void=contest.quorum is not None)
+            said = (*verdict, *describe_candidate_tie(question, outcome))
         scores = tuple(describe_scores(question, outcome))
         totals = describe_totals(question, outcome, has_paper=bool(manifest.paper))
         yield ProvisionalResult(title, awaits_lots, scores, (*totals, *said))

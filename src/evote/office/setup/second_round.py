@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Creating the second round of an election: a new election for the seats that the first left vacant.
+"""Creating the second round of an election: a new election for the seats and questions that the first left open.
 
 Spec: BOX-21
 """
@@ -17,6 +17,7 @@ from evote.board.manifest_draft_file import DRAFT_FILE, read_draft
 from evote.board.record_folder import ElectionFolder
 from evote.box.last_names import read_last_names
 from evote.box.shared_box_resources import BoxContext
+from evote.documents.question_text import fraction_in_words
 from evote.documents.record_reader import read_record, verify_so_far
 from evote.encoding.text_decoding import name_key
 from evote.errors import StateError
@@ -29,6 +30,7 @@ from evote.manifest import (
     Option,
     PaperVoting,
     Question,
+    QuestionContest,
     SeatsRule,
     Timetable,
     verify_election,
@@ -58,6 +60,7 @@ from evote.record.roll import RegisteredVoter, Roll
 from evote.record.tally import AnyOutcome, QuestionOutcome
 from evote.seats.elected_candidates import double_mandates, elected_names, elected_places, order_names
 from evote.seats.majority_and_motion_results import run_off_options
+from evote.seats.undecided_questions import is_undecided, lacks_quorum_throughout
 from evote.storage.file_location_type import Location
 from evote.storage.files import exists, write_durably
 from evote.verify.options_and_state import VerifyOptions
@@ -77,7 +80,7 @@ class SecondRound:
 
     Attributes:
         draft: The second round's manifest, to be edited.
-        remarks: Warnings for the organiser: corrected seats, and first-round winners who stand again.
+        remarks: Warnings for the organiser: corrected seats, first-round winners who stand again, and a kept quorum.
         seated: The first-round winners whose seats bear on a question of the second round.
     """
 
@@ -90,10 +93,11 @@ def plan_second_round(first: Location) -> SecondRound:
     """Compute the second round from the folder of a counted first round, without writing anything.
 
     Every question that left seats vacant is asked again two weeks later, without a quorum or majority requirement and
-    without the candidates who were elected. Undecided motions go with them, unchanged.
+    without the candidates who were elected. Undecided motions are asked again unchanged, and so is every question of a
+    contest that missed the quorum for all its questions. That quorum is kept.
 
     Raises:
-        StateError: The first round is not counted (DOC-4), or it left no seat vacant (BOX-21).
+        StateError: The first round is not counted (DOC-4), or it left nothing undecided (BOX-21).
         VerificationError: The first round's record is invalid.
 
     Spec: BOX-21
@@ -111,13 +115,28 @@ def plan_second_round(first: Location) -> SecondRound:
     )
     if draft is None:
         none = Phrase(
-            "No question in {folder} left a seat vacant; there is no second round.", folder=printable(first)
+            "No question in {folder} left a seat vacant or stayed undecided; there is no second round.",
+            folder=printable(first),
         )
         raise StateError("{reason}", reason=Joined(" ", (none, *remarks)), check="BOX-21")
     verify_election(draft)
     seated = tuple(_relevant_winners(sealed, filled))
     warnings = (Phrase("{doubt}.", doubt=warning) for warning in standing_again(seated, draft))
-    return SecondRound(draft, (*(NO_FURTHER_ROUND,) * further, *remarks, *warnings), seated)
+    if further and any(seats.vacant for seats in filled.values()):
+        remarks = (NO_FURTHER_ROUND, *remarks)
+    return SecondRound(draft, (*remarks, *warnings, *_describe_kept_quorums(draft)), seated)
+
+
+def _describe_kept_quorums(draft: Draft) -> Iterator[Phrase]:
+    """Many statutes drop the quorum on a second call, but only the organiser knows whether these do."""
+    for contest in draft.contests:
+        if contest.quorum:
+            yield Phrase(
+                "{contest}: the second round keeps the quorum ({part}). If your rules lower or drop it on a second "
+                "call, change or remove the contest's 'quorum' before sealing.",
+                contest=contest.title,
+                part=fraction_in_words(contest.quorum.fraction),
+            )
 
 
 def create_second_round(directory: Location, first: Location) -> Draft:
@@ -180,7 +199,7 @@ def second_draft(
     further: bool = False,
     paper: PaperVoting | None = None,
 ) -> Draft | None:
-    """Return the draft manifest of the second round, or None if the first round left no seat vacant.
+    """Return the draft manifest of the second round, or None if the first round left nothing undecided.
 
     Args:
         outcomes: The first round's outcomes, by contest id.
@@ -189,14 +208,14 @@ def second_draft(
         paper: The first round's paper voting, if its hours were amended.
     """
     filled, language = fill_seats(sealed, outcomes), sealed.languages[0]
-    if not any(seats.vacant for seats in filled.values()):
-        return None
     to_fill_in = translate(language, Phrase("To be filled in"))
     contests = {
         contest.id: again
         for contest in sealed.contests
         if (again := _second_round_contest(contest, outcomes[contest.id], filled, to_fill_in))
     }
+    if not contests:
+        return None
     # Any other title may be the name of the organisation.
     names_round = sealed.title == sealed.event or _ROUND_SUFFIX.search(sealed.title)
     changes: dict[str, Any] = {
@@ -241,13 +260,16 @@ def _second_round_contest(
     contest: AnyContest, outcome: AnyOutcome, filled: Mapping[str, FilledSeats], to_fill_in: str
 ) -> AnyContest | None:
     """Return a contest for the second round, reduced to its vacant seats and undecided motions, or None."""
+    if lacks_quorum_throughout(contest, outcome) and isinstance(contest, QuestionContest):
+        # No valid vote has taken place, so an election of people still needs its first majority.
+        return contest.replace(questions=[question.replace(drawing=()) for question in contest.questions])
     again = []
     for (name, question), result in zip(contest.by_name.items(), outcome.questions, strict=True):
         if tied := run_off_options(question, result):
             again.append(_run_off_question(_second_round_question(filled[name], to_fill_in), tied))
         elif filled[name].vacant:
             again.append(_second_round_question(filled[name], to_fill_in))
-        elif not question.seats and (outcome.withheld or not result.quorum):
+        elif is_undecided(question, result):
             # Only the organisation's own rules can lower a motion's quorum or majority.
             again.append(question.replace(drawing=()))
     if isinstance(contest, Contest):

@@ -17,7 +17,7 @@ from evote.documents import (
     describe_winning_rule,
     join_sentences,
 )
-from evote.documents.question_text import awards_prize
+from evote.documents.question_text import awards_prize, describe_contest_quorum
 from evote.languages import LANGUAGES
 from evote.manifest import AnyContest, CountsRule, Option, Question, SeatsRule
 from evote.web._hosting.screens.page_locale import active_language, ngettext, translated
@@ -142,6 +142,11 @@ class QuestionText:
 def question_texts(contest: AnyContest, weighted: bool = False) -> list[QuestionText]:
     """Return a `QuestionText` for each question of a contest; `weighted` if some voters have several votes."""
     return [QuestionText(contest, question, weighted) for question in contest.questions]
+
+
+def quorum_rule(contest: AnyContest, weighted: bool = False) -> str:
+    """Return the sentence on the quorum for all of a contest's questions, or an empty string if it has none."""
+    return translated(join_sentences(describe_contest_quorum(contest, weighted=weighted)))
 
 
 def ranks_only_people(contest: AnyContest) -> bool:

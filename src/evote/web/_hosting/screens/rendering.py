@@ -29,6 +29,7 @@ FILTERS: Final = (
     question_text.candidate_names,
     question_text.file_kind,
     question_text.question_texts,
+    question_text.quorum_rule,
     question_text.ranks_only_people,
     question_text.without_candidates,
     time_formatting.day_and_time,

@@ -31,7 +31,7 @@ from evote.documents import (
     valid_votes_label,
     winning_options,
 )
-from evote.documents.outcome_text import describe_weighting
+from evote.documents.outcome_text import describe_quorum_count, describe_weighting, turnout_thresholds
 from evote.documents.paper_results_text import channel_tables, describe_paper_basis, describe_paper_remarks
 from evote.documents.question_text import fills_seats
 from evote.manifest import AnswerRule, AnyContest, Base, Manifest, MostVotesRule, Option, is_proportional
@@ -107,7 +107,10 @@ class DisplayedResult:
     @property
     def verdict(self) -> list[str]:
         """The sentences that state a ballot question's result, such as who is elected or whether a motion passed."""
-        return _translated(describe_verdict(self.reading.question, self.outcome, self.reading.registered))
+        result = self.reading
+        return _translated(
+            describe_verdict(result.question, result.outcome, result.registered, is_void=result.is_void)
+        )
 
     @property
     def decided(self) -> bool:
@@ -264,7 +267,8 @@ def contest_context(
     )
     outcomes = _outcomes(record, election, _same_college(election.manifest, contest))
     outcomes[contest.id] = reading.outcome
-    quorums = [limit for question in contest.questions for limit in decision_thresholds(question)]
+    quorums = turnout_thresholds(contest)
+    quorum = describe_quorum_count(contest, reading.quorum_count, weighted=reading.is_weighted)
     return {
         "anchor": contest.id + suffix,
         "contest": contest,
@@ -273,6 +277,8 @@ def contest_context(
         "turnout": percent_of(reading.minutes.voters, reading.minutes.registered, quorums),
         "turnout_in_votes": percent_of(reading.minutes.weight, reading.registered, quorums),
         "weighting": translated(describe_weighting()) if reading.is_weighted else "",
+        "quorum": " ".join(_translated(quorum)),
+        "is_void": reading.is_void,
         "questions": questions,
         "paper": _paper_context(election.manifest, reading),
         "mandates": _translated(describe_mandates(election.manifest, outcomes, contest.id, ties=False))

@@ -1418,7 +1418,8 @@ var OF_LISTS = { ...CONTEST, ballot: oneOf("list"), lists: list(LIST, 1, 255), d
 function contests(version) {
   const paired = version >= 3 ? { substitutes_of: identifier } : void 0;
   const ofQuestions = { ...CONTEST, ballot: oneOf("questions"), questions: list(question(version), 1, 50) };
-  return list(either(object(OF_LISTS, paired), object(ofQuestions, paired)), 1, 1e3);
+  const optional = version >= 5 ? { ...paired, quorum: THRESHOLD, quorum_of: oneOf("people") } : paired;
+  return list(either(object(OF_LISTS, paired), object(ofQuestions, optional)), 1, 1e3);
 }
 var GROUP = object({
   id: identifier,
