@@ -38,7 +38,7 @@ def test_minutes_state_a_missed_quorum_once_and_decide_nothing(regime: str) -> N
     lenient = Question.of_motion("Budget", quorum=Fraction(1, 12), quorum_of="people")
     reading = held(*((one, votes(2, 0)) for one in (MOTION, lenient, BOARD)), regime=regime)
     text = " ".join(words(minutes_printout(reading), "en").split())
-    assert ("Annex" in text) == (regime == "own-rules")
+    assert ("The annex is part of these minutes" in text) == (regime == "own-rules")
     assert (text.count(MISSED), text.count("quorum is not reached")) == (1, 0)
     assert "Not decided, for lack of a quorum. Nobody is elected." in text
     assert not [word for word in ("Adopted", "Rejected", "Elected:", "Quorum reached") if word in text]
