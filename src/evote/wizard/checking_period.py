@@ -28,7 +28,7 @@ def save_list(task: Task, folder: Path) -> None:
         path=printable(path),
     )
     tell("Attach the file unchanged, to a message such as this one:")
-    tell("{text}", text=_covering_message(task.election.manifest))
+    tell(Phrase("{text}", text=_covering_message(task.election.manifest)))
 
 
 def _covering_message(election: Election) -> str:
