@@ -64,7 +64,7 @@ def closing_warnings(election: Election, rows: Sequence[ContestTurnout]) -> list
                 )
             else:
                 warnings.append(
-                    _("The quorum is not reached. If you close now, what needs it stays undecided.")
+                    _("The quorum is not reached. If you close now, nothing that requires it is decided.")
                 )
         if 0 < row.voted < minimum and not row.contest.accept_small:
             text = _(
