@@ -296,7 +296,9 @@ def describe_winning_rule(question: Question, *, weighted: bool = False) -> Iter
     yield from describe_reservations(question)
     if not question.options:
         return
-    if isinstance(rule, MostVotesRule):
+    if isinstance(rule, MostVotesRule) and rule.majority.numerator:
+        yield Phrase("Among those who reach the required majority, those with the most votes are elected.")
+    elif isinstance(rule, MostVotesRule):
         yield Phrase("Those with the most votes are elected.")
     if isinstance(rule, SeatsRule | AnswerRule) and rule.quorum.numerator:
         yield _quorum(rule, weighted=weighted)

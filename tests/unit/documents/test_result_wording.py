@@ -7,12 +7,14 @@ import csv
 import io
 import json
 import sys
+from fractions import Fraction
 from pathlib import Path
 
 import pytest
 
 from evote.documents import render
 from evote.documents.candidate_lists import lists_printout
+from evote.documents.question_text import describe_winning_rule
 from evote.documents.results_export import results_csv, results_json
 from evote.manifest import MostVotesRule, Question, Threshold
 from evote.manifest.questions import HALF
@@ -225,3 +227,13 @@ def test_results_table_states_outcome_of_motions_and_empty_contests(council, ass
     table = tables(assembly, monkeypatch)["results-en.csv"]
     assert b'"Pour","7","70.00","","","Adopted: 7 for, 3 against, 1 abstention, 7 needed."' in table
     assert b'"Abstention","1","",' in table
+
+
+def test_most_votes_are_said_to_suffice_only_where_no_majority_is_required() -> None:
+    def rule(majority: Fraction | int) -> str:
+        question = Question.of_candidates("Board", ["Ada", "Bo"], seats=1, majority=majority)
+        return " ".join(map(str, describe_winning_rule(question)))
+
+    assert rule(0).endswith("Those with the most votes are elected.")
+    assert "Among those who reach the required majority, those with the most" in rule(Fraction(1, 2))
+    assert "Those with" not in rule(Fraction(1, 2))

@@ -43,6 +43,7 @@ export default {
   "After the paper vote": "Après le vote papier",
   "After voters have had {period} to check that their ballots are in the box": "Après un délai de {period}, laissé aux électeurs pour vérifier que leur bulletin est dans l'urne",
   "Amendment {number}, of {time}: {change}. Reason given: {reason}": "Acte modificatif {number}, du {time} : {change}. Motif indiqué : {reason}",
+  "Among those who reach the required majority, those with the most votes are elected.": "Parmi ceux qui atteignent la majorité requise, sont élus ceux qui ont le plus de voix.",
   "An act that you signed is not in this record": "Un acte que vous avez signé ne figure pas dans ce dossier",
   "An amendment awaits your signature.": "Un acte modificatif attend votre signature.",
   "An election id has 64 characters: digits, and the letters a to f. Copy all of it.": "L'identifiant d'une élection compte 64 caractères : des chiffres et les lettres a à f. Copiez-le en entier.",
