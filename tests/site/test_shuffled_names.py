@@ -1,9 +1,10 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Names in a random order on the ballot page (MAN-23), in Chromium."""
+"""Names in a random order on the ballot page (MAN-23)."""
 
 from __future__ import annotations
 
 from collections.abc import Callable
+from pathlib import Path
 
 import pytest
 from playwright.sync_api import Browser, expect
@@ -16,6 +17,7 @@ from support.accessibility import axe_faults
 from support.embedded_site import on_both_hosts, on_both_hosts_if_exhaustive
 from support.local_site import LocalSite
 from support.site_browser import LARGE, PEOPLE, Person, scan
+from support.webdriver import Driven, firefox, patiently, webkitgtk
 
 pytestmark = pytest.mark.e2e
 
@@ -145,3 +147,26 @@ def test_next_voter_in_the_same_tab_gets_another_order(
         ballot(person, "mixed", site.place)
         orders.append(shown(person)[0])
     assert orders[0] != orders[1]
+
+
+@pytest.mark.exhaustive
+@pytest.mark.parametrize("engine", [firefox, webkitgtk])
+def test_other_browser_engines_keep_the_order_and_restore_no_field(
+    serve_site: Callable[..., LocalSite], tmp_path: Path, engine: Callable
+) -> None:
+    site = serve_site("shuffled")
+    with engine(tmp_path) as tell:
+        anna = Driven(tell, site, "anna", "en", LARGE)
+        anna.sign_in()
+        anna.open_ballot("mixed")
+        for selector in ("[name=answer-board]", ".ranked input", ".graded input"):
+            anna.follow(selector)
+        order = anna.run(SHOWN)
+        tell("refresh")
+        patiently(lambda: anna.see("#choice .ranked"))
+        assert anna.run(SHOWN) == order
+        assert anna.run("return document.querySelectorAll('#choice input:checked').length") == 0
+        assert (
+            anna.run("return [...document.querySelectorAll('#choice select')].some((one) => one.value)")
+            is False
+        )

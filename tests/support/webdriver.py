@@ -29,6 +29,7 @@ Tell = Callable[..., Any]
 MARIONETTE = {
     "": "WebDriver:NewSession",
     "url": "WebDriver:Navigate",
+    "refresh": "WebDriver:Refresh",
     "execute/sync": "WebDriver:ExecuteScript",
     "click": "WebDriver:ElementClick",
     "value": "WebDriver:ElementSendKeys",

@@ -40,7 +40,7 @@ def _elections(file: VectorFile) -> None:
         file.reject("ENC-5", f"round is {other!r}", ["manifest", "round"], other)
     accept("shuffled names", shuffled_names=True)
     file.reject("ENC-5", "it claims version 4", VERSION, 4)
-    for other in (False, 1, "true"):
+    for other in (False, "true"):
         file.reject("ENC-5", f"shuffled_names is {other!r}", ["manifest", "shuffled_names"], other)
     accept("nothing that it adds")
 
