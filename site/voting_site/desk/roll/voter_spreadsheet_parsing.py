@@ -305,7 +305,7 @@ def address_of(row: Row) -> str:
 
 
 def comparable_name(row: Row) -> object:
-    """Return a voter's name in any spelling. An address in its place is kept whole, since its order and punctuation count."""
+    """Return a voter's name in any spelling. An address in its place is kept whole, since its punctuation counts."""
     name = full_name(row)
     return name.lower() if is_nameless(row) else name_key(name)
 
