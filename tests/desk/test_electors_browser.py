@@ -75,3 +75,26 @@ def test_questions_about_an_export_are_accessible_and_reading_shows_progress(
         upload("#table", "Giver;Proxy holder\n2;1\n")
         examine("1 proxy in force")
         assert site.organiser.broken == []
+
+
+def test_box_of_voters_is_accessible_and_refuses_too_long_a_text_before_sending(
+    browser: Browser,
+    axe: Path,  # noqa: F811
+    tmp_path: Path,
+) -> None:
+    with browser_site(browser, tmp_path) as site:
+        page = site.organiser.page
+        site.prepare()._name("association", "Judo")
+        page.goto(page.url.replace("ballots", "electors"))
+        box = page.get_by_label("List of electors")
+        # Laying out so long a text is slow, so it is gone again before the page is drawn.
+        refusal = box.evaluate("""box => { box.value = "a@example.org\\n".repeat(18_000);
+            box.dispatchEvent(new Event("input", { bubbles: true }));
+            const message = box.validationMessage;
+            box.value = "";
+            return message; }""")
+        assert "too long to paste" in refusal
+        box.fill("Ada Roy <ada@example.org>\nbo.example.org")
+        page.get_by_role("button", name="Save the list").click()
+        expect(box).to_have_accessible_description("Line 2, “bo.example.org”: This is not an email address.")
+        assert axe_faults(page, axe) == []
