@@ -37,10 +37,10 @@ def prepare(at: Desk) -> None:
     at.begin("association", TITLE)
     for button in ("Add an election of people", "Add something to grade"):
         at.press(button)
-    at.fill({"b0-motions": "Comptes ?\nStatuts ?", "b0-1-after": 1})
-    at.fill({"b0-1-title": "Comité", "b0-2-title": "Trésorier", "b0-3-title": "Courts"})
+    at.fill({"b0-motions": "Comptes ?\nStatuts ?"}).press("Give a motion other rules")
+    at.fill({"b0-2-title": "Comité", "b0-2-after": 1, "b0-3-title": "Trésorier", "b0-4-title": "Courts"})
     at.save(
-        {"b0-1-lines": "Ada Roy\nBo Duc", "b0-1-seats": 1, "b0-2-lines": "Cy Lys\nDi Val", "b0-2-seats": 1}
+        {"b0-2-lines": "Ada Roy\nBo Duc", "b0-2-seats": 1, "b0-3-lines": "Cy Lys\nDi Val", "b0-3-seats": 1}
     )
     at.save(hours_from_now()).read(electors_table("lists"))
     at.fill({"8-email": "e1005@example.org", "14-voter_id": "1010"}).press("Save the corrections")
