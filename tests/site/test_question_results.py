@@ -13,7 +13,8 @@ from django.utils.html import strip_tags
 
 from evote import RecordFolder
 from evote.documents.record_reader import QuestionResult, read_record
-from evote.manifest import Question
+from evote.manifest import Question, QuestionContest
+from evote.manifest.questions import HALF
 from evote.record.tally import QuestionOutcome
 from evote.verify import audit_record
 from evote.web._hosting.screens.question_text import QuestionText
@@ -112,3 +113,12 @@ def test_tie_between_lists_is_told_once_below_the_figures() -> None:
 
 def test_ranked_people_are_not_called_options() -> None:
     assert "option" not in page_of_selftest_record("borda")
+
+
+def test_ballot_page_states_the_quorum_of_a_whole_contest_once() -> None:
+    motions = [Question.of_motion(title) for title in ("Accounts", "Budget")]
+    meeting = QuestionContest.of_questions("Meeting", motions).replace(quorum=HALF)
+    no_vote = patch("voting_site.votes.current_vote", lambda: SimpleNamespace(folders=()))
+    with translation.override("en"), no_vote:
+        page = render_part("parts/questions.html", {"contest": meeting, "weighted": False, "kiosk": False})
+    assert page.count("nothing is decided unless at least half of the electors vote") == 1

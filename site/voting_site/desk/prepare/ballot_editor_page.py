@@ -206,7 +206,8 @@ def _context(status: ElectionStatus, draft: Draft, ballots: list[ballot_form.Bal
         "lost": {file_name for file_name in files if not is_stored(status.desk_election.folder, file_name)},
         "fractions": majority_quorum_fields.COMMON_FRACTIONS,
         "bases": majority_quorum_fields.BASES,
-        "has_motions": not all(question.seats for question in draft.questions.values()),
+        "keeps_rules": any(contest.quorum for contest in draft.contests)
+        or not all(question.seats for question in draft.questions.values()),
         "second_round": status.desk_election.is_second_round,
     }
 

@@ -1,0 +1,58 @@
+// SPDX-License-Identifier: Apache-2.0
+// What the trustee's page says of a count: a contest's quorum (SEA-26), and a contest without candidates.
+
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { describeContest, describeResults } from "../../trustee/page/describe_election.js";
+
+/** As much of the DOM as it takes to read the text back. */
+class Node {
+  constructor(text = "") {
+    this.parts = [text];
+  }
+  setAttribute() {}
+  replaceChildren(...nodes) {
+    this.parts.push(...nodes);
+  }
+  toString() {
+    return this.parts.join(" ").replace(/\s+/g, " ");
+  }
+}
+const document = { documentElement: { lang: "en" }, createElement: () => new Node(), createTextNode: (text) => new Node(text) };
+Object.assign(globalThis, { Node, document });
+
+const QUARTER = { numerator: 1, denominator: 4 };
+
+function counted({ options = [{ id: "ada", name: "Ada", candidates: [] }], withheld = false, ballots = 2, ...fields }) {
+  const question = { id: "board", title: "Board", options, blank: true, result: { rule: "most-votes", seats: 1 } };
+  const contest = { id: "one", title: "Meeting", ballot: "questions", questions: [question], sections: [], ...fields };
+  const manifest = {
+    contests: [contest],
+    counting: { minimum: 5, units: [{ id: "all", contest: "one" }] },
+    roll: [{ unit: "all", voters: 12, weight: 12 }],
+  };
+  const questions = withheld ? [] : [{ blank: 0, votes: options.map(() => ballots), struck: [] }];
+  const results = describeResults({
+    election: { manifest, paperActs: [] },
+    box: { contests: [{ contest: "one", registered: 12, ballots, weight: ballots }] },
+    results: [{ contest: "one", withheld, weight: ballots, questions }],
+    stated: [{ questions: [{ lists: [], vacant: 1, quorum: false }] }],
+  });
+  return { rules: String(describeContest(manifest, contest)), results: String(results) };
+}
+
+test("a contest's quorum is stated, and checked against the verified turnout", () => {
+  assert.match(counted({ quorum: QUARTER }).rules, /Nothing is decided unless those who vote make up at least 1\/4/);
+  for (const withheld of [false, true]) {
+    assert.match(counted({ quorum: QUARTER, withheld }).results, /not reached, so nothing is decided\. Voters: 2 of 12, 3 needed\./);
+  }
+  assert.match(counted({ quorum: QUARTER, ballots: 3 }).results, /The quorum is reached\. Voters: 3 of 12, 3 needed\./);
+});
+
+test("a contest without candidates blames neither the quorum nor the turnout", () => {
+  for (const withheld of [false, true]) {
+    const { results } = counted({ options: [], ballots: 0, withheld, quorum: QUARTER });
+    assert.match(results, /No candidate stood\./);
+    assert.doesNotMatch(results, /quorum|Too few/);
+  }
+});
