@@ -67,3 +67,11 @@ def test_build_in_another_folder_reproduces_the_trustee_page(tmp_path: Path) -> 
     assert (tmp_path / "trustee.html").read_text(encoding="utf-8") == PAGE, REBUILD
     assert f"{hashlib.sha256(PAGE.encode()).hexdigest()}  trustee.html" in printed
     npm("run", "check", cwd=copy)
+
+
+@pytest.mark.smoke
+def test_page_states_a_contests_quorum_and_that_no_candidate_stood() -> None:
+    report = run(
+        "node", "--test", "--test-reporter=tap", CLIENT / "test" / "page" / "describe_election.test.js"
+    )
+    assert re.search(r"^# pass 2$", report, re.MULTILINE)

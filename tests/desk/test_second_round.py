@@ -28,7 +28,10 @@ VOTE = "comptes=yes comite=ada-roy"
 
 def hold_meeting(site: Site, small: str, ballot: dict[str, object], vote: str = VOTE) -> None:
     """One member of thirty votes."""
-    site.desk.begin("association", "Club").save(ballot).save(HOURS).read(MEMBERS.encode())
+    site.desk.begin("association", "Club")
+    if "b0-1-title" not in ballot:
+        site.desk.press("Remove this from the ballot")
+    site.desk.save(ballot).save(HOURS).read(MEMBERS.encode())
     site.desk.save({"key_holder": "server"}).fill(small=small, invite=False).press(SUBMIT)
     assert not site.desk.alert
     site.tick()
@@ -73,11 +76,11 @@ def test_dates_of_birth_go_when_the_result_leaves_no_seat_vacant(tmp_path: Path)
 @pytest.mark.e2e
 def test_motion_that_missed_the_quorum_gets_a_second_call_whose_quorum_can_be_dropped(tmp_path: Path) -> None:
     with hosting(tmp_path) as site:
-        ballot = {"b0-motions": "Comptes ?", "b0-quorum": "1/4", "b0-1-title": "", "b0-1-lines": ""}
+        ballot = {"b0-motions": "Comptes ?", "b0-quorum": "1/4"}
         hold_meeting(site, "publish", ballot, "yes")
         desk = site.return_at(CLOSES)
         assert desk.text.count("Voters: 1 of 30, 8 needed.") == 1
         assert ("1 question is undecided." in desk.text, "is vacant" in desk.text) == (True, False)
         assert "with the same quorum" in desk.press("Prepare the second round").text
         assert str(desk.office.draft.contests[0].quorum.fraction) == "1/4"
-        assert desk.save({"b0-quorum": "0"}).office.draft.contests[0].quorum is None
+        assert desk.save({"b0-quorum": "0/1"}).office.draft.contests[0].quorum is None

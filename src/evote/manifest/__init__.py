@@ -27,6 +27,7 @@ if TYPE_CHECKING:
         overlong_lists,
         without_candidates,
     )
+    from evote.manifest.contest_quorum import QuorumCount
     from evote.manifest.contests import AnyContest, Contest, QuestionContest, Section
     from evote.manifest.explicit_rule_defaults import complete_draft
     from evote.manifest.lot_drawing_model import (
@@ -141,6 +142,7 @@ __all__ = [
     "Publication",
     "Question",
     "QuestionContest",
+    "QuorumCount",
     "RankingRule",
     "Regime",
     "RegimeId",
