@@ -62,6 +62,11 @@ def _begin(tab: Tab, title: str, template: str) -> str:
     return tab.path.split("/")[4]
 
 
+def _answer(tab: Tab, **answers: object) -> Tab:
+    """Answer those of the questions that this page asks: an earlier release asks them on the review."""
+    return tab.fill({name: value for name, value in answers.items() if tab.page.find(attrs={"name": name})})
+
+
 def open_other_vote(server: Server, tab: Tab) -> other_vote.OtherVoters:
     """Open a small vote whose key the server holds, and return its voters."""
     folder, now = server.desk / _begin(tab, "Club", "lists"), int(server.now())
@@ -70,7 +75,8 @@ def open_other_vote(server: Server, tab: Tab) -> other_vote.OtherVoters:
     tab.fill(_TWO_LISTS).press(_SAVE).fill(_hours(now - 60, now + 20 * 24 * _HOUR)).press(_SAVE)
     rows = (f"{row};Member {row};m{row}@{other_vote.DOMAIN}\n" for row in range(1, other_vote.VOTERS + 1))
     tab.fill(table=("members.csv", f"Licence;Nom;Mail\n{''.join(rows)}".encode())).press("Read the file")
-    tab.fill(key_holder="server").press(_SAVE).fill(sign_in="link").press(_SUBMIT)
+    _answer(tab.fill(key_holder="server"), sign_in="link").press(_SAVE)
+    _answer(tab, sign_in="link").press(_SUBMIT)
     _wait(lambda: len(server.links_sent(other_vote.DOMAIN)) >= other_vote.VOTERS, "the other vote's links")
     _wait((folder / "record" / "open.json").exists, "the other vote's opening")
     return other_vote.OtherVoters(folder, server.links_sent(other_vote.DOMAIN))
@@ -166,12 +172,16 @@ class Journey:
                 self._press("Continue")
         names = _TRUSTEES[:3] if self._one_contest else _TRUSTEES
         bureau = {f"name-{row}": name for row, name in enumerate(names)}
-        self._visit("bureau/").fill(bureau, key_holder="laptop")
+        answers = {"invite": False, "ballot_audit": "on", "small": "publish"}
+        _answer(self._visit("bureau/").fill(bureau, key_holder="laptop"), **answers)
         self._press(_SAVE)
+        if tab.page.select("a[href$='/invitation/']"):
+            _answer(self._visit("invitation/"), **answers)
+            self._press(_SAVE)
         with self._step("the review"):
             self._visit("review/")
         with self._step("submit"):
-            tab.fill(invite=False, ballot_audit="on", small="publish")
+            _answer(tab, **answers)
             self._press(_SUBMIT)
         with self._step("key, seal and accounts", until_idle=True):
             ids = [member.id for _group, member in Office(self._folder).draft.policy.members]

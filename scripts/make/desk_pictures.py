@@ -29,9 +29,14 @@ if TYPE_CHECKING:
 
 ROOT = Path(__file__).parents[2]
 PICTURES = ROOT / "docs" / "pictures" / "desk"
-GUIDE = "set-up kind ballots electors bureau review key-meeting voting minutes"
+GUIDE = "set-up simple kind ballots electors bureau review key-meeting voting minutes"
 WIDEST, HIGHEST = 960, 1100
 NARROW = 390
+_BOARD = {"candidates": "Ada Roy\nBo Duc\nCy Lys", "seats": "2"}
+_MEETING = {
+    "en": {"title": "General meeting 2030", "motions": "Approve the accounts\nAdopt the budget", **_BOARD},
+    "fr": {"title": "Assemblée 2030", "motions": "Approbation des comptes\nAdoption du budget", **_BOARD},
+}
 _numbers = count(1)
 
 
@@ -71,6 +76,14 @@ def _show_set_up_page(
         organiser.look("set-up")
 
 
+def _show_simple_vote(organiser: Organiser) -> None:
+    organiser.press("A simple vote")
+    for field, text in _MEETING[organiser.language].items():
+        organiser.page.fill(f"#{field}", text)
+    organiser.page.select_option("#quorum", "1/4")
+    organiser.look("simple")
+
+
 def main(target: str = "") -> None:
     """In each language, submit a real election, then hold a practice run, whose key is made at once."""
     sys.path.insert(0, str(ROOT / "tests"))
@@ -86,6 +99,7 @@ def main(target: str = "") -> None:
             if language == "en":  # the only language of the server's guide
                 _show_set_up_page(browser, Path(folder, "new"), language, seen)
             with browser_site(browser, Path(folder, "real"), language, seen) as site:
+                _show_simple_vote(site.organiser)
                 site.prepare(real=True).works_council()
                 site.organiser.look("key-meeting")
             with browser_site(browser, Path(folder, "practice"), language, seen) as site:

@@ -39,7 +39,7 @@ def test_replaced_links_and_changed_accounts_of_voters_are_backed_up(tmp_path: P
     from voting_site.votes import find_vote, using_vote
 
     with hosting(tmp_path) as site:
-        prepare_meeting(site.desk).fill(sign_in="link").press(SUBMIT)
+        prepare_meeting(site.desk).choose(sign_in="link").press(SUBMIT)
         site.tick()
         account = Account.objects.get(user__last_name="M1")
         with using_vote(find_vote("club")):

@@ -77,7 +77,7 @@ def test_no_byte_of_voters_data_stays_and_the_record_is_unchanged(
 
     desk = site.desk.begin("lists", "Conseil").save(TWO_LISTS).save(HOURS).read(ROLL.encode())
     desk.save(BUREAU | {"key_holder": "laptop"} if ending == "abandoned" else {"key_holder": "server"})
-    election = DeskElection(desk.fill(sign_in="link").press(SUBMIT).office.folder)
+    election = DeskElection(desk.choose(sign_in="link").press(SUBMIT).office.folder)
     if ending == "abandoned":
         deal_key(bureau := Bureau(election.folder, tmp_path))
         bureau.sign_all()

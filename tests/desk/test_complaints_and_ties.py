@@ -21,7 +21,7 @@ def test_complaints_and_blocked_accounts_reach_the_minutes_without_names(tmp_pat
 
         desk = prepare_meeting(site.desk)
         assert "nobody can be added once the vote has opened" in desk.text
-        desk.fill(small="publish").press(SUBMIT)
+        desk.press(SUBMIT)
         assert "Add to the roll" in site.look().step("missing-voter/").text
         folder, accounts = desk.office.folder, list(Account.objects.all())
 

@@ -55,10 +55,10 @@ def test_review_and_check_list_warn_of_a_box_too_large_to_fetch(site: Site, monk
 
 
 @pytest.mark.e2e
-def test_stale_review_does_not_overwrite_the_invitation(site: Site) -> None:
+def test_stale_pages_neither_overwrite_nor_submit_the_invitation(site: Site) -> None:
     desk = prepare_meeting(site.desk)
-    stale = desk.response
+    stale = {SUBMIT: desk.response, "Save and continue": desk.step("invitation/").response}
     desk.fill(subject="Newer").press("Update the preview")
-    for button in ("Update the preview", SUBMIT):
-        assert "changed in another tab" in desk._show(stale).press(button).alert
-    assert desk.step("review/").field("subject")["value"] == "Newer"
+    for button, page in stale.items():
+        assert "in another tab" in desk._show(page).press(button).alert
+    assert desk.step("invitation/").field("subject")["value"] == "Newer"

@@ -222,7 +222,7 @@ def test_saving_a_form_redirects_to_first_unfinished_step(at: Laptop) -> None:
     assert at.field("grace")["value"] == "20"
     at.save({"opens_day": "2099-01-04", "closes_day": "2099-01-04", "zone": "Asia/Tokyo"})
     assert at.read(b"Nom;Mail\nA;a@example.org\n").press("Continue").path.endswith("/review/")
-    assert "What if very few people vote?" in at.text
+    assert "If very few vote Publish the result anyway" in at.text
     assert "Ready for the committee" in at.press("This is correct").text
     assert at.step("hours/").field("zone").select_one("[selected]")["value"] == "Asia/Tokyo"
 

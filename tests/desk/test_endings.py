@@ -29,9 +29,9 @@ def scheduled(tmp_path_factory: pytest.TempPathFactory, tmp_path: Path) -> Itera
             draft = desk.office.draft
             half = draft.contests[0].replace(quorum=Threshold.make(numerator=1, denominator=2))
             desk.office.revise(draft.replace(contests=[half]))
-            desk.step("hours/").save({"checking": "15", "early_closing": True})
-            assert "You then have 15 minutes" in desk.text  # the invitation's preview
-            desk.press(SUBMIT)
+            desk.step("hours/").save({"early_closing": True}).choose(checking="15")
+            assert "You then have 15 minutes" in desk.step("invitation/").text  # its preview
+            desk.step("review/").press(SUBMIT)
             deal_key(bureau := Bureau(desk.office.folder, folder / "bureau"))
             bureau.sign_all()
             site.tick()
@@ -174,7 +174,7 @@ def test_draft_with_a_key_can_be_given_up(site: Site, tmp_path: Path) -> None:
 @pytest.mark.e2e
 def test_receipt_announces_the_checking_period(site: Site, tmp_path: Path) -> None:
     desk = prepare_meeting(site.desk, BUREAU | {"key_holder": "laptop"})
-    desk.step("hours/").save({"checking": "1440"}).fill(sign_in="link").press(SUBMIT)
+    desk.choose(checking="1440", sign_in="link").press(SUBMIT)
     deal_key(bureau := Bureau(desk.office.folder, tmp_path / "bureau"))
     bureau.sign_all()
     site.move_to(OPENS)

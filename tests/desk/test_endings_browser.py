@@ -208,7 +208,6 @@ def test_cancelled_vote_is_held_again_and_closed_early_with_no_ballot(
     }.items():
         page.fill(f"#{field}", value)
     organiser.press(page.locator("main form button.button"))
-    page.check("[name=small][value=publish]")
     organiser.press(page.locator("main form button.button:not(.second):visible").last)
     wait_for_stage(page, "scheduled")
     address = return_at(site, OPENS + 4 * HOUR, "voting")

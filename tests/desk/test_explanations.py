@@ -78,17 +78,19 @@ def test_late_candidate_gets_age_rank_without_reentering_birth_dates(at: Laptop)
 
 @pytest.mark.e2e
 @pytest.mark.parametrize("begun_as_trial", [False, True])
-def test_real_election_review_requires_choosing_whether_to_publish_low_turnout_results(
+def test_real_election_requires_choosing_whether_to_publish_low_turnout_results(
     at: Laptop, begun_as_trial: bool
 ) -> None:
     at.begin("referendum", trial=begun_as_trial).save({"b0-motions": "Oui ?"})
     at.save({"opens_day": "2099-01-04", "closes_day": "2099-01-04"})
     at.read(b"Nom;Mail\nA;a@example.org\n").press("Continue").name_the_bureau()
-    if begun_as_trial:
-        at.press("This is correct").step("name/").fill(trial=False).press("Save")
+    if begun_as_trial:  # an answer for a test does not count, so the review asks again
+        at.press("This is correct").step("name/").fill(trial=False).press("Save").press("This is correct")
     assert not at.page.select("[name=small][checked]")
-    assert "Choose what happens" in at.press("This is correct").alert
-    at.fill(small="publish").press("This is correct").step("review/")
+    assert "Choose what happens" in at.alert
+    at.fill(small="publish").press("This is correct" if begun_as_trial else "Save and continue")
+    assert not at.step("review/").page.select("[name=small]")
+    at.step("bureau/")
     assert at.page.select_one("[name=small][checked]")["value"] == "publish"
 
 

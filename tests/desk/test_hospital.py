@@ -16,7 +16,6 @@ from desk.test_hosted_election import site  # noqa: F401
 from evote import BallotBox, Choice, encrypt_ballot
 from evote.manifest.hospital_election_drafts import hospital_draft
 from evote.office.setup.eligibility_rules import EligibilityRules
-from support import hospital_desk
 from support.desk_client import NOW, Laptop
 from support.desk_data import text_of_pdf
 from support.django_in_process import site_environment
@@ -165,19 +164,17 @@ def test_civil_service_election_starts_from_its_own_table(site: Site) -> None:
         ["CSA, Tous les agents"],
     ]
 
-    assert "from 4 to" in name_bureau(desk.step("bureau/"), count=5).alert
+    assert not desk.step("bureau/").page.select("[name=ballot_audit][checked]")
+    assert "cannot test that their device encrypts" in desk.text
+    assert "Choose whether voters are offered" in desk.save().alert
+    assert "from 4 to" in name_bureau(desk, count=5).alert
     policy = name_bureau(desk).office.draft.policy
     assert [(group.threshold, group.size) for group in policy.groups] == [(1, 2), (2, 4)]
     assert "delegates-two-thirds" in policy.shape_rules
 
     assert not desk.page.find(string=re.compile("Witnesses are advised")).parent.a  # no page adds them
     assert desk.office.draft.ballot_audit is False
-    assert not desk.page.select("[name=ballot_audit][checked]")
-    assert "cannot test that their device encrypts" in desk.text
-    assert (
-        "Choose whether voters are offered" in desk.fill(small="publish").press("Submit the election").alert
-    )
-    assert desk.fill(ballot_audit="on").press("Update the preview").office.draft.ballot_audit is None
+    assert desk.choose(ballot_audit="on").office.draft.ballot_audit is None
 
 
 @pytest.fixture
@@ -202,7 +199,7 @@ def test_hospital_election_goes_from_the_example_files_to_destroyed_shares(
 
     read_electors(desk.save(HOURS))
     assert all(words in desk.text for words in ("CSN, Médecine (Hospitalo-universitaires)", "Disponibilité"))
-    hospital_desk.submit(name_bureau(desk.press("Continue")))
+    name_bureau(desk.press("Continue")).press("Submit the election")
     bureau = Bureau(desk.office.folder, tmp_path / "bureau")
     bureau.join()
     bureau.sign_all(*TRUSTEES)

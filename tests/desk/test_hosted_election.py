@@ -51,6 +51,7 @@ MEMBERS = "Licence;Nom;Mail\n" + "".join(
     f"{number};M{number};m{number}@example.org\n" for number in range(1, 8)
 )
 SUBMIT = "Submit the election"
+PUBLISH = {"small": "publish"}
 TWO_LISTS = {
     "b0-0-seats": 1,
     "b0-0-0-name": "Avenir",
@@ -72,7 +73,7 @@ def prepare_meeting(desk: Desk, bureau: dict[str, object] | None = None, **first
     desk.save(
         {"b0-motions": "Comptes ?", "b0-1-title": "Comité", "b0-1-lines": "Ada Roy\nBo Duc", "b0-1-seats": 1}
     )
-    return desk.save(HOURS).read(MEMBERS.encode()).save(bureau or {"key_holder": "server"})
+    return desk.save(HOURS).read(MEMBERS.encode()).save(PUBLISH | (bureau or {"key_holder": "server"}))
 
 
 def prepare_lists(desk: Desk, bureau: dict[str, object], **first: object) -> Desk:
@@ -81,7 +82,7 @@ def prepare_lists(desk: Desk, bureau: dict[str, object], **first: object) -> Des
         .save(TWO_LISTS)
         .save(HOURS)
         .read(MEMBERS.encode())
-        .save(bureau)
+        .save(PUBLISH | bureau)
     )
 
 
@@ -107,7 +108,7 @@ def sealed(tmp_path_factory: pytest.TempPathFactory, tmp_path: Path) -> Iterator
 
     def build(folder: Path) -> None:
         with hosting(folder) as site:
-            prepare_meeting(site.desk).fill(invite=False).press(SUBMIT)
+            prepare_meeting(site.desk).word_invitation(invite=False).press(SUBMIT)
             site.tick()
 
     shutil.copytree(built_once(tmp_path_factory, "hosted-meeting", build), tmp_path / "site")
@@ -248,7 +249,7 @@ def test_real_election_records_order_of_lists_on_review_and_opens_meeting_early(
     assert "The key meeting is open." in next_step(desk)
     assert "To open the box: 2 of the 3 trustees." in desk.step("review/").text
     assert "once the key meeting has opened" in desk.step("name/").save({"trial": True}).alert
-    desk.step("review/").fill({"small": "publish", "lot-0-0": "Ensemble", "lot-0-1": "Ensemble"})
+    desk.step("review/").fill({"lot-0-0": "Ensemble", "lot-0-1": "Ensemble"})
     assert "each name once" in desk.press(SUBMIT).alert
     desk.fill({"lot-0-1": "Avenir", "witnesses": "Anne; Paul"}).press(SUBMIT)
     ((question,),) = (contest.questions for contest in desk.office.draft.contests)

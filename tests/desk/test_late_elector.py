@@ -34,7 +34,7 @@ def site(tmp_path_factory: pytest.TempPathFactory, tmp_path: Path) -> Iterator[S
             desk = prepare_lists(site.desk, BUREAU | {"key_holder": "laptop"})
             desk.office.allow_proxies(1)
             desk.office.add_proxy("1", "2")
-            desk.step("review/").fill(invite=False).press(SUBMIT)
+            desk.word_invitation(invite=False).press(SUBMIT)
             deal_key(bureau := Bureau(desk.office.folder, root))
             bureau.sign_all()
             site.tick()
@@ -180,7 +180,8 @@ def test_server_seals_at_once_with_rules_weights_and_assigned_numbers(tmp_path: 
             DeskElection(desk.office.folder), b"Position;Scrutins\nparti;aucun\nactif;tous"
         )
         desk.read(f"Nom;Mail;Poids;Position\n{rows}Ex;;2;parti".encode()).post("electors/", weighted="")
-        desk.press("Continue").save({"key_holder": "server"}).fill(invite=False, small=small).press(SUBMIT)
+        desk.press("Continue").save({"key_holder": "server", "small": small})
+        desk.word_invitation(invite=False).press(SUBMIT)
         site.tick()
         row = {"name": "Noël", "weight": "5", "position": "actif", "postal_street": "3 rue A"}
         row |= {"phone": "639 980 001", "postal_country": "Espagne"}

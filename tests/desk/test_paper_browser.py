@@ -79,9 +79,9 @@ def prepare(site: BrowserSite, *, paper: bool) -> None:
     )
     form._drop(("electors.csv", f"Matricule;Nom;E-mail\n{rows}".encode()))
     form._name_trustees()
-    form._save("bureau")
     if not paper:
         page.check("[name=small][value=publish]")
+    form._save("bureau")
     form._save("review")
 
 

@@ -56,7 +56,7 @@ def submit(desk: Desk, bureau: dict[str, object], **hours: object) -> None:
     desk.begin("lists", "Conseil").save(TWO_LISTS).save(HOURS | PAPER | hours).read(MEMBERS.encode()).save(
         bureau
     )
-    desk.fill(invite=False).press(SUBMIT)
+    desk.word_invitation(invite=False).press(SUBMIT)
 
 
 def vote_online(site: Site) -> None:
@@ -165,8 +165,8 @@ def test_with_server_held_key_organiser_prints_corrects_and_confirms(counting: S
     assert CORRECT not in desk.step().text
 
 
-def with_trustees(site: Site, folder: Path, **hours: object) -> Bureau:
-    submit(site.desk, BUREAU | {"key_holder": "laptop"}, **hours)
+def with_trustees(site: Site, folder: Path, checking: str = "", **hours: object) -> Bureau:
+    submit(site.desk, BUREAU | {"key_holder": "laptop", "checking": checking}, **hours)
     deal_key(bureau := Bureau(site.desk.office.folder, folder))
     bureau.sign_all()
     vote_online(site)

@@ -81,7 +81,7 @@ def test_voters_read_the_paper_hours_in_force_and_are_not_said_to_abstain(site: 
     desk = prepare_meeting(site.desk).step("hours/").save(PAPER)
     assert "eight hours" not in desk.text
     assert not missing_notices(desk.text)
-    desk.fill(sign_in="link").press(SUBMIT)
+    desk.choose(sign_in="link").press(SUBMIT)
     site.tick()
     invitation = mails_to("m1@example.org")[0]
     assert not missing_notices(invitation)
@@ -151,7 +151,7 @@ def test_changed_paper_hours_renew_the_invitations_and_reach_letters_and_reminde
 def test_postal_deadline_follows_an_extension_that_trustees_sign(site: Site, tmp_path: Path) -> None:
     desk = prepare_meeting(site.desk, BUREAU | {"key_holder": "laptop"})
     desk.step("hours/").save(PAPER | {"paper_station": False, "paper_opens_day": ""})
-    desk.fill(sign_in="link").press(SUBMIT)
+    desk.choose(sign_in="link").press(SUBMIT)
     deal_key(bureau := Bureau(desk.office.folder, tmp_path / "bureau"))
     bureau.sign_all()
     site.return_at(OPENS).fill({"extend-reason": "Outage", "closes_day": "2030-03-27"})

@@ -246,11 +246,9 @@ def chosen(at: Laptop) -> str:
 @pytest.mark.e2e
 def test_option_to_withhold_low_turnout_results_requires_ten_voters_on_roll(at: Laptop) -> None:
     office = at.open("meeting", QUESTION_TEMPLATES["referendum"](NOW))
-    assert chosen(at.step("electors/").read(roll(*9 * [1])).press("Continue")) == "publish"
-    assert "could never have a result" in at.fill(small="withhold").press("This is correct").alert
-    at.step("electors/").read(roll(*10 * [1])).press("Continue").fill(small="withhold").press(
-        "This is correct"
-    )
+    assert chosen(at.step("electors/").read(roll(*9 * [1])).press("Continue").step("bureau/")) == "publish"
+    assert "could never have a result" in at.choose(small="withhold").alert
+    at.step("electors/").read(roll(*10 * [1])).press("Continue").choose(small="withhold")
     assert not office.draft.contests[0].accept_small
 
 

@@ -90,13 +90,13 @@ def test_hours_set_grace_checking_and_early_closing_where_they_are_permitted(sit
     desk = prepare_meeting(site.desk, BUREAU)
     draft = desk.office.draft
     assert (draft.checking_minutes, draft.early_closing, draft.publication.times) == (None, None, ())
+    assert "from 0 to 30" in desk.step("hours/").save({"grace": "31", "early_closing": True}).alert
     assert (
-        "from 0 to 30"
-        in desk.step("hours/").save({"grace": "31", "checking": "1440", "early_closing": True}).alert
+        "after 24 hours of checking. The vote may be closed early."
+        in desk.save({"grace": "0"}).choose(checking="1440").text
     )
-    assert "after 24 hours of checking. The vote may be closed early." in desk.save({"grace": "0"}).text
     assert desk.office.draft.timetable.grace_ends == CLOSES
-    assert "no checking period" in desk.step("bureau/").save({"key_holder": "server"}).text
+    assert desk.choose(key_holder="server").office.draft.checking_minutes is None
     assert desk.office.draft.checking_minutes is None
     assert "When are votes counted?" not in desk.step("hours/").text
 

@@ -32,7 +32,7 @@ def hold_meeting(site: Site, small: str, ballot: dict[str, object], vote: str = 
     if "b0-1-title" not in ballot:
         site.desk.press("Remove this from the ballot")
     site.desk.save(ballot).save(HOURS).read(MEMBERS.encode())
-    site.desk.save({"key_holder": "server"}).fill(small=small, invite=False).press(SUBMIT)
+    site.desk.save({"key_holder": "server", "small": small}).word_invitation(invite=False).press(SUBMIT)
     assert not site.desk.alert
     site.tick()
     site.move_to(OPENS)

@@ -63,9 +63,9 @@ def test_link_opens_the_only_ballot_until_it_is_replaced(
     from voting_site.accounts.models import Account
 
     desk = prepare_meeting(site.desk)
-    assert "Whoever gets the link can vote" in desk.text
-    preview = desk.fill(sign_in="link", ballot_audit="off").press("Update the preview").page.pre.text
-    desk.press(SUBMIT)
+    assert "Whoever gets the link can vote" in desk.step("bureau/").text
+    preview = desk.choose(sign_in="link").step("invitation/").page.pre.text
+    desk.step("review/").press(SUBMIT)
     manifest = site.look().office.election.manifest
     assert (manifest.sign_in, manifest.ballot_audit) == ("link", False)
     assert "The personal link alone" in desk.text
@@ -136,9 +136,10 @@ def test_works_council_is_not_offered_the_link_and_is_refused_it(site: Site) -> 
     substitutes = {name.replace("b0", "b1"): value for name, value in full.items()}
     site.desk.begin("works-council").save(full | substitutes).save(HOURS).read(MEMBERS.encode())
     site.desk.step("bureau/").save(BUREAU)
-    assert "Can voters test their device?" in site.desk.step("review/").text
+    assert "Offer the ballot audit" in site.desk.step("bureau/").text
     assert not site.desk.page.select("[name=sign_in]")
-    assert "a link alone cannot" in site.desk.post("review/", sign_in="link").alert
+    site.desk.field("stores_shares").attrs |= {"name": "sign_in", "value": "link", "checked": ""}
+    assert "a link alone cannot" in site.desk.save().alert
     assert site.desk.office.draft.sign_in is None
 
 
@@ -147,7 +148,7 @@ def test_reminder_repeats_the_link_without_a_trace_and_proxies_keep_the_list(sit
     from voting_site.accounts.models import Account
 
     desk = prepare_meeting(site.desk).step("proxies/").fill(limit=2).press("Save the limit")
-    desk.read(b"Giver;Holder\n2;1\n").follow("Back to the review").fill(sign_in="link").press(SUBMIT)
+    desk.read(b"Giver;Holder\n2;1\n").follow("Back to the review").choose(sign_in="link").press(SUBMIT)
     site.tick()
     site.return_at(OPENS)
     link, stored = last_link("m3"), list(Account.objects.values())
@@ -169,7 +170,7 @@ def test_link_stays_revoked_when_an_imported_address_changes_back(site: Site) ->
     from voting_site.office.account_import import stored_fields, sync_accounts
     from voting_site.votes import find_vote, using_vote
 
-    prepare_meeting(site.desk).fill(sign_in="link").press(SUBMIT)
+    prepare_meeting(site.desk).choose(sign_in="link").press(SUBMIT)
     site.tick()
     link, row = last_link("m1"), stored_fields(Account.objects.get(user__last_name="M1").user)
     for mailbox in ("new", "m1"):
@@ -183,9 +184,9 @@ def test_link_stays_revoked_when_an_imported_address_changes_back(site: Site) ->
 @pytest.mark.e2e
 def test_resealing_with_the_other_sign_in_invites_again(site: Site) -> None:
     desk = prepare_meeting(site.desk).press(SUBMIT)
-    for way, fragment in (("link", "#key="), ("code", "#id=")):
-        site.look().press("Return to preparation").step("review/")
-        desk.fill(sign_in=way, reason="Another sign-in").press(SUBMIT)
+    for way, fragment in ((True, "#key="), (False, "#id=")):
+        site.look().press("Return to preparation").choose(sign_in=way)
+        desk.fill(reason="Another sign-in").press(SUBMIT)
         site.tick()
         assert fragment in last_link("m1")
     assert visit(site, "sign-in/link/").path == "/e/club/sign-in/"
@@ -193,7 +194,7 @@ def test_resealing_with_the_other_sign_in_invites_again(site: Site) -> None:
 
 @pytest.mark.e2e
 def test_rehearsal_and_letter_have_links_that_work_only_in_their_vote(site: Site) -> None:
-    desk = without_numbers(site).fill(sign_in="link").press("Update the preview").press("Start a rehearsal")
+    desk = without_numbers(site).choose(sign_in="link").press("Start a rehearsal")
     made_up = desk.page.select_one("#trial a")["href"]
     assert "Confirm my vote" in redeem(site, made_up).text
     desk.step("review/").press(SUBMIT)
@@ -227,7 +228,7 @@ def test_letter_of_an_earlier_release_still_needs_the_number_given_apart(site: S
 def test_link_by_text_message_signs_in_and_the_voting_code_is_still_asked_for(site: Site) -> None:
     roll = "Licence;Nom;Portable\n" + "".join(f"{row};M{row};063998000{row}\n" for row in range(1, 8))
     desk = prepare_lists(site.desk, {"key_holder": "server"}).step("electors/").read(roll.encode())
-    give_keys(desk, issuer_of(desk)).step("review/").fill(sign_in="link").press(SUBMIT)
+    give_keys(desk, issuer_of(desk)).choose(sign_in="link").press(SUBMIT)
     site.tick()
     (invitation,) = (text for phone, text in texts if phone.endswith("0001"))
     assert all(words in invitation for words in ("Do not forward it", "need the voting code"))
@@ -241,8 +242,8 @@ def test_link_by_text_message_signs_in_and_the_voting_code_is_still_asked_for(si
 @pytest.mark.e2e
 def test_server_held_vote_names_no_committee(site: Site) -> None:
     desk = prepare_meeting(site.desk)
-    assert "committee" not in desk.page.find(id="ballot_audit").text
-    desk.fill(sign_in="link").press(SUBMIT)
+    assert "committee" not in desk.text
+    desk.choose(sign_in="link").press(SUBMIT)
     site.tick()
     site.return_at(OPENS)
     pages = [visit(site, path) for path in ("", "advice/", "proof/", "results/")]

@@ -87,8 +87,6 @@ def test_tie_ends_in_a_result_that_voters_can_read(
         press(page.locator("form[action$='/second-round/'] button"))
         expect(page.locator("#b0-0-lines")).to_have_value("Ada Roy\nBo Duc")
         for _page in ("ballots", "hours", "review"):
-            if (small := page.locator("[name=small][value=publish]")).count():
-                small.check()
             press(page.locator("main form button.button:not(.second):visible").last)
         expect(page.locator("#next")).to_be_visible()
         return_at(site, vote(site, "ada-roy", "bo-duc"), "tie")

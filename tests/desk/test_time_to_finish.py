@@ -24,7 +24,7 @@ def submit_meeting(site: Site, bureau: dict[str, object] | None = None) -> None:
     """Submit a meeting that may close early, with sign-in by link. Voter 1 holds the proxies of 2 and 3."""
     desk = prepare_meeting(site.desk, bureau).step("hours/").save({"early_closing": True})
     desk.step("proxies/").fill(limit=2).press("Save the limit")
-    desk.read(b"Giver;Holder\n2;1\n3;1\n").follow("Back to the review").fill(sign_in="link").press(SUBMIT)
+    desk.read(b"Giver;Holder\n2;1\n3;1\n").follow("Back to the review").choose(sign_in="link").press(SUBMIT)
 
 
 def keep_links(folder: Path) -> None:

@@ -27,10 +27,10 @@ def test_offered_languages_reach_invitations_letters_and_pages(tmp_path: Path) -
         desk = prepare_meeting(site.desk).step("electors/").read(ROLL.encode())
         assert "is used instead: Klingon." in desk.step("electors/").text
         assert ("“Langue” as Language" in desk.text, "were ignored" in desk.text) == (True, False)
-        assert desk.step("review/").page.select("[name^=offer-][checked]") == []
+        assert desk.step("invitation/").page.select("[name^=offer-][checked]") == []
         desk.fill({"offer-de": True, "invitation_language": "nl"}).press("Update the preview")
         assert "Uw persoonlijke link" in desk.page.pre.text
-        desk.press(SUBMIT)
+        desk.save().press(SUBMIT)
         site.look()
         invitations = [mails_to(f"m{row}@example.org")[0] for row in range(1, 6)]
         links = [re.search(r"(?m)^(\w+) .* (https://\S+)#", text) for text in invitations]

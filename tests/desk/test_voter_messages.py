@@ -34,15 +34,12 @@ def received(site: Site, subject: str) -> dict[str, str]:
     return dict(found)
 
 
-def test_review_requires_a_contact_and_previews_the_invitation_that_is_sent(site: Site) -> None:
-    desk = prepare_meeting(site.desk)
+def test_invitation_page_requires_a_contact_and_previews_what_is_sent(site: Site) -> None:
+    desk = prepare_meeting(site.desk).step("invitation/")
     assert "[Test] Vote: Club" in desk.text
     assert desk.page.find(id="support_email")["value"] == "organiser@ateliers.example"
-    assert "voters can reach you" in desk.fill(support_email="").press(SUBMIT).alert
-    assert (
-        "2,000 characters"
-        in desk.fill(support_email="help@club.example", text="x" * 2001).press(SUBMIT).alert
-    )
+    assert "voters can reach you" in desk.save({"support_email": ""}).alert
+    assert "2,000 characters" in desk.save({"support_email": "help@club.example", "text": "x" * 2001}).alert
     preview = desk.fill(text="Dear <b>member").press("Update the preview").page.pre.text
     greeting, sentence, link, own, sign_in, topics = preview.replace("\u00a0", " ").split("\n\n")[1:7]
     assert (greeting, own, topics) == ("For …", "Dear <b>member", "What is voted on:\n- Comptes ?\n- Comité")
@@ -63,7 +60,7 @@ def test_review_requires_a_contact_and_previews_the_invitation_that_is_sent(site
 
 
 def test_real_election_is_not_called_a_test(site: Site) -> None:
-    desk = prepare_meeting(site.desk, trial=False).press("Update the preview")
+    desk = prepare_meeting(site.desk, trial=False).step("invitation/")
     assert "Preview Vote: Club For" in desk.text
     assert "Choose what happens" not in desk.text  # a preview does not ask for the review's other answers
 

@@ -30,7 +30,7 @@ def stack() -> Iterator[ExitStack]:
 
 def open_vote(organiser: Organiser, **choices: str) -> NewServer:
     def choose(page: str) -> None:
-        for name, value in choices.items() if page == "review" else ():
+        for name, value in choices.items() if page == "bureau" else ():
             organiser.page.locator(f"[name={name}][value={value}]").check()
 
     replace(organiser.prepare, seen=choose).general_meeting()
@@ -65,7 +65,7 @@ def verify_accessible(page: Page, axe: Path) -> None:
 def test_link_alone_takes_one_email_and_two_screens(
     stack: ExitStack, browser: Browser, tmp_path: Path, axe: Path
 ) -> None:
-    server = open_vote(Organiser(stack, browser, tmp_path), sign_in="link", ballot_audit="off")
+    server = open_vote(Organiser(stack, browser, tmp_path), sign_in="link")
     person = Person(stack.enter_context(browser.new_context(**BROWSER)), None, "anna", "en")
     screens, link = Screens(person.page), link_of(server, "1001")
     person.page.goto(link)

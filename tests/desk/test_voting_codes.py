@@ -222,7 +222,12 @@ def test_rehearsal_and_copy_have_neither_the_issuer_nor_the_origin(site: Site) -
 
 
 def test_late_elector_needs_a_key_and_withdrawal_restores_the_seal(site: Site, tmp_path: Path) -> None:
-    desk = site.desk.step("bureau/").save(BUREAU | {"key_holder": "laptop"}).fill(invite=False).press(SUBMIT)
+    desk = (
+        site.desk.step("bureau/")
+        .save(BUREAU | {"key_holder": "laptop"})
+        .word_invitation(invite=False)
+        .press(SUBMIT)
+    )
     deal_key(bureau := Bureau(desk.office.folder, tmp_path))
     bureau.sign_all()
     give_notes(site.look(), issuer_of(desk).replace("1"))

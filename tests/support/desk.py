@@ -165,10 +165,9 @@ class Organiser(Person):
         self.ballots(kind)
         self.hours(minutes)
         self.electors(kind)
+        self.tick("publish")
         self.bureau()
         self.look("review")
-        if real:
-            self.tick("publish")
         self.press("This is correct")
 
     def name(self, kind: str, *, real: bool = False) -> None:

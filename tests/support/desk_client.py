@@ -88,6 +88,14 @@ class Desk(Tab):
     def save(self, values: dict[str, object] | None = None) -> Self:
         return self.fill(values).press(SAVE)
 
+    def choose(self, **options: object) -> Self:
+        """Change what is asked with the key, such as the sign-in, and return to the review."""
+        return self.step("bureau/").save(options)
+
+    def word_invitation(self, **fields: object) -> Self:
+        """Change the page of the invitation, and return to the review."""
+        return self.step("invitation/").save(fields)
+
     def read(self, table: File | bytes) -> Self:
         return self.fill(table=("table.csv", table) if isinstance(table, bytes) else table).press(
             "Read the file"

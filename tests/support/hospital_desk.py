@@ -27,20 +27,15 @@ def read_electors(desk: Desk, personnel: bytes | None = None) -> Desk:
 
 
 def name_bureau(desk: Desk, count: int = 6) -> Desk:
-    """Type the names in the preset lines; on a server, the trustees use their browsers."""
+    """Type the names in the preset lines, and decline the audit; on a server, the trustees use their browsers."""
     fields: dict[str, object] = {f"name-{row}": name for row, name in enumerate([*TRUSTEES.values()][:count])}
     if not isinstance(desk, Laptop):
         fields |= {f"email-{row}": f"{trustee}@home.example" for row, trustee in enumerate(TRUSTEES)}
         fields["key_holder"] = "trustees"
-    return desk.save(fields)
+    return desk.save(fields | {"small": "publish", "ballot_audit": "off"})
 
 
 def prepare(desk: Desk, personnel: bytes | None = None, title: str = "Praticiens") -> Desk:
     """Go from the template to the review of a test election, which has the hours of `hosted_desk`."""
     read_candidates(desk.begin("hospital", title)).press("Continue").save(HOURS)
     return name_bureau(read_electors(desk, personnel).press("Continue"))
-
-
-def submit(desk: Desk, **more: object) -> Desk:
-    """Decline the audit on a server's review, and submit."""
-    return desk.fill({"ballot_audit": "off"} | more).press("Submit the election")

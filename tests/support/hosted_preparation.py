@@ -62,7 +62,7 @@ class Preparation:
             self._name_trustees()
         else:
             self.page.locator("[name=key_holder][value=server]").check()
-        self._save("bureau")
+        self._save_key()
         if proxies:
             self.page.locator("a[href$='/proxies/']").click()
             self._fill({"limit": "2"})
@@ -84,7 +84,7 @@ class Preparation:
         self._save("ballots")
         self._hours_and_electors()
         self._name_trustees()
-        self._save("bureau")
+        self._save_key()
         if self.real:
             self.page.locator("#lot-0-0").select_option("Ensemble")
             self.page.locator("#lot-0-1").select_option("Avenir")
@@ -133,8 +133,11 @@ class Preparation:
         self.seen("electors")
         self._drop(("électeurs.csv", f"Matricule;Nom;Prénom;E-mail\n{''.join(rows)}".encode()))
 
-    def _submit(self) -> None:
+    def _save_key(self) -> None:
         self.page.locator("[name=small][value=publish]").check()
+        self._save("bureau")
+
+    def _submit(self) -> None:
         self._save("review")
         expect(self.page.locator("#next")).to_be_visible()
 

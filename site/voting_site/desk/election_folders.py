@@ -46,7 +46,7 @@ CLOSING_FILE: Final = "closing.json"
 """Names the organiser who closes the file, from before the first voter's data is erased until after the last."""
 STATION_FOLDER: Final = "station"
 """Holds the desk's own files in a copy that was joined by a link, which has no private folder."""
-CARRIED_NOTES: Final = (
+_CARRIED_NOTES: Final = (
     "example",
     "zone",
     "organiser",
@@ -60,7 +60,6 @@ CARRIED_NOTES: Final = (
     "own_copy",
     "language",
 )
-"""The fields of `DeskNotes` that a second round or a copy keeps."""
 _MAX_JSON_BYTES: Final = 256 << 20
 
 
@@ -84,14 +83,17 @@ class DeskNotes:
         stores_shares: Whether the server keeps the trustees' encrypted share files (RMT-7).
         own_copy: Whether the next key meeting is opened for trustees who use their own copy of the page (RMT-27).
         invites_voters: Whether the invitations start when the election first goes online.
+        holds_invitations: Whether the organiser has said that they must not.
         invitation_subject: The organiser's own, as is `invitation_text`, until then.
         support_email: Where voters write for help; empty for the site's address.
         language: The language of the messages that the site sends by itself.
         voter_languages: Those offered besides French and English.
-        invitation_language: That of the mailings to voters, empty until both are chosen on the review.
+        invitation_language: That of the mailings to voters, empty until both are chosen or the election is submitted.
         seal_notice: Identifies a submission whose seal the trustees are asked by email to sign.
         without_account: At the last submission, how many electors had no row in the desk's table, and out of how many.
         announced_ending: "cancelled" or "abandoned", once the messages that say so are queued.
+        accepts_small_counts: Whether the organiser has chosen to publish a real result however few people vote.
+        simple_revision: Identifies the draft as the page of a simple vote last saved it.
         may_keep_key: Whether the open key meeting may be called off, because the present key is held as chosen.
     """
 
@@ -121,6 +123,9 @@ class DeskNotes:
     invitation_language: str = ""
     announced_ending: str = ""
     without_account: list[int] = field(default_factory=list)
+    holds_invitations: bool = False
+    accepts_small_counts: bool = False
+    simple_revision: str = ""
 
     @property
     def chosen_languages(self) -> list[str] | None:
@@ -268,6 +273,21 @@ class DeskElection:
     def update_notes(self, **changes: Any) -> None:
         """Change and save some fields of the admin app's metadata about the election."""
         write_json(self.desk_path("notes.json"), asdict(replace(self.notes, **changes)))
+
+    @property
+    def accepts_small_counts(self) -> bool:
+        """Whether the organiser chose to publish results however few vote, or confirmed a review that said so."""
+        notes, election = self.notes, self.election
+        is_confirmed = election.mode == "REAL" and not election.paper and "review" not in notes.to_do
+        publishes = all(contest.accept_small for contest in election.contests)
+        return notes.accepts_small_counts or (is_confirmed and publishes)
+
+    @property
+    def carried_notes(self) -> dict[str, Any]:
+        """The notes that a second round or a copy keeps."""
+        notes = self.notes
+        kept = {name: getattr(notes, name) for name in _CARRIED_NOTES}
+        return kept | {"accepts_small_counts": self.accepts_small_counts}
 
     def holds_samples(self, step: str) -> bool:
         """Tell whether a setup step still has a template's sample values, which its form must not show."""

@@ -80,9 +80,9 @@ def _hospital_draft(opens: int) -> Draft:
 
 
 def _for_civil_service(draft: Draft) -> Draft:
-    """Give a draft the civil service's bureau, and the values that make the review ask its two questions."""
+    """Give a draft the civil service's bureau, and the value that makes the desk ask about small counts."""
     contests = [contest.replace(accept_small=True) for contest in draft.contests]
-    return draft.replace(policy=sample_key_policy(), contests=contests, ballot_audit=False)
+    return draft.replace(policy=sample_key_policy(), contests=contests)
 
 
 TEMPLATES: Final = {
@@ -194,6 +194,7 @@ def first_draft(example: ElectionTemplate, title: str, *, real: bool) -> Draft:
         origin=new_origin(title),
         regime=example.regime,
         round=1,
+        ballot_audit=False,
         mode="REAL" if real else "TEST",
         parameters=DEFAULT_PARAMETERS if real else parameters_for_tests(),
     )

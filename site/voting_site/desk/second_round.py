@@ -14,7 +14,7 @@ from evote.frontend.text import QuestionResult, is_undecided, read_contest_resul
 from evote.manifest import regime_of
 from evote.web._hosting.result_publishing import is_published
 from voting_site.desk import birth_dates
-from voting_site.desk.election_folders import CARRIED_NOTES, DeskElection, free_folder, list_elections
+from voting_site.desk.election_folders import DeskElection, free_folder, list_elections
 from voting_site.desk.roll import voter_import
 
 
@@ -123,5 +123,4 @@ def discard_spent_birth_dates(desk_election: DeskElection) -> None:
 def _carry_over(first: DeskElection, second: DeskElection) -> None:
     voter_import.carry_over(first, second)
     birth_dates.keep(second, birth_dates.kept(first))
-    notes = first.notes
-    second.update_notes(id=secrets.token_hex(16), **{name: getattr(notes, name) for name in CARRIED_NOTES})
+    second.update_notes(id=secrets.token_hex(16), **first.carried_notes)

@@ -88,7 +88,7 @@ class Vote:
         else:
             desk.save({"key_holder": "server"})
         before_submitting()
-        desk.step("review/").fill(sign_in="link").press("Submit the election")
+        desk.choose(sign_in="link").press("Submit the election")
         assert "/review/" not in desk.path, desk.text
         self._wait_for_stage("scheduled", "voting")
         self.election = RecordFolder(self.folder / "record").election()

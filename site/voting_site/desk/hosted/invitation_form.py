@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The invitation on an election's review: the organiser's own subject and text, and a preview of the email."""
+"""The invitation of a draft: the organiser's own subject and text, and a preview of the email."""
 
 from __future__ import annotations
 
@@ -34,7 +34,7 @@ def bound_form(status: ElectionStatus, typed: Mapping[str, Any]) -> MailingForm:
     return form
 
 
-def preview(status: ElectionStatus, form: MailingForm, support_email: str, typed: Mapping[str, Any]) -> Route:
+def preview(status: ElectionStatus, form: MailingForm, support_email: str) -> Route:
     """Return the email as a voter will get it."""
     vote = Vote(
         (status.vote or status.desk_election).name,
@@ -45,7 +45,7 @@ def preview(status: ElectionStatus, form: MailingForm, support_email: str, typed
     )
     with using_vote(vote):
         return wording.invitation_preview(
-            form.mailing, voter_options.chosen(status.desk_election.office.draft, typed)
+            form.mailing, voter_options.permitted(status.desk_election.office.draft)
         )
 
 

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The languages that an election offers its voters: chosen on the review, changed on the overview."""
+"""The languages that an election offers its voters: chosen with the invitation, changed on the overview."""
 
 from __future__ import annotations
 
@@ -50,7 +50,15 @@ def save(status: ElectionStatus, form: Mapping[str, Any]) -> None:
     """Save the choice. It is not sealed, and takes effect at once."""
     if _FIELD not in form:
         return
-    offered, chosen = _offered(status, form), invitation_language(status, form)
+    _save(status, _offered(status, form), invitation_language(status, form))
+
+
+def save_defaults(status: ElectionStatus) -> None:
+    """Save what the form would have shown, for an organiser who did not open it."""
+    _save(status, _offered(status, {}), invitation_language(status, {}))
+
+
+def _save(status: ElectionStatus, offered: list[str], chosen: str) -> None:
     status.desk_election.update_notes(voter_languages=offered, invitation_language=chosen)
     if status.vote:
         set_languages(status.desk_election.folder, offered)

@@ -10,13 +10,16 @@ from django.views.decorators.csrf import csrf_exempt, csrf_protect
 
 from voting_site.desk.hosted import (
     complaints,
+    key_holder_page,
     late_elector,
     overview,
     rehearsal_views,
+    simple_page,
     submission,
     trustee_replacement,
 )
 from voting_site.desk.hosted.close_file import close_file_page, closing_progress
+from voting_site.desk.hosted.invitation_page import invitation_page
 from voting_site.desk.hosted.organisers_page import organisers_page
 from voting_site.desk.hosted.upload_handlers import organiser_upload_handlers
 from voting_site.desk.rendering import View, get_or_post
@@ -43,8 +46,11 @@ def _for_organisers(view: View) -> View:
 _SERVER_ROUTES = [
     ("organisers/", organisers_page, "organisers"),
     ("settings/", change_settings, "settings"),  # only below the desk do the proxies let a large logo through
+    ("simple/", simple_page.new_simple_vote, "new-simple"),
+    ("elections/<slug:name>/simple/", simple_page.change_simple_vote, "simple"),
     ("elections/<slug:name>/", overview.overview, "election"),
-    ("elections/<slug:name>/bureau/", submission.bureau_page, "bureau"),
+    ("elections/<slug:name>/bureau/", key_holder_page.bureau_page, "bureau"),
+    ("elections/<slug:name>/invitation/", invitation_page, "invitation"),
     ("elections/<slug:name>/review/", submission.review_page, "review"),
     ("elections/<slug:name>/add-elector/", late_elector.add_elector, "add-elector"),
     ("elections/<slug:name>/missing-voter/", complaints.missing_voter, "missing-voter"),

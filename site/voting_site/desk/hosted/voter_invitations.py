@@ -79,7 +79,8 @@ def _carry_corrections(desk_election: DeskElection) -> None:
 def is_inviting(status: ElectionStatus) -> bool:
     """Tell whether the site invites the election's voters, or will once it is online."""
     if not status.vote:
-        return status.notes.invites_voters or not status.desk_election.is_sealed
+        is_new = not (status.desk_election.is_sealed or status.notes.holds_invitations)
+        return status.notes.invites_voters or is_new
     with using_vote(status.vote):
         return control.invitation().stage != Mailing.Stage.STOPPED
 

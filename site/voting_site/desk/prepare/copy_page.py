@@ -47,7 +47,7 @@ def copy_page(request: HttpRequest, status: ElectionStatus) -> HttpResponse:
         form_id=form_id(request.POST),
         typed=request.POST or _initial_fields(status),
         zones=timetable_form.zones(display_zone().key),
-        periods=timetable_form.checking_choices(draft),
+        periods=timetable_form.checking_choices(draft) if draft.permits("checking_minutes") else [],
         may_close_early=draft.permits("early_closing"),
         electors=len(table.rows) if table else 0,
     )
@@ -74,7 +74,8 @@ def _copy(source: DeskElection, form: Mapping[str, Any]) -> DeskElection:
     (name, organiser), timed = collect_errors(
         partial(parse_names, form), partial(timetable_form.with_hours, source.office.draft, form)
     )
-    draft = with_mode(copied_draft(source, paper_fields.with_paper(timed, form), name, organiser), form)
+    timed = paper_fields.with_paper(timetable_form.with_checking(timed, form), form)
+    draft = with_mode(copied_draft(source, timed, name, organiser), form)
     with using_zone(form["zone"]):
         verify_election(draft)
     with replacing_untouched_draft(form):

@@ -33,6 +33,7 @@ from voting_site.desk.prepare import (
     key_policy_form,
     paper_fields,
     timetable_form,
+    voter_options,
 )
 from voting_site.desk.prepare.ballot_editor_page import initial_form
 from voting_site.desk.prepare.optimistic_locking import locking_context, verify_current
@@ -167,7 +168,6 @@ def hours_page(request: HttpRequest, status: ElectionStatus, context: dict[str, 
     context |= {
         "typed": request.POST or typed,
         "zones": timetable_form.zones(typed["zone"]),
-        "periods": timetable_form.checking_choices(draft),
         "may_close_early": draft.permits("early_closing"),
         "grace": grace,
         "count": count,
@@ -189,7 +189,7 @@ def hours_page(request: HttpRequest, status: ElectionStatus, context: dict[str, 
 def bureau_page(request: HttpRequest, status: ElectionStatus, context: dict[str, Any]) -> bool:
     """Handle the page for editing who holds shares of the decryption key, and how many are needed to decrypt.
 
-    Return whether this key policy was saved.
+    Return whether this key policy was saved, with the choices that are asked beside it.
     """
     office = status.desk_election.office
     policy = office.draft.policy
@@ -199,13 +199,18 @@ def bureau_page(request: HttpRequest, status: ElectionStatus, context: dict[str,
         bureau = key_policy_form.empty_form(status.notes.example)
     else:
         bureau = key_policy_form.from_policy(policy)
-    context |= key_policy_form.page_context(bureau, policy)
+    context |= key_policy_form.page_context(bureau, policy) | voter_options.page_context(status, request.POST)
     if "more" in request.POST:
         context["focus"] = bureau.add_person(status.notes.example)
     elif request.POST:
-        if (changed := key_policy_form.to_policy(bureau, policy)) != policy:
+        policy, _answered = collect_errors(
+            partial(key_policy_form.to_policy, bureau, policy),
+            partial(voter_options.verify_answered, status, request.POST),
+        )
+        changed = voter_options.with_options(status, office.draft.replace(policy=policy), request.POST)
+        if changed != office.draft:
             verify_current(request, status.desk_election, "bureau")
-        office.revise(office.draft.replace(policy=changed))
+        voter_options.save(status.desk_election, changed, request.POST)
         return True
     return False
 

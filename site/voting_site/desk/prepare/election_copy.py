@@ -13,7 +13,7 @@ from evote.manifest import AnyContest, Draft
 from evote.web._hosting.result_publishing import is_published
 from voting_site.desk import birth_dates
 from voting_site.desk.backend import backend
-from voting_site.desk.election_folders import CARRIED_NOTES, TRUSTEES, DeskElection, create
+from voting_site.desk.election_folders import TRUSTEES, DeskElection, create
 from voting_site.desk.election_templates import advised_notes, new_origin
 from voting_site.desk.roll import voter_import, voter_upload
 
@@ -44,7 +44,7 @@ def create_copy(
 ) -> DeskElection:
     """Create the copy's folder. Whatever has changed or was purged is left as a step to do."""
     old = source.notes
-    kept = {name: getattr(old, name) for name in CARRIED_NOTES} | notes
+    kept = source.carried_notes | notes
     kept |= advised_notes(draft)  # the source may be a test, or older than these choices
     lacks_addresses = old.key_holder == TRUSTEES and not old.trustee_emails
     # Steps are marked as done only once they are copied, so an interrupted copy asks for the rest.

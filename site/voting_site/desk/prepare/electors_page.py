@@ -134,14 +134,25 @@ def _chosen_colleges(form: QueryDict, election: Election) -> dict[str, str | Non
     return {value: answers[answer] for value, answer in pairs if answer in answers}
 
 
-def _announce_roll(request: HttpRequest, context: dict[str, Any]) -> bool:
-    """On a server, report a roll with nothing to check on the next page, to spare one; return whether it does."""
-    preview, table = context.get("preview"), context["table"]
-    if not context.get("voters") or table.rules or len(context["colleges"]) > 1:
+def passes_without_check(request: HttpRequest, desk_election: DeskElection) -> bool:
+    """Tell whether a roll that another page has imported can skip this one; if so, announce how a file was read."""
+    context = _context(desk_election)
+    return _announce_roll(request, context) if context.get("preview") else _has_nothing_to_check(context)
+
+
+def _has_nothing_to_check(context: dict[str, Any]) -> bool:
+    preview = context.get("preview")
+    if not context.get("voters") or context["table"].rules or len(context["colleges"]) > 1:
         return False
     is_partly_read = preview and (preview.unread or preview.hidden_rows or preview.sheets[1:])
-    if is_partly_read or any(map(context.get, ("remarks", "no_account", "weights"))):
+    return not (is_partly_read or any(map(context.get, ("remarks", "no_account", "weights"))))
+
+
+def _announce_roll(request: HttpRequest, context: dict[str, Any]) -> bool:
+    """On a server, report a roll with nothing to check on the next page, to spare one; return whether it does."""
+    if not _has_nothing_to_check(context):
         return False
+    preview, table = context.get("preview"), context["table"]
     words = ngettext(
         "%(count)s elector was read from “%(file)s”. You can check the names in the review.",
         "%(count)s electors were read from “%(file)s”. You can check the names in the review.",

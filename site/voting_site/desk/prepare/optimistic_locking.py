@@ -30,7 +30,6 @@ _PAGE_STATE: Final[dict[str, Callable[[DeskElection], object]]] = {
     "council": lambda desk_election: replace(WorksCouncil(desk_election.folder).details(), union_lists=set()),
     "hours": lambda desk_election: (
         desk_election.election.timetable,
-        desk_election.election.checking_minutes,
         desk_election.election.early_closing,
         desk_election.election.paper,
         desk_election.notes.zone,
@@ -44,7 +43,17 @@ _PAGE_STATE: Final[dict[str, Callable[[DeskElection], object]]] = {
         desk_election.notes.key_holder,
         desk_election.notes.trustee_emails,
         desk_election.notes.own_copy,
+        attrgetter("checking_minutes", "sign_in", "ballot_audit", "shuffled_names")(desk_election.election),
+        {contest.accept_small for contest in desk_election.election.contests},
     ),
+    "invitation": lambda desk_election: attrgetter(
+        "invitation_subject",
+        "invitation_text",
+        "support_email",
+        "voter_languages",
+        "invitation_language",
+        "holds_invitations",
+    )(desk_election.notes),
     "review": lambda desk_election: (
         desk_election.election.to_bytes(),
         voter_import.stored_digest(desk_election),
@@ -54,6 +63,7 @@ _PAGE_STATE: Final[dict[str, Callable[[DeskElection], object]]] = {
     ),
 }
 """For each editing page, a function that returns the stored state that the page shows."""
+_PAGE_STATE["simple"] = _PAGE_STATE["review"]
 _SHOW_SAVED_STATE: Final = ("electors", "review")
 
 

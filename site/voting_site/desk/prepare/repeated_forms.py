@@ -10,12 +10,20 @@ from typing import Any
 
 from evote.frontend.files import hold_lock, make_folder
 from voting_site.desk.backend import backend
-from voting_site.desk.election_folders import STEPS, desk_file, list_elections
+from voting_site.desk.election_folders import STEPS, DeskElection, desk_file, list_elections
 
 
 def form_id(form: Mapping[str, Any]) -> str:
     """Return a submitted form's id, or a new one. The page's script keeps it in the browser's history."""
     return str(form.get("form_id", ""))[:32] or secrets.token_hex(16)
+
+
+def made_by(form: Mapping[str, Any]) -> DeskElection | None:
+    """Return the draft that this form has made, unless another page has edited it since."""
+    for status in map(backend().status, list_elections()):
+        if not status.load_error and status.notes.form_id == form_id(form):
+            return status.desk_election
+    return None
 
 
 @contextmanager

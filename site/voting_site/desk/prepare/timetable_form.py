@@ -75,7 +75,7 @@ def with_hours(draft: Draft, form: Mapping[str, Any]) -> Draft:
     hours = old.replace(opens=opens, closes=closes, grace_ends=closes + _parse_grace(form, old))
     times = () if form.get("at_closing") else _moved(draft.publication.times, old, hours)
     draft = draft.replace(timetable=hours, publication=draft.publication.replace(times=times))
-    return _with_counting(draft, form) if "grace" in form else draft
+    return _with_early_closing(draft, form) if "grace" in form else draft
 
 
 def counting_fields(draft: Draft) -> dict[str, str]:
@@ -90,7 +90,7 @@ def counting_fields(draft: Draft) -> dict[str, str]:
 def checking_choices(draft: Draft) -> list[str]:
     """Return the checking periods on offer, in minutes, with any other that the draft has."""
     periods = {*_CHECKING_MINUTES, draft.checking_minutes or _CHECKING_MINUTES[0]}
-    return [str(minutes) for minutes in sorted(periods)] if draft.permits("checking_minutes") else []
+    return [str(minutes) for minutes in sorted(periods)]
 
 
 def _parse_grace(form: Mapping[str, Any], old: Timetable) -> int:
@@ -101,14 +101,17 @@ def _parse_grace(form: Mapping[str, Any], old: Timetable) -> int:
     return seconds if int(typed) == seconds // 60 else 60 * int(typed)
 
 
-def _with_counting(draft: Draft, form: Mapping[str, Any]) -> Draft:
-    checking = form.get("checking", "")
+def _with_early_closing(draft: Draft, form: Mapping[str, Any]) -> Draft:
+    may_close_early = "early_closing" in form and draft.permits("early_closing")
+    return draft.replace(early_closing=may_close_early or None)
+
+
+def with_checking(draft: Draft, form: Mapping[str, Any]) -> Draft:
+    """Return the draft with the form's checking period, if its key allows one."""
+    checking = form.get("checking", "") if draft.permits("checking_minutes") else ""
     if checking and checking not in checking_choices(draft):
         raise FormError(_("Choose when votes are counted."), "checking")
-    may_close_early = "early_closing" in form and draft.permits("early_closing")
-    return draft.replace(
-        checking_minutes=int(checking) if checking else None, early_closing=may_close_early or None
-    )
+    return draft.replace(checking_minutes=int(checking) if checking else None)
 
 
 def verify_duration(opens: int, closes: int, field: str = "closes_day") -> None:

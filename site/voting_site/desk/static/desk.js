@@ -48,7 +48,7 @@ for (const pair of all(".fraction")) pair.querySelector("select").addEventListen
 // When the count can start, as the closing time is typed.
 one("#count")?.closest("form").addEventListener("input", () => {
   const [count, closes, grace] = [one("#count"), one("#closes_hour"), one("#grace").value.trim()];
-  count.hidden = !closes.value || !/^\d\d?$/.test(grace) || Boolean(one("[name=checking]:checked")?.value || one("[name=paper]:checked").value);
+  count.hidden = !closes.value || !/^\d\d?$/.test(grace) || Boolean(one("[name=paper]:checked").value);
   if (count.hidden) return;
   const [hours, minutes] = new Date(closes.valueAsNumber + grace * 60_000).toISOString().slice(11, 16).split(":");
   count.querySelector("output").textContent = document.documentElement.lang === "fr" ? `${Number(hours)}\u00a0h\u00a0${minutes}`.replace(/\s00$/, "") : `${hours}:${minutes}`;
@@ -82,6 +82,7 @@ for (const then of all("[data-then]")) {
 for (const box of all("[data-longest]")) {
   const { longest, tooLong } = box.dataset;
   box.addEventListener("input", ({ target }) => target.setCustomValidity(target.value.length > Number(longest) ? tooLong : ""));
+  box.closest("form").addEventListener("submit", (event) => box.querySelector("textarea").reportValidity() || event.preventDefault());
 }
 
 // What was typed is not left unsaved without a question.
@@ -90,21 +91,29 @@ for (const form of all("[data-guarded]")) {
   form.addEventListener("submit", () => (form.dataset.guarded = ""));
   addEventListener("beforeunload", (event) => form.dataset.guarded && event.preventDefault());
 }
-// A count by hand can outlast the session. Until the desk has saved the form, which changes its revision, the tab keeps it.
+// The tab keeps what was typed through Back, a visit to another step, or a session that ends during a count by hand.
+// It does so until the desk has saved the form, which changes its revision.
 for (const form of all("[data-kept-in-tab]")) {
-  const [fields, revision] = [[...form.querySelectorAll("input:not([type=hidden]), textarea")], form.elements.revision.value];
+  const fields = [...form.querySelectorAll("input:not([type=hidden], [type=file]), textarea, select")];
+  const revision = form.dataset.keptInTab || (form.elements.revision ?? form.elements.form_id).value;
+  const keyOf = ({ type, name, value }) => (type === "radio" ? `${name}=${value}` : name);
+  const stateOf = ({ type }) => (type === "radio" || type === "checkbox" ? "checked" : "value");
+  const keep = ({ type }) => {
+    const values = Object.fromEntries(fields.map((field) => [keyOf(field), field[stateOf(field)]]));
+    sessionStorage.setItem(location.pathname, JSON.stringify({ revision, values, isSent: type === "submit" }));
+  };
   try {
     const kept = JSON.parse(sessionStorage.getItem(location.pathname));
-    if (kept?.revision === revision) for (const field of fields) field.value = kept.values[field.name] ?? field.value;
+    const isUnsentDraft = form.elements.form_id && kept && !kept.isSent; // such a form has a new id at each visit
+    if (kept?.revision === revision || isUnsentDraft) for (const field of fields) field[stateOf(field)] = kept.values[keyOf(field)] ?? field[stateOf(field)];
     else sessionStorage.removeItem(location.pathname);
-    form.addEventListener("input", () => {
-      const values = Object.fromEntries(fields.map(({ name, value }) => [name, value]));
-      sessionStorage.setItem(location.pathname, JSON.stringify({ revision, values }));
-    });
+    if (one("[role=alert]")) keep({ type: "submit" });
+    for (const event of ["input", "submit"]) form.addEventListener(event, keep);
   } catch {
     // The browser allows no storage.
   }
 }
+one("form[action$='/sign-out/']")?.addEventListener("submit", () => sessionStorage.clear());
 one("[name=discard]")?.addEventListener("click", () => sessionStorage.clear());
 for (const field of all("[data-saved-as-typed]")) {
   let saving = Promise.resolve();

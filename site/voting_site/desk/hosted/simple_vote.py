@@ -1,0 +1,129 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""A simple vote: an ordinary draft of a general meeting, of which one page can show and change everything."""
+
+from __future__ import annotations
+
+import time
+from collections.abc import Callable, Mapping
+from functools import partial
+from operator import attrgetter
+from typing import Any, Final
+
+from django.utils.translation import gettext as _
+
+from evote.frontend.text import display_zone
+from evote.manifest import Draft
+from voting_site.desk.election_folders import TRUSTEES, DeskElection
+from voting_site.desk.prepare import ballot_form, timetable_form
+from voting_site.desk.prepare.ballot_form import BallotForm, QuestionForm
+from voting_site.desk.prepare.ballot_form_to_draft import with_ballots
+from voting_site.desk.prepare.motion_lines import read_motions
+from voting_site.desk.prepare.optimistic_locking import digest_of
+from voting_site.form_validation import FormError, collect_errors
+
+TEMPLATE: Final = "association"
+NO_QUORUM: Final = "0/1"
+
+
+def is_simple(desk_election: DeskElection) -> bool:
+    """Tell whether the draft is as the simple page saved it. Any other change may be one that the page cannot show."""
+    saved = desk_election.notes.simple_revision
+    return bool(saved) and saved == _revision(desk_election)
+
+
+def mark_simple(desk_election: DeskElection) -> None:
+    """Note that the simple page can show the draft as it is now."""
+    desk_election.update_notes(simple_revision=_revision(desk_election))
+
+
+def _revision(desk_election: DeskElection) -> str:
+    custody = attrgetter("key_holder", "stores_shares", "own_copy")(desk_election.notes)
+    return digest_of((desk_election.election.to_bytes(), custody))
+
+
+def open_from_now(desk_election: DeskElection) -> None:
+    """Make the present minute the opening time: the draft may have waited for days, and the minutes state that time."""
+    draft = desk_election.office.draft
+    desk_election.office.revise(draft.replace(timetable=draft.timetable.replace(opens=_this_minute())))
+    mark_simple(desk_election)
+
+
+def _this_minute() -> int:
+    return int(time.time()) // 60 * 60
+
+
+def ballot_fields(draft: Draft) -> dict[str, str]:
+    """Return the page's values for the ballot of a simple vote."""
+    (ballot,) = ballot_form.from_draft(draft)
+    motions = [question.title for question in ballot.parts if not question.has_seats]
+    fields = {"motions": "\n".join(motions), "quorum": ballot.quorum}
+    for question in ballot.parts:
+        if question.has_seats:
+            fields |= {"candidates": question.lines, "seats": question.seats}
+    return fields
+
+
+def with_ballot(desk_election: DeskElection, draft: Draft, form: Mapping[str, Any]) -> Draft:
+    """Return the draft with the page's motions, candidates and quorum, as the full page of ballots would read them."""
+    people = QuestionForm(
+        kind="names",
+        title=_("Election of the candidates"),
+        lines=form.get("candidates", "").replace("\r\n", "\n"),
+        seats=form.get("seats", ""),
+    )
+    elections = [people] if people.lines.strip() or people.seats.strip() else []
+    quorum, known = form.get("quorum", NO_QUORUM), [question.title for question in draft.questions.values()]
+    readers: list[Callable[[], Any]] = [
+        partial(read_motions, form.get("motions", ""), "motions", known=known, others=len(elections))
+    ]
+    if elections:  # read alone first, so that their mistakes are shown beside those of the motions
+        readers.append(partial(_with_questions, desk_election, draft, elections, quorum))
+    motions = [
+        QuestionForm(kind="answers", title=title, lines=_("Yes\nNo"), abstention="on", majority="1/2")
+        for title in collect_errors(*readers)[0]
+    ]
+    return _with_questions(desk_election, draft, [*motions, *elections], quorum)
+
+
+def _with_questions(
+    desk_election: DeskElection, draft: Draft, questions: list[QuestionForm], quorum: str
+) -> Draft:
+    if not questions:
+        raise FormError(_("Enter a motion, or some candidates."), "motions")
+    ballot = BallotForm(
+        like=draft.contests[0].id, title=draft.event, college=_("All voters"), quorum=quorum, parts=questions
+    )
+    ballot_form.assign_keys([ballot])
+    fields = {f"{ballot.key}-other_quorum": "quorum"}
+    for question in questions:
+        if question.has_seats:
+            fields |= {f"{question.key}-lines": "candidates", f"{question.key}-seats": "seats"}
+    try:
+        return with_ballots(desk_election.folder, draft, [ballot])
+    except FormError as form_error:
+        for error in form_error.all:
+            error.field_id = fields.get(error.field_id, "motions")
+        raise
+
+
+def hours_fields(draft: Draft) -> dict[str, str]:
+    """Return the values of the page's two fields for a day and a time."""
+    fields = timetable_form.to_fields(draft)
+    return {name: f"{fields[f'{name}_day']}T{fields[f'{name}_hour']}" for name in ("opens", "closes")}
+
+
+def with_hours(draft: Draft, form: Mapping[str, Any]) -> Draft:
+    """Return the draft with the page's closing time. Only trustees, who must meet first, need an opening time."""
+    names = ["closes"]
+    if form.get("key_holder") == TRUSTEES and (form.get("opens") or "more" not in form):
+        names.append("opens")
+    draft = draft.replace(timetable=draft.timetable.replace(opens=_this_minute()))
+    fields = timetable_form.fields_of("opens", draft.timetable.opens) | {"zone": display_zone().key}
+    for name in names:
+        fields[f"{name}_day"], _separator, fields[f"{name}_hour"] = form.get(name, "").partition("T")
+    try:
+        return timetable_form.with_hours(draft, fields)
+    except FormError as form_error:
+        for error in form_error.all:
+            error.field_id = error.field_id.partition("_")[0]
+        raise

@@ -1,0 +1,125 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""A simple vote on one page: it makes an ordinary draft, shows mistakes beside their fields, and loses nothing."""
+
+from __future__ import annotations
+
+import pytest
+
+from desk.test_hosted_election import SUBMIT, site  # noqa: F401 - a fixture
+from support.desk_client import Desk
+from support.hosted_desk import BUREAU, CLOSES, DAY, OPENS, START, Site
+
+# ruff: noqa: F811 - the fixture
+
+REVIEW, MORE = "Review the vote", "More options"
+ADDRESSES = "\n".join(f"m{number}@example.org" for number in range(1, 13))
+MEETING = {
+    "title": "Assemblée",
+    "motions": "1. Comptes ?\n2. Budget ?",
+    "candidates": "Ada Roy\nBo Duc",
+    "seats": "1",
+    "quorum": "1/4",
+    "voters": ADDRESSES,
+    "closes": "2030-03-25T19:00",  # in Paris
+    "key_holder": "server",
+    "small": "publish",
+}
+
+
+def begin(site: Site, fields: dict[str, object]) -> Desk:
+    return site.desk.go().follow("A simple vote").fill(fields)
+
+
+def errors(desk: Desk) -> set[str]:
+    """Return the fields that have a message beside them."""
+    fields = (error.find_parent(class_="field") for error in desk.page.select(".field .error"))
+    choices = (error.parent["id"] for error in desk.page.select("fieldset > .error"))
+    return {field.label["for"] for field in fields} | set(choices)
+
+
+def test_one_page_makes_an_ordinary_draft_that_opens_when_it_is_submitted(site: Site) -> None:
+    desk = begin(site, {})
+    assert not desk.page.select("main [checked]")
+    desk.fill(MEETING).press(REVIEW)
+    assert desk.path.endswith("/review/"), desk.alert
+    assert not desk.page.select("main form :is(input:not([type=hidden]), select, textarea)")
+    assert desk.text.count("Yes, No, Abstention") == desk.text.count("Quorum") == 1
+    draft = desk.office.draft
+    (contest,) = draft.contests
+    assert [question.title for question in contest.questions][:2] == ["Comptes ?", "Budget ?"]
+    assert (contest.quorum.denominator, contest.questions[2].seats, contest.accept_small) == (4, 1, True)
+    assert (draft.mode, draft.ballot_audit, draft.sign_in, draft.timetable.closes) == (
+        "REAL",
+        False,
+        None,
+        CLOSES,
+    )
+
+    desk.follow("Change").press(REVIEW)
+    assert (desk.office.draft, len(desk.office.voters())) == (draft, 12)
+    desk.follow("Change").fill(voters=ADDRESSES.replace("m12@example.org", ""), sign_in=True).press(REVIEW)
+    assert (desk.office.draft.sign_in, len(desk.office.voters())) == ("link", 11)
+
+    site.return_at(START + DAY).go("elections/assemblee/review/").press(SUBMIT)
+    assert (desk.alert, desk.office.draft.timetable.opens) == ("", START + DAY)
+
+
+def test_mistakes_stand_beside_their_fields_and_a_file_is_not_asked_for_twice(site: Site) -> None:
+    wrong = {
+        "motions": "Comptes ?\nComptes ?",
+        "seats": "",
+        "closes": "2020-01-01T10:00",
+        "support_email": "me",
+    }
+    typed = {name: MEETING[name] for name in ("title", "candidates", "quorum")} | wrong
+    desk = begin(site, typed | {"voters": "a@example.org\nb.example.org"}).press(REVIEW)
+    assert errors(desk) == {*wrong, "voters", "key_holder", "small"}
+    assert "b.example.org" in desk.field("voters").text
+    assert desk.field("closes")["value"] == wrong["closes"]
+
+    table = ("membres.csv", b"Licence;Nom;Mail;Adresse\n7;Roy;roy@example.org;1 rue Haute 75001 Paris\n")
+    assert "voters" not in errors(desk.fill(voters="", table=table).press(REVIEW))
+    right = {name: value for name, value in MEETING.items() if name != "voters"}
+    desk.fill(right, support_email="help@club.example").press(REVIEW)
+    assert desk.path.endswith("/review/"), desk.text
+    assert (desk.elections, [voter.id for voter in desk.office.voters()]) == (["assemblee"], ["7"])
+
+
+def test_more_options_keeps_what_was_typed_and_leaves_the_rest_to_the_steps(site: Site) -> None:
+    typed = {name: value for name, value in MEETING.items() if name != "closes"}
+    desk = begin(site, typed | {"key_holder": "trustees", "sign_in": True}).press(MORE)
+    assert "Budget ?" in str(desk.page.main)
+    assert desk.save().path.endswith("/hours/")
+    assert len(desk.office.voters()) == 12
+    checked = {field.get("value") for field in desk.step("bureau/").page.select("[checked]")}
+    assert checked >= {"trustees", "link", "publish"}
+    assert desk.step("simple/").path.endswith("/review/")
+
+
+@pytest.mark.e2e
+def test_trustees_need_an_opening_time_and_a_change_on_a_full_step_ends_the_simple_page(site: Site) -> None:
+    desk = begin(site, MEETING | BUREAU | {"email-2": "anne@home.example"}).press(REVIEW)
+    assert errors(desk) == {"opens", "email-2"}
+    desk.fill(BUREAU, opens="2030-03-24T19:00").press(REVIEW)
+    assert "2 of the 3 trustees" in desk.text
+    assert desk.follow("Change").field("email-2")["value"] == "claire@home.example"
+    desk.choose(shuffled_names=True, ballot_audit=True)
+    assert "Random, for each voter" in desk.text
+    assert desk.step("simple/").path.endswith("/review/")
+    desk.press(SUBMIT)
+    draft = desk.office.draft
+    assert (desk.alert, draft.timetable.opens, draft.ballot_audit) == ("", OPENS, None)
+
+
+@pytest.mark.e2e
+def test_copy_keeps_the_answer_on_small_counts_and_the_review_marks_an_exception(site: Site) -> None:
+    desk = begin(site, MEETING | {"motions": "A ?\nB ?\nC ?"}).press(REVIEW)
+    desk.step("copy/").fill(opens_day="2030-04-01", closes_day="2030-04-02").press("Make the copy")
+    assert not desk.page.select("[name=small]")
+    draft = desk.office.draft
+    name, motion = list(draft.questions.items())[1]
+    rule = motion.result.replace(majority={"numerator": 2, "denominator": 3})
+    desk.office.revise(draft.with_question(name, motion.replace(result=rule)))
+    (mark,) = desk.step("review/").page.select("mark")
+    assert mark.find_parent("p").text.strip().startswith("B ?")
+    assert desk.press(SUBMIT).alert == ""
