@@ -95,8 +95,8 @@ def test_receipt_of_a_dropped_ballot_stops_the_count_and_no_share_is_made(
     said = " ".join(evote("tally", "list", sync(hosted), "--workers", 1).split())
     manifest = hosted.office.election.manifest
     names = ", ".join(member.name for _group, member in manifest.policy.members)
-    assert f"{manifest.title}: the attached file" in said
-    assert f"The trustees are: {names}." in said
+    assert f"{manifest.title} : le fichier joint" in said  # in the list's language
+    assert f"Les détenteurs sont : {names}." in said
     (sent,) = Path().glob("tracking-codes-*.txt")
     assert len(sent.read_text().split("\n\n")[-1].split()) == 5
     assert receipt.code not in sent.read_text()
