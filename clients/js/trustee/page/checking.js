@@ -28,12 +28,12 @@ async function saveList(duty) {
 /**
  * Name the election and its trustees, which the list cannot (CKP-5), in the list's language.
  *
- * @param {{ event: string, title: string, languages: string[], policy: { groups: { members: { name: string }[] }[] } }} manifest
+ * @param {Parameters<typeof electionName>[0]} manifest
  */
 function coveringMessage(manifest) {
   const names = manifest.policy.groups.flatMap(({ members }) => members.map(({ name }) => name)).join(", ");
   const message = t("{election}: the attached file lists the tracking codes of the ballots in the closed box. Look for yours in that file. If it is missing, tell two trustees before the deadline in the file. The trustees are: {names}.", { election: electionName(manifest), names });
-  return say(message, manifest.languages[0]);
+  return say(message, /** @type {any} */ (manifest).languages[0]);
 }
 
 /** @param {HTMLInputElement} input */
