@@ -1,12 +1,9 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The page of a simple vote. It saves each part as its own setup step would, and leads to the review."""
+"""The page of a simple vote. It makes a draft, or shows one again."""
 
 from __future__ import annotations
 
 import time
-from collections.abc import Callable
-from dataclasses import dataclass
-from functools import partial
 from typing import Any, Final
 
 from django.http import HttpRequest, HttpResponse, QueryDict
@@ -16,24 +13,19 @@ from django.utils.translation import gettext as _
 from evote.frontend.files import hold_lock, make_folder
 from evote.frontend.text import display_zone, using_zone, zone_in_words
 from voting_site.desk.backend import backend
-from voting_site.desk.election_folders import STEPS, TRUSTEES, DeskElection, create, desk_file
+from voting_site.desk.election_folders import STEPS, DeskElection, create, desk_file
 from voting_site.desk.election_templates import TEMPLATES, first_draft
 from voting_site.desk.hosted import contact_form, key_holder_form, simple_vote
-from voting_site.desk.hosted.key_holder_page import save_key_holder
+from voting_site.desk.hosted.simple_form import MORE_OPTIONS, SimpleVoteForm, has_any
 from voting_site.desk.prepare import key_policy_form, majority_quorum_fields, voter_options
-from voting_site.desk.prepare.ballot_saving import save_ballots
 from voting_site.desk.prepare.draft_views import parse_names
-from voting_site.desk.prepare.electors_page import passes_without_check
 from voting_site.desk.prepare.optimistic_locking import revision_of, verify_current
 from voting_site.desk.prepare.repeated_forms import form_id, made_by
 from voting_site.desk.rendering import DISPLAYED_ERRORS, election_view, render_page
-from voting_site.desk.roll import pasted_voters, voter_import, voter_upload
-from voting_site.desk.roll.import_obstacles import obstacles
-from voting_site.desk.roll.voter_spreadsheet_parsing import MAX_TABLE_BYTES, VoterTable
+from voting_site.desk.roll import pasted_voters, voter_import
 from voting_site.desk.status import ElectionStatus
-from voting_site.form_validation import FormError, as_form_error, collect_errors, read_upload, translated
+from voting_site.form_validation import FormError, as_form_error, translated
 
-_MORE_OPTIONS: Final = "more"
 _VOTERS: Final = pasted_voters.FIELD
 
 
@@ -42,18 +34,17 @@ def new_simple_vote(request: HttpRequest) -> HttpResponse:
     form, desk_election, form_error = request.POST, None, None
     with using_zone(backend().zone):
         if form:
-            if _MORE_OPTIONS in form and not _has_any(request, "title", "motions", "candidates", _VOTERS):
+            if MORE_OPTIONS in form and not has_any(request, "title", "motions", "candidates", _VOTERS):
                 return redirect("desk:new")
             try:
                 make_folder(desk_file(""), mode=0o700)
                 with hold_lock(desk_file("creation.lock")):  # a double click must not make two
                     desk_election = _draft_of(request)
-                return _Saving(request, desk_election).run()
+                return SimpleVoteForm(request, desk_election).save()
             except DISPLAYED_ERRORS as error:
                 form_error = as_form_error(error)
-        return _render(
-            request, desk_election and backend().status(desk_election), form_error, form_id=form_id(form)
-        )
+        status = backend().status(desk_election) if desk_election else None
+        return _render(request, status, form_error, form_id=form_id(form))
 
 
 @election_view
@@ -65,7 +56,7 @@ def change_simple_vote(request: HttpRequest, status: ElectionStatus) -> HttpResp
     if request.POST:
         try:
             verify_current(request, desk_election, "simple")
-            return _Saving(request, desk_election).run()
+            return SimpleVoteForm(request, desk_election).save()
         except DISPLAYED_ERRORS as error:
             form_error = as_form_error(error)
     revision = revision_of(desk_election, "simple")  # the parts without a mistake were saved
@@ -95,130 +86,6 @@ def _draft_of(request: HttpRequest) -> DeskElection:
     )
     simple_vote.mark_simple(created)
     return created
-
-
-def _has_any(request: HttpRequest, *names: str) -> bool:
-    return any(request.POST.get(name, "").strip() for name in names)
-
-
-@dataclass(frozen=True)
-class _Saving:
-    """Saves one submitted form. "More options" passes over the parts that were not begun."""
-
-    request: HttpRequest
-    desk_election: DeskElection
-
-    @property
-    def form(self) -> QueryDict:
-        return self.request.POST
-
-    @property
-    def is_leaving(self) -> bool:
-        return _MORE_OPTIONS in self.form
-
-    @property
-    def status(self) -> ElectionStatus:
-        """The status after the parts that were saved so far."""
-        return backend().status(self.desk_election)
-
-    def run(self) -> HttpResponse:
-        """Save every part that has no mistake, then lead on; or raise one FormError with all the mistakes."""
-        desk_election = self.desk_election
-        parts: dict[str, Callable[[], None]] = {
-            "title": self._save_name,
-            "motions": self._save_ballot,
-            _VOTERS: self._save_voters,
-            "closes": self._save_hours,
-            "support_email": self._save_contact,
-            "key_holder": self._save_key,
-            "small": self._verify_answered,
-        }
-        with hold_lock(desk_election.desk_path("electors.lock")):
-            try:
-                collect_errors(*(partial(_beside, field_id, save) for field_id, save in parts.items()))
-            finally:
-                simple_vote.mark_simple(desk_election)
-        if self.is_leaving:
-            desk_election.update_notes(simple_revision="", form_id="")
-            return redirect(desk_election.page(STEPS[0]))
-        desk_election.mark_step("review", done=False)
-        return redirect(desk_election.page(self.status.to_do[0]))
-
-    def _save_name(self) -> None:
-        (title, organiser), office = parse_names(self.form), self.desk_election.office
-        office.revise(office.draft.replace(event=title, title=organiser or title))
-
-    def _save_ballot(self) -> None:
-        desk_election, draft = self.desk_election, self.desk_election.office.draft
-        has_quorum = self.form.get("quorum", simple_vote.NO_QUORUM) != simple_vote.NO_QUORUM
-        if self.is_leaving and not (has_quorum or _has_any(self.request, "motions", "candidates", "seats")):
-            return
-        save_ballots(desk_election, draft, simple_vote.with_ballot(desk_election, draft, self.form))
-        desk_election.mark_step("ballots", done=True)
-
-    def _save_hours(self) -> None:
-        office = self.desk_election.office
-        if self.is_leaving and not _has_any(self.request, "opens", "closes"):
-            return
-        office.revise(simple_vote.with_hours(office.draft, self.form))
-        self.desk_election.mark_step("hours", done=True)
-
-    def _save_voters(self) -> None:
-        desk_election, text = self.desk_election, self.form.get(_VOTERS, "")
-        shown = voter_import.as_pasted(desk_election)
-        is_edited = bool(text.strip()) and text.split() != (shown or "").split()
-        if file := self.request.FILES.get("table"):
-            if is_edited:
-                raise FormError(_("Paste the electors or choose a spreadsheet, but not both."), "table")
-            data = read_upload(file, MAX_TABLE_BYTES, "table")
-            self._import(voter_upload.read(desk_election, file.name or "", data), agreed=False)
-        elif is_edited or (text.strip() and "electors" in self.status.to_do):
-            table = voter_upload.read_pasted(desk_election, text)
-            self._import(table, agreed=shown is not None)  # whoever is missing was deleted from the box
-            if not self.is_leaving and (errors := obstacles(desk_election, table, _VOTERS).errors):
-                raise FormError.combine(errors)
-        elif shown == "" and not self.is_leaving:
-            raise FormError(_("Paste the electors’ addresses, or choose a spreadsheet."), _VOTERS)
-
-    def _import(self, table: VoterTable, *, agreed: bool) -> None:
-        """Import a table. If it raises any question, the step stays open, and the page of electors asks it."""
-        if voter_import.import_table(self.desk_election, table, agreed=agreed):
-            if passes_without_check(self.request, self.desk_election):
-                voter_upload.discard(self.desk_election)
-            else:
-                self.desk_election.mark_step("electors", done=False)
-
-    def _save_contact(self) -> None:
-        if not self.is_leaving or _has_any(self.request, "support_email"):
-            contact_form.save(self.status, self.form)
-
-    def _save_key(self) -> None:
-        desk_election, status, typed = self.desk_election, self.status, key_holder_form.from_form(self.form)
-        has_trustees = any(name.strip() for name, _role in typed.bureau.people) or any(typed.emails)
-        lacks_holder = not typed.key_holder or (typed.key_holder == TRUSTEES and not has_trustees)
-        if self.is_leaving and lacks_holder:
-            draft = voter_options.with_options(status, desk_election.office.draft, self.form)
-            voter_options.save(desk_election, draft, self.form)
-            if typed.key_holder and "bureau" in status.to_do:
-                desk_election.update_notes(key_holder=TRUSTEES)
-            return
-        save_key_holder(self.request, status, typed, key_holder_form.parse(typed, status))
-        desk_election.mark_step("bureau", done=True)
-
-    def _verify_answered(self) -> None:
-        if not self.is_leaving:
-            voter_options.verify_answered(self.status, self.form)
-
-
-def _beside(field_id: str, save: Callable[[], None]) -> None:
-    """Save one part, and have an error that names no field shown beside the part's first."""
-    try:
-        save()
-    except DISPLAYED_ERRORS as error:
-        form_error = as_form_error(error)
-        if not isinstance(error, OSError):  # the machine's failure is no mistake in a field
-            form_error.field_id = form_error.field_id or field_id
-        raise form_error from None
 
 
 def _render(

@@ -90,7 +90,10 @@ def _verify_audit_answered(draft: Draft, form: Mapping[str, Any]) -> None:
 
 def permitted(draft: Draft) -> Draft:
     """Return the draft without the options that its present ballots or key rule out, which no page then shows."""
-    for option in ("checking_minutes", "sign_in", "shuffled_names"):
-        if getattr(draft, option) and not draft.permits(option):
-            draft = draft.replace(**{option: None})
+    if draft.checking_minutes and not draft.permits("checking_minutes"):
+        draft = draft.replace(checking_minutes=None)
+    if draft.sign_in and not draft.permits("sign_in"):
+        draft = draft.replace(sign_in=None)
+    if draft.shuffled_names and not draft.permits("shuffled_names"):
+        draft = draft.replace(shuffled_names=None)
     return draft
