@@ -97,4 +97,10 @@ def test_nothing_typed_is_lost(browser: Browser, tmp_path: Path) -> None:
 
         page.goto(f"{site.address}/office/desk/simple/")
         expect(page.locator("#title")).to_have_value("")
+
+        page.fill("#motions", TYPED["motions"])
+        press("Review the vote")  # without a name, so no draft keeps them
+        page.goto(f"{site.address}/office/desk/")
+        press("A simple vote")
+        expect(page.locator("#motions")).to_have_value(TYPED["motions"])
         assert site.organiser.broken == []

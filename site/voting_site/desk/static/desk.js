@@ -107,7 +107,7 @@ for (const form of all("[data-kept-in-tab]")) {
     const isUnsentDraft = form.elements.form_id && kept && !kept.isSent; // such a form has a new id at each visit
     if (kept?.revision === revision || isUnsentDraft) for (const field of fields) field[stateOf(field)] = kept.values[keyOf(field)] ?? field[stateOf(field)];
     else sessionStorage.removeItem(location.pathname);
-    if (one("[role=alert]")) keep({ type: "submit" });
+    if (one("[role=alert]")) keep({ type: "refusal" }); // what was refused counts as not sent
     for (const event of ["input", "submit"]) form.addEventListener(event, keep);
   } catch {
     // The browser allows no storage.
