@@ -7,7 +7,7 @@ from django.http import HttpRequest, HttpResponse
 from django.shortcuts import redirect
 
 from voting_site.desk.hosted import contact_form, invitation_form, language_form, voter_invitations
-from voting_site.desk.prepare.optimistic_locking import locking_context, verify_current
+from voting_site.desk.prepare.optimistic_locking import StaleFormError, revision_of, verify_current
 from voting_site.desk.rendering import DISPLAYED_ERRORS, election_view, render_page
 from voting_site.desk.status import ElectionStatus
 from voting_site.form_validation import as_form_error
@@ -46,5 +46,6 @@ def invitation_page(request: HttpRequest, status: ElectionStatus) -> HttpRespons
         invites="invite" in form if form else voter_invitations.is_inviting(status),
         email=is_ready and invitation_form.preview(status, wording, address),
         **language_form.page_context(status, form),
-        **locking_context(request, desk_election, "invitation", form_error),
+        revision=revision_of(desk_election, "invitation"),  # the parts before a mistake were saved
+        stale=isinstance(form_error, StaleFormError),
     )
