@@ -57,9 +57,9 @@ _PAGE_STATE: Final[dict[str, Callable[[DeskElection], object]]] = {
     "review": lambda desk_election: (
         desk_election.election.to_bytes(),
         voter_import.stored_digest(desk_election),
-        attrgetter("trustee_emails", "invitation_subject", "invitation_text", "support_email")(
-            desk_election.notes
-        ),
+        attrgetter(
+            "trustee_emails", "invitation_subject", "invitation_text", "support_email", "holds_invitations"
+        )(desk_election.notes),
     ),
 }
 """For each editing page, a function that returns the stored state that the page shows."""
@@ -92,8 +92,11 @@ def digest_of(value: object) -> str:
 
 
 def revision_of(desk_election: DeskElection, page: str) -> str:
-    """Return the digest of the saved data that a page shows."""
-    return digest_of(_PAGE_STATE[page](desk_election))
+    """Return the digest of the saved data that a page shows.
+
+    It covers the election's id, since a new draft may get the address and the sample values of a deleted one.
+    """
+    return digest_of((desk_election.notes.id, _PAGE_STATE[page](desk_election)))
 
 
 def locking_context(
