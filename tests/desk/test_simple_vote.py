@@ -48,6 +48,7 @@ def test_one_page_makes_an_ordinary_draft_that_opens_when_it_is_submitted(site: 
     (contest,) = draft.contests
     assert [question.title for question in contest.questions][:2] == ["Comptes ?", "Budget ?"]
     assert (contest.quorum.denominator, contest.questions[2].seats, contest.accept_small) == (4, 1, True)
+    assert contest.quorum_of == "people"  # as the page says, even if a spreadsheet gives weights
     assert (draft.mode, draft.ballot_audit, draft.sign_in, draft.timetable.closes) == (
         "REAL",
         False,
@@ -123,3 +124,48 @@ def test_copy_keeps_the_answer_on_small_counts_and_the_review_marks_an_exception
     (mark,) = desk.step("review/").page.select("mark")
     assert mark.find_parent("p").text.strip().startswith("B ?")
     assert desk.press(SUBMIT).alert == ""
+
+
+@pytest.mark.e2e
+def test_choosing_trustees_and_more_options_takes_the_key_from_the_server(site: Site) -> None:
+    desk = begin(site, MEETING).press(REVIEW).follow("Change").fill(key_holder="trustees").press(MORE)
+    assert desk.save().path.endswith("/bureau/")
+    assert desk.page.select_one("[name=key_holder][checked]")["value"] == "trustees"
+
+
+@pytest.mark.e2e
+@pytest.mark.parametrize("mistake", [{"closes": ""}, {"seats": ""}], ids=["hours", "ballot"])
+def test_correcting_another_field_does_not_skip_the_check_of_a_file(site: Site, mistake: dict) -> None:
+    table = ("membres.csv", b"Nom;Mail;Sortie\nRoy;roy@example.org;\nDuc;duc@example.org;2029\n")
+    desk = begin(site, MEETING | mistake | {"voters": "", "table": table}).press(REVIEW)
+    assert "“membres.csv” was read" in desk.text
+    desk.fill({name: MEETING[name] for name in mistake}).press(REVIEW)
+    assert desk.path.endswith("/electors/")
+    assert "Sortie" in desk.text
+
+
+@pytest.mark.e2e
+def test_page_that_the_draft_has_outgrown_says_that_it_saved_nothing(site: Site) -> None:
+    desk = begin(site, MEETING).press(REVIEW).choose(ballot_audit=True)
+    assert "nothing was saved" in desk.post("simple/", title="Autre").text
+    assert desk.office.draft.event == MEETING["title"]
+
+
+@pytest.mark.e2e
+def test_invitation_is_saved_once_its_contact_is_corrected_and_an_older_review_is_refused(site: Site) -> None:
+    desk = begin(site, MEETING).press(REVIEW).word_invitation(text="Venez.", invite=False, support_email="me")
+    assert desk.save({"support_email": "help@club.example"}).path.endswith("/review/"), desk.alert
+    assert "You send it from" in desk.text
+    revision = desk.field("revision")["value"]
+    assert "nothing was saved" in desk.word_invitation(invite=True).post("review/", revision=revision).alert
+
+
+@pytest.mark.e2e
+def test_tab_keeps_nothing_for_a_new_draft_at_the_address_of_a_deleted_one(site: Site) -> None:
+    def kept_under() -> set[str]:
+        desk = site.desk.begin("association")
+        found = {desk.step("bureau/").field("revision")["value"]}
+        return found | {desk.step("review/").page.select_one("[data-kept-in-tab]")["data-kept-in-tab"]}
+
+    assert kept_under().isdisjoint(kept_under())
+    assert site.desk.elections == ["essai"]

@@ -91,7 +91,10 @@ class SimpleVoteForm:
         has_quorum = self.form.get("quorum", simple_vote.NO_QUORUM) != simple_vote.NO_QUORUM
         if self.is_leaving and not (has_quorum or has_any(self.request, "motions", "candidates", "seats")):
             return
+        awaits_check = "electors" in self.status.to_do
         save_ballots(desk_election, draft, simple_vote.with_ballot(desk_election, draft, self.form))
+        if awaits_check:  # importing the table again does not answer what the page of electors has to ask
+            desk_election.mark_step("electors", done=False)
         desk_election.mark_step("ballots", done=True)
 
     def _save_hours(self) -> None:
@@ -110,7 +113,7 @@ class SimpleVoteForm:
                 raise FormError(_("Paste the electors or choose a spreadsheet, but not both."), "table")
             data = read_upload(file, MAX_TABLE_BYTES, "table")
             self._import(voter_upload.read(desk_election, file.name or "", data), agreed=False)
-        elif is_edited or (text.strip() and "electors" in self.status.to_do):
+        elif is_edited or (text.strip() and voter_import.pending_table(desk_election)):
             table = voter_upload.read_pasted(desk_election, text)
             self._import(table, agreed=shown is not None)  # whoever is missing was deleted from the box
             if not self.is_leaving and (errors := obstacles(desk_election, table, _VOTERS).errors):
@@ -137,7 +140,10 @@ class SimpleVoteForm:
         if self.is_leaving and lacks_holder:
             draft = voter_options.with_options(status, desk_election.office.draft, self.form)
             voter_options.save(desk_election, draft, self.form)
-            if typed.key_holder and "bureau" in status.to_do:
+            if typed.key_holder and status.notes.key_holder != TRUSTEES:
+                desk_election.mark_step(
+                    "bureau", done=False
+                )  # until they are named, the draft's key is not theirs
                 desk_election.update_notes(key_holder=TRUSTEES)
             return
         save_key_holder(self.request, status, typed, key_holder_form.parse(typed, status))

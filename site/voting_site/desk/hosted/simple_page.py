@@ -19,7 +19,7 @@ from voting_site.desk.hosted import contact_form, key_holder_form, simple_vote
 from voting_site.desk.hosted.simple_form import MORE_OPTIONS, SimpleVoteForm, has_any
 from voting_site.desk.prepare import key_policy_form, majority_quorum_fields, voter_options
 from voting_site.desk.prepare.draft_views import parse_names
-from voting_site.desk.prepare.optimistic_locking import revision_of, verify_current
+from voting_site.desk.prepare.optimistic_locking import StaleFormError, revision_of, verify_current
 from voting_site.desk.prepare.repeated_forms import form_id, made_by
 from voting_site.desk.rendering import DISPLAYED_ERRORS, election_view, render_page
 from voting_site.desk.roll import pasted_voters, voter_import
@@ -52,6 +52,8 @@ def change_simple_vote(request: HttpRequest, status: ElectionStatus) -> HttpResp
     """Show a simple vote's page again. A draft that has outgrown it has the review's links instead."""
     desk_election, form_error = status.desk_election, None
     if not (status.may_change and simple_vote.is_simple(desk_election)):
+        if request.POST:
+            backend().announce(request, str(StaleFormError("review")))
         return redirect(desk_election.page("review"))
     if request.POST:
         try:
@@ -125,7 +127,7 @@ def _voters_context(status: ElectionStatus | None, form: QueryDict) -> dict[str,
     if (typed := form.get(_VOTERS, "")).strip() or not status:
         return {"voters": typed}
     desk_election = status.desk_election
-    if (shown := voter_import.as_pasted(desk_election)) is not None:
+    if not form and (shown := voter_import.as_pasted(desk_election)) is not None:  # an empty box stays empty
         return {"voters": shown}
     table = voter_import.pending_table(desk_election) or voter_import.imported_table(desk_election)
     words = _("“%(file)s” was read. It is kept unless you choose another, or paste electors.")

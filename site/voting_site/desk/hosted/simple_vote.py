@@ -91,7 +91,12 @@ def _with_questions(
     if not questions:
         raise FormError(_("Enter a motion, or some candidates."), "motions")
     ballot = BallotForm(
-        like=draft.contests[0].id, title=draft.event, college=_("All voters"), quorum=quorum, parts=questions
+        like=draft.contests[0].id,
+        title=draft.event,
+        college=_("All voters"),
+        quorum=quorum,
+        quorum_of="people",  # the page speaks of electors, and a spreadsheet may give them weights
+        parts=questions,
     )
     ballot_form.assign_keys([ballot])
     fields = {f"{ballot.key}-other_quorum": "quorum"}
