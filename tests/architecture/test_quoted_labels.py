@@ -43,6 +43,7 @@ def guides(role: str) -> list[str]:
 @pytest.mark.parametrize("page", [*guides("Organiser"), *guides("Trustee"), *OFFLINE_CHECK])
 def test_guide_quotes_only_labels_that_the_product_has(page: str) -> None:
     quotation = r"«(.*?)»" if page.startswith("fr/") else r'"(.*?)"'
-    labels = re.findall(quotation, one_line((ROOT / "docs" / page).read_text(encoding="utf-8")))
+    prose = re.sub(r"```.*?```", "", (ROOT / "docs" / page).read_text(encoding="utf-8"), flags=re.DOTALL)
+    labels = re.findall(quotation, one_line(prose))
     assert labels
     assert [label for label in labels if label.strip() not in product_text()] == []

@@ -147,7 +147,7 @@ def test_roll_template_has_one_voter_per_college(at: Laptop) -> None:
 def test_roll_is_reimported_when_contests_change(at: Laptop) -> None:
     at.open("again", QUESTION_TEMPLATES["referendum"](NOW))
     at.step("electors/").read(b"Nom;Mail\nA;a@example.org\n").step("ballots/").press("Add another ballot")
-    at.fill({f"b1-{number}-title": f"Question {number}" for number in range(3)}).save({"b1-title": "Second"})
+    at.save({"b1-title": "Second", "b1-motions": "Question ?"})
     assert at.path.endswith("/review/")
     assert "Second – 1" in at.step("electors/").text
     assert at.step("ballots/").save({"b1-college": "Cadres"}).path.endswith("/electors/")

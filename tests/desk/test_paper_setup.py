@@ -68,7 +68,7 @@ def test_hours_page_sets_paper_and_small_counts_and_undoes_both(site: Site) -> N
         assert refusal in desk.save(PAPER | {"paper_station": True} | change).alert
     assert "less than eight hours" in desk.save(PAPER | {"paper_ends_hour": "16:59"}).text
     assert any("eight hours" in str(doubt) for item in desk.office.check_list() for doubt in item.doubts)
-    assert "every result is published" in desk.text
+    assert "every result is published" in desk.step("bureau/").text
     assert "Keep the votes secret" not in desk.text
     assert accept_small(desk) == {True}
 
@@ -80,7 +80,7 @@ def test_hours_page_sets_paper_and_small_counts_and_undoes_both(site: Site) -> N
 def test_voters_read_the_paper_hours_in_force_and_are_not_said_to_abstain(site: Site) -> None:
     desk = prepare_meeting(site.desk).step("hours/").save(PAPER)
     assert "eight hours" not in desk.text
-    assert not missing_notices(desk.text)
+    assert not missing_notices(desk.step("invitation/").text)
     desk.choose(sign_in="link").press(SUBMIT)
     site.tick()
     invitation = mails_to("m1@example.org")[0]

@@ -112,7 +112,7 @@ def test_desk_follows_the_table(row: Row, site: Site) -> None:
     assert ticked == [row.own_copy, row.stores_shares]
     desk.office.import_roll([{"voter_id": 1, "name": "Ada"}])
     DeskElection(desk.office.folder).update_notes(to_do=["review"], key_holder="laptop")
-    assert bool(desk.step("review/").page.select("[name=sign_in][value=link]")) is row.is_free
+    assert bool(desk.step("bureau/").page.select("[name=sign_in][value=link]")) is row.is_free
     assert row.named in desk.text
     assert bool(council_contests(draft)) is row.cerfa
 

@@ -103,7 +103,7 @@ def test_link_opens_the_only_ballot_until_it_is_replaced(
 
 
 def test_assigned_number_is_never_asked_for_and_a_password_can_be_replaced(site: Site) -> None:
-    desk = without_numbers(site).press(SUBMIT)
+    desk = without_numbers(site).choose(ballot_audit=True).press(SUBMIT)
     site.tick()
     overview = site.return_at(OPENS).path
     assert "number" not in mails_to("m1@example.org")[0] + visit(site, "").text

@@ -169,3 +169,21 @@ def test_tab_keeps_nothing_for_a_new_draft_at_the_address_of_a_deleted_one(site:
 
     assert kept_under().isdisjoint(kept_under())
     assert site.desk.elections == ["essai"]
+
+
+@pytest.mark.e2e
+def test_text_pasted_from_an_agenda_and_a_spreadsheet_is_not_misread(site: Site) -> None:
+    cells = "Nom\tPrénom\tMail\nRoy\tAda\tada@example.org\nDuc\tBo\tbo@example.org"
+    pasted = {
+        "motions": "Agenda\n1. A ?\n2. B ?",
+        "voters": f"cy@example.org\n{cells}",
+        "candidates": "• Ada\n- Bo",
+    }
+    desk = begin(site, MEETING | pasted | {"closes": "2030-03-01T10:00"}).press(REVIEW)
+    for message in ("looks like a heading", "Line 1 has an address", "have already passed"):
+        assert message in desk.alert
+    desk.fill(motions="1. A ?", voters=cells, closes=MEETING["closes"], small="withhold").press(REVIEW)
+    assert "Choose to publish the result anyway, which" in desk.alert
+    assert "– Ada – Bo" in desk.fill(small="publish").press(REVIEW).text
+    desk.choose(shuffled_names=True)
+    assert "You can still change" not in desk.text

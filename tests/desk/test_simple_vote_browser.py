@@ -10,6 +10,8 @@ from playwright.sync_api import Browser, Page, expect
 
 from desk.test_draft_pages_browser import verify_accessible
 from support.hosted_browser import browser_site
+from support.hosted_preparation import wait_for_stage
+from support.known_primes import known_primes
 
 pytestmark = pytest.mark.e2e
 
@@ -51,7 +53,7 @@ def size_of(page: Page) -> tuple[int, int]:
 def test_three_screens_lead_to_a_submitted_meeting(
     browser: Browser, axe: Path, tmp_path: Path, language: str
 ) -> None:
-    with browser_site(browser, tmp_path, language) as site:
+    with known_primes("evote-3072"), browser_site(browser, tmp_path, language) as site:
         page, sizes = site.organiser.page, []
         for screen, onward in enumerate(("a[href$='/simple/']", "main form .button", "main form .button")):
             if screen == 1:
@@ -59,7 +61,7 @@ def test_three_screens_lead_to_a_submitted_meeting(
             verify_accessible(page, axe)
             sizes.append(size_of(page))
             site.organiser.press(page.locator(onward))
-        expect(page.locator("#next")).to_be_visible()
+        wait_for_stage(page, "voting")
         controls, words = map(sum, zip(*sizes, strict=True))
         print(f"{language}: {sizes}")
         assert controls <= 25

@@ -14,6 +14,12 @@ _SERVER_SECONDS: Final = 600
 _TRUSTEES_SECONDS: Final = 86_400
 
 
+def opens_when_sealed(status: ElectionStatus) -> bool:
+    """Tell whether the server will open the vote within minutes of its submission."""
+    election = status.election
+    return election.policy.is_server_held and election.timetable.opens - time.time() < _SERVER_SECONDS
+
+
 def opening_warning(status: ElectionStatus) -> str:
     """Return a warning if the opening is past, or too soon for whoever must act first; otherwise ""."""
     left, is_server_held = (

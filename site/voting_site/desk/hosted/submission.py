@@ -22,7 +22,7 @@ from voting_site.desk.hosted import (
 )
 from voting_site.desk.hosted.backup_warning import backup_warning
 from voting_site.desk.hosted.election import HostedElection
-from voting_site.desk.hosted.opening_warning import opening_warning
+from voting_site.desk.hosted.opening_warning import opening_warning, opens_when_sealed
 from voting_site.desk.prepare.review_page import review
 from voting_site.desk.prepare.setup_step_decorator import setup_step
 from voting_site.desk.roll import voter_import
@@ -67,6 +67,7 @@ def _review_context(status: ElectionStatus, form: Mapping[str, Any]) -> dict[str
         "opens_at_once": is_simple and notes.key_holder == SERVER,
         "sealing": desk_election.is_sealed and desk_election.office.election.id.hex(),
         "opening_warning": opening_warning(status),
+        "opens_when_sealed": opens_when_sealed(status),
         "backup_warning": backup_warning(status),
         "server_held": notes.key_holder == SERVER,
         "is_own_copy_advised": is_own_copy_advised(status.election),

@@ -29,6 +29,7 @@ from voting_site.desk.prepare.ballot_form import (
 )
 from voting_site.desk.prepare.birth_dates_to_age_ranks import CandidateAge, age_ranks, is_age
 from voting_site.desk.prepare.draft_pdf_attachments import attachment_entry
+from voting_site.desk.prepare.motion_lines import without_marker
 from voting_site.desk_names import slug
 from voting_site.form_validation import FormError, clean_line, collect_errors, parse_text
 
@@ -81,6 +82,9 @@ def _read_options(question_form: QuestionForm, old: Question, names: SpecialName
         )
     else:
         none = question_form.none_of_the_above
+        if question_form.kind == "names":
+            known = {option.name for option in old.options}
+            lines = [without_marker(line, known) for line in lines]
         typed = collect_errors(
             *(partial(_parse_line, question_form, old, line, names, none) for line in lines)
         )

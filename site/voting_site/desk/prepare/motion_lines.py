@@ -33,11 +33,14 @@ def read_motions(text: str, field_id: str, *, known: Collection[str] = (), other
     A line among the `known` titles, which the draft already has, keeps its numbering. `others` is the number of the
     ballot's other questions. Raise a FormError at `field_id` that names each faulty line.
     """
-    lines = [(number, _title(line, known)) for number, line in enumerate(text.splitlines(), 1)]
+    lines = [
+        (number, clean_line(without_marker(line, known))) for number, line in enumerate(text.splitlines(), 1)
+    ]
     lines = [(number, title) for number, title in lines if title]
     if len(lines) > (most := max(0, MAX_QUESTIONS - others)):
         words = _("There are %(motions)s motions, and this ballot holds at most %(most)s.")
         raise FormError(words % {"motions": len(lines), "most": most}, field_id)
+    _verify_no_heading(text, field_id, known)
     first_lines: dict[str, int] = {}
     errors = []
     for number, title in lines:
@@ -57,8 +60,18 @@ def read_motions(text: str, field_id: str, *, known: Collection[str] = (), other
     return [title for _number, title in lines]
 
 
-def _title(line: str, known: Collection[str]) -> str:
+def _verify_no_heading(text: str, field_id: str, known: Collection[str]) -> None:
+    """Refuse a first line without a marker above a marked list, such as "Agenda"."""
+    first, *others = list(filter(clean_line, text.splitlines())) or [""]
+    is_above_list = len(others) > 1 and all(map(_MARKER.match, others))
+    if is_above_list and not _MARKER.match(first) and clean_line(first) not in known:
+        words = _("The first line looks like a heading. Remove it, or number it like the motions below it.")
+        raise FormError(words, field_id)
+
+
+def without_marker(line: str, known: Collection[str]) -> str:
+    """Return a line without a list's number or bullet, unless it is `known` with it."""
     marker = _MARKER.match(line)
     if marker and clean_line(line) not in known:
         line = line[marker.end() :]
-    return clean_line(line.strip())
+    return line.strip()

@@ -57,7 +57,8 @@ def verify_possible(findings: Iterable[ReviewFinding]) -> None:
     """Raise a FormError if, with this roll, withholding could keep no vote secret or would never give a result."""
     for finding in findings:
         if finding.kind in FINDINGS:
-            raise FormError(translated(finding.text), FIELD)
+            # The manifest's name for the choice only helps those who edit that file.
+            raise FormError(translated(finding.text).replace(" (accept_small)", ""), FIELD)
 
 
 def note_answer(desk_election: DeskElection, draft: Draft, form: Mapping[str, Any]) -> None:

@@ -67,10 +67,10 @@ def with_hours(draft: Draft, form: Mapping[str, Any]) -> Draft:
     opens, closes = collect_errors(
         *(partial(parse_time, form, name, zone, getattr(old, name)) for name in ("opens", "closes"))
     )
-    if closes <= opens:
-        raise FormError(_("The vote must close after it opens."), "closes_day")
     if closes <= time.time():
         raise FormError(_("This date and time have already passed."), "closes_day")
+    if closes <= opens:
+        raise FormError(_("The vote must close after it opens."), "closes_day")
     verify_duration(opens, closes)
     hours = old.replace(opens=opens, closes=closes, grace_ends=closes + _parse_grace(form, old))
     times = () if form.get("at_closing") else _moved(draft.publication.times, old, hours)

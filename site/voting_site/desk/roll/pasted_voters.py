@@ -34,6 +34,19 @@ def cells_as_file(lines: Sequence[str]) -> bytes:
     return "\n".join(lines).encode("utf-8-sig", errors="replace")
 
 
+def verify_unmixed(lines: Sequence[str]) -> None:
+    """Refuse addresses that stand outside a spreadsheet's cells: the reader could take them for a title."""
+    if not any("\t" in line for line in lines):
+        return
+    for number, line in enumerate(lines, 1):
+        if "@" in line and "\t" not in line:
+            words = _(
+                "Line %(line)s has an address, but no cells like the other lines. Paste either a list of addresses "
+                "or cells from a spreadsheet, not both."
+            )
+            raise FormError(words % {"line": number}, FIELD)
+
+
 def name_columns(doubts: dict[str, list[int]], rows: Sequence[Sequence[str]]) -> str:
     """Return the letters of two neighbouring columns without headings that hold first and last names; or else ""."""
     places = doubts.get("name", [])

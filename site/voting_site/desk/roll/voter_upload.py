@@ -59,6 +59,7 @@ def read_pasted(desk_election: DeskElection, text: str, field_id: str = pasted_v
         data = pasted_voters.cells_as_file(lines := address_list.clean_lines(text))
         verify_no_codes(data)
         if address_list.is_table(lines):
+            pasted_voters.verify_unmixed(lines)
             table = _read_cells(desk_election, data)
         else:
             table = pasted_voters.read_list(lines, desk_election.election, rules(desk_election))
