@@ -40,6 +40,7 @@ def test_what_only_looks_like_numbering_is_kept() -> None:
         "1.5% more",
         "A. Roy is thanked",
         "-5% on fees",
+        "- 5 % on dues",
         "3 - 5 year plan",
         "1/2 price",
         "1. Old",

@@ -151,6 +151,7 @@ def test_reminder_repeats_the_link_without_a_trace_and_proxies_keep_the_list(sit
     desk.read(b"Giver;Holder\n2;1\n").follow("Back to the review").choose(sign_in="link").press(SUBMIT)
     site.tick()
     site.return_at(OPENS)
+    assert "You also vote in place of M2" in mails_to("m1@example.org")[0]
     link, stored = last_link("m3"), list(Account.objects.values())
     assert "You have 2 ballots" in redeem(site, last_link("m1")).text
     assert "Hello M2" in redeem(site, last_link("m2")).text

@@ -88,12 +88,16 @@ def test_mistakes_stand_beside_their_fields_and_a_file_is_not_asked_for_twice(si
 
 def test_more_options_keeps_what_was_typed_and_leaves_the_rest_to_the_steps(site: Site) -> None:
     typed = {name: value for name, value in MEETING.items() if name != "closes"}
-    desk = begin(site, typed | {"key_holder": "trustees", "sign_in": True}).press(MORE)
-    assert "Budget ?" in str(desk.page.main)
-    assert desk.save().path.endswith("/hours/")
+    unfinished = {"seats": "", "key_holder": "trustees", "name-0": "Anne", "sign_in": True}
+    desk = begin(site, typed | unfinished).press(MORE)
+    assert desk.save({"Seats to fill": 1}).path.endswith("/hours/"), desk.text
+    (contest,) = desk.office.draft.contests
+    assert [question.title for question in contest.questions][:2] == ["Comptes ?", "Budget ?"]
+    assert (contest.quorum.denominator, contest.questions[2].ids) == (4, ("ada-roy", "bo-duc"))
     assert len(desk.office.voters()) == 12
     checked = {field.get("value") for field in desk.step("bureau/").page.select("[checked]")}
     assert checked >= {"trustees", "link", "publish"}
+    assert desk.field("name-0")["value"] == "Anne"
     assert desk.step("simple/").path.endswith("/review/")
 
 

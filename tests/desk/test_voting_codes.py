@@ -77,7 +77,8 @@ def site(tmp_path_factory: pytest.TempPathFactory, tmp_path: Path) -> Iterator[S
 
     def build(root: Path) -> None:
         with hosting(root / "site") as site:
-            assert "Not used (optional)" in prepare_lists(site.desk, {"key_holder": "server"}).text
+            review = prepare_lists(site.desk, {"key_holder": "server", "ballot_audit": True})
+            assert "Not used (optional)" in review.text
             assert "every elector has one" in give_keys(site.desk, issuer_of(site.desk)).text
 
     shutil.copytree(built_once(tmp_path_factory, "voting-codes", build), tmp_path, dirs_exist_ok=True)

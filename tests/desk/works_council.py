@@ -36,7 +36,9 @@ def prepare(at: Desk, last: dict[str, object] = LAST_LIST) -> None:
         at.press("Add another")
     at.save(BALLOTS | last)
     at.save(general_meeting.hours_from_now()).read(ELECTORS.encode()).press("Continue")
-    at.name_the_bureau({"name-1": "Samir Roux", "name-3": "", "name-4": ""}).press("This is correct")
+    at.name_the_bureau({"name-1": "Samir Roux", "name-3": "", "name-4": "", "ballot_audit": True}).press(
+        "This is correct"
+    )
 
 
 def hold(at: Laptop) -> None:

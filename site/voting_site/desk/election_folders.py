@@ -94,6 +94,7 @@ class DeskNotes:
         announced_ending: "cancelled" or "abandoned", once the messages that say so are queued.
         accepts_small_counts: Whether the organiser has chosen to publish a real result however few people vote.
         simple_revision: Identifies the draft as the page of a simple vote last saved it.
+        unfinished_forms: Step -> its form's values, where "More options" left that page before they could be saved.
         may_keep_key: Whether the open key meeting may be called off, because the present key is held as chosen.
     """
 
@@ -126,6 +127,7 @@ class DeskNotes:
     holds_invitations: bool = False
     accepts_small_counts: bool = False
     simple_revision: str = ""
+    unfinished_forms: dict[str, dict[str, str]] = field(default_factory=dict)
 
     @property
     def chosen_languages(self) -> list[str] | None:
@@ -296,8 +298,15 @@ class DeskElection:
 
     def mark_step(self, step: str, *, done: bool) -> None:
         """Record whether a step of the election's setup, such as entering the ballots or the voters, is finished."""
-        left = {*self.notes.to_do, step} - ({step} if done else set())
-        self.update_notes(to_do=[step for step in STEPS if step in left])
+        notes = self.notes
+        left = {*notes.to_do, step} - ({step} if done else set())
+        forms = {name: form for name, form in notes.unfinished_forms.items() if name in left}
+        self.update_notes(to_do=[step for step in STEPS if step in left], unfinished_forms=forms)
+
+    def leave_unfinished(self, step: str, form: dict[str, str]) -> None:
+        """Reopen a step, whose page then starts from these values."""
+        self.mark_step(step, done=False)
+        self.update_notes(unfinished_forms=self.notes.unfinished_forms | {step: form})
 
     def secret(self, purpose: str) -> bytes:
         """Derive 32 secret bytes for a purpose from the election service's private key, so they need not be stored."""

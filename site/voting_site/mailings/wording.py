@@ -197,13 +197,7 @@ def _reminder(mailing: Mailing, account: Account, elections: Sequence[Election],
     if given := _proxies_given(account):
         text_message = _lines(text_message, given, notices.text_message)
         return _Wording(subject, [given, notices.email], text_message, [opening, link])
-    held = _lines(
-        *(
-            _("You also vote in place of %(name)s, who gave you a proxy.")
-            % {"name": full_name_of(giver) or giver}
-            for giver in dict.fromkeys(proxy.giver for _election, proxy in _proxies(account))
-        )
-    )
+    held = _proxies_held(account)
     code, ignore = (
         _voting_code_notice(elections),
         _("If you have cast all your ballots, ignore this message."),
@@ -236,7 +230,7 @@ def _invitation(
     link = _lines(_("Your personal link: %(link)s") % {"link": link}, link_warning() if by_link else "")
     given, code = _proxies_given(account), _voting_code_notice(elections)
     paragraphs = [
-        given,
+        given or _proxies_held(account),
         _lines("" if by_link else identifier, "" if by_link or mailing.gives_number else number, code),
         _topics(_own_contests(account, elections)),
         notices.email,
@@ -310,6 +304,13 @@ def _proxies(account: Account) -> Iterator[tuple[Election, Proxy]]:
         for proxy in served.box.proxies(voter_id(account.user)) if served.manifest.proxy_limit else ():
             if not proxy.revoked:
                 yield served.manifest, proxy
+
+
+def _proxies_held(account: Account) -> str:
+    """For a voter who has given no proxy, name those whose proxies they hold."""
+    text = _("You also vote in place of %(name)s, who gave you a proxy.")
+    givers = dict.fromkeys(proxy.giver for _election, proxy in _proxies(account))
+    return _lines(*(text % {"name": full_name_of(giver) or giver} for giver in givers))
 
 
 def _proxies_given(account: Account) -> str:

@@ -50,6 +50,8 @@ def may_server_hold_key(status: ElectionStatus) -> bool:
 def saved_form(status: ElectionStatus) -> KeyHolderForm:
     """Return the form as it was last saved; for a new election, with nothing chosen and empty lines."""
     notes, policy = status.notes, status.election.policy
+    if typed := notes.unfinished_forms.get("bureau"):
+        return from_form(typed)
     if policy.is_server_held or status.desk_election.holds_samples("bureau"):
         bureau = key_policy_form.empty_form(notes.example)
         if bureau.rule == "any":  # a preset rule needs all its lines

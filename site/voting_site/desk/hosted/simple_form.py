@@ -14,7 +14,7 @@ from django.utils.translation import gettext as _
 
 from evote.frontend.files import hold_lock
 from voting_site.desk.backend import backend
-from voting_site.desk.election_folders import STEPS, TRUSTEES, DeskElection
+from voting_site.desk.election_folders import STEPS, DeskElection
 from voting_site.desk.hosted import contact_form, key_holder_form, simple_vote
 from voting_site.desk.hosted.key_holder_page import save_key_holder
 from voting_site.desk.prepare import voter_options
@@ -29,6 +29,7 @@ from voting_site.desk.status import ElectionStatus
 from voting_site.form_validation import FormError, as_form_error, collect_errors, read_upload
 
 MORE_OPTIONS: Final = "more"
+_KEY_FIELDS: Final = ("key_holder", "name-", "role-", "email-", "rule", "stores_shares")
 _VOTERS: Final = pasted_voters.FIELD
 
 
@@ -39,7 +40,7 @@ def has_any(request: HttpRequest, *names: str) -> bool:
 
 @dataclass(frozen=True)
 class SimpleVoteForm:
-    """A submitted page. "More options" passes over the parts that were not begun."""
+    """A submitted page. "More options" leaves an unfinished ballot or committee to its own step."""
 
     request: HttpRequest
     desk_election: DeskElection
@@ -88,11 +89,19 @@ class SimpleVoteForm:
 
     def _save_ballot(self) -> None:
         desk_election, draft = self.desk_election, self.desk_election.office.draft
-        has_quorum = self.form.get("quorum", simple_vote.NO_QUORUM) != simple_vote.NO_QUORUM
-        if self.is_leaving and not (has_quorum or has_any(self.request, "motions", "candidates", "seats")):
+        try:
+            changed = simple_vote.with_ballot(desk_election, draft, self.form)
+        except FormError:
+            if not self.is_leaving:
+                raise
+            if (
+                has_any(self.request, "motions", "candidates", "seats")
+                or self.form.get("quorum") != simple_vote.NO_QUORUM
+            ):
+                desk_election.leave_unfinished("ballots", simple_vote.full_page_fields(draft, self.form))
             return
         awaits_check = "electors" in self.status.to_do
-        save_ballots(desk_election, draft, simple_vote.with_ballot(desk_election, draft, self.form))
+        save_ballots(desk_election, draft, changed)
         if awaits_check:  # importing the table again does not answer what the page of electors has to ask
             desk_election.mark_step("electors", done=False)
         desk_election.mark_step("ballots", done=True)
@@ -135,18 +144,18 @@ class SimpleVoteForm:
 
     def _save_key(self) -> None:
         desk_election, status, typed = self.desk_election, self.status, key_holder_form.from_form(self.form)
-        has_trustees = any(name.strip() for name, _role in typed.bureau.people) or any(typed.emails)
-        lacks_holder = not typed.key_holder or (typed.key_holder == TRUSTEES and not has_trustees)
-        if self.is_leaving and lacks_holder:
+        try:
+            parsed = key_holder_form.parse(typed, status)
+        except FormError:
+            if not self.is_leaving:
+                raise
             draft = voter_options.with_options(status, desk_election.office.draft, self.form)
             voter_options.save(desk_election, draft, self.form)
-            if typed.key_holder and status.notes.key_holder != TRUSTEES:
-                desk_election.mark_step(
-                    "bureau", done=False
-                )  # until they are named, the draft's key is not theirs
-                desk_election.update_notes(key_holder=TRUSTEES)
+            if typed.key_holder:
+                fields = {name: self.form.get(name, "") for name in self.form if name.startswith(_KEY_FIELDS)}
+                desk_election.leave_unfinished("bureau", fields)
             return
-        save_key_holder(self.request, status, typed, key_holder_form.parse(typed, status))
+        save_key_holder(self.request, status, typed, parsed)
         desk_election.mark_step("bureau", done=True)
 
     def _verify_answered(self) -> None:

@@ -14,7 +14,7 @@ from django.utils.translation import gettext as _
 from evote.frontend.text import display_zone
 from evote.manifest import Draft
 from voting_site.desk.election_folders import TRUSTEES, DeskElection
-from voting_site.desk.prepare import ballot_form, timetable_form
+from voting_site.desk.prepare import ballot_form, motion_box, timetable_form
 from voting_site.desk.prepare.ballot_form import BallotForm, QuestionForm
 from voting_site.desk.prepare.ballot_form_to_draft import with_ballots
 from voting_site.desk.prepare.motion_lines import read_motions
@@ -65,13 +65,7 @@ def ballot_fields(draft: Draft) -> dict[str, str]:
 
 def with_ballot(desk_election: DeskElection, draft: Draft, form: Mapping[str, Any]) -> Draft:
     """Return the draft with the page's motions, candidates and quorum, as the full page of ballots would read them."""
-    people = QuestionForm(
-        kind="names",
-        title=_("Election of the candidates"),
-        lines=form.get("candidates", "").replace("\r\n", "\n"),
-        seats=form.get("seats", ""),
-    )
-    elections = [people] if people.lines.strip() or people.seats.strip() else []
+    elections = _elections(form)
     quorum, known = form.get("quorum", NO_QUORUM), [question.title for question in draft.questions.values()]
     readers: list[Callable[[], Any]] = [
         partial(read_motions, form.get("motions", ""), "motions", known=known, others=len(elections))
@@ -85,11 +79,24 @@ def with_ballot(desk_election: DeskElection, draft: Draft, form: Mapping[str, An
     return _with_questions(desk_election, draft, [*motions, *elections], quorum)
 
 
-def _with_questions(
-    desk_election: DeskElection, draft: Draft, questions: list[QuestionForm], quorum: str
-) -> Draft:
-    if not questions:
-        raise FormError(_("Enter a motion, or some candidates."), "motions")
+def full_page_fields(draft: Draft, form: Mapping[str, Any]) -> dict[str, str]:
+    """Return the form of the full page of ballots, with whatever was typed on the simple page."""
+    questions = [ballot_form.new_question("answers"), *_elections(form)]
+    ballot = _ballot(draft, questions, form.get("quorum", NO_QUORUM))
+    motion_box.add_boxes([ballot])
+    ballot.motions = form.get("motions", "")
+    return ballot_form.to_form([ballot])
+
+
+def _elections(form: Mapping[str, Any]) -> list[QuestionForm]:
+    """Return the election of the candidates, unless both its fields are empty."""
+    lines, seats = form.get("candidates", "").replace("\r\n", "\n"), form.get("seats", "")
+    if not (lines.strip() or seats.strip()):
+        return []
+    return [QuestionForm(kind="names", title=_("Election of the candidates"), lines=lines, seats=seats)]
+
+
+def _ballot(draft: Draft, questions: list[QuestionForm], quorum: str) -> BallotForm:
     ballot = BallotForm(
         like=draft.contests[0].id,
         title=draft.event,
@@ -98,7 +105,15 @@ def _with_questions(
         quorum_of="people",  # the page speaks of electors, and a spreadsheet may give them weights
         parts=questions,
     )
-    ballot_form.assign_keys([ballot])
+    return ballot_form.assign_keys([ballot])[0]
+
+
+def _with_questions(
+    desk_election: DeskElection, draft: Draft, questions: list[QuestionForm], quorum: str
+) -> Draft:
+    if not questions:
+        raise FormError(_("Enter a motion, or some candidates."), "motions")
+    ballot = _ballot(draft, questions, quorum)
     fields = {f"{ballot.key}-other_quorum": "quorum"}
     for question in questions:
         if question.has_seats:

@@ -44,6 +44,8 @@ from voting_site.form_validation import FormError, collect_errors, read_upload
 def initial_form(status: ElectionStatus) -> list[ballot_form.BallotForm]:
     """Return the ballot-editing form before any edit: from the template for a new election, else from its draft."""
     draft = status.desk_election.office.draft
+    if typed := status.notes.unfinished_forms.get("ballots"):
+        return ballot_form.from_form(typed)
     if has_template_ballots(status):
         return ballot_form.from_template(draft, TEMPLATES[status.notes.example])
     return ballot_form.from_draft(draft, WorksCouncil(status.desk_election.folder).details().sexes)

@@ -15,11 +15,11 @@ from voting_site.form_validation import MAX_TEXT_LENGTH, FormError, clean_line
 MAX_QUESTIONS: Final = 50
 """How many questions a ballot of the manifest holds."""
 
-# What only looks like a list's marker belongs to the motion: "2027 budget", "1.5% more", "A. Roy is thanked".
+# What only looks like a list's marker belongs to the motion: "2027 budget", "1.5% more", "- 5 %", "A. Roy is thanked".
 _MARKER: Final = re.compile(
     r"""\s*(?:
         [•◦▪■●‣·\uf0a7\uf0b7]                  # the last two are Word's bullets
-      | [-–—*](?=\s|$)
+      | [-–—*](?=\s|$)(?!\s*[0-9][0-9., ]*\s?[%€$£])
       | \(?(?:[0-9]{1,2}|[a-z])\)
       | [0-9]{1,2}(?:\.(?![0-9]) | °\)?(?=\s) | /(?=\s) | \s*[-–—]\s(?!\s*[0-9]) | \t)
     )""",
