@@ -39,7 +39,7 @@ def test_real_works_council_has_own_copy_unless_the_organiser_declines(site: Sit
     desk = begin_council(site.desk, trial=False)
     assert is_ticked(desk)
     assert "could take the key by altering" in desk.text
-    desk.save(BUREAU).press("Open the key meeting now")
+    desk.save(BUREAU | {"small": "publish"}).press("Open the key meeting now")
     assert "independent of this site’s operator" in desk.text
     assert all(
         words in last_mail() for words in ("check its SHA-256", ONLY_IN_THE_FILE, "none of them can vouch")
@@ -84,7 +84,7 @@ def test_real_copy_of_a_council_has_own_copy_and_an_earlier_draft_keeps_its_page
     while not desk.page.find(id="b3"):
         desk.press("Add another")
     desk.save(works_council.BALLOTS | works_council.LAST_LIST).save(HOURS)
-    desk.read(works_council.ELECTORS.encode()).press("Continue").save(BUREAU)
+    desk.read(works_council.ELECTORS.encode()).press("Continue").save(BUREAU | {"small": "publish"})
     notes = DeskElection(desk.office.folder).desk_path("notes.json")
     notes.write_text(notes.read_text().replace('"own_copy": true, ', ""))  # as an earlier release wrote it
     assert not is_ticked(desk.step("bureau/"))

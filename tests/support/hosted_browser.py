@@ -10,6 +10,7 @@ from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from dataclasses import dataclass
 from pathlib import Path
+from threading import Thread
 from unittest.mock import patch
 
 import time_machine
@@ -59,6 +60,21 @@ class BrowserSite:
 
 
 @contextmanager
+def _finishing_jobs() -> Iterator[None]:
+    """Wait at the end for the scheduler's jobs, which would otherwise outlive the site's settings and database."""
+    threads = []
+
+    def new_thread(**options: object) -> Thread:
+        threads.append(Thread(**options))
+        return threads[-1]
+
+    with patch("evote.web._hosting.job_runner.Thread", new_thread):
+        yield
+    for thread in filter(Thread.is_alive, threads):
+        thread.join(DEADLINE)
+
+
+@contextmanager
 def browser_site(
     browser: Browser,
     folder: Path,
@@ -78,6 +94,7 @@ def browser_site(
         server(folder) as desk,
         override_settings(**plain_http),
         patch("voting_site.desk.hosted.scheduler.POLL_SECONDS", 0.5),
+        _finishing_jobs(),
         serve(desk.application) as address,
         browser.new_context(**LARGE | {"locale": language}) as context,
     ):
