@@ -113,7 +113,7 @@ def test_desk_follows_the_table(row: Row, site: Site) -> None:
     desk.office.import_roll([{"voter_id": 1, "name": "Ada"}])
     DeskElection(desk.office.folder).update_notes(to_do=["review"], key_holder="laptop")
     assert bool(desk.step("bureau/").page.select("[name=sign_in][value=link]")) is row.is_free
-    assert row.named in desk.text
+    assert row.named in desk.step("review/").text
     assert bool(council_contests(draft)) is row.cerfa
 
     second = draft.replace(round=row.regime and 2)

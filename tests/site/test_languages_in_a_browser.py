@@ -105,12 +105,16 @@ def test_link_and_ending_in_german(
     browser: Browser, axe: Path, tmp_path: Path, caplog: pytest.LogCaptureFixture, ending: str
 ) -> None:
     def choose(organiser, name: str) -> None:
+        page = organiser.page
+        if name == "bureau":
+            page.check("[name=sign_in][value=link]")
         if name == "review":
-            organiser.page.check("[name=sign_in][value=link]")
-            organiser.page.click("#invitation summary")
-            organiser.page.select_option("#invitation_language", "de")
-        if name == "review" and ending == "cancel":
-            assert faults_of(organiser.page, axe, "review") == []
+            organiser.press(page.locator("a[href$='/invitation/']"))
+            page.click("main summary")
+            page.select_option("#invitation_language", "de")
+            if ending == "cancel":
+                assert faults_of(page, axe, "invitation") == []
+            organiser.press(page.locator("main form .button").first)
 
     with browser_site(browser, tmp_path, "fr", choose) as site, browser.new_context(**GERMAN) as context:
         desk, voter = site.organiser.page, Person(context, None, "anna", "de")
