@@ -87,6 +87,8 @@ def test_mistakes_stand_beside_their_fields_and_a_file_is_not_asked_for_twice(si
 
 
 def test_more_options_keeps_what_was_typed_and_leaves_the_rest_to_the_steps(site: Site) -> None:
+    assert begin(site, {}).press(MORE).path.endswith("/new/")
+    assert errors(begin(site, {"closes": MEETING["closes"]}).press(MORE)) == {"title"}
     typed = {name: value for name, value in MEETING.items() if name != "closes"}
     unfinished = {"seats": "", "key_holder": "trustees", "name-0": "Anne", "sign_in": True}
     desk = begin(site, typed | unfinished).press(MORE)

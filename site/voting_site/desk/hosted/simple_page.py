@@ -34,7 +34,8 @@ def new_simple_vote(request: HttpRequest) -> HttpResponse:
     form, desk_election, form_error = request.POST, None, None
     with using_zone(backend().zone):
         if form:
-            if MORE_OPTIONS in form and not has_any(request, "title", "motions", "candidates", _VOTERS):
+            is_begun = has_any(request, "title", "motions", "candidates", "seats", _VOTERS, "closes")
+            if MORE_OPTIONS in form and not (is_begun or request.FILES):
                 return redirect("desk:new")
             try:
                 make_folder(desk_file(""), mode=0o700)

@@ -24,7 +24,7 @@ def withdraw_consent(
 ) -> None:
     """If a voter import changed unequal voting weights, cancel the consent to publish results of very few ballots.
 
-    The organiser must then decide again on the review page.
+    Such results are then withheld, and the review must be confirmed again.
     """
     changed = {name for name, step in after.items() if len(step) > 1 and step != before.get(name)}
     if changed:
