@@ -74,7 +74,7 @@ def test_invalid_timetable_is_rejected_and_form_keeps_input(at: Laptop) -> None:
     draft = at.begin("referendum").office.draft
     at.step("hours/")
     for changes, words in (
-        ({"closes_day": "2001-01-01"}, "must close after it opens"),
+        ({"closes_day": "2099-01-03"}, "must close after it opens"),
         ({"closes_day": "2099-01-04", "closes_hour": "09:00"}, "must close after it opens"),
         ({"opens_day": "2098-05-01", "closes_day": "2098-05-31"}, "have already passed"),
         ({"closes_day": "2100-01-05"}, "more than a year"),
@@ -163,7 +163,7 @@ def test_prepared_election_can_be_listed_reviewed_previewed_and_downloaded(stage
         at.follow(general_meeting.TITLE)
         assert at.download("Download the election file") == (at.office.folder / "manifest.json").read_bytes()
         at.follow("Review or change")
-        assert all(one in at.text for one in ("Cy Lys, Di Val", "Electors 12", *HOLDERS))
+        assert all(one in at.text for one in ("– Cy Lys – Di Val", "Electors 12", *HOLDERS))
         marks = {one["value"] for one in at.follow("See the ballot").page.select("#choice input[value]")}
         assert marks >= {"blank", *(one.id for one in at.office.draft.options)}
         for path in ("files/minutes-en.pdf", "files/private", "send/", "session/share"):
