@@ -21,7 +21,7 @@ FOLDER_INDEXES: Final = {
 }
 """Page -> the folder whose pages are listed below it, and not at the top level."""
 
-FRENCH: Final = ("docs/fr/", "docs/tutorial/seance", "docs/compliance/")
+FRENCH: Final = ("docs/fr/", "docs/compliance/")
 """Where the pages in French are."""
 
 

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The French tutorial page matches the transcript of the wizards run at a terminal.
+"""The French transcript in examples/ matches what the wizards print at a terminal.
 
 To write the page anew: EVOTE_WRITE_TUTORIAL=1 python -m pytest tests/wizard/test_tutorial.py
 """
@@ -15,7 +15,7 @@ import pytest
 from evote.verify import audit_record
 from wizard.tutorial import CLOSES, NAMES, OPENS, VOTES, Tutorial, code
 
-PAGE = Path(__file__).parents[2] / "docs" / "tutorial" / "seance.md"
+PAGE = Path(__file__).parents[2] / "examples" / "seance.md"
 HERE = "{who}, at this machine"
 SIGNS = "{who} signs, at this machine"
 SHARERS = ("lefevre", "garnier", "moreau", "petit", "roux", "fontaine")
