@@ -26,8 +26,8 @@ from support.ports import reserved_port
 from support.postgres import Servers, find_programs
 from support.simulator import contest, draft
 from support.waiting import wait_until
-from voting_site.asset_digests import PACKAGE
 from voting_site.demo import HEADER
+from voting_site.serving.asset_digests import PACKAGE
 
 CONTEST, LISTS = "one", 10
 

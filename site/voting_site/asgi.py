@@ -17,8 +17,8 @@ from starlette.routing import Mount
 from starlette.staticfiles import StaticFiles
 from starlette.types import ASGIApp, Message, Receive, Scope, Send
 
-from voting_site.http_limits import limit_default_connections
-from voting_site.page_threads import PageThreads
+from voting_site.serving.http_limits import limit_default_connections
+from voting_site.serving.page_threads import PageThreads
 
 limit_default_connections()
 os.environ.setdefault("DJANGO_SETTINGS_MODULE", "voting_site.settings")
@@ -41,8 +41,8 @@ from voting_site.elections.time_to_finish import WATCH_SECONDS, ClosingWatch  # 
 from voting_site.health.worker import reporting_health  # noqa: E402
 from voting_site.overload.waiting_room import WaitingRoom  # noqa: E402
 from voting_site.sending.sender import sending_messages  # noqa: E402
+from voting_site.serving.static_files import static_mounts  # noqa: E402
 from voting_site.sign_in.sessions import periodic_cleanup  # noqa: E402
-from voting_site.static_files import static_mounts  # noqa: E402
 from voting_site.vote_removal import finish_removals  # noqa: E402
 from voting_site.votes import REHEARSAL_PREFIX, split_path  # noqa: E402
 

@@ -26,7 +26,7 @@ from evote.software import software
 from evote.web._hosting.screens.assets import library_files, style_sheet
 from evote.web._hosting.screens.number_formatting import grouped_hex
 from evote.web._hosting.security_headers import CSP_HEADER, page_policy
-from voting_site.asset_digests import script_names, site_digest, static_files
+from voting_site.serving.asset_digests import script_names, site_digest, static_files
 
 _VOTE_PATH = re.compile("/e/([a-z0-9_-]+)/")
 _MAX_LISTED_VOTES = 500

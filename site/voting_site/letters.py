@@ -21,8 +21,8 @@ from django.utils.translation import gettext as _
 
 from evote.web._hosting.screens.page_locale import active_language
 from evote.web._hosting.screens.time_formatting import day_and_time
-from voting_site.asset_digests import PACKAGE
 from voting_site.bilingual_settings import in_language
+from voting_site.serving.asset_digests import PACKAGE
 from voting_site.setting_dependent_phrases import organiser_name
 from voting_site.support import help_line
 from voting_site.votes import current_vote

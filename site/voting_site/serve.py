@@ -16,8 +16,8 @@ import uvicorn
 from uvicorn.supervisors import Multiprocess
 
 from voting_site.configuration import Configuration
-from voting_site.graceful_shutdown import GracefulConnection
 from voting_site.health.server import health_port
+from voting_site.serving.graceful_shutdown import GracefulConnection
 
 WORKER_START_SECONDS: Final = 60
 """How long a new worker may take to start, on a busy machine."""
@@ -31,7 +31,7 @@ MAX_OPEN_FILES: Final = 65_536
 LOGGING: Final[dict[str, Any]] = {  # logs workers starting and stopping, never a request or an address
     "version": 1,
     "disable_existing_loggers": False,
-    "formatters": {"bare": {"()": "voting_site.exception_log_redaction.BareFormatter"}},
+    "formatters": {"bare": {"()": "voting_site.serving.exception_log_redaction.BareFormatter"}},
     "handlers": {"console": {"class": "logging.StreamHandler", "formatter": "bare"}},
     "loggers": {"uvicorn": {"handlers": ["console"], "level": "INFO", "propagate": False}},
 }

@@ -14,10 +14,10 @@ from evote.web._hosting.screens import theme_colour_contrast
 from evote.web._hosting.screens.page_locale import set_default_locale
 from voting_site.backup.folders import backup_folders
 from voting_site.configuration import PAGE_SETTINGS_FILE, Configuration, SettingError
-from voting_site.django_locale import DjangoLocale
-from voting_site.exception_log_redaction import LOGGING  # noqa: F401 - a setting
+from voting_site.presentation.django_locale import DjangoLocale
 from voting_site.providers.settings import provider_settings
 from voting_site.reply_address import reply_address
+from voting_site.serving.exception_log_redaction import LOGGING  # noqa: F401 - a setting
 from voting_site.sign_in.openid_settings import openid_settings
 
 HERE = Path(__file__).parent
@@ -88,10 +88,10 @@ INSTALLED_APPS = [
 MIDDLEWARE = [
     "django.middleware.security.SecurityMiddleware",
     "voting_site.vote_routing.select_vote",
-    "voting_site.page_compression.PageCompression",
-    "voting_site.middleware.headers_and_preferences",
+    "voting_site.serving.page_compression.PageCompression",
+    "voting_site.serving.middleware.headers_and_preferences",
     "django.contrib.sessions.middleware.SessionMiddleware",
-    "voting_site.middleware.select_language",
+    "voting_site.serving.middleware.select_language",
     "django.middleware.common.CommonMiddleware",
     "django.middleware.csrf.CsrfViewMiddleware",
     "django.contrib.auth.middleware.AuthenticationMiddleware",
@@ -105,18 +105,18 @@ TEMPLATES = [
         "OPTIONS": {
             "builtins": [
                 "django.templatetags.i18n",
-                "voting_site.cached_tags",
-                "voting_site.public_fragments",
-                "voting_site.asset_tags",
-                "voting_site.screen_tags",
-                "voting_site.elision_filter",
+                "voting_site.presentation.cached_tags",
+                "voting_site.presentation.public_fragments",
+                "voting_site.presentation.asset_tags",
+                "voting_site.presentation.screen_tags",
+                "voting_site.presentation.elision_filter",
             ],
             "libraries": {"desk": "voting_site.desk.rendering"},
             "context_processors": [
                 "django.template.context_processors.request",
                 "django.template.context_processors.i18n",
                 "django.contrib.auth.context_processors.auth",
-                "voting_site.page_context.base_context",
+                "voting_site.presentation.page_context.base_context",
                 "voting_site.sign_in.requirements.page_context",
                 "voting_site.sign_in.ballot_status_after_sign_out.page_context",
             ],

@@ -86,7 +86,10 @@ def test_wheel_builds_reproducibly_and_runs_standalone(tmp_path: Path) -> None:
 @pytest.mark.e2e
 @pytest.mark.parametrize(
     ("project", "module", "digest"),
-    [(".", "evote.software", "software_digest"), ("site", "voting_site.asset_digests", "site_digest")],
+    [
+        (".", "evote.software", "software_digest"),
+        ("site", "voting_site.serving.asset_digests", "site_digest"),
+    ],
 )
 def test_wheel_omits_catalogue_sources_and_has_the_digest_of_the_clone(
     tmp_path: Path, project: str, module: str, digest: str

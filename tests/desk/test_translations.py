@@ -8,7 +8,7 @@ import ast
 from babel.messages.pofile import read_po
 
 from evote.languages import CATALOGUES
-from voting_site.asset_digests import PACKAGE
+from voting_site.serving.asset_digests import PACKAGE
 
 
 def test_library_messages_used_by_desk_are_in_french_catalogue() -> None:

@@ -30,9 +30,9 @@ from support.postgres import PASSWORDS, Cluster
 from support.site_commands import MAILS_STAY_HERE, environment, evote_site
 from support.site_stages import NOW, WITHOUT_ACCOUNT, stage
 from support.waiting import DEADLINE, wait_until
-from voting_site.asset_digests import site_digest
 from voting_site.configuration import FOLDER, Configuration, SettingError
 from voting_site.demo import VOTERS
+from voting_site.serving.asset_digests import site_digest
 
 ROOT = Path(__file__).parents[2]
 PROGRAM = (sys.executable, "-m", "voting_site")

@@ -169,7 +169,7 @@ def test_invitation_lists_own_ballots_and_home_page_the_three_bodies(site):
     from voting_site.accounts.models import Account
     from voting_site.elections.registry import SiteElection
     from voting_site.mailings import control, wording
-    from voting_site.page_context import topics_of
+    from voting_site.presentation.page_context import topics_of
 
     def invitation(person):
         account = Account.objects.get(user__username=person["voter"])

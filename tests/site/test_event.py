@@ -58,7 +58,7 @@ def test_multi_election_results_page_shows_time_of_latest_tally(
 def test_multi_election_site_shows_status_of_open_election_with_earliest_deadline(
     django_alone: None, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    from voting_site import page_context
+    from voting_site.presentation import page_context
 
     def first(*elections: tuple[str, int, int]) -> tuple[str, int, int]:
         monkeypatch.setattr(page_context, "served_elections", lambda: elections)

@@ -13,7 +13,7 @@ from babel.messages.pofile import read_po
 
 from support.django_in_process import start_django
 from support.screens import catalogue_files
-from voting_site.asset_digests import PACKAGE
+from voting_site.serving.asset_digests import PACKAGE
 
 
 @cache

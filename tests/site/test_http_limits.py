@@ -16,8 +16,8 @@ from uvicorn.server import ServerState
 
 from evote.web.app import BodyLimits
 from support.django_in_process import site_application
-from voting_site.graceful_shutdown import GracefulConnection
-from voting_site.page_threads import PageThreads
+from voting_site.serving.graceful_shutdown import GracefulConnection
+from voting_site.serving.page_threads import PageThreads
 
 GET, POST = b"GET / HTTP/1.1\r\nHost: a\r\n", b"POST / HTTP/1.1\r\nHost: a\r\n"
 CHUNKED = POST + b"Transfer-Encoding: chunked\r\n\r\n"

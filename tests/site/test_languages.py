@@ -30,10 +30,10 @@ from support.local_site import SETTINGS, LocalSite
 from support.node import ROOT
 from support.site_browser import PEOPLE
 from support.site_client import Stranger, officer
-from voting_site.asset_digests import PACKAGE
 from voting_site.bilingual_settings import in_language, within_sentence
 from voting_site.configuration import SettingError
 from voting_site.languages import read_language
+from voting_site.serving.asset_digests import PACKAGE
 
 ANNA = PEOPLE["anna"]
 CYRILLIC = {ord(letter): 0x410 + place for place, letter in enumerate(ascii_letters)}

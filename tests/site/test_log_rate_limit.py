@@ -4,7 +4,7 @@
 import logging
 from logging.config import DictConfigurator
 
-from voting_site.exception_log_redaction import LOGGING
+from voting_site.serving.exception_log_redaction import LOGGING
 
 
 def test_each_warning_of_the_pool_is_logged_once_a_minute():

@@ -19,13 +19,13 @@ from evote.web._hosting.screens.assets import style_sheet
 from support import honest_server
 from support.many_votes import ANNA, ManyVotes
 from support.site_client import Stranger
-from voting_site.page_compression import PageCompression
+from voting_site.serving.page_compression import PageCompression
 
 
 def test_fragments_equal_a_fresh_rendering_and_hold_nothing_personal(
     votes: ManyVotes, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    from voting_site import public_fragments
+    from voting_site.presentation import public_fragments
 
     cached, fresh, render = [], [], public_fragments._PublicNode.render
 

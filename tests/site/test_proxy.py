@@ -31,8 +31,8 @@ from support.caddy import caddy
 from support.ports import reserved_port
 from support.site_browser import LARGE, Person, VotingSite, keeping, voting_site
 from support.waiting import DEADLINE, wait_until
-from voting_site.asset_digests import PACKAGE
 from voting_site.serve import raise_open_file_limit
+from voting_site.serving.asset_digests import PACKAGE
 
 pytestmark = pytest.mark.e2e
 

@@ -18,7 +18,7 @@ from support.form_client import text_of
 from support.local_site import LocalSite
 from support.site_browser import PEOPLE
 from support.site_client import Stranger, signed_in
-from voting_site.exception_log_redaction import BareFormatter
+from voting_site.serving.exception_log_redaction import BareFormatter
 
 PAGES = {  # address -> English and French title, and whether search engines may list it
     "/": ("Élections des praticiens hospitaliers", "Élections des praticiens hospitaliers", True),

@@ -18,7 +18,7 @@ from support.tabs import CHOICES, CONTEST
 def test_french_de_is_elided_before_name_starting_with_vowel(name: str | None, said: str) -> None:
     from django.utils.translation import override
 
-    from voting_site.elision_filter import elided
+    from voting_site.presentation.elision_filter import elided
 
     with override("fr"):
         assert elided(f"au nom de {name}", name) == f"au nom {said}"

@@ -30,7 +30,8 @@ from support.django_in_process import start_django
 from support.ports import listening_socket, reserved_port
 from support.site_browser import open_election
 from support.waiting import DEADLINE, wait_until
-from voting_site import graceful_shutdown, serve
+from voting_site import serve
+from voting_site.serving import graceful_shutdown
 
 pytestmark = pytest.mark.resilience
 

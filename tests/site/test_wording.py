@@ -20,8 +20,8 @@ from evote.web._hosting.screens import number_formatting, question_text, time_fo
 from evote.web._hosting.screens.page_locale import gettext
 from support.all_question_kinds import CONTESTS, NAMES, OWN
 from support.screens import catalogue_files
-from voting_site.asset_digests import PACKAGE
 from voting_site.bilingual_settings import in_language
+from voting_site.serving.asset_digests import PACKAGE
 
 pytestmark = pytest.mark.usefixtures("django_alone")
 
@@ -246,7 +246,7 @@ def test_messages_tell_of_a_delay_or_a_partial_suspension(
 
 
 def test_topics_name_each_ballot_that_one_college_casts_for_a_body() -> None:
-    from voting_site.page_context import topics_of
+    from voting_site.presentation.page_context import topics_of
 
     full, substitutes = (
         Contest.of_lists(title, {"A": ["Ada"]}, seats=1).replace(body="CSE", college="All")

@@ -15,7 +15,7 @@ from socket import create_connection
 import pytest
 
 from support.waiting import wait_until
-from voting_site.asset_digests import PACKAGE
+from voting_site.serving.asset_digests import PACKAGE
 
 # Loopback only, no port 80, and no change to this machine's trust store.
 _FOR_A_TEST = "admin off\n\tdefault_bind 127.0.0.1\n\tauto_https disable_redirects\n\tskip_install_trust"

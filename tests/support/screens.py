@@ -8,7 +8,7 @@ from pathlib import Path
 from django.template import Context, Template
 
 from evote.languages import CATALOGUES
-from voting_site.asset_digests import PACKAGE
+from voting_site.serving.asset_digests import PACKAGE
 
 
 def render_part(name: str, variables: dict) -> str:

@@ -28,7 +28,7 @@ from support.form_client import text_of
 from support.local_site import LocalSite
 from support.node import node
 from support.site_client import Stranger
-from voting_site.asset_digests import script_names, static_files
+from voting_site.serving.asset_digests import script_names, static_files
 
 CONTEST = "csn"
 CHOICES = {"a": "blank", "b": "jeunes-medecins"}  # by tab

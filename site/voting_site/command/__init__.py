@@ -105,7 +105,7 @@ def show_version(context: click.Context, _: click.Parameter, requested: bool) ->
     if requested:
         from evote.software import software
         from evote.web._hosting.screens.number_formatting import grouped_hex
-        from voting_site.asset_digests import site_digest
+        from voting_site.serving.asset_digests import site_digest
 
         library = software()
         click.echo(f"evote {library.release}\n  {grouped_hex(library.digest)}")

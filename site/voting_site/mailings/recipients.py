@@ -13,7 +13,7 @@ from voting_site.elections.registry import served_elections
 from voting_site.mailings import control, scheduling, wording
 from voting_site.outbox.content import Route
 from voting_site.outbox.models import NOT_WRITTEN, Mailing, Message, State
-from voting_site.page_context import ballots_of
+from voting_site.presentation.page_context import ballots_of
 from voting_site.votes import using_vote, vote_with_key
 
 

@@ -30,7 +30,7 @@ from voting_site.outbox import queue
 from voting_site.outbox.content import Content
 from voting_site.outbox.due_work import is_mailing_due
 from voting_site.outbox.models import Mailing, Message, Priority, State
-from voting_site.page_context import overall_status
+from voting_site.presentation.page_context import overall_status
 from voting_site.sign_in.requirements import signs_in_by_link
 from voting_site.unfinished_work import unfinished_work
 from voting_site.votes import current_vote, using_vote, vote_with_key

@@ -13,7 +13,7 @@ from evote.web._hosting.screens.paper_notices import PaperNotices
 from evote.web._hosting.screens.time_formatting import day_and_time, time_with_zone, zone_words
 from evote.web._hosting.screens.vote_status import VoteStatus, vote_status_of
 from voting_site.elections.registry import served_elections
-from voting_site.page_context import event_suspensions, overall_status
+from voting_site.presentation.page_context import event_suspensions, overall_status
 
 _PaperDetail = Literal["all", "hours-and-secrecy", "hours"]
 """How much is said of paper voting. Text messages are billed by length, and leave the rest to the site."""

@@ -38,7 +38,7 @@ from voting_site.mailings.voting_hours import (
 from voting_site.outbox.content import Route
 from voting_site.outbox.letterhead import Letterhead
 from voting_site.outbox.models import Mailing
-from voting_site.page_context import has_voting_codes, overall_status, topics_of
+from voting_site.presentation.page_context import has_voting_codes, overall_status, topics_of
 from voting_site.setting_dependent_phrases import link_warning, support_contact
 from voting_site.sign_in.codes import letter_password
 from voting_site.sign_in.links import example_link, issue_link, issued_link

@@ -20,12 +20,12 @@ from evote.errors import NotEligible, StateError
 from voting_site.accounts.models import accounts_with, read_number
 from voting_site.accounts.rate_limits import MAX_ATTENDANCE_LOOKUPS, within_limit
 from voting_site.accounts.voter_usernames import full_name_of, username_of, voter_id
-from voting_site.downloads import download
 from voting_site.elections.registry import SiteElection, served_elections
 from voting_site.form_validation import translated
 from voting_site.models import AttendanceLookup
 from voting_site.office.bureau_files import bureau_zip
 from voting_site.office.officer_sign_in import bureau_only
+from voting_site.serving.downloads import download
 from voting_site.sign_in.forms import NO_AUTOCOMPLETE
 from voting_site.votes import current_vote
 

@@ -37,7 +37,7 @@ from voting_site.office import turnout
 from voting_site.office.officer_sign_in import bureau_or_organiser
 from voting_site.officer_permissions import BUREAU, has_permission
 from voting_site.outbox import status as outbox
-from voting_site.page_context import overall_phase
+from voting_site.presentation.page_context import overall_phase
 from voting_site.votes import current_vote
 
 CHECK_WAIT_SECONDS = 25

@@ -15,12 +15,12 @@ from django.views.decorators.http import require_POST
 
 from evote.web._hosting.screens.time_formatting import from_timestamp
 from voting_site.accounts.models import Account
-from voting_site.downloads import download
 from voting_site.mailings import individual
 from voting_site.models import HelpDeskAction
 from voting_site.office.officer_sign_in import help_desk_or_organiser, officer_required
 from voting_site.office.voter_page import account_at, log_action
 from voting_site.officer_permissions import ORGANISER
+from voting_site.serving.downloads import download
 from voting_site.unfinished_work import unfinished_work
 
 BATCH_SIZE: Final = 500

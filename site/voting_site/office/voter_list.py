@@ -26,7 +26,6 @@ from voting_site.accounts.models import (
     read_number,
 )
 from voting_site.accounts.voter_usernames import username_of
-from voting_site.downloads import download
 from voting_site.form_validation import FormError
 from voting_site.mailings import reach
 from voting_site.office import voter_letters, voter_page
@@ -36,6 +35,7 @@ from voting_site.outbox import status as outbox
 from voting_site.outbox.bounces import reads_bounces
 from voting_site.outbox.models import CodeReports
 from voting_site.providers.texts import phone_country
+from voting_site.serving.downloads import download
 from voting_site.unfinished_work import unfinished_notice
 from voting_site.votes import current_vote
 

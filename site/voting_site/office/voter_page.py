@@ -28,7 +28,7 @@ from voting_site.officer_permissions import ORGANISER, has_permission
 from voting_site.outbox import messaging, queue
 from voting_site.outbox import status as outbox
 from voting_site.outbox.models import Mailing, Message, Priority, State
-from voting_site.page_context import overall_phase
+from voting_site.presentation.page_context import overall_phase
 from voting_site.sign_in.requirements import signs_in_by_link
 from voting_site.unfinished_work import unfinished_notice, unfinished_work
 from voting_site.votes import current_vote

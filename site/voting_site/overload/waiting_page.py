@@ -21,8 +21,8 @@ from evote.web._hosting.screens.rendering import TEXT_SIZES
 from evote.web._hosting.security_headers import CSP_HEADER, HEADERS, page_policy
 from voting_site import site_settings
 from voting_site.languages import offered_languages, preferred_language
-from voting_site.middleware import ANONYMOUS_PATHS
 from voting_site.overload.admission_queue import Place
+from voting_site.serving.middleware import ANONYMOUS_PATHS
 from voting_site.support import support_for
 from voting_site.votes import Vote
 

@@ -29,10 +29,8 @@ from evote.record import ATTENDANCE_NOTE_HEADER, AttendanceNote
 from evote.web._hosting.screens.number_formatting import grouped_hex
 from evote.web._hosting.screens.page_locale import active_language
 from evote.web._hosting.screens.time_formatting import from_timestamp, time_with_zone
-from voting_site import downloads
 from voting_site.accounts.rate_limits import MAX_ATTENDANCE_PROOFS, within_limit
 from voting_site.accounts.voter_usernames import full_name_of, voter_id
-from voting_site.asset_digests import PACKAGE
 from voting_site.elections.registry import SiteElection, election_or_404, served_elections
 from voting_site.letters import qr_code
 from voting_site.outbox.content import Route
@@ -40,6 +38,8 @@ from voting_site.outbox.letterhead import Letterhead
 from voting_site.outbox.messaging import send_and_wait
 from voting_site.outbox.models import PENDING, State
 from voting_site.pages.custom_pages import emblem_file
+from voting_site.serving import downloads
+from voting_site.serving.asset_digests import PACKAGE
 from voting_site.setting_dependent_phrases import organiser_name
 from voting_site.votes import current_vote
 

@@ -28,11 +28,11 @@ from evote.web._hosting.screens.assets import default_emblem
 from evote.web._hosting.screens.page_locale import active_language
 from evote.web._hosting.security_headers import CSP_HEADER, content_policy
 from voting_site import site_settings
-from voting_site.asset_digests import PACKAGE
 from voting_site.languages import staff_languages
 from voting_site.pages.eligibility_rules import published_rules
 from voting_site.pages.legal_facts import has_unfillable_placeholder, missing_facts, with_facts
 from voting_site.pages.released_texts import is_released_model
+from voting_site.serving.asset_digests import PACKAGE
 from voting_site.votes import current_vote
 
 TITLES = {

@@ -9,9 +9,9 @@ from django.views.decorators.http import require_GET
 
 from evote.frontend.files import read_trustee_page
 from evote.web._hosting.screens.results_page import results_context
-from voting_site.downloads import download
 from voting_site.elections.registry import served_elections
-from voting_site.page_context import overall_phase
+from voting_site.presentation.page_context import overall_phase
+from voting_site.serving.downloads import download
 
 
 @require_GET

@@ -11,8 +11,8 @@ from django.views.decorators.http import require_GET
 
 from evote.software import software
 from evote.web._hosting.screens.assets import sha256_of
-from voting_site.asset_digests import script_names, site_digest, static_files
 from voting_site.elections.registry import served_elections
+from voting_site.serving.asset_digests import script_names, site_digest, static_files
 
 running_software = cache(software)  # the integrity check detects later changes on disk
 

@@ -29,9 +29,9 @@ from evote.web._hosting.screens.page_locale import active_language
 from evote.web._hosting.screens.proxy_notices import revoke_proxy
 from voting_site.accounts.voter_usernames import voter_id
 from voting_site.elections.registry import SiteElection, election_or_404, served_elections
-from voting_site.page_context import voter_contests
 from voting_site.pages.custom_pages import page_text
 from voting_site.pages.visited_ballot_pages import mark_opened, opened_urls
+from voting_site.presentation.page_context import voter_contests
 from voting_site.sign_in.ballot_status_after_sign_out import delete_summary_cookie
 from voting_site.sign_in.views import JUST_SIGNED_IN_KEY, SIGN_OUT_REASONS, signed_out_url
 from voting_site.support import support_for

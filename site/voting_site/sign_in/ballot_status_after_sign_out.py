@@ -22,7 +22,7 @@ from django.utils.translation import ngettext
 from evote.errors import EvoteError
 from voting_site.accounts.voter_usernames import voter_id
 from voting_site.elections.registry import served_elections
-from voting_site.page_context import ballots_of
+from voting_site.presentation.page_context import ballots_of
 from voting_site.votes import current_vote
 
 COOKIE: Final = "ballots"

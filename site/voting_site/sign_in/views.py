@@ -43,7 +43,7 @@ from voting_site.backup_state import request_backup
 from voting_site.languages import preferring
 from voting_site.outbox.messaging import send_code, send_notice
 from voting_site.outbox.status import code_wait_minutes
-from voting_site.page_context import has_voting_codes, messages_go_to_desk
+from voting_site.presentation.page_context import has_voting_codes, messages_go_to_desk
 from voting_site.setting_dependent_phrases import support_contact
 from voting_site.sign_in.ballot_status_after_sign_out import voter_leaving, with_ballot_summary
 from voting_site.sign_in.codes import is_code_queued, last_valid_code, new_code, use_code

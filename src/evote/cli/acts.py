@@ -31,7 +31,7 @@ from evote.storage.file_location_type import local_path
 from evote.storage.files import make_folder
 from evote.wizard.duty_dialogue import verify_statements_made
 from evote.wizard.prompts import show_lines
-from evote.wizard.remote_stage_text import describe_task
+from evote.wizard.remote.stage_text import describe_task
 from evote.wizard.share_operations import verify_duty
 
 

@@ -12,7 +12,7 @@ from evote._internal.lazy_imports import lazy_exports
 
 if TYPE_CHECKING:
     from evote.wizard.election_setup_session import run_ceremony
-    from evote.wizard.remote_session import run_remote_session
+    from evote.wizard.remote.session import run_remote_session
     from evote.wizard.runner import QuitSession
     from evote.wizard.tally import run_tally
     from evote.wizard.trustee_machine_session import run_trustee_session

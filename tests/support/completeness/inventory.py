@@ -20,7 +20,7 @@ from evote.web import api_routes
 from evote.web._hosting.screens import rendering
 from evote.web.trustee_app import trustee_router
 from support.public_api import PUBLIC_MODULES
-from voting_site.asset_digests import PACKAGE
+from voting_site.serving.asset_digests import PACKAGE
 
 ROOT = Path(__file__).parents[3]
 RULE = re.compile(r"\b[A-Z]{3}-\d+\b")

@@ -21,8 +21,8 @@ from voting_site.desk.hosted.election import HostedElection
 from voting_site.desk.hosted.scheduler import jobs_paused
 from voting_site.desk.rendering import DISPLAYED_ERRORS, election_view, render_page
 from voting_site.desk.status import ElectionStatus
-from voting_site.downloads import download
 from voting_site.form_validation import FormError, as_form_error, parse_text
+from voting_site.serving.downloads import download
 from voting_site.unfinished_work import unfinished_notice, unfinished_work
 
 

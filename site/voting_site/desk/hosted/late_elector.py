@@ -21,8 +21,8 @@ from voting_site.desk.prepare.optimistic_locking import StaleFormError, digest_o
 from voting_site.desk.rendering import DISPLAYED_ERRORS, election_view, render_page
 from voting_site.desk.roll.voter_spreadsheet_parsing import Row, full_name, phone_warnings
 from voting_site.desk.status import ElectionStatus
-from voting_site.downloads import download
 from voting_site.form_validation import FormError, as_form_error, as_sentence, clean_line, parse_text
+from voting_site.serving.downloads import download
 
 _PERSONAL: Final = ("voter_id", "name", "first_name", "email", "phone")
 _MAX_SUGGESTIONS: Final = 50

@@ -47,11 +47,11 @@ from voting_site.desk.rendering import DISPLAYED_ERRORS, election_view, render_p
 from voting_site.desk.roll import voter_import
 from voting_site.desk.status import ElectionStatus
 from voting_site.desk.turnout import closing_warnings, turnout
-from voting_site.downloads import download
 from voting_site.form_validation import FormError, as_form_error
 from voting_site.models import HelpDeskAction
 from voting_site.office.voter_page import log_action
 from voting_site.outbox import status as outbox
+from voting_site.serving.downloads import download
 from voting_site.sign_in.codes import letter_password
 from voting_site.support import support_for
 from voting_site.unfinished_work import unfinished_notice

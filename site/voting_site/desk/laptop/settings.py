@@ -10,8 +10,8 @@ from pathlib import Path
 from evote.frontend.text import display_zone
 from evote.web._hosting.screens import theme_colour_contrast
 from evote.web._hosting.screens.page_locale import set_default_locale
-from voting_site.django_locale import DjangoLocale
-from voting_site.exception_log_redaction import LOGGING  # noqa: F401 - a setting
+from voting_site.presentation.django_locale import DjangoLocale
+from voting_site.serving.exception_log_redaction import LOGGING  # noqa: F401 - a setting
 
 HERE = Path(__file__).parents[2]
 DESK = Path(os.environ["EVOTE_DESK"])
@@ -24,7 +24,7 @@ ALLOWED_HOSTS = ["127.0.0.1"]
 ROOT_URLCONF = "voting_site.desk.laptop.urls"
 MIDDLEWARE = [
     "django.middleware.security.SecurityMiddleware",
-    "voting_site.middleware.headers_and_preferences",
+    "voting_site.serving.middleware.headers_and_preferences",
     "django.middleware.locale.LocaleMiddleware",
     "django.middleware.csrf.CsrfViewMiddleware",
 ]
@@ -35,9 +35,9 @@ TEMPLATES = [
         "OPTIONS": {
             "builtins": [
                 "django.templatetags.i18n",
-                "voting_site.asset_tags",
-                "voting_site.screen_tags",
-                "voting_site.elision_filter",
+                "voting_site.presentation.asset_tags",
+                "voting_site.presentation.screen_tags",
+                "voting_site.presentation.elision_filter",
             ],
             "libraries": {"desk": "voting_site.desk.rendering"},
         },

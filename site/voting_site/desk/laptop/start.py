@@ -23,7 +23,7 @@ from starlette.routing import Mount, Router
 from evote.frontend.files import make_folder, remove_tree, try_lock, write_durably
 from evote.frontend.text import language_of_locale
 from voting_site.desk.laptop.middleware import LocalAccessMiddleware, new_entry_path
-from voting_site.static_files import static_mounts
+from voting_site.serving.static_files import static_mounts
 
 _LEFTOVERS = ("passing", "rehearsing", "arriving", "discarded", "site")
 

@@ -30,8 +30,8 @@ from voting_site.desk.rehearsal import close_and_count, rehearse
 from voting_site.desk.rendering import election_view, get_or_post, render_page
 from voting_site.desk.roll import voter_import
 from voting_site.desk.status import ElectionStatus
-from voting_site.downloads import download
 from voting_site.form_validation import translated
+from voting_site.serving.downloads import download
 
 _start_lock: Final = Lock()
 

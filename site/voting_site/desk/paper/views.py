@@ -24,7 +24,6 @@ from voting_site.desk.prepare.optimistic_locking import StaleFormError
 from voting_site.desk.prepare.timetable_form import parse_time
 from voting_site.desk.rendering import DISPLAYED_ERRORS, election_view, get_or_post, render_page
 from voting_site.desk.status import ElectionStatus
-from voting_site.downloads import download
 from voting_site.form_validation import (
     FormError,
     as_form_error,
@@ -33,6 +32,7 @@ from voting_site.form_validation import (
     parse_text,
     translated,
 )
+from voting_site.serving.downloads import download
 
 
 @require_GET

@@ -22,8 +22,8 @@ from voting_site.desk.prepare.optimistic_locking import digest_of, locking_conte
 from voting_site.desk.rendering import DISPLAYED_ERRORS, election_view, get_or_post, render_page
 from voting_site.desk.second_round import other_round_of
 from voting_site.desk.status import ElectionStatus
-from voting_site.downloads import download
 from voting_site.form_validation import FormError, as_form_error, collect_errors, translated
+from voting_site.serving.downloads import download
 
 
 @dataclass

@@ -42,7 +42,6 @@ from voting_site.desk.prepare.setup_step_decorator import TITLES, setup_step, ve
 from voting_site.desk.rendering import DISPLAYED_ERRORS, election_view, get_or_post, render_page
 from voting_site.desk.roll import voter_spreadsheet_parsing, voter_upload
 from voting_site.desk.status import ElectionStatus
-from voting_site.downloads import download
 from voting_site.form_validation import (
     FormError,
     as_form_error,
@@ -51,6 +50,7 @@ from voting_site.form_validation import (
     parse_text,
     read_upload,
 )
+from voting_site.serving.downloads import download
 
 _MAX_COPIES_OFFERED: Final = 3
 

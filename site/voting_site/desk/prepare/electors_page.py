@@ -40,8 +40,8 @@ from voting_site.desk.roll.voter_spreadsheet_parsing import (
     table_warnings,
 )
 from voting_site.desk.status import ElectionStatus
-from voting_site.downloads import download
 from voting_site.form_validation import FormError, read_upload, translated
+from voting_site.serving.downloads import download
 
 _MAX_ERRORS_SHOWN, _MAX_VOTERS_SHOWN = 30, 300
 _NO_ELECTOR: Final = "none"

@@ -19,8 +19,8 @@ from voting_site.desk.prepare import proxy_upload
 from voting_site.desk.prepare.setup_step_decorator import verify_no_session
 from voting_site.desk.rendering import DISPLAYED_ERRORS, election_view, get_or_post, render_page
 from voting_site.desk.status import ElectionStatus
-from voting_site.downloads import download
 from voting_site.form_validation import FormError, as_form_error, clean_line, parse_number, read_upload
+from voting_site.serving.downloads import download
 
 _PAGE_SIZE: Final = 200
 _MAX_LINES_AS_PDF: Final = 5000  # a longer list takes too much memory to typeset, and is given as HTML

@@ -21,9 +21,9 @@ from voting_site.desk.prepare.setup_step_decorator import verify_no_session
 from voting_site.desk.rendering import DISPLAYED_ERRORS, election_view, get_or_post, render_page
 from voting_site.desk.roll import issued_numbers, voter_import
 from voting_site.desk.status import ElectionStatus
-from voting_site.downloads import download
 from voting_site.form_validation import FormError, as_form_error, as_sentence
 from voting_site.office.bureau_files import bureau_zip
+from voting_site.serving.downloads import download
 
 
 @get_or_post

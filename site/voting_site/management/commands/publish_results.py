@@ -9,7 +9,7 @@ from evote.web._hosting.result_publishing import publish
 from voting_site.elections.registry import served_elections
 from voting_site.management.terminal_progress import showing_progress
 from voting_site.management.vote_option import VoteCommand, chosen_vote
-from voting_site.page_context import overall_phase, overall_status
+from voting_site.presentation.page_context import overall_phase, overall_status
 from voting_site.votes import using_vote
 
 

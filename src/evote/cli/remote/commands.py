@@ -29,10 +29,10 @@ from evote.office.ceremony.dealer_key_generation import verify_trustee_code
 from evote.office.remote_client.remote_election import RemoteElection
 from evote.office.remote_client.server_state import RemoteState, is_over
 from evote.phrases import Phrase, printable
-from evote.wizard.remote_session import run_remote_session
-from evote.wizard.remote_stage_text import describe_awaited, describe_refused, describe_stage
-from evote.wizard.remote_trustee_files import TrusteeFiles
-from evote.wizard.remote_trustee_session import RemoteTrusteeSession
+from evote.wizard.remote.session import run_remote_session
+from evote.wizard.remote.stage_text import describe_awaited, describe_refused, describe_stage
+from evote.wizard.remote.trustee_files import TrusteeFiles
+from evote.wizard.remote.trustee_session import RemoteTrusteeSession
 from evote.wizard.ui import current_ui
 
 

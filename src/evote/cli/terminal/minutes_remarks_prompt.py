@@ -18,7 +18,7 @@ from evote.office.count.remarks_for_minutes import Remarks, publishable_remarks,
 from evote.phrases import Phrase
 from evote.storage.file_location_type import local_path
 from evote.wizard.prompts import BACK, MenuEntry, choose, choose_entry, confirm, tell, tell_each
-from evote.wizard.remote_remarks import RemoteRemarks
+from evote.wizard.remote.remarks import RemoteRemarks
 from evote.wizard.runner import QUIT_ENTRY, run_with_retry
 
 

@@ -81,7 +81,7 @@ class TerminalUI(WizardUI):
 
     def ask_remarks(self, remarks: RemarksDraft) -> str:
         from evote.cli.terminal.minutes_remarks_prompt import ask_own_remarks, write_observations
-        from evote.wizard.remote_remarks import RemoteRemarks
+        from evote.wizard.remote.remarks import RemoteRemarks
 
         if isinstance(remarks, RemoteRemarks) and remarks.is_personal:
             return ask_own_remarks()

@@ -66,8 +66,8 @@ from evote.wizard.paper_vote import (
     printing_entries,
 )
 from evote.wizard.prompts import MenuEntry, confirm, offer, show_lines, tell, waiting
-from evote.wizard.remote_minutes import READ_DRAFT, save_minutes
-from evote.wizard.remote_remarks import RemoteRemarks
+from evote.wizard.remote.minutes import READ_DRAFT, save_minutes
+from evote.wizard.remote.remarks import RemoteRemarks
 from evote.wizard.result_steps import DESTRUCTION_DESCRIPTION, undestroyed, verify_finished_record
 from evote.wizard.runner import QUIT_ENTRY, QuitSession
 from evote.wizard.share_operations import (

@@ -28,15 +28,15 @@ from evote.storage.files import is_file
 from evote.wizard.dealer_key_generation_steps import remind_of_handover
 from evote.wizard.paper_vote import awaits_signatures
 from evote.wizard.prompts import progress_bar, show_failure, show_lines, tell, waiting
-from evote.wizard.remote_stage_text import (
+from evote.wizard.remote.stage_text import (
     PAPER_AWAITED,
     describe_awaited,
     describe_cancellation,
     describe_refused,
 )
-from evote.wizard.remote_station_steps import ASK_AGAIN, StationStep, StationSteps
-from evote.wizard.remote_trustee_files import TrusteeFiles
-from evote.wizard.remote_trustee_session import RemoteTrusteeSession
+from evote.wizard.remote.station_steps import ASK_AGAIN, StationStep, StationSteps
+from evote.wizard.remote.trustee_files import TrusteeFiles
+from evote.wizard.remote.trustee_session import RemoteTrusteeSession
 from evote.wizard.runner import LATER, choose_or_quit, result_with_retry, run_with_retry
 from evote.wizard.sealing import show_election_id
 from evote.wizard.ui import WizardUI, current_ui, using_ui

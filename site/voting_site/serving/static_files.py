@@ -7,7 +7,7 @@ from starlette.routing import Mount
 from starlette.types import Receive, Scope, Send
 
 from evote.web._hosting.static_files import static_response
-from voting_site.asset_digests import static_files
+from voting_site.serving.asset_digests import static_files
 
 
 async def _serve(scope: Scope, receive: Receive, send: Send) -> None:

@@ -9,7 +9,7 @@ from pathlib import Path
 
 from evote.web._hosting.screens.assets import files_below, library_files
 
-PACKAGE = Path(__file__).parent
+PACKAGE = Path(__file__).parents[1]
 
 
 @cache

@@ -66,16 +66,16 @@ from evote.wizard.prompts import (
     waiting,
     wording_for_ui,
 )
-from evote.wizard.remote_minutes import READ_DRAFT, save_minutes
-from evote.wizard.remote_new_share import NewShareKeeper
-from evote.wizard.remote_remarks import RemoteRemarks
-from evote.wizard.remote_stage_text import (
+from evote.wizard.remote.minutes import READ_DRAFT, save_minutes
+from evote.wizard.remote.new_share import NewShareKeeper
+from evote.wizard.remote.remarks import RemoteRemarks
+from evote.wizard.remote.stage_text import (
     describe_awaited,
     describe_refused,
     describe_stage,
     describe_task,
 )
-from evote.wizard.remote_trustee_files import TrusteeFiles
+from evote.wizard.remote.trustee_files import TrusteeFiles
 from evote.wizard.runner import LATER, QuitSession, Result, choose_or_quit, run_with_retry
 from evote.wizard.share_operations import destroy_share, warn_before_destroying
 from evote.wizard.share_prompt import SharePrompt, open_with_code

@@ -38,8 +38,8 @@ class RateLimit(logging.Filter):
 LOGGING = {  # no traceback, no mail to administrators, no path: they may hold what a voter sent
     "version": 1,
     "disable_existing_loggers": False,
-    "formatters": {"bare": {"()": "voting_site.exception_log_redaction.BareFormatter"}},
-    "filters": {"rate-limit": {"()": "voting_site.exception_log_redaction.RateLimit"}},
+    "formatters": {"bare": {"()": "voting_site.serving.exception_log_redaction.BareFormatter"}},
+    "filters": {"rate-limit": {"()": "voting_site.serving.exception_log_redaction.RateLimit"}},
     "handlers": {"console": {"class": "logging.StreamHandler", "formatter": "bare"}},
     "root": {"handlers": ["console"], "level": "WARNING"},
     "loggers": {

@@ -8,7 +8,7 @@ from typing import Any, Final
 
 from starlette.types import Message, Receive, Scope, Send
 
-from voting_site.http_limits import LimitedConnection
+from voting_site.serving.http_limits import LimitedConnection
 
 GRACE_SECONDS: Final = 2
 """How long a stopping worker waits for a request on an idle connection."""

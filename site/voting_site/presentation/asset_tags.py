@@ -14,7 +14,7 @@ from django.utils.html import format_html
 from django.utils.safestring import SafeString, mark_safe
 
 from evote.web._hosting.screens.assets import integrity_of, style_sheet
-from voting_site.asset_digests import static_files
+from voting_site.serving.asset_digests import static_files
 
 register = template.Library()
 

@@ -24,7 +24,7 @@ from evote.record.key_share import KeyShareFile, KeyShareSecret
 from evote.record.keys import KeyRecord
 from evote.wizard.dkg_steps import CANCEL_DEAL, HELP_WRITING, argon2_cost
 from evote.wizard.prompts import tell
-from evote.wizard.remote_trustee_files import TrusteeFiles
+from evote.wizard.remote.trustee_files import TrusteeFiles
 from evote.wizard.runner import result_with_retry, run_with_retry
 from evote.wizard.ui import current_ui
 
