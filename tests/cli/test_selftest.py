@@ -13,6 +13,7 @@ import pytest
 
 from evote.cli.verify import selftest
 from evote.cli.verify.selftest_evidence import EVIDENCE
+from evote.cli.verify.selftest_specimens import read_index, unpack
 
 from .conftest import run, succeed
 
@@ -20,7 +21,7 @@ from .conftest import run, succeed
 @pytest.fixture(scope="module")
 def unpacked(tmp_path_factory) -> tuple[Path, dict]:
     folder = tmp_path_factory.mktemp("specimens")
-    return folder, {one.name: one for one in selftest.unpack(folder)}
+    return folder, {one.name: one for one in unpack(folder)}
 
 
 @pytest.fixture
@@ -34,7 +35,7 @@ def use(unpacked, monkeypatch):
                 shutil.copytree(source / name, folder / name)
             return [replace(specimens[name], **changes) for name in names]
 
-        cases = [case for case in selftest.read_index(source / EVIDENCE) if case.name in evidence]
+        cases = [case for case in read_index(source / EVIDENCE) if case.name in evidence]
         monkeypatch.setattr(selftest, "read_index", lambda _: cases)
         monkeypatch.setattr(selftest, "unpack", unpack)
 

@@ -11,7 +11,7 @@ from pathlib import Path
 
 import pytest
 
-from evote.cli.verify.selftest import Specimen, unpack
+from evote.cli.verify.selftest_specimens import Specimen, unpack
 from evote.record import MinutesAct
 from evote.verify import audit_record
 from support.offline_check import answers_to

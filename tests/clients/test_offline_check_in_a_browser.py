@@ -10,7 +10,7 @@ from pathlib import Path
 import pytest
 from playwright.sync_api import Browser
 
-from evote.cli.verify.selftest import unpack
+from evote.cli.verify.selftest_specimens import unpack
 from evote.record import MinutesAct
 from support.browser_trustee import BrowserTrustee, ChromiumTab
 from support.hosted import HostedElection

@@ -17,7 +17,7 @@ from benchmarks.synthetic import BallotFactory
 
 from evote.board import Kind
 from evote.board.acts_awaiting_signatures import ActsFolder
-from evote.cli.verify.selftest import unpack
+from evote.cli.verify.selftest_specimens import unpack
 from evote.encoding import canonical_json, decode_base64url
 from evote.manifest.roll_commitment import roll_digest
 from evote.record import Closing, Opening, Seal

@@ -17,7 +17,7 @@ from fastapi import FastAPI
 
 from evote.board.record_folder import RecordFolder
 from evote.box import BallotBox
-from evote.cli.verify.selftest import unpack
+from evote.cli.verify.selftest_specimens import unpack
 from evote.encoding import canonical_json
 from evote.office.setup.election_folder_creation import create_election_folder
 from evote.record.ballot import Ballot

@@ -31,7 +31,7 @@ from evote.board.ballot_lookup import check_reference_in, find_code_in
 from evote.board.witness.server import Submission, Witness
 from evote.cli.terminal.secret_input import read_codes
 from evote.cli.verify import inspect_file
-from evote.cli.verify.selftest import ARCHIVE, unpack
+from evote.cli.verify.selftest_specimens import ARCHIVE, unpack
 from evote.credentials import VoterKeys, read_notes
 from evote.crypto.cosignatures import WitnessKey, add_cosignatures, read_cosignatures
 from evote.crypto.hybrid_encryption import EncryptionKey

@@ -12,8 +12,8 @@ from pathlib import Path
 
 from evote.ballot import Choice, prepare_ballot
 from evote.ballot.audit_codes import BallotOpening
-from evote.cli.verify.selftest import INDEX, Specimen
 from evote.cli.verify.selftest_evidence import EVIDENCE, EVIDENCE_SENTENCES
+from evote.cli.verify.selftest_specimens import INDEX, Specimen
 from evote.crypto.signed_notes import NoteSigner
 from evote.record.ballot import Slot
 from evote.record.ballot_reference import sign_reference

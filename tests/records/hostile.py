@@ -2,7 +2,7 @@
 """Whole records with one lie each. Whoever lies has every key that they could have, and makes right again all that follows.
 
 Each lie starts from an election of `honest`, whose record verifies. What is told of it to people stands in
-`evote.cli.verify.selftest`, under the same name.
+`evote.cli.verify.selftest_sentences`, under the same name.
 """
 
 from __future__ import annotations
@@ -20,7 +20,7 @@ import pytest
 from gmpy2 import isqrt, next_prime
 
 from evote.board import Checkpoint, Kind
-from evote.cli.verify.selftest import SENTENCES
+from evote.cli.verify.selftest_sentences import SENTENCES
 from evote.crypto.big_integer_arithmetic import inverse, mpz, random_bits
 from evote.crypto.cosignatures import WitnessSigner
 from evote.crypto.fixed_base_exponentiation import base_table
@@ -896,7 +896,7 @@ class Lie:
     """A record with one lie.
 
     Attributes:
-        name: Of the record; `evote.cli.verify.selftest` has the sentence.
+        name: Of the record; `evote.cli.verify.selftest_sentences` has the sentence.
         attack: Row of docs/attacks.md, by its beginning.
         checks: The first finding must be of one of these.
         tell: Lies in an election with all its ballots; returns what is lied about in the count, if anything.

@@ -10,8 +10,9 @@ from functools import cache
 from pathlib import Path
 from tempfile import mkdtemp
 
-from evote.cli.verify.selftest import INDEX, SENTENCES, Specimen, unpack
 from evote.cli.verify.selftest_evidence import EVIDENCE, EVIDENCE_SENTENCES
+from evote.cli.verify.selftest_sentences import SENTENCES
+from evote.cli.verify.selftest_specimens import INDEX, Specimen, unpack
 
 
 @cache

@@ -12,8 +12,9 @@ import pytest
 from click.testing import CliRunner
 
 from evote.cli import main
-from evote.cli.verify.selftest import Judgement, read_index, run_evidence_check
+from evote.cli.verify.selftest import Judgement, run_evidence_check
 from evote.cli.verify.selftest_evidence import EVIDENCE, EVIDENCE_SENTENCES
+from evote.cli.verify.selftest_specimens import read_index
 from evote.credentials import VoterKeys
 from evote.verify import audit_record
 from records.evidence import CASES, FORGED_KEY, FORGED_MARK, write_evidence

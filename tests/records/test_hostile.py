@@ -14,9 +14,9 @@ import pytest
 from click.testing import CliRunner, Result
 
 from evote.cli import main
-from evote.cli.verify.selftest import SENTENCES
-from evote.cli.verify.selftest import Specimen as Packed
 from evote.cli.verify.selftest_evidence import EVIDENCE_SENTENCES
+from evote.cli.verify.selftest_sentences import SENTENCES
+from evote.cli.verify.selftest_specimens import Specimen as Packed
 from evote.record import paths
 from evote.verify import audit_record
 from evote.verify.report import Report

@@ -12,7 +12,7 @@ from types import SimpleNamespace
 
 import pytest
 
-from evote.cli.verify.selftest import SENTENCES
+from evote.cli.verify.selftest_sentences import SENTENCES
 from evote.manifest import KeyPolicy
 from evote.verify import audit_record
 from records.honest import sealed

@@ -18,7 +18,7 @@ from types import ModuleType, SimpleNamespace
 
 import pytest
 
-from evote.cli.verify.selftest import SENTENCES
+from evote.cli.verify.selftest_sentences import SENTENCES
 from evote.crypto.signed_notes import NoteSigner
 from evote.crypto.signing import SigningKey
 from evote.encoding import canonical_json

@@ -7,7 +7,7 @@ from pathlib import Path
 
 import pytest
 
-from evote.cli.verify.selftest import SENTENCES
+from evote.cli.verify.selftest_sentences import SENTENCES
 from evote.record.key_verification import verify_circle
 from evote.seats import schulze_order
 from evote.verify import audit_record

@@ -31,7 +31,7 @@ from evote import (
     verify,
 )
 from evote.board import ElectionFolder
-from evote.cli.verify.selftest import ARCHIVE
+from evote.cli.verify.selftest_specimens import ARCHIVE
 from evote.credentials import Credential
 from evote.crypto.big_integer_arithmetic import mpz, power
 from evote.crypto.paillier_public_key import verification_base

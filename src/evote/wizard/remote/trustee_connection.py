@@ -1,0 +1,72 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""A trustee's connection to a server, which keeps their copy of the election and the server's state up to date.
+
+Spec: RMT-20
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from dataclasses import dataclass
+
+from evote.errors import REFUSALS, CouldNotCheck
+from evote.office.remote_client.remote_election import RemoteElection
+from evote.office.remote_client.server_state import RemoteState
+from evote.phrases import Phrase
+from evote.wizard import dkg_steps
+from evote.wizard.dkg_key_meeting import POLL_SECONDS
+from evote.wizard.prompts import progress_bar, show_lines, tell
+from evote.wizard.remote.stage_text import describe_awaited, describe_refused
+from evote.wizard.remote.trustee_files import TrusteeFiles
+from evote.wizard.runner import Result
+from evote.wizard.ui import current_ui
+
+
+@dataclass(slots=True)
+class TrusteeConnection:
+    """The server, the state that it sent last, and the trustee's files on this machine."""
+
+    election: RemoteElection
+    state: RemoteState
+    files: TrusteeFiles
+
+    def sync(self) -> None:
+        """Send what was done here, refresh the copy, and report the files that the server has refused."""
+        with progress_bar("Exchanging files with the server") as progress:
+            synced = self.election.sync(self.files.copy, progress)
+        self.state = synced.state
+        show_lines(describe_refused(synced))
+
+    def await_change(self) -> None:
+        """Poll until the server's state changes, then update the copy. A network that fails for a while is no fault."""
+        before = self.state
+        with dkg_steps.wait_indicator(POLL_SECONDS) as wait:
+            what = describe_awaited(before)
+            while True:
+                try:
+                    if self.election.state().revision != before.revision:
+                        break
+                    what = describe_awaited(before)
+                except CouldNotCheck as error:
+                    what = error.phrase
+                wait(what)
+        self.sync()
+        for alert in set(self.state.alerts) - set(before.alerts):
+            tell("The server warns: {alert}", alert=alert)
+
+    def send(self, confirmation: Phrase) -> bool:
+        """Upload what was just posted, and confirm it only if the server has accepted all of it."""
+        synced = self.election.sync(self.files.copy)
+        self.state = synced.state
+        show_lines(describe_refused(synced) if synced.refused else [confirmation])
+        return True
+
+    def verified(self, read: Callable[[], Result]) -> Result | None:
+        """Verify something in the copy; return None if that fails because the server has moved on meanwhile (ANS-1)."""
+        try:
+            return read()
+        except REFUSALS:
+            current_ui().pause(POLL_SECONDS)
+            if self.election.state().revision == self.state.revision:
+                raise
+        return None
