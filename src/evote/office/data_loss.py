@@ -19,13 +19,12 @@ from evote.box.rollback_detection import HighWaterMark
 from evote.box.shared_box_resources import BoxContext
 from evote.box.store_consistency import verify_stores
 from evote.box.stores.ballot_sealing_key import SlotKeyFiles, slot_keys_in
-from evote.crypto.merkle import tree_root
 from evote.encoding import Part, Time
 from evote.errors import REFUSALS, StateError
+from evote.office.event_replay import ReplayedLog
 from evote.office.restore import restore_election
 from evote.record.checkpoint import Checkpoint
-from evote.record.log_tiles import TILE_BYTES, tile_nodes
-from evote.storage.files import read_bounded, write_durably
+from evote.storage.files import write_durably
 
 
 class Loss(Part):
@@ -121,10 +120,7 @@ def _is_forked(directory: Path, loss: Loss) -> bool:
     own = read_log_head(folder.private)
     if not own or own.log != seen.log:  # sealed again, which an election that had opened never is
         return loss.was_voting
-    if seen.size > own.size:
-        return True
-    nodes = tile_nodes(own.size, lambda name: read_bounded(folder.record.path / name, TILE_BYTES))
-    return tree_root(seen.size, nodes) != seen.root
+    return not ReplayedLog(folder, sources=()).extends(seen.size, seen.root)
 
 
 def _cannot_continue(directory: Path) -> bool:
