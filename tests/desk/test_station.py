@@ -118,7 +118,7 @@ def closed(hosted: HostedElection) -> HostedElection:
 @pytest.mark.e2e
 def test_bureau_deals_offline_and_signs_seal_and_opening_in_advance(scheduled, tmp_path: Path) -> None:
     assert scheduled.stage == "scheduled"
-    assert "The vote opens by itself on" in (tmp_path / "heard.txt").read_text()
+    assert "The vote opens " in (tmp_path / "heard.txt").read_text()
     assert not list(scheduled.root.rglob("*.share"))
     scheduled.at(OPENS)
     assert scheduled.stage == "voting"

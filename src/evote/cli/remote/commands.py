@@ -30,7 +30,7 @@ from evote.office.remote_client.remote_election import RemoteElection
 from evote.office.remote_client.server_state import RemoteState, is_over
 from evote.phrases import Phrase, printable
 from evote.wizard.remote.session import run_remote_session
-from evote.wizard.remote.stage_text import describe_awaited, describe_refused, describe_stage
+from evote.wizard.remote.stage_text import describe_alerts, describe_awaited, describe_refused, describe_stage
 from evote.wizard.remote.trustee_files import TrusteeFiles
 from evote.wizard.remote.trustee_session import RemoteTrusteeSession
 from evote.wizard.ui import current_ui
@@ -156,6 +156,7 @@ def sync(
 
 def _say_what_is_due(election: RemoteElection, state: RemoteState, files: TrusteeFiles) -> None:
     say_each(describe_stage(state, files.copy))
+    say_each(describe_alerts(state))
     if state.stage in ("minutes", "ended"):
         say(
             "To read the draft minutes: {command}"

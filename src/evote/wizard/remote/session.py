@@ -13,12 +13,10 @@ from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Final
 
-from evote.board.file_closure_markers import FILE_CLOSED
 from evote.board.manifest_draft_file import DRAFT_FILE
 from evote.board.record_folder import ElectionFolder
 from evote.board.unsealed_key_record_reader import is_key_dealt
 from evote.errors import CouldNotCheck
-from evote.languages import hour_in_words
 from evote.office import RemoteElection, RemoteState
 from evote.office.ceremony.share_handover import unclaimed_share_files
 from evote.office.remote_client.local_copy import is_trustees_own_copy
@@ -27,13 +25,9 @@ from evote.phrases import Phrase
 from evote.storage.files import is_file
 from evote.wizard.dealer_key_generation_steps import remind_of_handover
 from evote.wizard.paper_vote import awaits_signatures
-from evote.wizard.prompts import progress_bar, show_failure, show_lines, tell, waiting
-from evote.wizard.remote.stage_text import (
-    PAPER_AWAITED,
-    describe_awaited,
-    describe_cancellation,
-    describe_refused,
-)
+from evote.wizard.prompts import progress_bar, show_failure, show_lines
+from evote.wizard.remote.polling import wait_for_change
+from evote.wizard.remote.stage_text import describe_alerts, describe_refused, describe_stage
 from evote.wizard.remote.station_steps import ASK_AGAIN, StationStep, StationSteps
 from evote.wizard.remote.trustee_files import TrusteeFiles
 from evote.wizard.remote.trustee_session import RemoteTrusteeSession
@@ -41,7 +35,6 @@ from evote.wizard.runner import LATER, choose_or_quit, result_with_retry, run_wi
 from evote.wizard.sealing import show_election_id
 from evote.wizard.ui import WizardUI, current_ui, using_ui
 
-_POLL_SECONDS: Final = 1.0
 _SHORT_STAGES: Final = ("drill", "seal", "opening", "closing", "decryption", "minutes")
 """The stages in which the trustees are at work, so that a session with nothing to do waits for its next turn."""
 _HELP_NETWORK: Final = Phrase(
@@ -95,10 +88,12 @@ class _StationSession:
             if step := self.steps.next_step(state):
                 self._take(step)
             elif self._is_meeting(state) or state.duties == (("join", ""),):
-                self._wait_for_change(state)
+                wait_for_change(self.election, state)
             else:
                 break
-        self._say_what_follows(state)
+        if state.stage in ("scheduled", "voting"):
+            self._show_election_id()
+        show_lines(describe_stage(state, self.directory))
         remind_of_handover(unclaimed_share_files(self.directory))
 
     def _is_meeting(self, state: RemoteState) -> bool:
@@ -136,51 +131,12 @@ class _StationSession:
         with progress_bar("Exchanging files with the voting site") as progress:
             synced = self.election.sync(self.directory, progress=progress)
         show_lines(describe_refused(synced))
-        for alert in synced.state.alerts:
-            if alert not in self._alerts:
-                tell("The server warns: {alert}", alert=alert)
+        show_lines(describe_alerts(synced.state, known=self._alerts))
         self._alerts = set(synced.state.alerts)
         return synced.state
 
-    def _wait_for_change(self, state: RemoteState) -> None:
-        with waiting(describe_awaited(state)):
-            try:
-                while self.election.state().revision == state.revision:
-                    current_ui().pause(_POLL_SECONDS)
-            except CouldNotCheck:  # the synchronisation that follows reports it if it lasts
-                current_ui().pause(_POLL_SECONDS)
-
-    def _say_what_follows(self, state: RemoteState) -> None:
-        match state.stage:
-            case _ if state.abandoned and state.destruction_requested:
-                tell(FILE_CLOSED)
-            case "key" if state.meeting == "online":
-                tell("The trustees make the key together, on a call. Each uses their own link.")
-            case "preparation" | "key":
-                tell(
-                    "Nothing to do yet: the organiser has not asked for the key to be created on this machine."
-                )
-            case "ready":
-                tell(
-                    "The key is ready. The bureau signs the seal once the organiser has submitted the election."
-                )
-            case "paper":
-                tell(PAPER_AWAITED)
-            case "tie":
-                tell("There is a tie. Come back once the organiser has entered the drawing of lots.")
-            case "cancelled":
-                show_lines(describe_cancellation(self.directory))
-            case "ended":
-                tell("The count is finished. The results and the minutes are on the voting site.")
-            case _:
-                self._say_hours(state)
-
-    def _say_hours(self, state: RemoteState) -> None:
+    def _show_election_id(self) -> None:
+        """Show the id that the committee announces, but only if a code has shown that the key is the trustees'."""
         election = ElectionFolder(self.directory).election()
         if self.steps.has_opened_share_of(election.keys):
             show_election_id(election)
-        if state.hold:
-            tell("The organiser is holding back the opening of the vote.")
-        elif state.stage == "scheduled":
-            tell("The vote opens by itself on {time}.", time=hour_in_words(election.timetable.opens))
-        tell("Come back for the count, from {time}.", time=hour_in_words(election.timetable.grace_ends))

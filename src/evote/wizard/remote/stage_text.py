@@ -3,7 +3,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Container, Iterator
 from itertools import zip_longest
 from pathlib import Path
 from typing import Final
@@ -18,7 +18,7 @@ from evote.phrases import Phrase
 from evote.record.amendments import CANCELLED
 from evote.record.operations_audit_log import ABANDONED
 
-PAPER_AWAITED: Final = Phrase(
+_PAPER_AWAITED: Final = Phrase(
     "Come back with the count sheets once the organiser has entered the paper count."
 )
 _STAGES: Final = {
@@ -42,11 +42,13 @@ def describe_stage(state: RemoteState, copy: Path) -> Iterator[Phrase]:
     if state.abandoned and state.destruction_requested:
         yield FILE_CLOSED
     elif state.paper == "awaited":
-        yield PAPER_AWAITED
+        yield _PAPER_AWAITED
+    elif state.you.role == "station" and state.stage in ("preparation", "key") and state.meeting != "laptop":
+        yield _describe_key_elsewhere(state)
     elif state.stage in _STAGES:
         yield _STAGES[state.stage]
     elif state.stage == "cancelled":
-        yield from describe_cancellation(copy)
+        yield from _describe_cancellation(copy)
     elif ElectionFolder(copy).is_sealed:
         election = ElectionFolder(copy).election()
         hours = election.timetable
@@ -66,11 +68,23 @@ def describe_stage(state: RemoteState, copy: Path) -> Iterator[Phrase]:
         yield ABANDONED.filled(reason=state.abandoned)
     if state.hold:
         yield Phrase("The organiser is holding back the opening.")
+
+
+def describe_alerts(state: RemoteState, known: Container[str] = ()) -> Iterator[Phrase]:
+    """Yield the server's alerts, except those that have been shown."""
     for alert in state.alerts:
-        yield Phrase("The server warns: {alert}", alert=alert)
+        if alert not in known:
+            yield Phrase("The server warns: {alert}", alert=alert)
 
 
-def describe_cancellation(copy: Path) -> Iterator[Phrase]:
+def _describe_key_elsewhere(state: RemoteState) -> Phrase:
+    """Tell the committee why its laptop has no key to make."""
+    if state.meeting == "online":
+        return Phrase("The trustees make the key together, on a call. Each uses their own link.")
+    return Phrase("Nothing to do yet: the organiser has not asked for the key to be created on this machine.")
+
+
+def _describe_cancellation(copy: Path) -> Iterator[Phrase]:
     """Yield the bureau's signed cancellation from a copy, and do not take the server's word for one."""
     folder = ElectionFolder(copy)
     if folder.is_sealed and (act := folder.election().cancellation):

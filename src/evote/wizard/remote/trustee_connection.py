@@ -9,14 +9,14 @@ from __future__ import annotations
 from collections.abc import Callable
 from dataclasses import dataclass
 
-from evote.errors import REFUSALS, CouldNotCheck
+from evote.errors import REFUSALS
 from evote.office.remote_client.remote_election import RemoteElection
 from evote.office.remote_client.server_state import RemoteState
 from evote.phrases import Phrase
-from evote.wizard import dkg_steps
 from evote.wizard.dkg_key_meeting import POLL_SECONDS
-from evote.wizard.prompts import progress_bar, show_lines, tell
-from evote.wizard.remote.stage_text import describe_awaited, describe_refused
+from evote.wizard.prompts import progress_bar, show_lines
+from evote.wizard.remote.polling import wait_for_change
+from evote.wizard.remote.stage_text import describe_alerts, describe_refused
 from evote.wizard.remote.trustee_files import TrusteeFiles
 from evote.wizard.runner import Result
 from evote.wizard.ui import current_ui
@@ -38,21 +38,11 @@ class TrusteeConnection:
         show_lines(describe_refused(synced))
 
     def await_change(self) -> None:
-        """Poll until the server's state changes, then update the copy. A network that fails for a while is no fault."""
+        """Wait until the server's state changes, then update the copy and report new alerts."""
         before = self.state
-        with dkg_steps.wait_indicator(POLL_SECONDS) as wait:
-            what = describe_awaited(before)
-            while True:
-                try:
-                    if self.election.state().revision != before.revision:
-                        break
-                    what = describe_awaited(before)
-                except CouldNotCheck as error:
-                    what = error.phrase
-                wait(what)
+        wait_for_change(self.election, before)
         self.sync()
-        for alert in set(self.state.alerts) - set(before.alerts):
-            tell("The server warns: {alert}", alert=alert)
+        show_lines(describe_alerts(self.state, known=before.alerts))
 
     def send(self, confirmation: Phrase) -> bool:
         """Upload what was just posted, and confirm it only if the server has accepted all of it."""

@@ -19,7 +19,7 @@ from evote.wizard.paper_vote import awaits_signatures
 from evote.wizard.prompts import show_lines
 from evote.wizard.remote.minutes import save_minutes
 from evote.wizard.remote.new_share import NewShareKeeper
-from evote.wizard.remote.stage_text import describe_stage
+from evote.wizard.remote.stage_text import describe_alerts, describe_stage
 from evote.wizard.remote.trustee_connection import TrusteeConnection
 from evote.wizard.remote.trustee_files import TrusteeFiles
 from evote.wizard.remote.trustee_share import TrusteeShare, foreign_key_error
@@ -74,6 +74,7 @@ class RemoteTrusteeSession:
             else:
                 break
         show_lines(describe_stage(self.state, self._server.files.copy))
+        show_lines(describe_alerts(self.state))
         if self.state.stage == "ended" and self.state.you.role == "trustee":
             save_minutes(self._server.files.copy)
             show_announcement(self._server.files.copy, self._steps.workers)

@@ -310,7 +310,7 @@ class TrusteeSteps:
         return self.server.send(Phrase("Your statement has been sent."))
 
     def _prepare(self, name: str) -> Task | None:
-        """Verify a duty in the copy, with this trustee's share file; return None if the server has moved on meanwhile."""
+        """Verify a duty in the copy, with this trustee's share file; return None if the server has moved on."""
         copy = self.server.files.copy
         read = (
             ElectionFolder(copy).election if name == DECRYPT else partial(ActsFolder(copy).election_of, name)
