@@ -105,6 +105,8 @@ def test_no_byte_of_voters_data_stays_and_the_record_is_unchanged(
             in site.look().follow("Close the file").press("Download the attendance list").response.content
         )
         desk.visit(election.url)
+    assert ("have its key destroyed" in site.look().text) == (ending == "abandoned")
+    assert not list(election.folder.glob("private/exchange/server-key/*"))
     record = election.folder / "record"
     before = {file: file.read_bytes() for file in record.rglob("*") if file.is_file()}
 
@@ -114,7 +116,6 @@ def test_no_byte_of_voters_data_stays_and_the_record_is_unchanged(
     site.scheduler = type(site.scheduler)()  # as after a restart
     assert site.look().alert == ""
     assert holding(tmp_path, personal) == set()
-    assert not list(election.folder.glob("private/exchange/server-key/*"))
     assert before == {file: file.read_bytes() for file in record.rglob("*") if file.is_file()}
     if ending != "abandoned":
         assert audit_record(record)
