@@ -166,7 +166,7 @@ def test_silent_trustees_and_lost_codes_end_in_abandonment_or_a_result(
     examine(page, axe, "publish")
     organiser.press(page.locator("#publish button"))
     assert download_minutes(page)
-    wait_for_mail(TRUSTEES["Anne Lefèvre"], "sont publiés")
+    wait_for_mail(TRUSTEES["Anne Marchal"], "sont publiés")
     voter.goto(f"{address}results/")
     expect(voter.locator("main")).to_contain_text("Ada Roy")
 

@@ -18,11 +18,18 @@ MEETING_TITLE, COUNCIL_TITLE = "Assemblée 2027", TITLES["works-council"]
 VOTERS = {str(1001 + row): f"e{1001 + row}@example.org" for row in range(len(FIRST_NAMES))}
 """Each voter's number and address."""
 TRUSTEES = {
-    "Anne Lefèvre": "anne@home.example",
-    "Paul Garnier": "paul@home.example",
-    "Claire Petit": "claire@home.example",
+    "Anne Marchal": "anne@home.example",
+    "Paul Texier": "paul@home.example",
+    "Claire Joubert": "claire@home.example",
 }
 """Each trustee's name and address; the first is the chair."""
+
+
+def electors_table() -> File:
+    """The `VOTERS`, who are also the candidates of the works council."""
+    people = zip(VOTERS.items(), FIRST_NAMES, LAST_NAMES, strict=True)
+    rows = (f"{number};{last};{first};{address}\n" for (number, address), first, last in people)
+    return ("électeurs.csv", f"Matricule;Nom;Prénom;E-mail\n{''.join(rows)}".encode())
 
 
 @dataclass(frozen=True)
@@ -128,10 +135,8 @@ class Preparation:
         self._electors()
 
     def _electors(self) -> None:
-        people = zip(VOTERS.items(), FIRST_NAMES, reversed(LAST_NAMES), strict=True)
-        rows = (f"{number};{last};{first};{address}\n" for (number, address), first, last in people)
         self.seen("electors")
-        self._drop(("électeurs.csv", f"Matricule;Nom;Prénom;E-mail\n{''.join(rows)}".encode()))
+        self._drop(electors_table())
 
     def _save_key(self) -> None:
         self.page.locator("[name=small][value=publish]").check()
