@@ -34,7 +34,7 @@ from support.web_api import serve
 SLOW_4G = {"offline": False, "latency": 562.5, "downloadThroughput": 180_000, "uploadThroughput": 84_375}
 READING_SECONDS = 4
 """Spent on each page before the ballot. Waiting for a sign-in code and typing it takes longer."""
-VOTER, CONTEST, CHOICE = "hugo", "csn", "jeunes-medecins"
+VOTER, CONTEST, CHOICE = "hugo", "csn", "olivier"
 NOTE_FORM = """window.shown = new Promise((resolve) => {
   const look = () =>
     document.querySelector("#choice")?.hidden === false && requestAnimationFrame(() => resolve(performance.now()));

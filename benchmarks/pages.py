@@ -123,7 +123,7 @@ def touches(browser, site) -> None:
             time.sleep(0.05)
         tap_until(lambda: shown("#choice"), "loading")
         set_aside(browser, site)
-        tap("[value=jeunes-medecins]")
+        tap("[value=olivier]")
         tap("#choice .button")
         tap_until(lambda: shown(".confirm"), "checking, encrypting")
         tap(".confirm")

@@ -54,10 +54,10 @@ def busy_election(folder: Path) -> None:
         "timetable": Timetable.make(opens=opens, closes=closes, grace_ends=closes + 1200),
         "publication": Publication.make(times=(opens + 24 * HOUR,), audience="bureau", delay=600),
     }
-    draft = demo.demonstration_draft(opens, "toy-512", 5).model_copy(update=week)
+    draft = demo.invented_demonstration_draft(opens, "toy-512", 5).model_copy(update=week)
     crowd = {f"v{number}": (f"cspm-{number % 3 + 1}", "csn", "cd") for number in range(3 * sum(BUSY))}
     rows = "".join(f"{voter},,,{voter},,,,{';'.join(contests)},\n" for voter, contests in crowd.items())
-    with patch.object(demo, "demonstration_draft", lambda *_: draft):
+    with patch.object(demo, "invented_demonstration_draft", lambda *_: draft):
         demo.make_election(folder / "election", "toy-512", demo.VOTERS + rows, opens_in=1)
     (folder / "voters.csv").write_text(demo.VOTERS, encoding="utf-8")
     chance, waiting = random.Random(1), iter(crowd)  # noqa: S311 - for a picture

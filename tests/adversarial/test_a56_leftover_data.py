@@ -46,7 +46,7 @@ from voting_site.demo import HEADER, make_election
 pytestmark = pytest.mark.e2e
 
 CONTEST = "csn"
-LISTS = ("aph-amuf-cfdt", "cmh-inph-snam", "jeunes-medecins")
+LISTS = ("tilleul-erable", "cedre-saule", "olivier")
 DEVICES, AT_A_SHELL = 20, 7
 NAMES = ("Zoé", "Maëlle", "Gaël", "Noémie", "Théo", "Chloé", "Jérôme", "Anaïs", "Aimé", "Léa")
 

@@ -53,7 +53,7 @@ def test_voter_casts_each_ballot_once_and_site_stores_no_receipt(
     assert "You have 2 ballots to cast" in anna.text
     assert anna.follow("Vote – CSPM").page.select("#choice input")[-1]["value"] == "blank"
     assert anna.page.select_one("#receipt a.onward")["href"] == f"/scrutins/{site.place}/csn/"
-    receipts = [vote(anna, "cspm-1", "jeunes-medecins")]
+    receipts = [vote(anna, "cspm-1", "olivier")]
     assert "Your vote counts, and is final." in anna.visit(anna.path).text
     assert not anna.page.select("#choice")
     assert states(anna) == ["Voted", "Not voted yet"]

@@ -13,8 +13,10 @@ from unittest.mock import MagicMock, Mock
 import pytest
 import time_machine
 
+from evote import Office
 from evote.box import BallotBox
 from evote.credentials import Credential
+from evote.demo import replay_2024
 from evote.notices import collect_notices
 from support.django_in_process import site_application
 from support.form_client import Tab
@@ -100,6 +102,15 @@ def test_demo_voting_codes_are_made_for_its_election(tmp_path: Path, monkeypatch
     with collect_notices() as noticed:
         demo.make_election(tmp_path / "election", "toy-512", voters, opens_in=60, credentials=True)
     assert "These keys were made for" not in " ".join(noticed.sentences)
+
+
+def test_hospital_demo_names_no_real_trade_union(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    for step in ("bind_professions", "hold_ceremony", "seal_election"):
+        monkeypatch.setattr(demo, step, Mock())
+    demo.make_election(tmp_path / "election", "toy-512", opens_in=60)
+    lists = Office(tmp_path / "election").draft.contests[0].lists
+    real = {name for one in replay_2024(0, "toy-512").contests[0].lists for name in (one.id, one.name)}
+    assert not real & {name for one in lists for name in (one.id, one.name)}
 
 
 def test_site_demo_fails_when_port_is_in_use(mocks: SimpleNamespace, tmp_path: Path) -> None:

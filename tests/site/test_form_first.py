@@ -12,7 +12,7 @@ from support.site_browser import LARGE
 
 pytestmark = pytest.mark.e2e
 
-CHOICE = "jeunes-medecins"
+CHOICE = "olivier"
 WATCH = """window.calls = [];
 const post = Worker.prototype.postMessage;
 Worker.prototype.postMessage = function (message) {
@@ -58,7 +58,7 @@ def test_early_continue_waits_for_the_worker_and_keeps_the_choice(
     for route in held:
         route.continue_()
     anna.heading("Review your choice")
-    expect(anna.page.locator(".chosen strong")).to_have_text("Jeunes Médecins")
+    expect(anna.page.locator(".chosen strong")).to_have_text("Olivier")
     anna.confirm()
     assert anna.run("return calls").count("prepare") == 1
     assert not [one.url for one in anna.sent if CHOICE in f"{one.url} {one.post_data}"]

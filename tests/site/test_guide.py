@@ -139,7 +139,7 @@ def read_before_voting(person: Person, contest: str) -> None:
     person.reads("Voting is open until")
     person.click("Lists and candidates")
     person.open_ballot(contest)
-    expect(person.page.get_by_role("heading", name="Jeunes Médecins")).to_be_visible()
+    expect(person.page.get_by_role("heading", name="Olivier")).to_be_visible()
     assert person.page.locator(".candidates li").count() >= 25
     printed = person.page.request.get(
         person.site.url + person.find("All lists, to print").get_attribute("href")

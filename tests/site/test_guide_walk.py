@@ -145,7 +145,7 @@ def read_lists_and_statements(walk: Walk, person: Person) -> None:
     person.open_ballot("cspm-1")
     expect(person.page.locator(".candidates li")).to_have_count(25)
     walk.look(person)
-    assert "APH" in pdf_behind(person, person.find("Election statement"))
+    assert "Tilleul" in pdf_behind(person, person.find("Election statement"))
     printed = pdf_behind(person, person.find("All lists, to print"))
     assert all(name in printed for name in person.page.locator(".candidates li").all_inner_texts())
 
@@ -269,7 +269,7 @@ def cast_every_ballot(walk: Walk, person: Person) -> dict[str, Receipt]:
     read_the_ballot(walk, person)
     receipts = {}
     for done, (contest, choice) in enumerate(
-        {"cspm-2": "snmh-fo", "csn": "blank", "cd": "snmh-fo"}.items(), 1
+        {"cspm-2": "platane", "csn": "blank", "cd": "platane"}.items(), 1
     ):
         expect(person.page).to_have_url(re.compile(f"/{contest}/$"))
         choose_and_change(walk, person, choice)
@@ -285,17 +285,17 @@ def cast_every_ballot(walk: Walk, person: Person) -> dict[str, Receipt]:
 def read_the_ballot(walk: Walk, person: Person) -> None:
     person.follow("#choice summary")
     expect(person.page.locator(".candidates li:visible")).to_have_count(5)
-    assert "APH" in pdf_behind(person, person.find("Election statement"))
+    assert "Tilleul" in pdf_behind(person, person.find("Election statement"))
     walk.look(person)
 
 
 def choose_and_change(walk: Walk, person: Person, choice: str) -> None:
-    person.choose("jeunes-medecins")
-    expect(person.page.locator(".chosen")).to_contain_text("Jeunes Médecins")
+    person.choose("olivier")
+    expect(person.page.locator(".chosen")).to_contain_text("Olivier")
     person.click("Change my choice")
     person.choose(choice)
     chosen = person.page.locator(".chosen")
-    expect(chosen).to_contain_text(person.word("Blank vote") if choice == "blank" else "SNMH-FO")
+    expect(chosen).to_contain_text(person.word("Blank vote") if choice == "blank" else "Platane")
     last_line, button = chosen.bounding_box(), person.find("Confirm my vote").bounding_box()
     assert button["y"] > last_line["y"] + last_line["height"]  # nobody confirms without passing the recap
     walk.look(person)
@@ -376,7 +376,7 @@ def finish_in_the_grace_period(walk: Walk, person: Person, late: Person) -> None
     walk.site.clock.move_to(CLOSES + 60)
     person.open_ballot("csn")
     person.reads("Voting closed on %(closes)s. You had")
-    person.choose("jeunes-medecins")
+    person.choose("olivier")
     walk.look(person)
     person.confirm()
     late.sign_in()

@@ -18,7 +18,7 @@ from django.db.migrations.executor import MigrationExecutor
 from evote import Office
 from evote.errors import ParameterError
 from evote.manifest import KeyPolicy
-from evote.manifest.hospital_election_drafts import demonstration_draft
+from evote.manifest.hospital_election_drafts import invented_demonstration_draft
 from support import site_stages
 from support.form_client import text_of
 from support.many_votes import ANNA, ManyVotes
@@ -256,7 +256,7 @@ def test_compare_command_finds_a_vote_by_its_address_or_in_the_list(votes: ManyV
 
 @pytest.mark.e2e
 def test_server_held_key_is_stated_on_every_voter_page_and_nothing_promises_secrecy(votes: ManyVotes) -> None:
-    draft = demonstration_draft(site_stages.OPENS, "toy-512", 5)
+    draft = invented_demonstration_draft(site_stages.OPENS, "toy-512", 5)
     draft = draft.replace(
         policy=KeyPolicy.server_held("Server"),
         contests=[one.replace(accept_small=True) for one in draft.contests],

@@ -92,7 +92,7 @@ def test_candidate_lists_are_readable_and_printable_before_opening(
     site = start_site("sealed")
     reader = Stranger(site).visit("/lists/").follow("CSPM, collège 1")
     names = [text_of(one) for one in reader.page.select(".candidates li")]
-    assert "Jeunes Médecins" in reader.text
+    assert "Cèdre – Saule" in reader.text
     assert len(names) >= 25
     with pypdfium2.PdfDocument(reader.follow("All lists, to print").response.content) as document:
         printed = document[1].get_textpage().get_text_range()

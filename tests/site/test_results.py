@@ -56,8 +56,8 @@ def test_results_page_shows_turnout_and_seats_after_tally(start_site: Callable[.
     page = visitor.response.text
     first, third = (visitor.text.split(f"CSPM, collège {college} Conseil")[1] for college in (1, 3))
     assert "Turnout 100.0% Registered 1 Ballots cast 1 Blank votes 1 Vacant seats 5 Valid votes: 0" in first
-    assert re.search(r"CMH – INPH – SNAM-HP 5 seats 1 vote, 100.0% Elected: ([^,]+, ){4}", third)
-    assert 'aria-label="5 seats. CMH – INPH – SNAM-HP (5)"' in page
+    assert re.search(r"Cèdre – Saule 5 seats 1 vote, 100.0% Elected: ([^,]+, ){4}", third)
+    assert 'aria-label="5 seats. Cèdre – Saule (5)"' in page
     assert all(f'id="{anchor}"' in page for anchor in re.findall('href="#([^"]+)"', page))
     assert 'record.tar"' not in page
     assert "Participation 100,0 %" in visitor.follow("Français").text

@@ -43,7 +43,7 @@ def shared_screens(anna: Person) -> Iterator[str]:
     anna.open_ballot("cspm-1")
     anna.reads("Choose one list, or vote blank.")
     yield "choice"
-    anna.choose("jeunes-medecins")
+    anna.choose("olivier")
     anna.reads("Confirm my vote")
     yield "recap"
     anna.click("Audit")

@@ -34,8 +34,8 @@ def test_voter_casts_ballots_and_verifies_receipt_in_chromium(
     anna.sign_in()
 
     anna.open_ballot("cspm-1")
-    anna.choose("jeunes-medecins")
-    expect(anna.page.locator(".chosen strong")).to_have_text("Jeunes Médecins")
+    anna.choose("olivier")
+    expect(anna.page.locator(".chosen strong")).to_have_text("Olivier")
     reference = anna.confirm()
 
     anna.visit("/scrutins/")
@@ -50,7 +50,7 @@ def test_voter_casts_ballots_and_verifies_receipt_in_chromium(
     record = RecordFolder(site.election / "record")
     contest = record.election().manifest.contest("cspm-1")
     (counted,) = read_contest_result(record, record.election(), contest).outcome.questions
-    assert list(counted.votes) == [int(one.id == "jeunes-medecins") for one in contest.lists]
+    assert list(counted.votes) == [int(one.id == "olivier") for one in contest.lists]
     with BallotBox.open(site.folder.with_name("questions") / "election") as box:
         assert box.status("1001")["delegues"] == "voted"
 

@@ -198,7 +198,7 @@ def test_chromium_keeps_place_form_and_ballot_through_overload_and_outage(
         anna.open_ballot("cspm-1")
         anna.reads("The site cannot answer at the moment.")
         assert axe_faults(anna.page, axe) == []
-    anna.choose("jeunes-medecins")
+    anna.choose("olivier")
     hugo.visit("/sign-in/")
     hugo.page.locator("[name=identifier]").fill(hugo.identity["identifier"])
     hugo.page.locator("[name=number]").fill(hugo.identity["number"])

@@ -42,7 +42,7 @@ from playwright.sync_api import (
 )
 
 from evote.manifest import Draft, Publication, Timetable
-from evote.manifest.hospital_election_drafts import demonstration_draft
+from evote.manifest.hospital_election_drafts import invented_demonstration_draft
 from support.django_in_process import start_django
 from support.folders import copy_folder
 from support.ports import reserved_port
@@ -180,7 +180,7 @@ def week_long_draft() -> Draft:
     """Return the demonstration's draft, open from now on for longer than any run of tests."""
     opens = (int(time.time()) // 60 - 1) * 60
     closes = opens + 7 * 86_400
-    return demonstration_draft(opens, "toy-512", 5).replace(
+    return invented_demonstration_draft(opens, "toy-512", 5).replace(
         event="Élections des praticiens hospitaliers",
         timetable=Timetable.make(opens=opens, closes=closes, grace_ends=closes + 1200),
         publication=Publication.make(times=(opens + 86_400,), audience="bureau", delay=600),

@@ -22,7 +22,7 @@ from evote import Office
 from evote.box import BallotBox
 from evote.demo.scripted_bureau import hold_ceremony, hold_tally
 from evote.manifest import Section
-from evote.manifest.hospital_election_drafts import demonstration_draft, hospital_draft
+from evote.manifest.hospital_election_drafts import hospital_draft, invented_demonstration_draft
 from evote.office import EligibilityRules, read_roll, seal_election
 from evote.office.setup.candidate_list_editing import attach_text
 from evote.record.ballot_reference import Receipt, Reference
@@ -125,7 +125,7 @@ def open_vote(folder: Path) -> None:
 def _vote(folder: Path) -> None:
     election = folder / "election"
     kept = cast(election, "1001")
-    cast(election, "1003", "cspm-3", "cmh-inph-snam")
+    cast(election, "1003", "cspm-3", "cedre-saule")
     lost = cast(copy_folder(election, folder / "copy"), "1002", "csn")
     shutil.rmtree(folder / "copy")
     for name, receipt in {"kept": kept, "lost": lost}.items():
@@ -133,7 +133,7 @@ def _vote(folder: Path) -> None:
 
 
 def _with_public_log(folder: Path) -> None:
-    draft = demonstration_draft(OPENS, "toy-512", 5)
+    draft = invented_demonstration_draft(OPENS, "toy-512", 5)
     draft = draft.replace(publication=draft.publication.replace(audience="public"))
     make_election(folder / "election", "toy-512", draft=draft)
     (folder / "voters.csv").write_text(VOTERS, encoding="utf-8")
@@ -142,7 +142,7 @@ def _with_public_log(folder: Path) -> None:
 
 def _with_sections(folder: Path) -> None:
     """Seal the demonstration with two sections in `csn`, each a unit. Only Anna is in the first."""
-    draft = demonstration_draft(OPENS, "toy-512", 5)
+    draft = invented_demonstration_draft(OPENS, "toy-512", 5)
     sections = [Section.make(id=name.lower(), name=name) for name in ("Nord", "Sud")]
     contests = [one.replace(sections=sections) if one.id == "csn" else one for one in draft.contests]
     whole = next(one for one in draft.counting.units if one.id == "csn")
@@ -169,7 +169,7 @@ def _with_hospital_files(folder: Path) -> None:
 
 
 def _with_many_voters(folder: Path) -> None:
-    draft = demonstration_draft(OPENS, "toy-512", 5)
+    draft = invented_demonstration_draft(OPENS, "toy-512", 5)
     draft = draft.replace(timetable=draft.timetable.replace(grace_ends=CLOSES + SHORT_GRACE))
     voters = "\n".join([HEADER, *(",".join(one.values()) for one in MANY), ""])
     make_election(folder / "election", "toy-512", voters, draft=draft)
@@ -181,7 +181,9 @@ def issuer() -> Issuer:
     """Return the issuer of the stage `letters`, whose voters are the demonstration's and `FEW`."""
     typed = ["1001", *(one["voter"] for one in FEW)]
     return Issuer(
-        demonstration_draft(OPENS, "toy-512", 5).origin, [*typed, "1002", "1003", "1004"], typed=typed
+        invented_demonstration_draft(OPENS, "toy-512", 5).origin,
+        [*typed, "1002", "1003", "1004"],
+        typed=typed,
     )
 
 
@@ -191,7 +193,7 @@ def _with_letters(folder: Path) -> None:
         assert Office(election).accept_notes(issuer().proxy(FEW[0]["voter"], "1001")).accepted
         seal_election(election, reason=reason)
 
-    draft = demonstration_draft(OPENS, "toy-512", 5)
+    draft = invented_demonstration_draft(OPENS, "toy-512", 5)
     draft = draft.replace(timetable=draft.timetable.replace(grace_ends=CLOSES + SHORT_GRACE), proxy_limit=1)
     voters = VOTERS + "".join(",".join(one.values()) + "\n" for one in FEW)
     with patch("voting_site.demo.seal_election", seal):

@@ -73,7 +73,7 @@ def voting(person: Person, references: list[str]) -> Iterator[str]:
     person.reads("Choose one list, or vote blank.")
     address = person.run("return location.pathname")
     yield "choice"
-    person.choose("jeunes-medecins")
+    person.choose("olivier")
     person.reads("Confirm my vote")
     yield "recap"
     references.append(person.confirm())

@@ -31,7 +31,7 @@ from support.site_client import Stranger
 from voting_site.serving.asset_digests import script_names, static_files
 
 CONTEST = "csn"
-CHOICES = {"a": "blank", "b": "jeunes-medecins"}  # by tab
+CHOICES = {"a": "blank", "b": "olivier"}  # by tab
 ROUTES = ("slot", "ballot", "receipt", "election", "checkpoint", "manifest.json", "sign-out")
 FATES = ("fails", "answer lost", "arrives late", "answer late")
 

@@ -27,14 +27,13 @@ from evote.box import BallotBox
 from evote.demo import (
     VotingPlan,
     cast_all,
-    demonstration_draft,
     hold_ceremony,
     hold_tally,
     plan_answers,
     sample_key_policy,
 )
 from evote.errors import EvoteError
-from evote.frontend.drafts import QUESTION_TEMPLATES
+from evote.frontend.drafts import QUESTION_TEMPLATES, invented_demonstration_draft
 from evote.frontend.tables import EligibilityRules, PreparedRoll, read_roll
 from evote.manifest import Draft
 from evote.office import import_roll, seal_election
@@ -56,7 +55,7 @@ VOTERS = f"""{HEADER}
 
 
 NO_SYNTHETIC_VOTERS = VotingPlan({})
-_FIRST, _SECOND, _THIRD = "aph-amuf-cfdt", "cmh-inph-snam", "jeunes-medecins"
+_FIRST, _SECOND, _THIRD = "tilleul-erable", "cedre-saule", "olivier"
 _CHOICES = (_FIRST, _SECOND, _FIRST, _THIRD, _FIRST, "blank", _SECOND, _FIRST)
 _CATEGORIES = {"cspm-1": "PU-PH", "cspm-2": "PH", "cspm-3": "Praticien contractuel"}
 _BALLOTS = (("cspm-1", "csn"), ("cspm-2", "csn", "cd"), ("cspm-3",))
@@ -105,7 +104,7 @@ def make_election(
         credentials: Whether voters need voting codes, which are written beside the folder.
     """
     if draft is None:
-        draft = demonstration_draft(int(time.time()) + opens_in, parameters, 5)
+        draft = invented_demonstration_draft(int(time.time()) + opens_in, parameters, 5)
         draft = draft.model_copy(update={"event": "Élections des praticiens hospitaliers"})
     office = Office.create(folder, draft)
     if any(stores):

@@ -12,7 +12,7 @@ if TYPE_CHECKING:
     from evote.record.roll import weighted_contests
     from evote.manifest.candidate_checks import awaiting_candidates, none_of_the_above_warnings
     from evote.manifest.civil_service_policy import civil_service_policy
-    from evote.manifest.hospital_election_drafts import hospital_draft
+    from evote.manifest.hospital_election_drafts import hospital_draft, invented_demonstration_draft
     from evote.manifest.none_of_the_above_names import means_none_of_the_above
     from evote.manifest import (
         MAX_GRADES, MAX_GROUP_SIZE, MAX_UNION_PARTS, PLACEHOLDER_OPTION_ID, QUESTION_TEMPLATES, SECOND_ROUND_SUFFIX,
@@ -76,6 +76,7 @@ __all__ = [
     "hospital_draft",
     "in_drawn_order",
     "ineligibility_warnings",
+    "invented_demonstration_draft",
     "is_invented",
     "is_own_copy_advised",
     "is_proportional",

@@ -139,7 +139,7 @@ def demonstration_draft(opens: int, parameters: str, lists: int) -> Draft:
 
 
 def invented_demonstration_draft(opens: int, parameters: str, lists: int) -> Draft:
-    """Return `demonstration_draft` with invented lists, so that `evote demo` gives no real union made-up votes."""
+    """Return `demonstration_draft` with invented lists, so that no real union is given made-up votes."""
     return _demonstration(opens, parameters, lists, _INVENTED_LISTS)
 
 
