@@ -1,11 +1,10 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Two builds of the same sources are the same bytes; the wheel alone runs an election and holds the specification."""
+"""What the wheels hold and declare. `test_release.py` builds and tries a whole release."""
 
 from __future__ import annotations
 
 import os
 import re
-import shutil
 import subprocess
 import sys
 import tomllib
@@ -16,71 +15,7 @@ from pathlib import Path
 
 import pytest
 
-from evote.software import software_digest
-
 ROOT = Path(__file__).parents[2]
-FILES = (
-    "LICENSE",
-    "README.md",
-    "CHANGELOG.md",
-    "SECURITY.md",
-    "pyproject.toml",
-    "requirements.lock",
-    ".gitignore",
-)
-FOLDERS = ("src", "docs", "scripts", "examples", "clients", "tools", "site")
-
-
-def build(folder: Path, mode: int, time: int) -> dict[str, bytes]:
-    """Build from a copy of the sources whose files have this mode and time."""
-    for name in FOLDERS:
-        shutil.copytree(
-            ROOT / name, folder / name, ignore=shutil.ignore_patterns("__pycache__", "node_modules")
-        )
-    for name in FILES:
-        shutil.copyfile(ROOT / name, folder / name)
-    for path in folder.rglob("*"):
-        if path.is_file():
-            path.chmod(mode | path.stat().st_mode & 0o100)  # git keeps that bit
-            os.utime(path, (time, time))
-    environment = os.environ | {"SOURCE_DATE_EPOCH": "1800000000"}
-    hatchling = [sys.executable, "-m", "hatchling", "build"]
-    subprocess.run(hatchling, cwd=folder, env=environment, check=True)
-    subprocess.run(
-        [*hatchling, "-t", "wheel", "-d", "../dist"], cwd=folder / "site", env=environment, check=True
-    )
-    return {path.name: path.read_bytes() for path in (folder / "dist").iterdir()}
-
-
-@pytest.mark.exhaustive
-def test_wheel_builds_reproducibly_and_runs_standalone(tmp_path: Path) -> None:
-    (tmp_path / "one").mkdir()
-    (tmp_path / "another").mkdir()
-    built = build(tmp_path / "one", 0o644, 1_700_000_000)
-    assert build(tmp_path / "another", 0o600, 1_750_000_000) == built
-    kinds = {(name.partition("-")[0], name.rpartition(".")[2]) for name in built}
-    assert kinds == {("evote", "whl"), ("evote", "gz"), ("evote_site", "whl")}
-
-    (wheel,) = (tmp_path / "one" / "dist").glob("evote-*.whl")  # tests/site/test_command.py runs the other
-    environment = {name: value for name, value in os.environ.items() if name != "PYTHONPATH"}
-
-    def run(*command: str | Path) -> str:
-        done = subprocess.run(
-            command, cwd=tmp_path, env=environment, stdout=subprocess.PIPE, text=True, check=True
-        )
-        return done.stdout
-
-    commands = tmp_path / "fresh" / "bin"
-    run(sys.executable, "-m", "venv", tmp_path / "fresh")
-    run(commands / "pip", "install", "--quiet", wheel)
-    assert software_digest().hex() in run(commands / "evote", "--version").replace(" ", "")
-    assert "\nVERIFIED\n" in run(commands / "evote", "demo", "--parameters", "toy-512", "--voters", "5")
-    assert "C_u = ∏_b c_b^{w_b}" in run(commands / "evote", "verify", "--explain", "SUM-1")
-    assert "RECORD" in run(commands / "evote-verify-record", "--help")
-    (package,) = (tmp_path / "fresh").glob("lib/*/site-packages/evote")
-    assert (package / "web/trustee.html").read_bytes() == (ROOT / "src/evote/web/trustee.html").read_bytes()
-    pages = {page.name: page.read_bytes() for page in (ROOT / "docs" / "spec").glob("*.md")}
-    assert {page.name: page.read_bytes() for page in (package / "specification").iterdir()} == pages
 
 
 @pytest.mark.e2e
@@ -108,8 +43,9 @@ def test_wheel_omits_catalogue_sources_and_has_the_digest_of_the_clone(
     assert installed == getattr(import_module(module), digest)().hex()
 
 
-def test_classifiers_name_every_supported_python() -> None:
-    classifiers = tomllib.loads((ROOT / "pyproject.toml").read_text())["project"]["classifiers"]
+@pytest.mark.parametrize("project", [".", "site"])
+def test_classifiers_name_every_supported_python(project: str) -> None:
+    classifiers = tomllib.loads((ROOT / project / "pyproject.toml").read_text())["project"]["classifiers"]
     assert re.findall(r"Python :: 3\.(\d+)", " ".join(classifiers)) == ["11", "12", "13", "14"]
 
 
