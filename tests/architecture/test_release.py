@@ -83,8 +83,8 @@ def checksums(folder: Path) -> dict[str, str]:
     return {path.name: sha256(path.read_bytes()).hexdigest() for path in folder.iterdir()}
 
 
-def build_in_fresh_clone(clone: Path, umask: int, **settings: object) -> Path:
-    run("git", "clone", "--quiet", ROOT, clone, cwd=ROOT, umask=umask)
+def build_in_fresh_clone(origin: Path, clone: Path, umask: int, **settings: object) -> Path:
+    run("git", "clone", "--quiet", origin, clone, cwd=origin, umask=umask)
     run("./scripts/wheel.sh", cwd=clone, umask=umask, **settings)
     return clone / "dist"
 
@@ -93,7 +93,7 @@ def build_in_fresh_clone(clone: Path, umask: int, **settings: object) -> Path:
 def dist(tmp_path_factory: pytest.TempPathFactory) -> Path:
     if not shutil.which("npm"):
         node.missing("NO NPM: install it to build a release")
-    return build_in_fresh_clone(tmp_path_factory.mktemp("release") / "evote", 0o022)
+    return build_in_fresh_clone(ROOT, tmp_path_factory.mktemp("release") / "evote", 0o022)
 
 
 @pytest.fixture
@@ -109,7 +109,8 @@ def test_checksums_list_every_file_of_the_release(dist: Path) -> None:
 
 
 def test_another_folder_umask_and_time_zone_give_the_same_bytes(dist: Path, tmp_path: Path) -> None:
-    again = build_in_fresh_clone(tmp_path / "another name", 0o077, TZ="Asia/Tokyo", SOURCE_DATE_EPOCH=10**9)
+    settings = {"TZ": "Asia/Tokyo", "SOURCE_DATE_EPOCH": 10**9}
+    again = build_in_fresh_clone(dist.parent, tmp_path / "another name", 0o077, **settings)
     assert checksums(again) == checksums(dist)
 
 
