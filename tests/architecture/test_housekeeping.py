@@ -9,6 +9,7 @@ import re
 import shutil
 import subprocess
 import tomllib
+from hashlib import sha256
 from pathlib import Path
 
 import pytest
@@ -30,6 +31,14 @@ def test_all_package_versions_match_library_version() -> None:
     assert {one["version"] for one in (library, site, *clients)} == {evote.__version__}
     assert f"evote=={evote.__version__}" in site["dependencies"]
     assert re.search(r"(?m)^## ([\d.]+)", read("CHANGELOG.md"))[1] == evote.__version__
+
+
+def test_changelog_gives_the_digest_of_the_released_trustee_page() -> None:
+    """Trustees compare their copies with it. Between releases, the changelog has a section "Not yet released"."""
+    changelog = read("CHANGELOG.md")
+    (listed,) = re.findall(rf"(?m)^\| {re.escape(evote.__version__)}\b.* `([0-9a-f]{{64}})` \|$", changelog)
+    if "\n## Not yet released\n" not in changelog:
+        assert listed == sha256((ROOT / "src/evote/web/trustee.html").read_bytes()).hexdigest()
 
 
 def test_changelog_and_security_policy_list_tested_releases() -> None:
