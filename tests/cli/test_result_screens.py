@@ -6,7 +6,7 @@ from __future__ import annotations
 from pathlib import Path
 from types import SimpleNamespace
 
-from evote.cli.demo import winner_lines
+from evote.cli.terminal.winner_summary import winner_lines
 from evote.wizard.results_summary import show_results
 from support import sample_question_results
 

@@ -15,7 +15,11 @@ from support.form_client import text_of
 from support.rolls import voter_ids
 from voting_site.desk.election_folders import DeskElection
 from voting_site.desk.election_templates import LICENCES, STAFF, VOTERS
-from voting_site.desk.roll import voter_import, voter_spreadsheet_parsing
+from voting_site.desk.roll import voter_import
+from voting_site.desk.roll.voter_row_checks import check_rows
+from voting_site.desk.roll.voter_spreadsheet_parsing import read_table
+from voting_site.desk.roll.voter_table import VoterTable, apply_corrections
+from voting_site.desk.roll.voter_table_warnings import table_warnings
 
 
 def colleges(at: Laptop, name: str, *ballots: tuple[str, str]) -> Laptop:
@@ -119,8 +123,8 @@ def test_duplicate_voter_is_detected_when_only_one_row_has_a_phone_cell(english:
     """The form for a late elector always has that field, even if the spreadsheet had no such column."""
     row = {"voter_id": "1001", "name": "Roy", "email": "roy@example.org"}
     rows = {"2": row, "3": row | {"voter_id": "1002", "phone": ""}}
-    table = voter_spreadsheet_parsing.VoterTable("", rows, numbered=True)
-    _, errors = voter_spreadsheet_parsing.check_rows(table, small_list_election(NOW))
+    table = VoterTable("", rows, numbered=True)
+    _, errors = check_rows(table, small_list_election(NOW))
     assert [(error.line, error.text) for error in errors] == [("3", "This person is already on line 2.")]
 
 
@@ -154,10 +158,8 @@ def test_roll_is_reimported_when_contests_change(at: Laptop) -> None:
     assert "No college (1)" in at.text
 
 
-def table_of(*rows: str) -> voter_spreadsheet_parsing.VoterTable:
-    return voter_spreadsheet_parsing.read_table(
-        "table.csv", TableReader("\n".join(rows).encode()), small_list_election(NOW)
-    )
+def table_of(*rows: str) -> VoterTable:
+    return read_table("table.csv", TableReader("\n".join(rows).encode()), small_list_election(NOW))
 
 
 @pytest.mark.parametrize(
@@ -176,19 +178,17 @@ def table_of(*rows: str) -> voter_spreadsheet_parsing.VoterTable:
 def test_roll_rows_are_invalid_only_beyond_each_limit(
     english, rows: list[str], wrong: dict[str, str]
 ) -> None:
-    _roll, found = voter_spreadsheet_parsing.check_rows(
-        table_of("Matricule;Nom;Mail", *rows), small_list_election(NOW)
-    )
+    _roll, found = check_rows(table_of("Matricule;Nom;Mail", *rows), small_list_election(NOW))
     assert {one.line: one.column for one in found} == wrong
 
 
 def test_roll_corrections_change_only_submitted_rows(english) -> None:
     table = table_of("Matricule;Nom;Mail", *(f"{one};N{one};{one}@example.org;x" for one in (1, 2, 3)))
-    voter_spreadsheet_parsing.apply_corrections(table, {"2-name": " Roy ", "3-name": "N3", "3-remove": "on"})
+    apply_corrections(table, {"2-name": " Roy ", "3-name": "N3", "3-remove": "on"})
     assert table.rows["2"] == {"voter_id": "1", "name": "Roy", "email": "1@example.org"}
     assert (
         list(table.rows),
-        [one.line for one in voter_spreadsheet_parsing.check_rows(table, small_list_election(NOW))[1]],
+        [one.line for one in check_rows(table, small_list_election(NOW))[1]],
     ) == (
         ["2", "4"],
         ["4"],
@@ -198,11 +198,9 @@ def test_roll_corrections_change_only_submitted_rows(english) -> None:
 @pytest.mark.parametrize(("number", "end"), [(10, "N9."), (12, "N9 (+2).")])
 def test_roll_warning_names_ten_voters_and_counts_the_rest(english, number: int, end: str) -> None:
     table = table_of("Nom;Portable", *(f"N{one};061234567{one % 10}" for one in range(number)))
-    (remark,) = voter_spreadsheet_parsing.table_warnings(table)
+    (remark,) = table_warnings(table)
     assert remark.endswith(end)
-    assert not list(
-        voter_spreadsheet_parsing.table_warnings(table_of("Nom;Mail", "A;a@example.org", "B;b@example.org"))
-    )
+    assert not list(table_warnings(table_of("Nom;Mail", "A;a@example.org", "B;b@example.org")))
 
 
 @pytest.mark.e2e

@@ -15,7 +15,7 @@ from support.form_client import text_of
 from voting_site.desk.election_folders import DeskElection
 from voting_site.desk.roll import address_list, pasted_voters, voter_import, voter_upload
 from voting_site.desk.roll.import_obstacles import obstacles
-from voting_site.desk.roll.voter_spreadsheet_parsing import check_rows
+from voting_site.desk.roll.voter_row_checks import check_rows
 from voting_site.form_validation import FormError
 
 MOTION = QUESTION_TEMPLATES["referendum"](NOW)

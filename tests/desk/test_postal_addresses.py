@@ -10,7 +10,8 @@ from evote.tables import POSTAL_COLUMNS, POSTAL_NAMES, TableReader, postal_addre
 from support.desk_client import NOW, Laptop
 from voting_site.desk.election_folders import DeskElection
 from voting_site.desk.roll import voter_import
-from voting_site.desk.roll.voter_spreadsheet_parsing import check_rows, read_table
+from voting_site.desk.roll.voter_row_checks import check_rows
+from voting_site.desk.roll.voter_spreadsheet_parsing import read_table
 
 
 @pytest.mark.parametrize(

@@ -59,7 +59,9 @@ def on_desk(text):
     """Return the desk's table as it is after storing, and its errors."""
     import json
 
-    from voting_site.desk.roll.voter_spreadsheet_parsing import VoterTable, check_rows, read_table
+    from voting_site.desk.roll.voter_row_checks import check_rows
+    from voting_site.desk.roll.voter_spreadsheet_parsing import read_table
+    from voting_site.desk.roll.voter_table import VoterTable
 
     stored = json.dumps(read_table("", TableReader(text.encode()), MOTION).to_json())
     table = VoterTable.from_json(json.loads(stored))
@@ -120,7 +122,7 @@ def test_ids_that_sign_in_alike_are_named(members):
 
 def test_unclear_phone_is_asked_for_and_never_stored(members):
     from voting_site.accounts.models import Account
-    from voting_site.desk.roll.voter_spreadsheet_parsing import table_warnings
+    from voting_site.desk.roll.voter_table_warnings import table_warnings
 
     text = "Matricule;Nom;Portable;Pays\n1001;Roy;639980001;Atlantis\n1002;Li;06 12 34 56 78;Belgique"
     (table, errors), said = on_desk(text), load(members, text)
@@ -166,6 +168,7 @@ def test_load_accounts_takes_the_options_of_the_roll_and_names_every_line(site):
 def test_hospital_export_gives_both_numbers_by_command_and_on_the_desk(site):
     from voting_site.desk.roll import voter_import
     from voting_site.desk.roll import voter_spreadsheet_parsing as desk
+    from voting_site.desk.roll.voter_row_checks import check_rows
     from voting_site.office.account_table import read_table
     from voting_site.office.roll_index import RollIndex
 
@@ -176,7 +179,7 @@ def test_hospital_export_gives_both_numbers_by_command_and_on_the_desk(site):
     table = desk.read_table(
         "", TableReader(export), election, EligibilityRules.of_cspm_2024().to_csv().decode("utf-8-sig")
     )
-    prepared, errors = desk.check_rows(table, election)
+    prepared, errors = check_rows(table, election)
     assert (errors, bool(prepared.excluded)) == ([], True)
     roll = RollIndex(prepared.roll.entries)
     loaded = numbers(read_table(TableReader(export), roll))

@@ -122,7 +122,7 @@ def test_check_and_desk_count_whom_the_provider_cannot_match(site, capsys):
     from voting_site.accounts.models import Account
     from voting_site.command.production_readiness_check import report
     from voting_site.desk.roll.provider_warning import provider_warnings
-    from voting_site.desk.roll.voter_spreadsheet_parsing import VoterTable
+    from voting_site.desk.roll.voter_table import VoterTable
     from voting_site.sign_in.openid_matching import count_unmatched
 
     def said():

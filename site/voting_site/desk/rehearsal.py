@@ -23,7 +23,8 @@ from evote.verify import Engine, Progress
 from voting_site.desk.election_folders import DeskElection, desk_file
 from voting_site.desk.election_templates import new_origin, parameters_for_tests
 from voting_site.desk.encrypted_election_transfer import discard
-from voting_site.desk.roll import voter_import, voter_spreadsheet_parsing
+from voting_site.desk.roll import voter_import
+from voting_site.desk.roll.voter_table import VoterTable
 from voting_site.votes import Vote, all_votes
 
 Working = Callable[[object], AbstractContextManager[Progress]]
@@ -150,14 +151,14 @@ def _fits(draft: Draft, contest: AnyContest) -> bool:
     return True
 
 
-def _sample_voters(draft: Draft) -> voter_spreadsheet_parsing.VoterTable:
+def _sample_voters(draft: Draft) -> VoterTable:
     contests = ";".join(contest.id for contest in draft.contests)
     rows = {}
     for number, person in enumerate(invent_candidates(101, MANUAL_VOTERS + _SYNTHETIC_VOTERS), 101):
         first, last = person.name.split()
         row = {"voter_id": str(number), "first_name": first, "name": last, "contests": contests}
         rows[str(number)] = row | {"email": f"voter-{number}@example.org"}
-    return voter_spreadsheet_parsing.VoterTable("", rows)
+    return VoterTable("", rows)
 
 
 def close_and_count(rehearsal: DeskElection, progress: Progress, workers: int | None = None) -> None:

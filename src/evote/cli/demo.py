@@ -9,12 +9,12 @@ import shlex
 import sys
 import tempfile
 import time
-from collections.abc import Callable, Iterable, Iterator, Sequence
+from collections.abc import Callable, Iterator, Sequence
 from contextlib import contextmanager
 from functools import partial
 from pathlib import Path
 from shutil import which
-from typing import Final, LiteralString
+from typing import LiteralString
 
 import click
 
@@ -22,21 +22,19 @@ from evote.board.manifest_draft_file import DRAFT_FILE
 from evote.board.unsealed_key_record_reader import read_keys
 from evote.box import BallotBox
 from evote.cli.terminal.console import console, format_digest, format_time, progress_bar, say, spinner
-from evote.cli.terminal.i18n import Unchecked, language_in_use, translated, usage_error
+from evote.cli.terminal.i18n import Unchecked, language_in_use, usage_error
 from evote.cli.terminal.options import FOLDER_PATH
 from evote.cli.terminal.prompts import tell
 from evote.cli.terminal.report_format import print_steps
+from evote.cli.terminal.winner_summary import winner_lines
 from evote.demo import VotingPlan, cast_all, plan_2024, scripted_bureau
 from evote.demo.paper_example import PAPER_COUNT, paper_draft, plan_online_votes
 from evote.demo.scripted_bureau import plan_answers, plan_voters
 from evote.documents.minutes import minutes_printout
-from evote.documents.outcome_text import describe_verdict
-from evote.documents.question_text import contest_name, elects_pairs, seats_in_words
 from evote.documents.record_reader import read_record
 from evote.documents.render import render_printout
-from evote.documents.works_council_results_text import describe_double_mandates, describe_passed_over
 from evote.errors import StateError, TallyMismatch
-from evote.manifest import AnyContest, Draft, Manifest, Question
+from evote.manifest import Draft, Manifest
 from evote.manifest.ballot_encoding_plan import QuestionCount
 from evote.manifest.hospital_election_drafts import invented_demonstration_draft, replay_2024
 from evote.manifest.sample_election_figures import COLLEGES, College
@@ -59,8 +57,6 @@ Published: 94,379 electors, a turnout of about one in ten, the lists, the votes 
 of the first two lists of CSPM college 1, the seats of both. Made up, in proportion: the sizes of colleges and
 disciplines, all blank votes, the split of the last 591 votes of college 2, the other votes of college 1, all of
 CSPM college 3, of the CSN and of the CD. The candidates' names are invented, and so are the voters.""")
-_COLUMNS: Final = 80
-_INDENT: Final = "  "
 
 
 @contextmanager
@@ -390,57 +386,3 @@ def _compare_with_2024(college: College, outcome: Outcome) -> bool:
         seats=proclaimed,
     )
     return same
-
-
-def winner_lines(manifest: Manifest, contests: Iterable[AnyContest], outcome: Outcome) -> Iterator[str]:
-    """Yield translated lines on who won: each contest's title, then its seats by list or each question's result."""
-    for contest in contests:
-        counted = outcome.seats[contest.id]
-        yield from _wrapped(contest_name(manifest, contest.id).split(" "), "")
-        if counted.withheld and contest.has_candidates:
-            yield from _wrapped(_words(Phrase("Too few ballots to open.")), _INDENT)
-            continue
-        for question, result in zip(contest.questions, counted.questions, strict=True):
-            several = len(contest.questions) > 1
-            if several:
-                yield from _wrapped(question.title.split(" "), _INDENT)
-            for pieces in _result_paragraphs(question, result, manifest.weight_of(contest.id)):
-                yield from _wrapped(pieces, _INDENT * (2 if several else 1))
-        # Ties are left to the minutes: with them the summary would not fit a screen.
-        for sentence in (
-            *describe_passed_over(contest, counted),
-            *describe_double_mandates(manifest, outcome.seats, contest.id),
-        ):
-            yield from _wrapped(_words(sentence), _INDENT)
-
-
-def _result_paragraphs(question: Question, result: QuestionOutcome, registered: int) -> list[list[str]]:
-    """Return a question's result as paragraphs, each a list of text pieces that must not be split by wrapping."""
-    names = {option.id: option.name for option in question.options}
-    seats = [
-        translated("{name}: {detail}", name=names[won.list], detail=seats_in_words(won.seats))
-        for won in sorted(result.lists, key=lambda won: -won.seats)
-        if won.seats
-    ]
-    if not seats:
-        lines = list(map(_words, describe_verdict(question, result, registered)))
-        return lines if elects_pairs(question) else [[word for line in lines for word in line]]
-    if result.vacant:
-        seats.append(translated("Vacant: {seats}", seats=seats_in_words(result.vacant)))
-    return [[*(f"{piece}," for piece in seats[:-1]), seats[-1]]]
-
-
-def _words(sentence: Phrase) -> list[str]:
-    return translated(sentence).split(" ")
-
-
-def _wrapped(pieces: Iterable[str], indent: str) -> Iterator[str]:
-    """Join text pieces into indented lines of at most 80 columns, never splitting a piece."""
-    line = ""
-    for piece in pieces:
-        if line and len(line) + 1 + len(piece) > _COLUMNS:
-            yield line
-            line = ""
-        line = f"{line} {piece}" if line else indent + piece
-    if line:
-        yield line

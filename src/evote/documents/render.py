@@ -23,7 +23,8 @@ from evote.documents.minutes import minutes_printout
 from evote.documents.missing_font_check import missing_fonts
 from evote.documents.pdf import render_pdf, render_png
 from evote.documents.record_reader import RecordContents, read_record, verify_so_far
-from evote.documents.results_export import results_csv, results_json, results_table
+from evote.documents.results_export import results_csv, results_json
+from evote.documents.results_spreadsheet import results_table
 from evote.documents.template_context import LayoutData, compose
 from evote.documents.works_council_form_figures import cerfa_csv
 from evote.errors import ParameterError, StateError

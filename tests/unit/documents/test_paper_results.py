@@ -13,7 +13,8 @@ from evote.documents.candidate_lists import lists_printout
 from evote.documents.minutes import minutes_printout
 from evote.documents.operations_minutes import operations_chapter
 from evote.documents.render import read_verified
-from evote.documents.results_export import results_csv, results_json, results_table
+from evote.documents.results_export import results_csv, results_json
+from evote.documents.results_spreadsheet import results_table
 from evote.documents.works_council_sheets import CouncilSheets
 from evote.manifest.regime import REGIMES
 from support.document_text import cerfa, minutes, words

@@ -20,7 +20,8 @@ from evote.documents.minutes import minutes_printout
 from evote.documents.outcome_text import describe_outcome
 from evote.documents.pdf import render_pdf
 from evote.documents.preference_minutes import preference_blocks
-from evote.documents.results_export import results_csv, results_json, results_table
+from evote.documents.results_export import results_csv, results_json
+from evote.documents.results_spreadsheet import results_table
 from evote.documents.signed_act_text import describe_questions
 from evote.documents.template_context import compose
 from evote.errors import StateError

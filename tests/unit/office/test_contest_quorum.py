@@ -10,7 +10,8 @@ from fractions import Fraction
 import pytest
 
 from evote.documents.minutes import minutes_printout
-from evote.documents.results_export import results_csv, results_json, results_table
+from evote.documents.results_export import results_csv, results_json
+from evote.documents.results_spreadsheet import results_table
 from evote.documents.signed_act_text import describe_questions
 from evote.errors import ParameterError
 from evote.frontend.text import describe_contest_quorum, voters_for_quorum

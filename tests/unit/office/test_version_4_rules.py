@@ -14,7 +14,8 @@ from evote.board.unsealed_key_record_reader import ceremony_folder
 from evote.crypto.password_encryption import TOY_COST
 from evote.documents.minutes import minutes_printout
 from evote.documents.record_reader import read_record
-from evote.documents.results_export import results_json, results_table
+from evote.documents.results_export import results_json
+from evote.documents.results_spreadsheet import results_table
 from evote.keys.share_encryption import seal_key_share
 from evote.manifest import Question, QuestionContest
 from evote.manifest.templates import QUESTION_TEMPLATES, template_draft

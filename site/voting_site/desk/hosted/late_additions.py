@@ -11,7 +11,7 @@ from django.utils.translation import gettext as _
 from voting_site.desk.election_folders import DeskElection, read_json, write_json
 from voting_site.desk.prepare.optimistic_locking import digest_of
 from voting_site.desk.roll import voter_import
-from voting_site.desk.roll.voter_spreadsheet_parsing import Row
+from voting_site.desk.roll.voter_table import Row
 
 FILE: Final = "late-electors.json"
 

@@ -19,7 +19,8 @@ from voting_site.desk.hosted.late_roll_change import RollChange, locked
 from voting_site.desk.prepare import issuer_files
 from voting_site.desk.prepare.optimistic_locking import StaleFormError, digest_of
 from voting_site.desk.rendering import DISPLAYED_ERRORS, election_view, render_page
-from voting_site.desk.roll.voter_spreadsheet_parsing import Row, full_name, phone_warnings
+from voting_site.desk.roll.voter_table import Row, full_name
+from voting_site.desk.roll.voter_table_warnings import phone_warnings
 from voting_site.desk.status import ElectionStatus
 from voting_site.form_validation import FormError, as_form_error, as_sentence, clean_line, parse_text
 from voting_site.serving.downloads import download

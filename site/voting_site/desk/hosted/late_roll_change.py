@@ -29,7 +29,8 @@ from voting_site.desk.prepare import issuer_files
 from voting_site.desk.prepare.optimistic_locking import digest_of
 from voting_site.desk.roll import issued_numbers, voter_import
 from voting_site.desk.roll.vote_weight_privacy_check import weights_of
-from voting_site.desk.roll.voter_spreadsheet_parsing import Row, VoterTable, check_rows, full_name
+from voting_site.desk.roll.voter_row_checks import check_rows
+from voting_site.desk.roll.voter_table import Row, VoterTable, full_name
 from voting_site.form_validation import FormError
 
 

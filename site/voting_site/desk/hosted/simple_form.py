@@ -24,7 +24,7 @@ from voting_site.desk.prepare.electors_page import passes_without_check
 from voting_site.desk.rendering import DISPLAYED_ERRORS
 from voting_site.desk.roll import pasted_voters, voter_import, voter_upload
 from voting_site.desk.roll.import_obstacles import obstacles
-from voting_site.desk.roll.voter_spreadsheet_parsing import MAX_TABLE_BYTES, VoterTable
+from voting_site.desk.roll.voter_table import MAX_TABLE_BYTES, VoterTable
 from voting_site.desk.status import ElectionStatus
 from voting_site.form_validation import FormError, as_form_error, collect_errors, read_upload
 

@@ -29,16 +29,9 @@ from voting_site.desk.rendering import election_view
 from voting_site.desk.roll import pasted_voters, voter_import, voter_upload
 from voting_site.desk.roll.import_obstacles import line_errors
 from voting_site.desk.roll.provider_warning import provider_warnings
-from voting_site.desk.roll.voter_spreadsheet_parsing import (
-    MAX_TABLE_BYTES,
-    RowError,
-    VoterTable,
-    apply_corrections,
-    assign_colleges,
-    check_rows,
-    doctor_warnings,
-    table_warnings,
-)
+from voting_site.desk.roll.voter_row_checks import RowError, check_rows
+from voting_site.desk.roll.voter_table import MAX_TABLE_BYTES, VoterTable, apply_corrections, assign_colleges
+from voting_site.desk.roll.voter_table_warnings import doctor_warnings, table_warnings
 from voting_site.desk.status import ElectionStatus
 from voting_site.form_validation import FormError, read_upload, translated
 from voting_site.serving.downloads import download

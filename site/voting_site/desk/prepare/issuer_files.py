@@ -20,7 +20,8 @@ from evote.manifest import Election
 from voting_site.desk.backend import backend
 from voting_site.desk.election_folders import DeskElection
 from voting_site.desk.roll import issued_numbers, voter_import
-from voting_site.desk.roll.voter_spreadsheet_parsing import VoterTable, abbreviated
+from voting_site.desk.roll.voter_table import VoterTable
+from voting_site.desk.roll.voter_table_warnings import abbreviated
 from voting_site.form_validation import FormError, exposed_codes, read_upload, translated
 
 _PDF_OR_ZIP: Final = (b"%PDF", b"PK\3\4")

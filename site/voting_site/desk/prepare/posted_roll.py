@@ -14,7 +14,7 @@ from evote.web._hosting.screens.time_formatting import day
 from voting_site.accounts.contact_validation import masked_email
 from voting_site.desk.rendering import election_view, render_page
 from voting_site.desk.roll import voter_import
-from voting_site.desk.roll.voter_spreadsheet_parsing import Row
+from voting_site.desk.roll.voter_table import Row
 from voting_site.desk.status import ElectionStatus
 
 

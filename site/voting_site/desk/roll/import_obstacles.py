@@ -11,7 +11,8 @@ from django.utils.translation import ngettext
 from evote.errors import ParameterError
 from voting_site.desk.election_folders import DeskElection
 from voting_site.desk.roll import voter_import, voter_upload
-from voting_site.desk.roll.voter_spreadsheet_parsing import RowError, VoterTable, check_rows, full_name
+from voting_site.desk.roll.voter_row_checks import RowError, check_rows
+from voting_site.desk.roll.voter_table import VoterTable, full_name
 from voting_site.form_validation import FormError
 
 _MAX_SHOWN: Final = 10

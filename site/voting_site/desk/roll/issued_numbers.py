@@ -14,13 +14,7 @@ from typing import Final
 
 from evote.frontend.tables import FIRST_VOTER_NUMBER
 from voting_site.desk.election_folders import DeskElection, read_json, write_json
-from voting_site.desk.roll.voter_spreadsheet_parsing import (
-    Row,
-    VoterTable,
-    comparable_name,
-    full_name,
-    name_and_contacts,
-)
+from voting_site.desk.roll.voter_table import Row, VoterTable, comparable_name, full_name, name_and_contacts
 
 _FILE: Final = "issued-numbers.json"
 _FIELDS: Final = ("voter_id", "name", "first_name", "email", "phone")

@@ -15,7 +15,8 @@ from evote.frontend.text import collect_notices
 from evote.manifest import Election
 from evote.web._hosting.screens.page_locale import language
 from voting_site.desk.roll import address_list
-from voting_site.desk.roll.voter_spreadsheet_parsing import Row, VoterTable, read_table
+from voting_site.desk.roll.voter_spreadsheet_parsing import read_table
+from voting_site.desk.roll.voter_table import Row, VoterTable
 from voting_site.form_validation import FormError
 
 FIELD: Final = "voters"

@@ -8,7 +8,7 @@ from collections.abc import Iterator
 from django.conf import settings
 from django.utils.translation import gettext as _
 
-from voting_site.desk.roll.voter_spreadsheet_parsing import VoterTable
+from voting_site.desk.roll.voter_table import VoterTable
 
 
 def provider_warnings(table: VoterTable) -> Iterator[str]:

@@ -31,11 +31,11 @@ from voting_site.desk.election_folders import DeskElection, read_json, write_jso
 from voting_site.desk.roll import issued_numbers, pasted_voters, voter_upload
 from voting_site.desk.roll.account_validation import sign_in_number
 from voting_site.desk.roll.vote_weight_privacy_check import weights_of, withdraw_consent
-from voting_site.desk.roll.voter_spreadsheet_parsing import (
+from voting_site.desk.roll.voter_row_checks import check_rows
+from voting_site.desk.roll.voter_table import (
     Row,
     VoterTable,
     address_of,
-    check_rows,
     comparable_name,
     full_name,
     roll_cells,

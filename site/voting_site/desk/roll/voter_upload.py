@@ -16,7 +16,8 @@ from voting_site.desk.column_menus import TablePreview
 from voting_site.desk.election_folders import DeskElection, read_json, write_json
 from voting_site.desk.election_templates import TEMPLATES
 from voting_site.desk.roll import address_list, pasted_voters
-from voting_site.desk.roll.voter_spreadsheet_parsing import VoterTable, read_table
+from voting_site.desk.roll.voter_spreadsheet_parsing import read_table
+from voting_site.desk.roll.voter_table import VoterTable
 from voting_site.form_validation import FormError, as_form_error, verify_no_codes
 
 _FILE: Final = "electors-upload"
