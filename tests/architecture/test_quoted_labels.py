@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The organiser's and the trustee's guides quote buttons, headings and messages that the product has."""
+"""The guides of the commissioner, the organiser and the trustee quote buttons, headings and messages that the product has."""
 
 from __future__ import annotations
 
@@ -40,10 +40,13 @@ def guides(role: str) -> list[str]:
     return re.findall(r"\]\((\S+?\.md)\)", index.split(f"## {role}\n")[1].split("##")[0])
 
 
-@pytest.mark.parametrize("page", [*guides("Organiser"), *guides("Trustee"), *OFFLINE_CHECK])
+COMMISSIONER = [page for page in guides("Commissioner") if not page.startswith("compliance/")]
+
+
+@pytest.mark.parametrize("page", [*COMMISSIONER, *guides("Organiser"), *guides("Trustee"), *OFFLINE_CHECK])
 def test_guide_quotes_only_labels_that_the_product_has(page: str) -> None:
     quotation = r"«(.*?)»" if page.startswith("fr/") else r'"(.*?)"'
-    prose = re.sub(r"```.*?```", "", (ROOT / "docs" / page).read_text(encoding="utf-8"), flags=re.DOTALL)
+    prose = re.sub(r"(?s)```.*?```|`[^`\n]*`", "", (ROOT / "docs" / page).read_text(encoding="utf-8"))
     labels = re.findall(quotation, one_line(prose))
     assert labels
     assert [label for label in labels if label.strip() not in product_text()] == []
