@@ -120,7 +120,7 @@ def test_french_titles_on_english_pages_are_marked_as_french(start_site: StartSi
     ):
         main = anna.visit(path).page.main
         titles = main.find_all(
-            string=re.compile("Élections des|Démonstration|CSPM|CSN|Conseil|Commission|Praticiens|Cèdre")
+            string=re.compile("Élections des|Démonstration|CSPM|CSN|Conseil|Commission|Praticiens|– Saule")
         )
         assert {one.find_parent(lang=True)["lang"] for one in titles} == {"fr"}, path
     assert not anna.visit("/?lang=fr").page.select("h1 [lang]")
