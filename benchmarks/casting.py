@@ -1,9 +1,9 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Casting against a private PostgreSQL server: how much a cast takes beside its verification, and how long voters wait.
 
-python -m benchmarks.casting                # half an hour; updates docs/explanation/measurements.md
-python -m benchmarks.casting --quick        # toy keys, few ballots; prints and leaves the page alone
-python -m benchmarks.casting --full-box     # only how long people wait beside 25,000 and 250,000 ballots; likewise
+python -m benchmarks.casting                # half an hour
+python -m benchmarks.casting --quick        # toy keys, few ballots
+python -m benchmarks.casting --full-box     # only how long people wait beside 25,000 and 250,000 ballots
 
 Voters arrive at random, so many a second on average, whether or not the service is done with those before them. The
 time of each runs from the moment of the arrival to the signed receipt. Proofs are verified by two processes. How long
@@ -26,7 +26,7 @@ from multiprocessing import get_context
 from pathlib import Path
 
 from benchmarks.cast_latency import Waiting, growth_table, measure_filled, waiting_table
-from benchmarks.report import PAGE, format_number, markdown_table, write_page
+from benchmarks.report import format_number, markdown_table
 from benchmarks.synthetic import BallotFactory
 
 from evote import Ballot, RecordFolder
@@ -198,10 +198,10 @@ def full_tables(sizes: Sequence[int], rate: float) -> dict[str, str]:
 
 
 def main() -> None:
-    """Measure, then write the page."""
+    """Measure, and print the tables."""
     parser = argparse.ArgumentParser(description="Measure casting against PostgreSQL.")
-    parser.add_argument("--quick", action="store_true", help="measure less; print, and leave the page alone")
-    parser.add_argument("--full-box", action="store_true", help="measure beside many ballots alone; likewise")
+    parser.add_argument("--quick", action="store_true", help="measure less")
+    parser.add_argument("--full-box", action="store_true", help="measure beside many ballots alone")
     parser.add_argument("--ballots", type=int, nargs="+", default=SIZES, help="how many there are in the box")
     parser.add_argument(
         "--rate", type=float, default=20.0, help="arrivals a second; beside many ballots half as many"
@@ -219,8 +219,6 @@ def main() -> None:
         )
     if not arguments.quick:
         found |= full_tables(arguments.ballots, arguments.rate / 2)
-    if "casting" in found and "waiting" in found:
-        PAGE.write_text(write_page(PAGE.read_text(encoding="utf-8"), found), encoding="utf-8")
     sys.stdout.write("\n\n".join(found.values()) + "\n")
 
 

@@ -6,7 +6,7 @@ from __future__ import annotations
 import pytest
 from benchmarks.report import PAGE, write_page
 
-NAMES = ("machine", "ballots", "model", "options", "tally", "memory", "casting", "waiting", "growth")
+NAMES = ("machine", "ballots", "model", "options", "tally", "memory")
 
 
 def test_measurements_page_has_marker_for_every_table() -> None:
@@ -16,8 +16,8 @@ def test_measurements_page_has_marker_for_every_table() -> None:
 
 
 def test_rewriting_a_table_keeps_the_text_around_it() -> None:
-    page = "Before.\n<!-- measured: casting -->\n{}\n<!-- end -->\nAfter."
-    assert write_page(page.format("old"), {"casting": "new"}) == page.format("new")
+    page = "Before.\n<!-- measured: ballots -->\n{}\n<!-- end -->\nAfter."
+    assert write_page(page.format("old"), {"ballots": "new"}) == page.format("new")
 
 
 def test_report_exits_if_page_lacks_table_marker() -> None:
