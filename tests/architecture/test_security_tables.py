@@ -21,6 +21,8 @@ TABLES = {
     for section in _PAGE.split("\n### ")
     if "| the server wants to | alone | with one trustee |" in section
 }
+OWN_COPY = "Trustees use their own copy of the page, or the command line"
+LAPTOP = "Trustees use the committee's laptop, or exported copies"
 THEOREMS = set(
     re.findall(r"(?m)^Theorem (\w+)", (ROOT / "proofs" / "Theorems.v").read_text(encoding="utf-8"))
 )
@@ -40,16 +42,12 @@ def test_every_cannot_names_a_theorem_a_property_or_a_test() -> None:
                 assert name in THEOREMS or name in PROPERTIES or f"[`{name}`](../../tests/" in cell, name
 
 
-@pytest.mark.parametrize(
-    ("heading", "tool"),
-    [
-        ("Trustees use their own copy of the page, or the command line", "page"),
-        ("Trustees use the bureau's laptop, or exported copies", "Python"),
-    ],
-)
-def test_table_gives_every_property_of_the_model_with_its_verdict(heading: str, tool: str) -> None:
+@pytest.mark.parametrize(("tool", "headings"), [("page", [OWN_COPY]), ("Python", [OWN_COPY, LAPTOP])])
+def test_table_gives_every_property_of_the_model_with_its_verdict(tool: str, headings: list[str]) -> None:
+    """The laptop's table has only the rows that differ, so they replace those of the table before it."""
     claimed = {
         (name, f"{tool}, {adversary}"): "holds" if cell.startswith("cannot") else "**broken**"
+        for heading in headings
         for _, *cells in TABLES[heading]
         for adversary, cell in zip(("alone", "one trustee"), cells, strict=True)
         for name in names_in(cell)

@@ -31,7 +31,7 @@ def test_docs_state_that_half_of_an_even_number_of_dkg_participants_can_recover_
 
 
 def test_limitations_page_lists_trusted_parties_and_primitives() -> None:
-    parties = ("the backups, taken during it", "bureau's laptop", "surrounding one real ballot")
+    parties = ("the spare folder together with the backups", "committee's laptop", "dishonest dealer")
     primitives = ("Ed25519", "X25519", "SHAKE-256", "ChaCha20-Poly1305", "Argon2id", "HMAC-SHA-256")
     assert [one for one in (*parties, *primitives) if one not in page("limitations.md")] == []
 
