@@ -2,7 +2,12 @@
 """A machine that runs evote as Windows does.
 
 By default it is this Python without the POSIX modules. `EVOTE_WINDOWS_PYTHON` names a command that starts a Python for
-Windows instead, such as "wine python.exe"; evote and its dependencies must be on that Python's path.
+Windows instead, such as "wine python.exe"; evote and its dependencies must be on that Python's path. Then run
+`pytest --tier default --tier e2e tests/cli/test_windows.py`.
+
+That has passed under Debian's Wine 8.0, with conda-forge's CPython 3.12 for win-64 and PyPI's wheels. Wine 8 lacks
+`bcryptprimitives.dll`, so add a DLL that forwards `ProcessPrng` to `advapi32.SystemFunction036`. Also disable Python's
+`_wmi` module, which crashes Wine 8.
 """
 
 from __future__ import annotations

@@ -52,8 +52,8 @@ def toy_vote(tmp_path, monkeypatch, capsys) -> str:
 
 
 def test_pages_have_no_python_block_without_a_test() -> None:
-    """A new block needs a test in this file."""
-    assert [len(blocks(page)) for page in (SCREENS, STORAGE, TUTORIAL)] == [4, 2, 5]
+    """A new block needs a test in this file. The suites for adapters run in `services/test_postgresql_guide.py`."""
+    assert [len(blocks(page)) for page in (SCREENS, STORAGE, TUTORIAL)] == [4, 3, 5]
 
 
 @pytest.fixture

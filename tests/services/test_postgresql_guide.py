@@ -23,6 +23,7 @@ from support.concurrent_voting import (
     verify_kept,
     verify_record,
 )
+from support.guide_blocks import block
 from support.postgres import Cluster, url_of
 from support.waiting import wait_until
 
@@ -136,7 +137,7 @@ FAULTY = """
 
 
 def run_suites(folder: Path, adapters: str) -> subprocess.CompletedProcess[str]:
-    (snippet,) = re.findall(r"```python\n(.+?)```", PAGE.read_text(encoding="utf-8"), re.DOTALL)
+    snippet = block(PAGE.with_name("storage.md"), "RegisterStoreSuite")
     folder.mkdir()
     (folder / "yours.py").write_text(adapters)
     (folder / "test_yours.py").write_text(snippet)
