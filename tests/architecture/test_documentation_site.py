@@ -123,12 +123,12 @@ def test_navigation_opens_with_the_six_paths() -> None:
     top = contents()["README"]
     assert list(top)[:7] == [
         "Start",
+        "Integrator",
         "Commissioner",
+        "Researcher",
         "Organiser",
         "Trustee",
         "Operator",
-        "Integrator",
-        "Researcher",
     ]
     assert top["Trustee"] == ["docs/how-to/trustee-page", "docs/how-to/lost-shares"]
     assert "docs/fr/page-du-detenteur" in top["En français"]
