@@ -101,7 +101,7 @@ def main(arguments: list[str] | None = None) -> None:
         f"key: {each * 1000:.0f} ms, so {each * voters / 60:.0f} core-minutes for {voters:,} (extrapolated)"
     )
     used, elapsed = measure_check(voters)
-    print(f"bureau's check of {voters:,} signatures: {elapsed:.1f} s, {used:.1f} s of processor time")
+    print(f"committee's check of {voters:,} signatures: {elapsed:.1f} s, {used:.1f} s of processor time")
 
 
 if __name__ == "__main__":

@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A second, independent program for the bureau's check of voter credentials (ATT-8, ATT-9, ELG-5, ELG-10, ELG-11).
+"""A second, independent program for the committee's check of voter credentials (ATT-8, ATT-9, ELG-5, ELG-10, ELG-11).
 
     python verify_attendance.py RECORD LIST ISSUER [--election HEX]
 
@@ -9,7 +9,7 @@ Take them FROM THE ISSUER: copies from the service prove nothing. It needs verif
 Exit status: 0 verified, 1 not verified, 2 wrong usage, 3 could not be checked.
 
 Of the record it checks only seal, log and acts; verify_record.py does the rest. It does not compare the list with the
-bureau's own roll (ATT-10). Its output names voters, and is as confidential as the list."""
+committee's own roll (ATT-10). Its output names voters, and is as confidential as the list."""
 
 import argparse
 import csv

@@ -13,11 +13,11 @@ which says more. Every proof is verified by itself, by the equation that stands 
 is SLOW: at 3072 bits about a second of one processor for each ballot of lists, more for one of questions, and one or
 two minutes for the drill of the key.
 
-Compare the election id that it prints with the one that the bureau announced, or give that with --election.
+Compare the election id that it prints with the one that the committee announced, or give that with --election.
 
 What a record cannot show is not verified: who was on the roll and who voted, what a voter's device did, and
 whether the dealer forgot the keys. Times are what those who signed them say. With voter credentials, the
-bureau can check the voters' signatures with verify_attendance.py. Figures for paper ballots are checked for
+committee can check the voters' signatures with verify_attendance.py. Figures for paper ballots are checked for
 consistency and added; that they match the papers rests on the signatures."""
 
 import argparse
@@ -1304,7 +1304,7 @@ class Verifier:
             self.issuer = note_key(m.issuer, 1, "ELG-4 issuer")
             check(re.fullmatch(".+/issuer", self.issuer.name), "ELG-4 issuer (name)")
             self.notes.append(
-                "voters have credentials; their signatures are in the bureau's list, not in the record"
+                "voters have credentials; their signatures are in the committee's list, not in the record"
             )
         self.professions = {
             (p.file, p.digest) for q in self.questions for x in q.options for p in x.professions
@@ -2020,12 +2020,12 @@ class Verifier:
         told += [
             f"The figures for {self.paper_ballots()} paper ballots {basis}{added}.",
             "This record cannot show that they match the papers, or that nobody voted both online and on paper.",
-            f"That rests on {word}, and on the lists and ballots that the bureau keeps.",
+            f"That rests on {word}, and on the lists and ballots that the committee keeps.",
         ]
         for sheet in last.contests:
             few = 0 < sheet.envelopes < self.manifest.counting.minimum
             told += [f"{sheet.contest}: only {sheet.envelopes} paper ballots, so choices may show"] * few
-            told += [f"{sheet.contest}: the bureau notes: {sheet.note}"] * bool(sheet.note.strip(" "))
+            told += [f"{sheet.contest}: the committee notes: {sheet.note}"] * bool(sheet.note.strip(" "))
         for old, new in pairwise(self.paper):
             told.append(f"Corrected when the electronic result could already be known: {new.reason}")
             if (old.opened, old.closed) != (new.opened, new.closed):
@@ -2451,7 +2451,7 @@ def main() -> int:
         tell(f"Digest of the minutes, to compare with the trustees' announcements: {minutes}")
     unchecked = f"COULD NOT BE CHECKED, which says nothing of the record: {verifier.unchecked}"
     if verified and verifier.cancelled:
-        tell("Cancelled by the bureau: no result.")
+        tell("Cancelled by the committee: no result.")
     paper = verifier.paper_verdict() if verified else []
     for line in paper:
         tell(line, len(line))

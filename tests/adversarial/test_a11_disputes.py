@@ -123,7 +123,7 @@ def test_check_command_writes_dispute_file_and_reports_tampering_for_dropped_bal
     assert run(reference, "--complain", out)[0] == 2
     status, said = run(reference, "--complain", out, "--ballot", str(tmp_path / "ballot"))
     assert status == 1
-    assert "hand it to the bureau" in said
+    assert "hand it to the committee" in said
     status, said = run("--dispute", out)
     assert status == 1
     assert "THE BOX WAS ALTERED" in said

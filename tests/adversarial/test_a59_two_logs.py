@@ -70,7 +70,7 @@ def test_other_log_is_never_confirmed_and_is_wrong_beside_the_closing(
     )
     if logs_the_closing:
         shown.append(Kind.CLOSE, closing)
-        with pytest.raises(CouldNotCheck, match="tell the bureau"):
+        with pytest.raises(CouldNotCheck, match="tell the election committee"):
             settle_dispute(shown.record, shown.election, dispute, CLOSES)
     for text in (str(receipt.reference), receipt.code):  # while the server withholds close.json
         status, said = told(shown, text)

@@ -126,7 +126,7 @@ def test_signed_test_election_needs_bureau_quorum_to_seal_open_close_and_finish(
     assert (act.signers, act.remarks) == (LAWFUL, "A delegate came late.\nNothing else.")
     report = json.loads(succeed("verify", record, "--json"))
     assert report["verified"]
-    assert not any("not signed by the bureau" in note for note in report["notes"])
+    assert not any("not signed by the committee" in note for note in report["notes"])
     assert not list((folder / "acts").rglob("*.json"))
     assert not list((folder / "inbox").rglob("sign-*.json"))
     assert waits(folder) == []

@@ -108,7 +108,7 @@ def test_amendment_signed_on_trustees_own_machines_is_applied(at, tmp_path) -> N
             shutil.copytree(folder / part, home / part)
         said = sign(home, name, trustee, shares=folder / "shares")
         assert ("Still needed: " in said) == (place < 2)
-        assert f"Give {home / 'inbox'} to the bureau." in said
+        assert f"Give {home / 'inbox'} to the committee." in said
         shutil.copytree(home / "inbox", folder / "inbox", dirs_exist_ok=True)
         if place < 2:
             unfinished = run("amend", "apply", folder)

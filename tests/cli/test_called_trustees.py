@@ -110,7 +110,7 @@ def test_others_may_sign_the_minutes_after_a_quorum_and_a_pause(terminal, at, tm
     assert person.text.count("Warning: election/shares holds the shares of") == 1
 
     person = terminal(tmp_path, "tally", folder.name, environment=environment)
-    person.see("This is what the bureau signs:")
+    person.see("This is what the committee signs:")
     person.answer_hidden("Activation code for Paul Garnier (hidden):", code_of("garnier"))
     person.choose("Nobody else signs")
     person.choose(DESTROY_SHARES)

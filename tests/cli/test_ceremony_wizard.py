@@ -117,7 +117,7 @@ def test_ceremony_wizard_on_real_terminal_opens_vote(start, tmp_path: Path) -> N
     deal(person, holders=tuple(called))
     for trustee in (*called, "lefevre"):  # the last to contribute posts the drill shares at once
         come(person, trustee, called[trustee])
-    for question in ("Does the bureau agree to seal this? (yes/no)", "Open the vote now? (yes/no)"):
+    for question in ("Does the committee agree to seal this? (yes/no)", "Open the vote now? (yes/no)"):
         person.answer(question, "yes")
         for trustee, name in called.items():
             sign(person, trustee, name)
@@ -185,15 +185,15 @@ def test_ceremony_wizard_resumes_after_mistakes_and_kills(start, place: Path) ->
     person.see("opens with every required quorum")
     assert is_drilled(folder, read_keys(folder))
     person.see("Step 7 of 9")
-    person.answer("Does the bureau agree to seal this? (yes/no)", "yes")
-    person.see("This is what the bureau signs:")
+    person.answer("Does the committee agree to seal this? (yes/no)", "yes")
+    person.see("This is what the committee signs:")
     sign(person, "lefevre", called["lefevre"])
     person.see("Signatures still needed: 2 more of the delegates: Philippe Moreau (or Jean Noël)")
     sign(person, "noel", called["noel"])
     sign(person, "roux", called["roux"])
     person.see("Election id, to be read aloud:")
     person.answer("Open the vote now? (yes/no)", "yes")
-    person.see("This is what the bureau signs:")
+    person.see("This is what the committee signs:")
     person.kill()
 
     person = start(place)

@@ -158,7 +158,7 @@ def test_destroying_key_share_on_read_only_drive_requires_manual_destruction_fla
     refused = own.evote("share", "destroy", office, *shared(safe, "moreau"))
     assert (refused.returncode, "[KEY-12]" in refused.stderr) == (1, True)
     assert not (office / "inbox" / "moreau" / "destroyed.json").exists()
-    assert "in front of the bureau" in own.succeed(
+    assert "in front of the committee" in own.succeed(
         "share", "destroy", office, *shared(safe, "moreau"), "--by-hand"
     )
     assert (office / "inbox" / "moreau" / "destroyed.json").exists()

@@ -90,7 +90,7 @@ def test_after_tally_close_command_suggests_verify_and_decrypt_command_is_reject
 def test_ceremony_wizard_after_opening_suggests_tally(at, terminal, stage: str) -> None:
     folder = at(stage)
     person, closes = terminal(folder, "ceremony", "."), format_time(election_of(folder).timetable.closes)
-    person.see(f"Next, on {closes}, the bureau closes" if stage == "opened" else "The vote is over.")
+    person.see(f"Next, on {closes}, the committee closes" if stage == "opened" else "The vote is over.")
     person.see("evote tally .")
     assert person.end() == 0
 

@@ -99,7 +99,7 @@ def test_tally_wizard_reaches_verified_result_despite_mistakes_and_kill(start, a
     person.answer("> ", "A delegate of list b complains of the heat.")
     person.answer("> ", "")
     person.choose("complete and correct")
-    person.see("This is what the bureau signs:")
+    person.see("This is what the committee signs:")
     for trustee, name in (
         ("lefevre", "Anne Lefèvre"),
         ("petit", "Claire Petit"),

@@ -387,7 +387,7 @@ def test_manually_drawn_list_order_is_asked_until_confirmed_and_can_be_corrected
 def test_dkg_starts_after_confirmation_with_chosen_participants(stick, tmp_path, monkeypatch) -> None:
     plan, hosted = draft((contest("one"),)), []
     monkeypatch.setattr(dkg_steps, "host_by_usb_drive", lambda _, invitation, *__: hosted.append(invitation))
-    monkeypatch.setattr(dkg_steps, "host_by_relay", lambda *_: pytest.fail("The bureau chose the stick."))
+    monkeypatch.setattr(dkg_steps, "host_by_relay", lambda *_: pytest.fail("The committee chose the stick."))
     forming = (
         "Invite an observer",
         "Olga",
@@ -422,7 +422,7 @@ def test_joining_dkg_requires_consent_and_matching_election(stick, tmp_path, mon
         dkg_menus.trustee_dkg_menu(tmp_path, plan)[1][1]()
     other_bureau = plan.policy.replace(groups=plan.policy.groups[:1])
     for change in ({"mode": "REAL"}, {"parameters": "other"}, {"policy": other_bureau}):
-        with answering(stick), pytest.raises(ParameterError, match="another bureau or election"):
+        with answering(stick), pytest.raises(ParameterError, match="another committee or election"):
             dkg_menus.trustee_dkg_menu(tmp_path, plan.model_copy(update=change))[1][1]()
 
 

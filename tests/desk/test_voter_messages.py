@@ -133,7 +133,7 @@ def test_organisers_pages_fit_the_election_and_the_failure(
     monkeypatch.setattr("voting_site.desk.hosted.alerts.support_for", lambda _vote: None)
     assert "No number is asked for" in desk.visit(overview).text
     assert "no way to contact you" in desk.text
-    assert not re.findall("bureau|trustee", desk.visit("/e/club/bureau/").text)
+    assert not re.findall("bureau|committee|trustee", desk.visit("/e/club/bureau/").text)
 
     desk.visit(overview).follow("Help a voter").fill(number="1").press("Find the voter")
     monkeypatch.setattr(mail.EmailMessage, "send", Mock(side_effect=SMTPDataError(552, b"5.3.4 Too big")))

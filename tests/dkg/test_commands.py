@@ -218,7 +218,7 @@ def test_dkg_blame_names_nobody_in_honest_attempt() -> None:
         (3, JOIN, "either --relay or --medium"),
         (3, f"ceremony join copy --as h1 {OWN} --medium stick", "add --yes"),
         (3, "ceremony join copy --as h1 --medium stick --yes", "Say with --out"),
-        (4, f"{JOIN} --medium stick", "another bureau or election"),
+        (4, f"{JOIN} --medium stick", "another committee or election"),
     ],
 )
 def test_rejected_dkg_join_command_posts_no_message(holders: int, line: str, words: str) -> None:

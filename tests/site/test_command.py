@@ -113,7 +113,7 @@ def site(election: Path, tmp_path_factory: pytest.TempPathFactory) -> Path:
         said = evote_site(*words, "--emblem", "Logo.SVG", "--accent", ACCENT, "--without-tls")
     for missing in (
         "without an account: 28 of 28",
-        "The bureau has no account",
+        "The committee has no account",
         "legal-notice.fr.md",
         "SEND_TEXT",
     ):

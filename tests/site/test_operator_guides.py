@@ -103,7 +103,7 @@ def test_server_guide_creates_site_its_officers_and_the_files_to_install(home: P
     assert "https://vote.example.org/office/set-up/" in served
     assert "otpauth://" in organiser
     assert "otpauth://" in bureau
-    assert "The bureau has no account" not in checked
+    assert "The committee has no account" not in checked
     assert "a lost voter ID" in checked
     copied = [Path(words[1]).relative_to("/srv/evote") for words in commands("server", "cp")]
     assert [(home / path).is_file() for path in copied] == [True, True]
@@ -187,7 +187,7 @@ def hold_ceremony(home: Path, words: list[str]) -> None:
         deal(person, holders=tuple(called))
         for trustee in (*holders, *holders[:-1]):
             come(person, trustee, called[trustee])
-        person.answer("Does the bureau agree to seal this? (yes/no)", "yes")
+        person.answer("Does the committee agree to seal this? (yes/no)", "yes")
         for trustee in holders[1:]:
             sign(person, trustee, called[trustee])
         person.answer("Open the vote now? (yes/no)", "no")

@@ -45,7 +45,7 @@ def test_readiness_check_reports_each_problem_only_when_present(
         assert sentence not in usual
         assert sentence in said(**{name: value})
     User.objects.filter(username__in=("member", "cell")).delete()
-    assert "The bureau has no account" in said()
+    assert "The committee has no account" in said()
 
 
 def test_readiness_check_reports_version_mismatch_and_mail_failure(

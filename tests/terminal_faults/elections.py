@@ -31,7 +31,7 @@ from terminal_faults.shell_terminal import flat
 
 ROOT, FOLDER, DAY = Path(__file__).parents[2], "mon élection", 86400
 BY_HAND = "Lots were drawn by hand, from a hat: enter what was drawn"
-READ_OUT, SIGNED = "This is what the bureau signs:", "Signed by {who}."
+READ_OUT, SIGNED = "This is what the committee signs:", "Signed by {who}."
 USUAL = [
     "To each trustee's USB stick or folder in turn (recommended)",
     "{who} takes their share",

@@ -22,7 +22,7 @@ from support.remote_in_process import answering_with
 from support.trustee_front_ends import evote, link, share
 
 __all__ = ["hosted_at", "with_endings_at"]
-CANCELLED = "Cancelled by the bureau: no result."
+CANCELLED = "Cancelled by the committee: no result."
 SAVE, OPEN, ALICE = "Save the list", "open the list", "Alice Martin ("
 
 

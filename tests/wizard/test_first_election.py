@@ -57,7 +57,7 @@ def test_first_election_tutorial_runs_as_printed(tmp_path) -> None:
     assert "The ballot was accepted and is not due to be published yet." in said
     assert "The ballot was found in the closed box. This is a test, and its closing is unsigned." in said
     assert "ballots 3, attendance marks 3" in said
-    assert "Still needed: 2 more of the bureau" in said
+    assert "Still needed: 2 more of the committee" in said
     assert "A quorum is reached." in said
     assert "  Valid votes: 2. Blank: 1.\n" in said
     assert said.rstrip().endswith("VERIFIED")

@@ -124,7 +124,7 @@ def _deal_and_check(told: Tutorial) -> None:
 
 
 def _seal_and_open_in(person) -> None:
-    person.agree("Does the bureau agree to seal this?")
+    person.agree("Does the committee agree to seal this?")
     _sign(person, "lefevre", "moreau", "petit")
     person.agree("Open the vote now?")
     _sign(person, "lefevre")
@@ -177,7 +177,7 @@ def _close_and_decrypt(told: Tutorial) -> None:
         _sign(person, "lefevre", "moreau", "petit")
         person.choose("Trustees work at this machine: a common machine, which the minutes will record")
         person.agree(
-            "A common machine could record what is typed into it. Does the bureau want everyone to use this one?"
+            "A common machine could record what is typed into it. Does the committee want everyone to use this one?"
         )
         person.ask_for_menu("lefevre")
         person.come("moreau", HERE, "nuage tambour cuivre")
@@ -210,7 +210,7 @@ def _finish(told: Tutorial) -> None:
     with told.sit("tally", "repetition") as person:
         person.choose("Trustees work at this machine: a common machine, which the minutes will record")
         person.agree(
-            "A common machine could record what is typed into it. Does the bureau want everyone to use this one?"
+            "A common machine could record what is typed into it. Does the committee want everyone to use this one?"
         )
         person.type_code("lefevre")
         person.agree("Are there observations or complaints to enter in the minutes?")

@@ -18,7 +18,7 @@ import { Session } from "./session.js";
 
 const NAME = t("Ballot checker");
 const UNRELATED = t("This is not a commitment code, an opening code or a whole receipt.");
-const MISCOPIED = t("This text is incomplete or not valid for this election. Copy all of it again. If this message returns, do not vote on that computer, and tell the bureau.");
+const MISCOPIED = t("This text is incomplete or not valid for this election. Copy all of it again. If this message returns, do not vote on that computer, and tell the election committee.");
 const SAME = t("You have already scanned this QR code. Continue on the computer first.");
 const NO_STORAGE = t("This browser's storage failed. You can audit while this page stays open, but the check after the closing may leave out ballots.");
 
@@ -86,7 +86,7 @@ function run(election, { election: id, phone, log, closed }) {
   byId("mode").hidden = election.manifest.mode !== "TEST";
   fill(
     byId("foot"),
-    small(t("Election id, to compare with the one that the bureau announced:")),
+    small(t("Election id, to compare with the one that the election committee announced:")),
     digest(id, "election"),
     details(
       t("What this phone keeps"),
@@ -113,7 +113,7 @@ async function start() {
   const settings = JSON.parse(byId("settings").textContent ?? "");
   offerLanguages(settings.languages ?? {});
   // A page that frames this one could cover its answers, and a policy in the page itself cannot forbid frames.
-  if (top !== self) return fail(t("Open the checker in its own tab, at the address that the bureau announced."));
+  if (top !== self) return fail(t("Open the checker in its own tab, at the address that the election committee announced."));
   await verifyDevice();
   const [seal, manifest, keys, ...amendments] = settings.files.map(readBase64url);
   run(await Election.read({ seal, manifest, keys, amendments }, readHex(settings.election)), settings);
@@ -123,6 +123,6 @@ start().catch((error) =>
   fail(
     error instanceof DeviceError
       ? t("This browser is too old, or the page's address does not begin with https.")
-      : t("This copy of the checker is damaged. Tell the bureau."),
+      : t("This copy of the checker is damaged. Tell the election committee."),
   ),
 );

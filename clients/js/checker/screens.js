@@ -41,12 +41,12 @@ const REASONS = {
 };
 
 const DOUBTS = {
-  "no-commitment": t("Scan each ballot's commitment code first, before you press a button on the computer. If it shows none, tell the bureau."),
+  "no-commitment": t("Scan each ballot's commitment code first, before you press a button on the computer. If it shows none, tell the election committee."),
   "not-rescanned": t("The computer made a new ballot, which you had not scanned. Scan the commitment code every time it changes."),
-  "unknown-key": t("The receipt names your ballot, but is not signed with the expected key. Either the bureau has replaced that key, or the receipt is forged. Keep it."),
-  unreachable: t("The public log could not be read. Check your connection, or come back once the bureau has published it."),
+  "unknown-key": t("The receipt names your ballot, but is not signed with the expected key. Either the election committee has replaced that key, or the receipt is forged. Keep it."),
+  unreachable: t("The public log could not be read. Check your connection, or come back once the election committee has published it."),
   damaged: t("This copy of the public log is damaged or belongs to another election."),
-  "no-closing": t("The closing could not be obtained, so this log may not be the one that was closed. Try again, and tell the bureau if this stays."),
+  "no-closing": t("The closing could not be obtained, so this log may not be the one that was closed. Try again, and tell the election committee if this stays."),
   "not-closed": t("The public log does not show the closing yet. Come back later."),
 };
 
@@ -56,7 +56,7 @@ const CONFIRMED = {
   server: t("This is the box that the server closed."),
   nobody: t("This is the closed box of a test, whose closing is unsigned."),
 };
-const AWAITS_TRUSTEES = t("This is the server's list. Not yet confirmed by the trustees. Check again later, and tell the bureau if this stays.");
+const AWAITS_TRUSTEES = t("This is the server's list. Not yet confirmed by the trustees. Check again later, and tell the election committee if this stays.");
 const AWAITS_CLOSING = t("This is the server's list. Not yet confirmed by the closing. Check again later.");
 const OTHER_LOG = t("This log is not the one that was closed, or its closing is invalid. Keep your receipts.");
 
@@ -64,7 +64,7 @@ const OTHER_LOG = t("This log is not the one that was closed, or its closing is 
 const help = (phone) =>
   phone
     ? element("a", { class: "button", href: `tel:${phone.replace("(0)", "").replace(/[^+\d]/g, "")}` }, t("Call {phone}", { phone }))
-    : p(strong(t("Tell the bureau.")));
+    : p(strong(t("Tell the election committee.")));
 
 /** @param {string} rule */
 const cite = (rule) => small(t("Mention this rule: {rule}.", { rule }));
@@ -160,7 +160,7 @@ export function viewOf(screen, context) {
       return {
         title: t("The receipt is for the ballot that you scanned"),
         tone: "good",
-        body: [lead(t("Keep your receipt.")), p(t("If you had pressed “Audit”, nothing should have been cast: tell the bureau.")), comeBack(context), button(t("Audit another ballot"), restart)],
+        body: [lead(t("Keep your receipt.")), p(t("If you had pressed “Audit”, nothing should have been cast: tell the election committee.")), comeBack(context), button(t("Audit another ballot"), restart)],
       };
     case "which-button":
       return {
@@ -205,7 +205,7 @@ export function viewOfLog(finding, { election, phone, restart }) {
   if (finding.answer === "unchecked")
     return { title: UNCHECKED, tone: "wait", body: [notice("wait", DOUBTS[finding.reason]), ["damaged", "no-closing"].includes(finding.reason) && help(phone), back] };
   if ("closing" in finding) return { title: WRONG, tone: "bad", body: [notice("bad", OTHER_LOG), help(phone), cite(finding.closing), back] };
-  const unreceipted = finding.unreceipted.length > 0 && p(t("Also in the log, though you did not scan its receipt: {codes}. If the computer said that this ballot was refused as a copy, give its tracking code to the bureau.", { codes: finding.unreceipted.join(", ") }));
+  const unreceipted = finding.unreceipted.length > 0 && p(t("Also in the log, though you did not scan its receipt: {codes}. If the computer said that this ballot was refused as a copy, give its tracking code to the election committee.", { codes: finding.unreceipted.join(", ") }));
   if (finding.answer === "right")
     return {
       title: t("The public log agrees with this phone"),

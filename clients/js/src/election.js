@@ -62,7 +62,7 @@ export class Election {
    * @param {Uint8Array} files.manifest
    * @param {Uint8Array} files.keys
    * @param {Uint8Array[]} [files.amendments] In order.
-   * @param {Uint8Array} [expected] The election id that the bureau announced.
+   * @param {Uint8Array} [expected] The election id that the committee announced.
    * @param {boolean} [proposed] For trustees: the seal is not signed yet, so a real election takes no ballot.
    * @throws {import("./errors.js").Refused}
    */
@@ -173,7 +173,7 @@ async function verifyIssuer({ eligibility, issuer }, noteKeys) {
 const requireNames = (names) => require(new Set(names).size === names.length, "MAN-1", "The election uses the same id twice.");
 
 /**
- * Check that a lawful quorum of the bureau signed an act. In a test election it may also be unsigned.
+ * Check that a lawful quorum of the committee signed an act. In a test election it may also be unsigned.
  *
  * Spec: ACT-8, RES-3
  *
@@ -181,7 +181,7 @@ const requireNames = (names) => require(new Set(names).size === names.length, "M
  * @param {{ signatures: import("./kinds.js").ActSignature[] }} act
  */
 export async function verifyBureau(keys, act) {
-  const wrong = "The bureau has not signed this.";
+  const wrong = "The committee has not signed this.";
   const signers = act.signatures.map((one) => one.trustee);
   require(signers.every((name, i) => i === 0 || signers[i - 1] < name), "ACT-8", wrong);
   const message = await framedDigest("evote/v1/act", [canonicalBytes({ ...act, signatures: [] })]);

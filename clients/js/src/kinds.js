@@ -196,7 +196,7 @@ const UNIT = object({
  * @property {"own-rules" | "fr-works-council" | "fr-civil-service"} [regime] The rules under which the election is held.
  * @property {number} [round] From 1.
  * @property {number} [checking_minutes] How long electors may check the closed box before it is decrypted.
- * @property {true} [early_closing] The bureau may bring the closing forward.
+ * @property {true} [early_closing] The committee may bring the closing forward.
  * @property {"link"} [sign_in] A personal link alone signs a voter in.
  * @property {false} [ballot_audit] Voting pages offer no ballot audit.
  * @property {true} [shuffled_names] Each voter sees people in a random order: see `optionsToShow`.

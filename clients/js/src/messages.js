@@ -32,16 +32,16 @@ const ERRORS = {
     "Une autre personne s’est connectée dans ce navigateur. Reconnectez-vous pour voter.",
   ],
   NotEligible: [
-    "You are not on the electoral roll for this contest. If this is a mistake, contact the election officials.",
+    "You are not on the electoral roll for this contest. If this is a mistake, contact the election committee.",
     "Vous ne figurez pas sur la liste électorale de ce scrutin. S’il s’agit d’une erreur, contactez le bureau de vote.",
   ],
   NotOpen: ["Voting is not open at the moment.", "Le vote n’est pas ouvert actuellement."],
   AlreadyVoted: [
-    "A vote has already been recorded in your name. If you did not cast it, contact the election officials.",
+    "A vote has already been recorded in your name. If you did not cast it, contact the election committee.",
     "Un vote est déjà enregistré à votre nom. Si vous n’avez pas voté, contactez le bureau de vote.",
   ],
   InvalidBallot: [
-    "Your ballot was not accepted. Vote again, and tell the election officials.",
+    "Your ballot was not accepted. Vote again, and tell the election committee.",
     "Votre bulletin n’a pas été accepté. Votez à nouveau et prévenez le bureau de vote.",
   ],
   NoReceipt: [
@@ -58,12 +58,12 @@ const ERRORS = {
     "Ce code de vote comporte une erreur de saisie. Vérifiez les 12 caractères figurant sur votre courrier.",
   ],
   "ELG-6": [
-    "This voting code is not yours, or has been replaced. Use your most recent letter, or contact the election officials.",
+    "This voting code is not yours, or has been replaced. Use your most recent letter, or contact the election committee.",
     "Ce code de vote n’est pas le vôtre ou a été remplacé. Utilisez votre courrier le plus récent ou contactez le bureau de vote.",
   ],
   "ELG-7": ["Enter the voting code from your letter to vote.", "Pour voter, saisissez le code de vote figurant sur votre courrier."],
   "ELG-8": [
-    "Your voting code was not accepted: it may just have been replaced. Use your most recent letter, or contact the election officials.",
+    "Your voting code was not accepted: it may just have been replaced. Use your most recent letter, or contact the election committee.",
     "Votre code de vote n’a pas été accepté\u00a0: il vient peut-être d’être remplacé. Utilisez votre courrier le plus récent ou contactez le bureau de vote.",
   ],
   "CHK-3": [
@@ -71,7 +71,7 @@ const ERRORS = {
     "Un bulletin contrôlé ne peut pas être envoyé, et un bulletin envoyé ne peut pas être contrôlé.",
   ],
   "CHK-5": [
-    "This QR code does not describe a ballot of this election. Do not vote on the device that shows it, and tell the election officials.",
+    "This QR code does not describe a ballot of this election. Do not vote on the device that shows it, and tell the election committee.",
     "Ce code QR ne correspond pas à un bulletin de cette élection. Ne votez pas sur l’appareil qui l’affiche et prévenez le bureau de vote.",
   ],
   unconfirmed: [
@@ -79,11 +79,11 @@ const ERRORS = {
     "Votre vote n’est pas encore confirmé\u00a0: il a pu être enregistré ou non. Gardez cette page ouverte\u00a0: même renvoyé, votre bulletin ne compte qu’une fois.",
   ],
   altered: [
-    "The election data failed a security check. Do not vote here, and tell the election officials.",
+    "The election data failed a security check. Do not vote here, and tell the election committee.",
     "Un contrôle de sécurité des données de l’élection a échoué. Ne votez pas ici et prévenez le bureau de vote.",
   ],
   unverified: [
-    "A security check failed, so your vote could not be confirmed. Keep this page open and contact the election officials.",
+    "A security check failed, so your vote could not be confirmed. Keep this page open and contact the election committee.",
     "Un contrôle de sécurité a échoué et votre vote n’a pas pu être confirmé. Gardez cette page ouverte et contactez le bureau de vote.",
   ],
   mistyped: [
@@ -91,11 +91,11 @@ const ERRORS = {
     "Cette référence ou ce code n’est pas valable pour cette élection. Vérifiez votre saisie.",
   ],
   damaged: [
-    "The election record failed a security check, so your ballot could not be looked up. Tell the election officials.",
+    "The election record failed a security check, so your ballot could not be looked up. Tell the election committee.",
     "Un contrôle de sécurité du dossier public a échoué et votre bulletin n’a pas pu être recherché. Prévenez le bureau de vote.",
   ],
   "ACT-10": [
-    "The list of ballots that you were shown is not the one that was closed. Keep your reference and contact the election officials.",
+    "The list of ballots that you were shown is not the one that was closed. Keep your reference and contact the election committee.",
     "La liste de bulletins qui vous a été présentée n’est pas celle qui a été close. Conservez votre référence et contactez le bureau de vote.",
   ],
   other: [
@@ -112,7 +112,7 @@ const VERDICTS = {
   awaitsTrustees: ["Not yet confirmed by the trustees.", "Les détenteurs de la clé ne l’ont pas encore confirmée."],
   awaitsClosing: ["Not yet confirmed by the closing.", "La clôture ne l’a pas encore confirmée."],
   closingUnread: [
-    "Whether it is in the closed ballot box could not be checked. Try again. If this message stays, keep your reference and contact the election officials.",
+    "Whether it is in the closed ballot box could not be checked. Try again. If this message stays, keep your reference and contact the election committee.",
     "Sa présence dans l’urne close n’a pas pu être vérifiée. Réessayez. Si ce message demeure, conservez votre référence et contactez le bureau de vote.",
   ],
   trustees: [
@@ -125,7 +125,7 @@ const VERDICTS = {
     "Votre bulletin est dans l’urne close. Il s’agit d’un essai, dont la clôture n’est pas signée.",
   ],
   absent: [
-    "The server accepted your ballot, but now says that it is not in the ballot box. Keep your reference and contact the election officials.",
+    "The server accepted your ballot, but now says that it is not in the ballot box. Keep your reference and contact the election committee.",
     "Le serveur a accepté votre bulletin, mais indique à présent qu’il n’est pas dans l’urne. Conservez votre référence et contactez le bureau de vote.",
   ],
   voteAgain: [
@@ -137,15 +137,15 @@ const VERDICTS = {
     "Votre référence est valable. Votre bulletin n’est pas encore publié.",
   ],
   overdue: [
-    "By this device’s clock, your ballot should have been published. If the clock is right, tell the election officials.",
+    "By this device’s clock, your ballot should have been published. If the clock is right, tell the election committee.",
     "D’après l’horloge de cet appareil, votre bulletin devrait être publié. Si elle est à l’heure, prévenez le bureau de vote.",
   ],
   missing: [
-    "Your ballot is missing from the ballot box. Keep your reference and contact the election officials.",
+    "Your ballot is missing from the ballot box. Keep your reference and contact the election committee.",
     "Votre bulletin est absent de l’urne. Conservez votre référence et contactez le bureau de vote.",
   ],
   unknown: [
-    "Your ballot was not found, and there is no proof that it was accepted. Contact the election officials.",
+    "Your ballot was not found, and there is no proof that it was accepted. Contact the election committee.",
     "Votre bulletin est introuvable et rien ne prouve qu’il a été accepté. Contactez le bureau de vote.",
   ],
   unread: ["The log could not be read. Try again later.", "Le journal n’a pas pu être consulté. Réessayez plus tard."],

@@ -58,7 +58,7 @@ export { ServiceError };
  * @typedef {object} VoteOptions
  * @property {(done: number, of: number) => void} [progress] Called as encryption advances.
  * @property {(code: string) => void} [copied] Called with the short code of a ballot that the service refused as a copy.
- *   Tell the voter to give it to the bureau, and `find` it after the closing: the service may have kept that ballot.
+ *   Tell the voter to give it to the committee, and `find` it after the closing: the service may have kept that ballot.
  * @property {AbortSignal} [signal] Cancels the call. A ballot that is already on its way may still be counted.
  */
 /**
@@ -96,7 +96,7 @@ export class Client {
     /**
      * Load and verify the election, and precompute the table that makes encryption fast.
      *
-     * @param {import("./settings.js").OpenArguments} given The election id in hexadecimal, as announced by the bureau, then
+     * @param {import("./settings.js").OpenArguments} given The election id in hexadecimal, as announced by the committee, then
      *   options. `{ unpinned: true }` instead of the id accepts any election, even one that the service made up. Calling with no
      *   argument does the same, but is deprecated.
      * @returns {Promise<Opened>}
@@ -375,7 +375,7 @@ export type VoteOptions = {
     progress?: ((done: number, of: number) => void) | undefined;
     /**
      * Called with the short code of a ballot that the service refused as a copy.
-     * Tell the voter to give it to the bureau, and `find` it after the closing: the service may have kept that ballot.
+     * Tell the voter to give it to the committee, and `find` it after the closing: the service may have kept that ballot.
      */
     copied?: ((code: string) => void) | undefined;
     /**

@@ -1,5 +1,5 @@
 /**
- * Check that a lawful quorum of the bureau signed an act. In a test election it may also be unsigned.
+ * Check that a lawful quorum of the committee signed an act. In a test election it may also be unsigned.
  *
  * Spec: ACT-8, RES-3
  *
@@ -44,7 +44,7 @@ export class Election {
      * @param {Uint8Array} files.manifest
      * @param {Uint8Array} files.keys
      * @param {Uint8Array[]} [files.amendments] In order.
-     * @param {Uint8Array} [expected] The election id that the bureau announced.
+     * @param {Uint8Array} [expected] The election id that the committee announced.
      * @param {boolean} [proposed] For trustees: the seal is not signed yet, so a real election takes no ballot.
      * @throws {import("./errors.js").Refused}
      */

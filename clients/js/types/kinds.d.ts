@@ -237,7 +237,7 @@ export type Manifest = {
      */
     checking_minutes?: number | undefined;
     /**
-     * The bureau may bring the closing forward.
+     * The committee may bring the closing forward.
      */
     early_closing?: true | undefined;
     /**

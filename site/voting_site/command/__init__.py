@@ -179,7 +179,7 @@ def desk(folder: Path | None, no_browser: bool, sticks: Path | None) -> None:
 @click.option("--accent", default="", help="The organiser's colour, such as '#0b4a63'.")
 @click.option("--support-email", default="", help="Where voters write for help, and where their replies go.")
 @click.option("--support-phone", default="", help="The help desk's number.")
-@click.option("--alerts-to", multiple=True, help="An email address of the bureau, for alerts. Repeatable.")
+@click.option("--alerts-to", multiple=True, help="An email address of the committee, for alerts. Repeatable.")
 @click.option(
     "--accounts", type=existing_file, help="The voters' accounts, such as the file that gave the roll."
 )

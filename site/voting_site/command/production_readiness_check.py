@@ -171,7 +171,7 @@ def _account_problems() -> Iterator[str]:
     if 0 < (per_day := limits_of(EMAIL).per_day) < (count := reach.channel_counts().email_only) * 2:
         yield f"{count} voters get their sign-in code by email, and the mail server takes only {per_day} emails a day."
     if not vote.desk_id and _lacks_bureau_account(vote):
-        yield "The bureau has no account. See: evote-site make-officer --help"
+        yield "The committee has no account. See: evote-site make-officer --help"
 
 
 def _matching_advice(vote: Vote) -> Iterator[str]:
@@ -202,7 +202,10 @@ def _bureau_advice(vote: Vote) -> Iterator[str]:
     """On the desk, trustees act through their links and are emailed the alerts, so they can do without an account."""
     with suppress(*ELECTION_FAILURES):  # `_vote_problems` reports those
         if vote.desk_id and _lacks_bureau_account(vote):
-            yield f"{vote.path}: The bureau needs an account to see its dashboard. See: evote-site make-officer --help"
+            yield (
+                f"{vote.path}: The committee needs an account to see its dashboard. "
+                "See: evote-site make-officer --help"
+            )
 
 
 def _setting_problems() -> Iterator[str]:

@@ -43,7 +43,7 @@ def run_in_background(work: Callable[..., object], *args: object) -> threading.T
         try:
             work(*args)
         except Exception as error:  # noqa: BLE001 - a database may be away for a while
-            log.error("The bureau's watch failed: %s", type(error).__name__)  # noqa: TRY400 - no traceback
+            log.error("The committee's watch failed: %s", type(error).__name__)  # noqa: TRY400 - no traceback
         finally:
             connection.close()
 

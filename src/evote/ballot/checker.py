@@ -38,7 +38,7 @@ class BallotChecker:
     """Checks the codes that a voting device shows. Each commitment serves for one opening or one reference."""
 
     def __init__(self, election: PublicElection) -> None:
-        """Start with an election that is pinned by the id which the bureau announced."""
+        """Start with an election that is pinned by the id which the committee announced."""
         verify_usable(election)
         self._election = election
         self._seen: set[bytes] = set()

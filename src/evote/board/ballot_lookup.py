@@ -60,14 +60,15 @@ _OVERDUE: Final = Phrase(
     "is dated that late. Check your clock and get the latest record; if this persists, report it."
 )
 _ABSENT: Final = Phrase(
-    "The server accepted this ballot, but now says that it is NOT in the box. Keep this reference, and tell the bureau."
+    "The server accepted this ballot, but now says that it is NOT in the box. "
+    "Keep this reference, and tell the election committee."
 )
 _VOTE_AGAIN: Final = Phrase(
     "If voting is still open, sign in. If you are not shown as having voted, vote again."
 )
 _STOLEN: Final = Phrase(
     "The ballot was not found, and this reference is no evidence that it was accepted: its key was stolen, and the "
-    "bureau has withdrawn it. If you kept the ballot, request its receipt again while the vote is open."
+    "election committee has withdrawn it. If you kept the ballot, request its receipt again while the vote is open."
 )
 
 
@@ -97,7 +98,7 @@ class ReferenceVerdict:
             Only `BallotBox.check_reference` looks there.
         closing_unread: Found in a log that is closed, but the record lacks `close.json`. Whether it is in the closed
             box could not be checked, and the voter must be warned.
-        cancelled: Whether the bureau has cancelled the vote. If it never closed, an unpublished ballot is "unknown".
+        cancelled: Whether the committee has cancelled the vote. If it never closed, an unpublished ballot is "unknown".
 
     Spec: REF-4, REF-7, CKP-1
     """

@@ -108,7 +108,8 @@ def describe_found(signer: ClosingSigner, *, confirmed: bool, unread: bool = Fal
     if unread:
         return Phrase(
             "The ballot is in the server's list, but whether it is in the closed box could NOT be checked: the vote "
-            "is closed, and this record lacks close.json. Get a complete copy. If there is none, tell the bureau."
+            "is closed, and this record lacks close.json. Get a complete copy. "
+            "If there is none, tell the election committee."
         )
     if not confirmed and signer == "server":
         return Phrase("The ballot was found in the server's list. Not yet confirmed by the closing.")

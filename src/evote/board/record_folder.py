@@ -281,7 +281,7 @@ class RecordFolder(Generic[Location_co]):
         return False
 
     def paper_acts(self) -> tuple[PaperAct, ...]:
-        """Read the bureau's paper count and its corrections, unverified; the last one counts."""
+        """Read the committee's paper count and its corrections, unverified; the last one counts."""
         names = takewhile(self.has, map(paths.paper_path, range(1, paths.MAX_PAPER_ACTS + 1)))
         return tuple(self.read(name, PaperAct) for name in names)
 
@@ -363,7 +363,7 @@ class ElectionFolder(Generic[Location_co]):
         return self.record.election()
 
     def back_up(self, path: Location, data: bytes) -> None:
-        """In the office's folder, back up a file that is about to be written and that only the bureau could sign again.
+        """In the office's folder, back up a file about to be written, which only the committee could sign again.
 
         Spec: ANS-4
         """

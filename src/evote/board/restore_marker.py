@@ -35,7 +35,7 @@ RESTRICTIONS: Final = {
     "read-only": Phrase("This election cannot continue after a restore or a loss of data; it is read-only."),
     "cancel-only": Phrase("This election was restored without its spare folder; it can only be cancelled."),
     "halted": Phrase(
-        "Ballots may have been lost, so the vote is halted until the bureau decides to continue it."
+        "Ballots may have been lost, so the vote is halted until the committee decides to continue it."
     ),
 }
 _WITHOUT_SPARE: Final = ("amended", "act-withdrawn", "abandoned")
@@ -83,7 +83,7 @@ def read_restored(directory: Location) -> Restored | None:
 
 
 def continuation(directory: Location, restored: Restored) -> Amendment | None:
-    """Return the amendment in force by which the bureau lifted this restore's halt."""
+    """Return the amendment in force by which the committee lifted this restore's halt."""
     later = ElectionFolder(directory).election().amendments[restored.amendments :]
     return next(
         (act for act in later if act.change.what == "reference-key" and act.reason == restored.reason), None

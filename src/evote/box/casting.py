@@ -232,7 +232,7 @@ def verify_not_suspended(context: BoxContext, contest: str) -> None:
     election = context.election
     if election.is_suspended(contest):
         raise NotOpen(
-            "The bureau has suspended this contest. Reason: {reason}",
+            "The election committee has suspended this contest. Reason: {reason}",
             reason=suspensions(election, contest)[-1].reason,
             check="BOX-16",
             subject=contest,

@@ -125,7 +125,7 @@ def _check_machine(context: BoxContext) -> Iterator[Alert]:
         yield make_alert(
             AlertKind.SOFTWARE_CHANGED,
             "software",
-            "The software here is neither the sealed version nor one approved by the bureau.",
+            "The software here is neither the sealed version nor one approved by the committee.",
         )
     role = context.register.role()
     if role and role == context.ballots.store.role():

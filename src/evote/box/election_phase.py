@@ -23,7 +23,7 @@ from evote.storage.files import exists, is_file, read_bounded
 class Phase(StrEnum):
     """The stage an election has reached.
 
-    GRACE runs from `closes` until the bureau closes the vote, and ballots are accepted until `grace_ends` (both as
+    GRACE runs from `closes` until the committee closes the vote, and ballots are accepted until `grace_ends` (both as
     amended). CLOSING runs from the proposal of the closing until it is signed; no ballot is accepted then.
     CANCELLED can follow any phase from SEALED to CLOSED, and is final.
     """

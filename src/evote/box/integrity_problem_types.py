@@ -45,7 +45,7 @@ class Alert:
     Attributes:
         kind: The only part that may enter the log of operations (EVT-2).
         subject: The unit, file, store or witness concerned; never a voter.
-        phrase: One sentence, for the bureau only; it may give a unit's counts but never names a voter.
+        phrase: One sentence, for the committee only; it may give a unit's counts but never names a voter.
 
     Spec: BOX-13
     """
@@ -66,7 +66,7 @@ def make_alert(kind: AlertKind, subject: str, sentence: LiteralString, /, **valu
 
 
 def log_alert(alert: Alert) -> None:
-    """Log only the kind of an alert; its message is restricted to the bureau."""
+    """Log only the kind of an alert; its message is restricted to the committee."""
     log_for_operator(f"Alert: {alert.kind.value}. See what evote integrity says.")
 
 

@@ -172,7 +172,7 @@ def revoke_proxy(context: BoxContext, giver: str, actor: str | None = None) -> N
         proxies, phase = dict(read_proxies(context.private)), context.phase
         if any(right.slot.letter for right in context.rights(giver).values()) and giver in proxies:
             raise StateError(
-                "With voting codes, a proxy is revoked by a new letter: ask the bureau for one.",
+                "With voting codes, a proxy is revoked by a new letter: ask the election committee for one.",
                 check="ELG-12",
             )
         if giver not in proxies:

@@ -174,7 +174,7 @@ class BallotBox:
         Raises:
             UnknownContest: The election has no such contest (BOX-7).
             NotEligible: Not on the roll of this contest (BOX-7).
-            NotOpen: The bureau has suspended this contest (BOX-16), or it has no candidates (BOX-7).
+            NotOpen: The committee has suspended this contest (BOX-16), or it has no candidates (BOX-7).
             StateError: The voter's entry differs from the sealed roll (ATT-3).
 
         Spec: BOX-8, BOX-16, WGT-4
@@ -345,7 +345,7 @@ class BallotBox:
     # The bureau
 
     def turnout(self) -> dict[str, int]:
-        """Return how many voters have voted in each contest. Show this only to the bureau until the vote is closed.
+        """Return how many voters have voted in each contest. Show this only to the committee until the vote is closed.
 
         Spec: BOX-11
         """
@@ -440,12 +440,12 @@ class BallotBox:
 
         Safe to repeat after an interruption.
 
-        The register's key certifies that the box and the attendance list are empty. In mode REAL the bureau must sign
-        too: the first call proposes the act, and a call made after a quorum has signed puts it into force.
+        The register's key certifies that the box and the attendance list are empty. In mode REAL the committee must
+        sign too: the first call proposes the act, and a call made after a quorum has signed puts it into force.
 
         Args:
             actor: Who opens the vote; published in the log of operations.
-            signed: Require the bureau's signatures in mode TEST too.
+            signed: Require the committee's signatures in mode TEST too.
 
         Raises:
             StateError: Not sealed (ACT-1); already open, not empty, or not the sealed roll (ACT-2); not signed (ACT-8).
@@ -456,7 +456,7 @@ class BallotBox:
         return vote_opening_and_closing.open_vote(self._context, actor=actor, signed=signed)
 
     def propose_opening(self) -> Opening:
-        """Propose the act that opens the vote for the bureau to sign, and return it with its signatures so far.
+        """Propose the act that opens the vote for the committee to sign, and return it with its signatures so far.
 
         A pending proposal is kept if it is still valid. In mode REAL it states the sealed opening time, or the
         present if that has passed, and can be signed in advance. Raises `StateError` as `open_vote` does (ACT-1,
@@ -472,11 +472,12 @@ class BallotBox:
         Safe to repeat after an interruption.
 
         Checks that marks and ballots agree, publishes the remaining ballots, and commits to the attendance list. In
-        mode REAL the bureau must sign, as for `open_vote`. No ballot is accepted once the act is proposed or written.
+        mode REAL the committee must sign, as for `open_vote`. No ballot is accepted once the act is proposed or
+        written.
 
         Args:
             actor: Who closes the vote; published in the log of operations.
-            signed: Require the bureau's signatures in mode TEST too.
+            signed: Require the committee's signatures in mode TEST too.
 
         Raises:
             StateError: Connected voters have not finished (ACT-3), ballots and marks differ (ACT-4), or the roll is not
@@ -488,7 +489,7 @@ class BallotBox:
         return vote_opening_and_closing.close_vote(self._context, actor=actor, signed=signed)
 
     def propose_closing(self) -> Closing:
-        """Stop accepting ballots, and propose the act that closes the vote for the bureau to sign.
+        """Stop accepting ballots, and propose the act that closes the vote for the committee to sign.
 
         Returns the act with its signatures so far.
 

@@ -181,7 +181,7 @@ class BoxContext:
         found = load_service_key(self.private, file, election.manifest.origin)
         if file == REFERENCE_KEY and found.note_key != current_reference_key(election):
             raise StateError(
-                "reference.key is not the key that the bureau has put in place; apply its act again.",
+                "reference.key is not the key that the committee has put in place; apply its act again.",
                 check="BOX-5",
                 subject=file,
             )

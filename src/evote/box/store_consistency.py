@@ -240,7 +240,7 @@ def verify_unchanged_since_sealing(directory: Location, sealed: PublicElection) 
     if software() != sealed.software:
         raise StateError(
             "The software here is not the one that was sealed; install that one, seal again with --reason, or "
-            "have the bureau accept this one: evote amend software {directory} --reason TEXT",
+            "have the committee accept this one: evote amend software {directory} --reason TEXT",
             directory=printable(directory),
             check="ACT-2",
             subject="software",

@@ -60,7 +60,9 @@ def open_vote(context: BoxContext, *, actor: str = SERVICE, signed: bool = False
                 _propose_if_changed(context, act)
                 act = cast("Opening", context.acts.require(OPEN, context.election.keys))
                 if context.clock() < act.time:
-                    raise NotOpen("The bureau has signed the opening, but it is not yet time.", check="ACT-2")
+                    raise NotOpen(
+                        "The committee has signed the opening, but it is not yet time.", check="ACT-2"
+                    )
             context.ballots.rotate_key(frozenset(), -1, context.record.log(election).checkpoint)
             context.record.write(paths.OPEN, act)
         context.record_operation("opened", actor=actor, detail=election_detail(election.id), once=True)

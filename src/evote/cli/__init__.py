@@ -34,7 +34,7 @@ _SECTIONS: Final = {
         "letters": ("letters", Phrase("Make or replace the letters with voting codes.")),
         "proxies": ("proxies", Phrase("Allow, import or revoke proxies.")),
         "options": ("voting_options", Phrase("Show or set the regime and the voting options.")),
-        "ceremony": ("ceremony", Phrase("Guide the bureau from the key to the opening.")),
+        "ceremony": ("ceremony", Phrase("Guide the committee from the key to the opening.")),
         "seal": ("lifecycle", Phrase("Check the set-up and seal the election.")),
         "checker": ("checker", Phrase("Write the page with which voters audit ballots.")),
         "open": ("lifecycle:open_", Phrase("Open the vote.")),
@@ -45,7 +45,7 @@ _SECTIONS: Final = {
         "share": ("key_share", Phrase("Show, check, recode or destroy a key share.")),
         "export": ("file_exchange", Phrase("Copy the files for trustees to a USB stick.")),
         "collect": ("file_exchange", Phrase("Bring their work back from the stick.")),
-        "sign": ("acts", Phrase("Sign the bureau's pending acts.")),
+        "sign": ("acts", Phrase("Sign the committee's pending acts.")),
         "withdraw": ("acts", Phrase("Withdraw a pending act.")),
     },
     Phrase("During the vote"): {
@@ -60,7 +60,7 @@ _SECTIONS: Final = {
     Phrase("After the vote"): {
         "close": ("lifecycle", Phrase("Close the vote.")),
         "paper": ("paper", Phrase("Print the sheets for paper votes; enter their count.")),
-        "tally": ("tally", Phrase("Guide the bureau from the closing to the result.")),
+        "tally": ("tally", Phrase("Guide the committee from the closing to the result.")),
         "minutes": ("documents", Phrase("Write the minutes as HTML, PDF or PNG.")),
         "results": ("documents", Phrase("Print the results as CSV or JSON.")),
         "council": ("council", Phrase("Check a works council's lists; fill in its forms.")),

@@ -62,7 +62,7 @@ def sign(
 ) -> None:
     """Verify and show the acts awaiting signatures, and sign them.
 
-    Run it on your own machine, with a copy of the election folder; the signatures go back to the bureau as files.
+    Run it on your own machine, with a copy of the election folder; the signatures go back to the committee as files.
 
     Example: evote sign election --share moreau.share
     """
@@ -114,12 +114,12 @@ def _sign(unlocked: Trustee, task: Task, name: str) -> None:
         keys, {*ActsFolder(unlocked.folder).signatures_received(name, keys).act.signers, trustee.id}
     )
     if not ElectionFolder(unlocked.out or unlocked.folder).is_office:
-        say("Give {inbox} to the bureau.", inbox=path.parents[1])
+        say("Give {inbox} to the committee.", inbox=path.parents[1])
     if need:
         say("Still needed: {need}.", need=need)
     else:
         say(
-            "A quorum has signed. Next, at the bureau: evote {command} DIR",
+            "A quorum has signed. Next, on the committee's machine: evote {command} DIR",
             command=office_command(name),
         )
 

@@ -77,7 +77,7 @@ def with_paper_hours(paper: PaperVoting, opens: int | None, ends: int | None) ->
 
 @click.group(cls=OrderedGroup)
 def amend() -> None:
-    """Amendments to a sealed election, signed by the bureau."""
+    """Amendments to a sealed election, signed by the committee."""
 
 
 def _say_proposed(directory: Path, act: Amendment) -> None:

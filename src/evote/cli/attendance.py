@@ -41,7 +41,7 @@ _file_argument = click.argument("file", metavar="FILE", type=options.FILE_PATH)
 
 @click.group(cls=options.OrderedGroup)
 def attendance() -> None:
-    """Who has voted: a voter's own proof, the bureau's list."""
+    """Who has voted: a voter's own proof, the committee's list."""
 
 
 @attendance.command(short_help="Create a proof of whether a voter is marked as having voted.")
@@ -129,13 +129,13 @@ def _print_attendance(
     say_each([ONLINE_ONLY] if election.manifest.paper else ())
 
 
-@attendance.command(short_help="Write the bureau's attendance list; secret.")
+@attendance.command(short_help="Write the committee's attendance list; secret.")
 @options.folder_argument
 @click.option("--out", required=True, type=options.FILE_PATH, help="File to write.")
 @click.option("--reason", required=True, help="Why the list is exported; published in the log of operations.")
 @options.actor_option
 def export(directory: Path, out: Path, reason: str, actor: str) -> None:
-    """Write the bureau's attendance list: the whole roll, who voted and when, and what opens every mark.
+    """Write the committee's attendance list: the whole roll, who voted and when, and what opens every mark.
 
     Before the vote opens it holds only the roll; while the vote is open it is not available.
 
@@ -147,7 +147,10 @@ def export(directory: Path, out: Path, reason: str, actor: str) -> None:
     write_durably(out, data, mode=0o600)
     say("Wrote {path}, readable only by you.", path=printable(out))
     say("The log of operations records who exported it and why.")
-    say("This list is SECRET: it shows who voted, who did not, and what opens every mark. Bureau only.")
+    say(
+        "This list is SECRET: it shows who voted, who did not, and what opens every mark. "
+        "It is for the committee alone."
+    )
     say(
         "Next: evote attendance check-list {path} --record {record}",
         path=printable(out),
@@ -163,7 +166,7 @@ def export(directory: Path, out: Path, reason: str, actor: str) -> None:
 def print_(directory: Path, out: Path, reason: str, actor: str) -> None:
     """Write the attendance list to print and sign, once the vote is closed. It is confidential.
 
-    Example: evote attendance print election --out attendance.pdf --reason "for the bureau's signatures"
+    Example: evote attendance print election --out attendance.pdf --reason "for the committee's signatures"
     """
     if (form := out.suffix.lower()) not in (".pdf", ".html"):
         raise usage_error("The file name must end in .html or .pdf.")
@@ -174,14 +177,14 @@ def print_(directory: Path, out: Path, reason: str, actor: str) -> None:
     say("Wrote {path}, readable only by you.", path=printable(out))
 
 
-@attendance.command(short_help="Check the bureau's list against the seal and closing; offline.")
+@attendance.command(short_help="Check the committee's list against the seal and closing; offline.")
 @_file_argument
 @options.record_option
 @click.option(
     "--roll",
     "roll_file",
     type=options.FILE_PATH,
-    help="The bureau's own roll file, to compare every voter with.",
+    help="The committee's own roll file, to compare every voter with.",
 )
 @click.option("--letters", type=click.Path(path_type=Path, file_okay=False), metavar="FOLDER",
               help="With voting codes: the issuer's folder, with keys.csv and notes.csv.")  # fmt: skip
@@ -190,7 +193,7 @@ def print_(directory: Path, out: Path, reason: str, actor: str) -> None:
 def check_list(
     file: Path, record: Path, roll_file: Path | None, letters: Path | None, keys_file: Path | None
 ) -> None:
-    """Check the bureau's list against the seal and closing; offline. Exit status 0 if everything matches.
+    """Check the committee's list against the seal and closing; offline. Exit status 0 if everything matches.
 
     Example: evote attendance check-list attendance.csv --record election/record --roll voters.csv
     """

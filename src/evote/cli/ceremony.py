@@ -48,7 +48,7 @@ from evote.wizard.prompts import confirm
 
 @click.group(cls=options.DefaultCommandGroup)
 def ceremony() -> None:
-    """The set-up of an election by its bureau, from the lists to the open vote.
+    """The set-up of an election by its committee, from the lists to the open vote.
 
     evote ceremony DIR is a guided session on a terminal: it takes you through every step, says who must be present, and
     resumes after an interruption. On a trustee's copy it performs that trustee's tasks. The commands below run single
@@ -62,7 +62,7 @@ def ceremony() -> None:
 @options.folder_argument
 @options.actor_option
 def session(directory: Path, actor: str) -> None:
-    """Guide the bureau through setting up an election.
+    """Guide the committee through setting up an election.
 
     Example: evote ceremony election
     """
@@ -80,7 +80,7 @@ def session(directory: Path, actor: str) -> None:
 @click.option("--again", is_flag=True, help="Deal a new key; the earlier shares become useless.")
 @options.actor_option
 def deal(directory: Path, shares: Path, codes: Path | None, actor: str, *, again: bool) -> None:
-    """Generate the election key, certify it, split it among the bureau, and forget it.
+    """Generate the election key, certify it, split it among the committee, and forget it.
 
     Run it on a machine without a network. Each trustee types their own activation code.
 
@@ -141,7 +141,7 @@ medium_option = click.option(
     "--port", default=8642, show_default=True, type=click.IntRange(0, 65535), help="The port to listen on."
 )
 @click.option(
-    "--accept-unreviewed", is_flag=True, help="The bureau accepts that the protocol is not reviewed yet."
+    "--accept-unreviewed", is_flag=True, help="The committee accepts that the protocol is not reviewed yet."
 )
 @click.option("--again", is_flag=True, help="Deal a new key; the earlier shares become useless.")
 @options.actor_option

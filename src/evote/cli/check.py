@@ -220,7 +220,7 @@ def write_dispute(
     write_durably(out, dispute.to_bytes(), mode=0o600)
     if not as_json:
         say(
-            "{path} holds the reference, encrypted ballot and checkpoints: hand it to the bureau or an expert.",
+            "{path} holds the reference, encrypted ballot and checkpoints: hand it to the committee or an expert.",
             path=out,
         )
 

@@ -56,8 +56,8 @@ def checker(
 ) -> None:
     """Write the checker: the page with which voters audit their ballots on a phone.
 
-    The bureau or an independent expert hosts it, never the voting site. Write it again after every amendment, and after
-    the closing, when it gains a copy of the public log.
+    The committee or an independent expert hosts it, never the voting site. Write it again after every amendment, and
+    after the closing, when it gains a copy of the public log.
 
     Example: evote checker election --out checker
     """

@@ -67,11 +67,11 @@ class CredentialOptions:
         if not election.manifest.issuer:
             if self.letters or self.attendance or self.decision:
                 raise Refusal(
-                    "This election has no voting codes. If it should, stop and tell the whole bureau."
+                    "This election has no voting codes. If it should, stop and tell the whole committee."
                 )
         elif not self.letters and not self.decision:
             raise Refusal(
-                "This election uses voting codes. Give the issuer's folder with --letters, or the bureau's decision "
+                "This election uses voting codes. Give the issuer's folder with --letters, or the committee's decision "
                 "to go on without their check with --decision."
             )
 
@@ -97,7 +97,7 @@ class CredentialOptions:
             return export_list(directory, trustee.name, system_clock, language_in_use())
         if not is_copy_from_server(directory):
             raise Refusal(
-                "Give the bureau's list with --attendance. The office writes it: evote attendance export"
+                "Give the committee's list with --attendance. The office writes it: evote attendance export"
             )
         with connecting(None) as (remote, _):
             remote.sync(directory)  # refuses the link of another election, whose list would read as a forgery
@@ -110,9 +110,10 @@ def credential_options(command: Callable[..., None]) -> Callable[..., None]:
     @click.option("--letters", type=options.FOLDER_PATH,
                   help="With voting codes: the issuer's folder, which has keys.csv and notes.csv.")  # fmt: skip
     @click.option("--attendance", type=options.FILE_PATH,
-                  help="With voting codes: the bureau's list, if neither DIR nor a server gives it.")  # fmt: skip
+                  help="With voting codes: the committee's list, if neither DIR nor a server gives it.")  # fmt: skip
     @click.option("--decision", default="", metavar="TEXT",
-                  help="The bureau's decision to go on though the voting codes are unverified; published.")  # fmt: skip
+                  help="The committee's decision to go on though the voting codes are unverified; "
+                       "published.")  # fmt: skip
     @wraps(command)
     def with_options(letters: Path | None, attendance: Path | None, decision: str, **others: object) -> None:
         command(credentials=CredentialOptions(letters, attendance, decision.strip()), **others)
@@ -163,7 +164,7 @@ class BoxOptions:
         if "missing-ballots" in task.needs:
             if not self.accept_missing:
                 tell(
-                    'Nothing is decrypted, unless the bureau accepts the risk: --accept-missing "its decision"'
+                    'Nothing is decrypted, unless the committee accepts the risk: --accept-missing "its decision"'
                 )
                 verify_settled(task)
             decided = task.with_decision(self.accept_missing, "missing-ballots", language=language_in_use())
@@ -220,7 +221,7 @@ def box_options(command: Callable[..., None]) -> Callable[..., None]:
     @click.option("--receipts", "receipt_files", multiple=True, type=options.FILE_PATH,
                   help="A text file of voters' receipts; stop if a ballot is not in the box. Repeatable.")  # fmt: skip
     @click.option("--accept-missing", default="", metavar="TEXT",
-                  help="The bureau's decision to decrypt though ballots are missing; published.")  # fmt: skip
+                  help="The committee's decision to decrypt though ballots are missing; published.")  # fmt: skip
     @click.option("--list", "list_file", type=options.FILE_PATH,
                   help="With a checking period: the list of tracking codes, as electors received it.")  # fmt: skip
     @click.option("--no-complaints", is_flag=True,

@@ -64,7 +64,7 @@ _print_options = combined(
 
 @click.group(cls=OrderedGroup)
 def letters() -> None:
-    """Voting codes by letter. Run make, replace and proxy on a machine of the bureau, never on the server."""
+    """Voting codes by letter. Run make, replace and proxy on a machine of the committee, never on the server."""
 
 
 @letters.command()
@@ -208,7 +208,7 @@ def accept(directory: Path, file: Path, actor: str) -> None:
     outcome = Office(directory, actor).accept_notes(read_bounded(file, MAX_FILE_BYTES))
     say_each(outcome.describe())
     if outcome.refused:
-        raise Refusal("Tell the bureau which notes were refused.")
+        raise Refusal("Tell the committee which notes were refused.")
 
 
 def _election(record: Path | None, origin: str | None) -> tuple[PublicElection | None, str | None]:

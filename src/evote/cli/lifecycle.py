@@ -87,7 +87,8 @@ def new(
     draft = _TEMPLATES[template](opens).replace(regime=regime, round=1)
     Office.create(directory, draft)
     say(
-        "Created {directory}/manifest.json from the template {template}, in TEST mode. Edit it: lists, times, bureau.",
+        "Created {directory}/manifest.json from the template {template}, in TEST mode. "
+        "Edit it: lists, times, committee.",
         directory=directory,
         template=template,
     )
@@ -166,7 +167,7 @@ def stores(directory: Path, register: str, box: str, spare: str) -> None:
 def seal(directory: Path, reason: str, actor: str, *, only_check: bool, signed: bool) -> None:
     """Check the whole set-up and the empty box, and seal the election.
 
-    In REAL mode the bureau signs first: run evote sign, then rerun this command.
+    In REAL mode the committee signs first: run evote sign, then rerun this command.
 
     Example: evote seal election
     """
@@ -213,7 +214,7 @@ def seal(directory: Path, reason: str, actor: str, *, only_check: bool, signed: 
 def open_(directory: Path, actor: str, *, signed: bool) -> None:
     """Open the vote, certifying that the box and the attendance list are empty.
 
-    In REAL mode the bureau signs too, in advance if it wishes: run evote sign, then rerun this at opening time.
+    In REAL mode the committee signs too, in advance if it wishes: run evote sign, then rerun this at opening time.
 
     Example: evote open election
     """
@@ -232,7 +233,7 @@ def open_(directory: Path, actor: str, *, signed: bool) -> None:
 def close(directory: Path, actor: str, *, signed: bool) -> None:
     """Close the vote: publish all ballots and commit to the attendance lists.
 
-    In REAL mode no ballot is accepted from then on, and the bureau signs: run evote sign, then rerun this command.
+    In REAL mode no ballot is accepted from then on, and the committee signs: run evote sign, then rerun this command.
 
     Example: evote close election
     """

@@ -51,7 +51,7 @@ def draw() -> None:
     """Draw lots in a way anyone can check, for the order of the lists, or a tie at the count.
 
     Everybody commits to a secret (commit), the commitments are read aloud (announce), everybody reveals (reveal), and
-    the order follows from all secrets (finish). Or the bureau draws from a hat (by-hand).
+    the order follows from all secrets (finish). Or the committee draws from a hat (by-hand).
     """
 
 
@@ -89,7 +89,7 @@ def commit(
         say("{name} has committed to a secret for {contest}: {items}.",
             name=name, contest=subject.contest, items=", ".join(subject.items))  # fmt: skip
         if own is not None:
-            say("Take this file to the bureau: {file}", file=file)
+            say("Take this file to the committee: {file}", file=file)
     if own is not None:
         say("Keep {folder} to yourself until the commitments are announced.", folder=own)
         return
@@ -171,7 +171,7 @@ def reveal(
             file = table.reveal(name, phrase, announcement.announced_digest())
         say("{name} has revealed a secret for {contest}.", name=name, contest=table.subject.contest)
         if own is not None:
-            say("Take this file to the bureau: {file}", file=file)
+            say("Take this file to the committee: {file}", file=file)
     if own is None:
         _say_next_step(directory, tables)
 
@@ -209,7 +209,7 @@ def _say_next_step(directory: Path, tables: list[DrawingTable]) -> None:
 def accept(directory: Path, files: tuple[Path, ...]) -> None:
     """Import the commitment or revealed secret of a participant who works on their own machine.
 
-    On that machine, it imports the bureau's announcement, and refuses one that changed the participant's commitment.
+    On that machine, it imports the committee's announcement, and refuses one that changed the participant's commitment.
 
     Example: evote draw accept election /media/stick/commitment-1f3a.json
     """
@@ -284,7 +284,7 @@ def by_hand(
     sure: bool,
     same_order: bool,
 ) -> None:
-    """Record a drawing that the bureau made by hand. It records what was declared but proves nothing.
+    """Record a drawing that the committee made by hand. It records what was declared but proves nothing.
 
     Example: evote draw by-hand election --contest cspm-1 --order list-b,list-a --witness "Anne Lefèvre"
     """

@@ -38,7 +38,7 @@ from evote.wizard.prompts import show_lines
 @click.option("--print", "sheets", type=options.FILE_PATH,
               help="Write the attendance list and count sheets, as .pdf or .html.")  # fmt: skip
 @click.option(
-    "--roll", type=options.FILE_PATH, help="The bureau's own roll file, to compare every voter with."
+    "--roll", type=options.FILE_PATH, help="The committee's own roll file, to compare every voter with."
 )
 @click.option("--attendance", type=options.FILE_PATH,
               help="To print from a USB copy: the file of evote attendance export.")  # fmt: skip
@@ -139,7 +139,7 @@ def _list_source(directory: Path, attendance: Path | None) -> Iterator[Path | Ca
         return
     if not is_copy_from_server(directory):
         raise Refusal(
-            "Give the bureau's list with --attendance. The office writes it: evote attendance export"
+            "Give the committee's list with --attendance. The office writes it: evote attendance export"
         )
     with connecting(None) as (remote, _):
         remote.sync(directory)  # refuses the link of another election, whose list would read as a forgery

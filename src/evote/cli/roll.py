@@ -46,7 +46,7 @@ def roll() -> None:
     help="Write those whom the rules exclude to this CSV file, with the reasons.",
 )
 @click.option(
-    "--save", type=FILE_PATH, help="Write the resulting roll to this CSV file, for the bureau's check."
+    "--save", type=FILE_PATH, help="Write the resulting roll to this CSV file, for the committee's check."
 )
 @click.option(
     "--keys", "keys_file", type=FILE_PATH, help="The issuer's keys.csv: voters then need their voting code."

@@ -67,7 +67,7 @@ class _Given:
 @folder_argument
 @click.option("--roll", type=FILE_PATH, help="The personnel export.")
 @click.option("--candidates", type=FILE_PATH, help="The table of candidates.")
-@click.option("--bureau", type=FILE_PATH, help="The bureau's table, with the columns name and role.")
+@click.option("--bureau", type=FILE_PATH, help="The committee's table, with the columns name and role.")
 @click.option("--opens", type=TimeParameter(), help="When the vote opens, as in '2027-06-08 09:00'.")
 @click.option("--closes", type=TimeParameter(), help="When it closes.")
 @click.option("--title", help="The election's name.")
@@ -155,8 +155,8 @@ def _revise(directory: Path, given: _Given) -> Office[Path]:
     draft = office.draft
     if given.closes and ElectionFolder(directory).record.has(paths.OPEN):
         raise Refusal(
-            "The vote has been opened, so its set-up can no longer change. The bureau can postpone the closing with: "
-            "evote amend hours {directory}",
+            "The vote has been opened, so its set-up can no longer change. The committee can postpone the closing "
+            "with: evote amend hours {directory}",
             directory=directory,
         )
     if given.test and draft.mode != "TEST":
@@ -169,7 +169,7 @@ def _revise(directory: Path, given: _Given) -> Office[Path]:
         raise usage_error("This folder was made from another template. Choose a new folder.")
     if given.bureau and not drafts.has_civil_service_bureau(draft):
         raise usage_error(
-            "--bureau makes the bureau of a civil service election. For this one, edit the trustees in {path}.",
+            "--bureau makes the committee of a civil service election. For this one, edit the trustees in {path}.",
             path=directory / DRAFT_FILE,
         )
     if given.title:

@@ -42,8 +42,10 @@ _PHASE_TEXTS = {
     Phase.DRAFT: Phrase("The election is being set up; nothing is sealed yet."),
     Phase.SEALED: Phrase("The election is sealed; the vote is not open yet."),
     Phase.OPEN: Phrase("The vote is open."),
-    Phase.GRACE: Phrase("It is closing time: connected voters may still finish, and the bureau can close."),
-    Phase.CLOSING: Phrase("The closing is waiting for the bureau's signatures; no ballot is accepted."),
+    Phase.GRACE: Phrase(
+        "It is closing time: connected voters may still finish, and the committee can close."
+    ),
+    Phase.CLOSING: Phrase("The closing is waiting for the committee's signatures; no ballot is accepted."),
     Phase.CLOSED: Phrase("The vote is closed; the count is not finished."),
     Phase.CANCELLED: CANCELLED,
     Phase.TALLIED: Phrase("The count is finished; the record is complete."),

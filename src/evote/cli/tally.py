@@ -65,7 +65,7 @@ def tally() -> None:
 @options.folder_argument
 @options.actor_option
 def session(directory: Path, actor: str) -> None:
-    """Guide the bureau from the closing to the verified result.
+    """Guide the committee from the closing to the verified result.
 
     Example: evote tally election
     """
@@ -155,8 +155,8 @@ def list_(directory: Path, out: Path, workers: int | None) -> None:
 @tally.command()
 @options.share_arguments
 @click.option("--common-machine", "common", is_flag=True,
-              help="The bureau lets several trustees decrypt on this machine; the minutes record this.")  # fmt: skip
-@click.option("--dispute", is_flag=True, help="Decrypt although the bureau has cancelled the vote.")
+              help="The committee lets several trustees decrypt on this machine; the minutes record this.")  # fmt: skip
+@click.option("--dispute", is_flag=True, help="Decrypt although the committee has cancelled the vote.")
 @box_options
 @credential_options
 @options.out_option
@@ -229,7 +229,7 @@ def decrypt(
     elif folder.is_office:
         say("A quorum is reached. Next: evote tally finish {directory}", directory=directory)
     else:  # a copy, on the trustee's own machine
-        say("A quorum is reached. Take {folder} back to the bureau.", folder=out or directory)
+        say("A quorum is reached. Take {folder} back to the committee.", folder=out or directory)
 
 
 @tally.command()
@@ -249,7 +249,7 @@ def finish(
 ) -> None:
     """Check the shares, open the sums, write results, seats and minutes, end the log, verify once more.
 
-    In REAL mode the bureau signs the minutes before the log is ended: run evote sign, then rerun this command.
+    In REAL mode the committee signs the minutes before the log is ended: run evote sign, then rerun this command.
 
     Example: evote tally finish election
     """
@@ -268,7 +268,7 @@ def finish(
     show_results(office.election.manifest, outcome, directory)
     if outcome.unsigned is not None:
         say(
-            "The minutes await the bureau. Next: trustees run: evote sign {directory} --share FILE",
+            "The minutes await the committee. Next: trustees run: evote sign {directory} --share FILE",
             directory=directory,
         )
         raise outcome.unsigned

@@ -37,7 +37,9 @@ _CHANNELS: Final = {"station": ("station",), "post": ("post",), "both": ("statio
     type=click.IntRange(0, 10_080),
     help="The wait between closing and count: at least 5, or 0 for none.",
 )
-@click.option("--early-closing/--no-early-closing", default=None, help="Let the bureau close the vote early.")
+@click.option(
+    "--early-closing/--no-early-closing", default=None, help="Let the committee close the vote early."
+)
 @click.option(
     "--sign-in",
     type=click.Choice(["link", "usual"]),

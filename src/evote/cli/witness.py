@@ -42,7 +42,7 @@ def new(folder: Path, name: str) -> None:
     Example: evote witness new witness --name observer.example/evote
     """
     key = Witness.create(folder, name)
-    say("Give this text to the bureau, for 'witnesses' in the manifest:")
+    say("Give this text to the committee, for 'witnesses' in the manifest:")
     say(key.to_text())
     say("Next, when the election is sealed: evote witness serve {folder} --log KEY_OR_RECORD", folder=folder)
 
@@ -105,7 +105,7 @@ def _log_key(text: str) -> NoteKey:
 def _introduce_log(election: PublicElection) -> NoteKey:
     """Print the name of the public log that a witness will cosign and the id of its election; return the log's key."""
     key = log_key(election)
-    say_digest(election.id, "Log {name}. Election id, to compare aloud with the bureau:", name=key.name)
+    say_digest(election.id, "Log {name}. Election id, to compare aloud with the committee:", name=key.name)
     return key
 
 
@@ -139,4 +139,4 @@ def cosign(folder: Path, record: Path, out: Path) -> None:
     note = cosign_record(Witness(folder, [key]), files, election)
     write_durably(out, note)
     say(note.decode().rstrip("\n"))
-    say("Written to {path}. Next, at the bureau: evote board cosign DIR {path}", path=out)
+    say("Written to {path}. Next, on the committee's machine: evote board cosign DIR {path}", path=out)

@@ -151,19 +151,20 @@ def _say_end_of_ceremony(office: Office) -> None:
         show_command("evote verify {record}", record=office.record)
         return
     if phase in (Phase.CLOSING, Phase.CLOSED):
-        tell("The vote is over. Next, the bureau moves on to the count:")
+        tell("The vote is over. Next, the committee moves on to the count:")
         show_command("evote tally {directory}", directory=directory)
         return
     if phase == Phase.SEALED:
         tell("Done: the election is sealed.")
         show_election_id(election)
-        tell("Next, on {time}, the bureau opens the vote:", time=format_time(election.timetable.opens))
+        tell("Next, on {time}, the committee opens the vote:", time=format_time(election.timetable.opens))
         show_command("evote ceremony {directory}", directory=directory)
         tell("If something must change before that, correct it and run the same command to seal again.")
         return
     tell("Done: the vote has been opened.")
     tell(
-        "Next, on {time}, the bureau closes the vote and counts:", time=format_time(election.timetable.closes)
+        "Next, on {time}, the committee closes the vote and counts:",
+        time=format_time(election.timetable.closes),
     )
     show_command("evote tally {directory}", directory=directory)
     tell("Each trustee can show at any time that their share opens:")

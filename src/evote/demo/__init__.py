@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Synthetic voters, a scripted bureau and timings, for demonstrations and benchmarks."""
+"""Synthetic voters, a scripted committee and timings, for demonstrations and benchmarks."""
 
 from typing import TYPE_CHECKING
 

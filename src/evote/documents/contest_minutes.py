@@ -228,17 +228,17 @@ def _decryption_summary(reading: RecordContents, counted: ContestResult) -> Phra
         )
     if counted.minutes.voters == 1:
         return Phrase(
-            "After it was closed, the bureau opened the only ballot cast, so the result shows how that person voted."
+            "After it was closed, the committee opened the only ballot cast, so the result shows how that person voted."
         )
     if has_lone_ballot:
         return Phrase(
-            "After it was closed, the bureau opened the sum of the encrypted ballots of each counting unit. At least "
-            "one unit had a single ballot, so the record shows how that person voted."
+            "After it was closed, the committee opened the sum of the encrypted ballots of each counting unit. At "
+            "least one unit had a single ballot, so the record shows how that person voted."
         )
     return Phrase(
-        "After it was closed, the bureau opened the sum of the encrypted ballots; none was opened individually."
+        "After it was closed, the committee opened the sum of the encrypted ballots; none was opened individually."
         if paper
-        else "After it was closed, the bureau opened the sum of the encrypted ballots; no ballot was opened "
+        else "After it was closed, the committee opened the sum of the encrypted ballots; no ballot was opened "
         "individually."
     )
 

@@ -22,11 +22,11 @@ ROLES: Final = {
 ACTORS: Final = {
     "office": Phrase("the organiser"),
     "organiser": Phrase("the organiser"),
-    "bureau": Phrase("the bureau"),
+    "bureau": Phrase("the committee"),
     "service": Phrase("the voting service"),
     "server": Phrase("the server"),
 }
-MACHINES: Final = {"own": Phrase("their own"), "common": Phrase("the bureau's common machine")}
+MACHINES: Final = {"own": Phrase("their own"), "common": Phrase("the committee's common machine")}
 METHOD_NAMES: Final = {
     "highest-average": Phrase("by quotient and then by the highest average"),
     "largest-remainder": Phrase("by quotient and then by the largest remainder"),

@@ -108,7 +108,7 @@ def cautions(reading: RecordContents) -> Iterator[Caution]:
             Phrase("NOT SIGNED"),
             Phrase("The server has not signed the minutes.")
             if reading.is_server_held
-            else Phrase("The bureau has not signed the minutes electronically."),
+            else Phrase("The committee has not signed the minutes electronically."),
         )
     if not reading.report.verified:
         yield Caution(
@@ -356,9 +356,9 @@ def _explanation_blocks(reading: RecordContents) -> Iterator[Block]:
         else prose(
             "The public record of this election holds every encrypted ballot, with a proof that it is a valid vote "
             "or a blank one. Anyone can multiply the ballots of a counting unit: the product encrypts "
-            "the sum of the votes. For each sum that it opened, the bureau published the one number that opens it. "
+            "the sum of the votes. For each sum that it opened, the committee published the one number that opens it. "
             "One equation shows that the sum is correct and that no other is possible. So no trust in the "
-            "server, in the bureau's software or in its members is needed to accept the count."
+            "server, in the committee's software or in its members is needed to accept the count."
         )
     )
     yield prose(
@@ -374,7 +374,7 @@ def _verification_steps(reading: RecordContents) -> Iterator[Item]:
         Phrase("Compare the fingerprint of the election with one that was noted before or during the vote.")
         if reading.is_server_held
         else Phrase(
-            "Compare the fingerprint of the election with the one that the bureau announced before the vote."
+            "Compare the fingerprint of the election with the one that the committee announced before the vote."
         )
     )
     install = Phrase(
@@ -395,7 +395,7 @@ def _verification_steps(reading: RecordContents) -> Iterator[Item]:
 
 
 def _step_title(reading: RecordContents, title: LiteralString | Phrase) -> Phrase:
-    if reading.is_server_held and str(title) == "The bureau has adopted the minutes":
+    if reading.is_server_held and str(title) == "The committee has adopted the minutes":
         return Phrase("The server has signed the minutes")
     return Phrase("{text}", text=title) if isinstance(title, Phrase) else Phrase(title)
 

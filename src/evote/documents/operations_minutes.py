@@ -78,7 +78,7 @@ def operations_chapter(reading: RecordContents) -> Chapter:
 def operations_sections(reading: RecordContents) -> Iterator[Section]:
     """Yield the sections on the key, the timeline, incidents, the log, and the key's destruction."""
     yield Section(
-        Phrase("Custody of the key" if reading.is_server_held else "Bureau and key"),
+        Phrase("Custody of the key" if reading.is_server_held else "Committee and key"),
         tuple(_bureau_blocks(reading)),
     )
     yield Section(Phrase("Sealing, opening, closing"), tuple(_timeline_blocks(reading)))
@@ -130,7 +130,7 @@ def _timeline_blocks(reading: RecordContents) -> Iterator[Block]:
     election, manifest = reading.election, reading.election.manifest
     marks = sum(entry.voters for entry in reading.closing.marks)
     yield Table(
-        Phrase("Acts of the server" if reading.is_server_held else "Acts of the bureau"),
+        Phrase("Acts of the server" if reading.is_server_held else "Acts of the committee"),
         (Column(Phrase("Act"), width=2), Column(Phrase("Date or value"), width=3)),
         (
             *_time_rows(reading),
@@ -287,7 +287,7 @@ def _incident_blocks(reading: RecordContents, contest: str) -> Iterator[Block]:
         yield Table(
             Phrase("Departures from the planned procedure, with the organiser's reasons")
             if reading.is_server_held
-            else Phrase("Departures from the planned procedure, with the bureau's reasons"),
+            else Phrase("Departures from the planned procedure, with the committee's reasons"),
             (
                 Column(Phrase("What"), width=3),
                 Column(Phrase("When"), width=3),
@@ -400,7 +400,7 @@ def closing_sections(reading: RecordContents) -> Iterator[Section]:
     if reading.is_server_held:
         yield Section(Phrase("Signature of the server"), tuple(server_signature_blocks(reading)))
     else:
-        yield Section(Phrase("Signatures of the bureau"), tuple(_signature_blocks(reading)))
+        yield Section(Phrase("Signatures of the committee"), tuple(_signature_blocks(reading)))
 
 
 def _observation_blocks(reading: RecordContents) -> Iterator[Block]:
@@ -415,7 +415,9 @@ def _observation_blocks(reading: RecordContents) -> Iterator[Block]:
     yield from map(Paragraph, lines)
     if not lines:
         yield prose(
-            "The record holds no observation." if reading.is_server_held else "The bureau has added nothing."
+            "The record holds no observation."
+            if reading.is_server_held
+            else "The committee has added nothing."
         )
 
 
@@ -430,8 +432,8 @@ def _signature_blocks(reading: RecordContents) -> Iterator[Block]:
     if reading.act is not None and signed:
         yield Paragraph(
             Phrase(
-                "Act adopting the minutes, dated {time}, signed electronically by {number} member of the bureau.",
-                "Act adopting the minutes, dated {time}, signed electronically by {number} members of the bureau.",
+                "Act adopting the minutes, dated {time}, signed electronically by {number} member of the committee.",
+                "Act adopting the minutes, dated {time}, signed electronically by {number} members of the committee.",
                 len(signed),
                 time=DateTime(reading.act.time),
             )

@@ -363,11 +363,11 @@ def _describe_minutes(act: MinutesAct, election: PublicElection, record: RecordF
         [drawing for counted in contests for drawing in counted.drawings.values()], election.manifest
     )
     if act.remarks:
-        yield Phrase("The bureau's observations:")
+        yield Phrase("The committee's observations:")
         for line in act.remarks.split("\n"):
             yield Phrase("  {line}", line=line)
     else:
-        yield Phrase("The bureau's observations: none.")
+        yield Phrase("The committee's observations: none.")
 
 
 def _describe_change(before: EffectiveTerms, after: EffectiveTerms, change: Change) -> Lines:
@@ -411,7 +411,7 @@ def _describe_change(before: EffectiveTerms, after: EffectiveTerms, change: Chan
             yield Phrase("instead of: release {release}", release=before.software.release)
             yield before.software.digest
         case SuspendChange():
-            yield Phrase("Voting is suspended until the bureau resumes it:")
+            yield Phrase("Voting is suspended until the committee resumes it:")
             yield from name_contests(after.suspended - before.suspended)
         case ResumeChange():
             yield Phrase("Voting resumes:")

@@ -111,7 +111,7 @@ def describe_double_mandates(
             yield Phrase(
                 "Caution: {name} is elected both in '{first}' and in '{second}', which were counted separately. The "
                 "result is given as counted, but nobody may be both a full member and a substitute: the full seat "
-                "prevails, and the bureau must settle the other.",
+                "prevails, and the committee must settle the other.",
                 name=mandate.name,
                 first=contest_name(election, mandate.contests[0]),
                 second=contest_name(election, mandate.contests[1]),

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The issuer of voting codes: it makes and replaces letters, and signs proxies.
 
-It runs on a machine of the bureau, never on the server, which must not know a voting code.
+It runs on a machine of the committee, never on the server, which must not know a voting code.
 
 Spec: ELG
 """

@@ -77,7 +77,7 @@ def verify_folder(folder: Path, *, may_be_new: bool) -> None:
 class Issuer:
     """An issuer's folder, as `Issuer.open` yields it. After an interruption, open it again and repeat the call.
 
-    The folder has `keys.csv` and `notes.csv` for service and bureau, `print/` with the voting codes in clear, to be
+    The folder has `keys.csv` and `notes.csv` for service and committee, `print/` with the voting codes in clear, to be
     destroyed once the letters are sent, and the encrypted `issuer.secret`. Tables are untrusted; one bad line raises
     `ParameterError` and changes nothing. `progress` is called with ("letters", done, total).
 

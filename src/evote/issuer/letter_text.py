@@ -69,8 +69,8 @@ def wording(text: LetterText, made: int, *, is_replacement: bool) -> dict[str, s
             "You need it to vote. Keep this letter until the election is over, including any second round."
         ),
         "secret": Phrase(
-            "Type your voting code only on the voting site. Give it to nobody: not even the bureau, the help desk or "
-            "your proxy holder."
+            "Type your voting code only on the voting site. Give it to nobody: not even the election committee, the "
+            "help desk or your proxy holder."
         ),
         "how": Phrase("How to vote"),
         "open": Phrase("Open this address and sign in. The voting code is not your sign-in code."),
@@ -85,8 +85,8 @@ def wording(text: LetterText, made: int, *, is_replacement: bool) -> dict[str, s
             "address on a second device, such as a phone, and follow its steps:"
         ),
         "request": Phrase(
-            "The bureau asks this of one voter in fifty. Tell nobody that you were drawn: the site must not know who "
-            "will audit."
+            "The election committee asks this of one voter in fifty. Tell nobody that you were drawn: the site must "
+            "not know who will audit."
         ),
         "compare": Phrase("The checker must show this election id:"),
         "help": _help(text),
@@ -103,4 +103,4 @@ def _help(text: LetterText) -> Phrase:
         return Phrase("For help, or if somebody has seen your voting code: {contact}", contact=contact)
     if text.phone:
         return Phrase("For help, or if somebody has seen your voting code, call {phone}.", phone=text.phone)
-    return Phrase("For help, or if somebody has seen your voting code, contact the bureau.")
+    return Phrase("For help, or if somebody has seen your voting code, contact the election committee.")

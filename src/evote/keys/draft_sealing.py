@@ -89,7 +89,7 @@ def seal_draft(draft: Draft, deal: Deal, voters: Roll | Iterable[str] | Mapping[
     verify_type("deal", deal, Deal)
     if draft.mode == "REAL":
         raise ParameterError(
-            "A real election is sealed by its bureau; use propose_seal, or Office.", check="ACT-8"
+            "A real election is sealed by its committee; use propose_seal, or Office.", check="ACT-8"
         )
     verify_key_record(deal.record, draft)
     return propose_seal(draft, deal.record, run_drill(deal), voters)
@@ -160,8 +160,8 @@ def sign_seal(
 ) -> ActSignature:
     """Verify a proposed seal as `verify_proposed_seal` does, and return a trustee's signature on it.
 
-    The checks cannot tell whether `election.manifest` is what the bureau decided. Show the trustee its contests, times,
-    key policy, roll sizes and weights, `counting.minimum` and any `accept_small` first.
+    The checks cannot tell whether `election.manifest` is what the committee decided. Show the trustee its contests,
+    times, key policy, roll sizes and weights, `counting.minimum` and any `accept_small` first.
 
     Args:
         election: Untrusted, like `drill` and `circle`.

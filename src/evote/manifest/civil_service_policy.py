@@ -25,7 +25,7 @@ def civil_service_policy(people: Sequence[tuple[str, Role]]) -> KeyPolicy:
         people: Each trustee's name, which is unique, and role. A substitute follows the person whom they stand in for.
 
     Raises:
-        ParameterError: The bureau is not composed as R211-545 of the civil service code requires (MAN-8).
+        ParameterError: The committee is not composed as R211-545 of the civil service code requires (MAN-8).
     """
     _verify_roles([role for _name, role in people])
     ids = option_ids((name for name, _role in people), "trustee")
@@ -57,7 +57,7 @@ def policy_of_groups(officers: Sequence[Member], delegates: Sequence[Member]) ->
 def _verify_roles(roles: Sequence[Role]) -> None:
     """Say in the bureau's own terms what the shape rules would refuse."""
     if not all(roles.count(role) == 1 for role in _OFFICERS):
-        raise ParameterError("The bureau needs one president and one secretary.", check="MAN-8")
+        raise ParameterError("The committee needs one president and one secretary.", check="MAN-8")
     if set(roles) - {*_OFFICERS, "delegate", "substitute"}:
         raise ParameterError(
             "Only the president, the secretary, delegates and substitutes hold shares.", check="MAN-8"
@@ -67,7 +67,7 @@ def _verify_roles(roles: Sequence[Role]) -> None:
     least = 2 * len(_OFFICERS)
     if not least <= roles.count("delegate") <= MAX_GROUP_SIZE:
         raise ParameterError(
-            "Delegates hold at least two thirds of the shares, so the bureau needs from {least} to {most} of them, "
+            "Delegates hold at least two thirds of the shares, so the committee needs from {least} to {most} of them, "
             "not {number}.",
             least=least,
             most=MAX_GROUP_SIZE,

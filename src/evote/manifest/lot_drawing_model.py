@@ -177,7 +177,7 @@ def drawn_by_hand(
     remark: str,
     void: tuple[Attempt, ...] = (),
 ) -> Drawing:
-    """Record a drawing of lots that the electoral board (bureau) made by hand.
+    """Record a drawing of lots that the committee made by hand.
 
     Args:
         subject: What was drawn.

@@ -151,7 +151,7 @@ class Election(Document):
     `proxy_limit` is the most proxies that one elector may hold; without it, there are none (PRX-1).
     `issuer` is the key of whoever makes the voting codes, if `eligibility` is `letters` (ELG-4).
     The voting options (MAN-20) are None unless chosen: `checking_minutes` is the wait between closing and count;
-    `early_closing` lets the bureau bring the closing forward; `sign_in` of `link` lets a personal link alone sign a
+    `early_closing` lets the committee bring the closing forward; `sign_in` of `link` lets a personal link alone sign a
     voter in; `ballot_audit` of False means that voting pages offer no ballot audit; `paper` adds a polling station or
     postal votes; `shuffled_names` shows each voter the candidates in a random order, though not the lists (MAN-23).
     `regime` names the rules under which the election is held (MAN-21), and `round` counts from 1 (MAN-22). Read them

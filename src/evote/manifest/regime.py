@@ -34,7 +34,7 @@ class Regime:
 
     Attributes:
         name: How the seal and the minutes name the rules; None for an election that declares none.
-        allows_early_closing: The bureau may bring the closing forward.
+        allows_early_closing: The committee may bring the closing forward.
         allows_link_sign_in: A personal link alone may sign a voter in.
         allows_server_key: The server may hold the key.
         has_full_minutes: Every contest has its own signed minutes, whatever the kind of ballot.

@@ -199,7 +199,7 @@ def _propose(
             kept = waiting.change.what != act.change.what or folder.is_signed(name, election.keys)
             if waiting.election == election.id and kept:
                 raise StateError(
-                    "Another amendment is waiting for the bureau. Apply it, or withdraw it first: evote "
+                    "Another amendment is waiting for the committee. Apply it, or withdraw it first: evote "
                     "withdraw {directory} {name}",
                     directory=directory,
                     name=name,

@@ -62,7 +62,7 @@ class ElectionStage(Enum):
         COUNT: The results have yet to be published.
         MINUTES: The minutes are proposed.
         ENDED: The log has ended.
-        CANCELLED: The bureau has cancelled the vote, at any stage from OPENING to DECRYPTION. There is no result.
+        CANCELLED: The committee has cancelled the vote, at any stage from OPENING to DECRYPTION. There is no result.
     """
 
     PREPARATION = "preparation"

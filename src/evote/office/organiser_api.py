@@ -144,14 +144,14 @@ class Archived(NamedTuple):
 class Office(Generic[LocationT_co]):
     """The organiser's interface to one election, kept in a folder or any `Storage`. It keeps no file open.
 
-    Call an interrupted step again to finish it. Where the bureau signs, `seal`, `open_vote` and `close_vote` first
+    Call an interrupted step again to finish it. Where the committee signs, `seal`, `open_vote` and `close_vote` first
     propose their act and raise a `StateError` (ACT-8) that names who must sign; call them again after `Trustee.sign`.
     Long steps take `progress`, which is called with (what, done, total). Reasons and remarks are published.
 
     Attributes:
         folder: The election's location: a `Path` if it is on a disk, else a `StoragePath`.
         actor: Who acts; published in the log of operations.
-        signed: Whether the bureau signs its acts in mode TEST too. In mode REAL it always does.
+        signed: Whether the committee signs its acts in mode TEST too. In mode REAL it always does.
         workers: How many cores verify a record; None for all. Outside a disk it is always one. The key
             ceremony and decryption use all.
         clock: Returns the time in POSIX seconds; it dates every act and operation.
@@ -202,7 +202,7 @@ class Office(Generic[LocationT_co]):
     def open(cls, folder: Any, **settings: Unpack[Settings]) -> Office[Location]:
         """Return the office of an existing election; raise `StateError` if there is none (BOX-12).
 
-        `signed` defaults to whether the bureau signed the seal.
+        `signed` defaults to whether the committee signed the seal.
         """
         found = ElectionFolder(as_location(folder))
         require_posix(found.path)
@@ -341,7 +341,7 @@ class Office(Generic[LocationT_co]):
         """Return the attendance list and count sheets of a paper vote, as HTML or PDF, once the closing is proposed.
 
         They are confidential. The export is logged, and ends online voting for good (PAP-2). With `roll`, the contents
-        of the bureau's own roll file, the names are checked too. A trustee uses `prepare_paper_sheets`.
+        of the committee's own roll file, the names are checked too. A trustee uses `prepare_paper_sheets`.
         """
         from evote.office.trustee.paper_sheets import office_sheets
 
@@ -575,7 +575,7 @@ class Office(Generic[LocationT_co]):
         return amendments.propose_early_closing(self.folder, new, reason=reason, clock=self.clock)
 
     def continue_vote(self) -> Amendment:
-        """Propose to continue a vote that a restore has halted; the bureau signs, and `amend` applies it (BAK-7).
+        """Propose to continue a vote that a restore has halted; the committee signs, and `amend` applies it (BAK-7).
 
         The amendment replaces the key that signs receipts, and its reason says what was lost.
         """
@@ -625,13 +625,13 @@ class Office(Generic[LocationT_co]):
         return tuple(contest.id for contest in manifest.contests if contest.id in named)
 
     def amend(self) -> Amendment:
-        """Put the proposed amendment into force. Where the bureau signs, a quorum must have signed it first (ACT-8)."""
+        """Put the proposed amendment into force. Where the committee signs, a quorum must sign it first (ACT-8)."""
         return amendments.apply_amendment(
             self.folder, actor=self.actor, now=self.clock(), signed=self.signed, clock=self.clock
         )
 
     def withdraw(self, act: str, *, reason: str = "") -> None:
-        """Cancel an act proposed to the bureau that no quorum has signed, such as the opening of the vote.
+        """Cancel an act proposed to the committee that no quorum has signed, such as the opening of the vote.
 
         `act` is its name: `seal`, `open`, `amend-1`, `close`, `paper-1` or `minutes`.
         """
@@ -697,7 +697,7 @@ class Office(Generic[LocationT_co]):
         closed: datetime | int | None = None,
         reason: str = "",
     ) -> PaperAct:
-        """Propose the paper count for the bureau to sign; `start_count` or `count` then publishes it (PAP-3).
+        """Propose the paper count for the committee to sign; `start_count` or `count` then publishes it (PAP-3).
 
         It replaces a proposal that has no quorum yet. After that, it is a correction, and needs a `reason`.
         Show `paper_warnings` first: here they are only issued as notices.
@@ -731,8 +731,8 @@ class Office(Generic[LocationT_co]):
     def count(self, *, remarks: str | None = None, progress: Progress = no_progress) -> Outcome[LocationT_co]:
         """Combine the trustees' decryption shares, allocate the seats, adopt the minutes and end the log.
 
-        Where the bureau signs, it sees the result first: the outcome's `unsigned` says who must sign the minutes before
-        the next call ends the log. `remarks` are observations and complaints; None keeps those given before.
+        Where the committee signs, it sees the result first: the outcome's `unsigned` says who must sign the minutes
+        before the next call ends the log. `remarks` are observations and complaints; None keeps those given before.
         The decisions that trustees have stated are added.
 
         Raises:

@@ -167,7 +167,7 @@ def verify_drill_roots(
     # DRL-4. R_k^n = X_k.
     raised = parallel_map(lambda root: is_unit(root, n) and power(root, n, n), roots, n.bit_length())
     if raised != [context.value for context in contexts]:
-        raise InvalidProof("The bureau's root of a drill value is wrong.", check="DRL-4")
+        raise InvalidProof("The committee's root of a drill value is wrong.", check="DRL-4")
     # DRL-5. The shares of a quorum combine to R_k^(4 Delta^2): it opens X_k to R_k.
     exponent = mpz(4 * keys.clearing**2)
     expected = [power(root, exponent, n) for root in roots]

@@ -62,7 +62,7 @@ class VerifiedClosing(_Markable):
         opening: The opening act.
         closing: The closing act.
         sums: Every sum that the sealed plan opens, by name of the group of units.
-        paper: The bureau's paper count and its corrections, if any; the last one counts.
+        paper: The committee's paper count and its corrections, if any; the last one counts.
     """
 
     election: PublicElection

@@ -28,7 +28,7 @@ Cause = Literal["lost", "stolen"]
 """Why a reference key is withdrawn; with a stolen one, somebody else may have signed."""
 
 What = Literal["reference-key", "hours", "software", "suspend", "resume"]
-CANCELLED: Final = Phrase("Cancelled by the bureau: no result.")
+CANCELLED: Final = Phrase("Cancelled by the committee: no result.")
 
 # These reasons are signed and compared, so no catalogue may change them (BAK-7, SRV-38).
 RESTORE_REASON: Final = (
@@ -133,7 +133,7 @@ BEFORE_CLOSING: tuple[What, ...] = ("hours", "suspend", "resume")
 
 
 class Amendment(SignedAct):
-    """`amendments/<n>.json`: a change of a sealed election, signed by the bureau.
+    """`amendments/<n>.json`: a change of a sealed election, signed by the committee.
 
     Version 4 is for closing early, postponing paper voting and cancelling.
 
@@ -182,7 +182,7 @@ class EffectiveTerms:
         publication_times: When ballots are published: the sealed times, and every end of grace that was later than
             all before it; ascending.
         suspended: Ids of the suspended contests.
-        cancelled: Whether the bureau has cancelled the vote.
+        cancelled: Whether the committee has cancelled the vote.
         paper: The channels and hours of paper voting, if any.
 
     Spec: AMD-4

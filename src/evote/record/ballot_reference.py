@@ -201,7 +201,7 @@ def verify_reference(election: PublicElection, reference: Reference) -> SignedRe
     """Verify the signature on a voter's ballot reference, under the election's current key or a withdrawn one.
 
     Args:
-        election: Pinned by the id that the bureau announced, or by the device.
+        election: Pinned by the id that the committee announced, or by the device.
         reference: Untrusted.
 
     Returns:

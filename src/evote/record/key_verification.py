@@ -128,7 +128,7 @@ def verify_circle(keys: KeyRecord, circle: CircleRecord) -> None:
     if not keys.is_distributed or circle.keys != keys.digest():
         raise VerificationError("The circle vouches for another key.", check="DKG-9")
     if keys.mode == "REAL" and not circle.accepts_unreviewed:
-        raise VerificationError("The bureau has not accepted the unreviewed protocol.", check="DKG-9")
+        raise VerificationError("The committee has not accepted the unreviewed protocol.", check="DKG-9")
     trustees = [person for person in people if person.trustee]
     absent = [absence.trustee for absence in circle.absent]
     observers = {person.key for person in people if not person.trustee}

@@ -201,7 +201,7 @@ class CircleRecord(Document):
     """`circle.json`: the signatures that attest that the key was generated jointly, without a dealer.
 
     Attributes:
-        accepts_unreviewed: Whether the bureau has accepted that nobody from outside has reviewed the protocol.
+        accepts_unreviewed: Whether the committee has accepted that nobody from outside has reviewed the protocol.
     """
 
     type: Literal["evote/circle"] = "evote/circle"

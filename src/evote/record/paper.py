@@ -70,7 +70,7 @@ class PaperContest(Part):
 
 
 class PaperAct(SignedAct):
-    """`paper/<n>.json`: the paper count that the bureau signs. Each act corrects the one before, for a `reason`.
+    """`paper/<n>.json`: the paper count that the committee signs. Each act corrects the one before, for a `reason`.
 
     `closing` is the digest that trustees sign for the closing; `opened` and `closed` are the paper vote's actual hours.
     """

@@ -34,7 +34,7 @@ def role_name(role: str) -> Phrase | str:
 def group_name(group: KeyGroup) -> Phrase | str:
     """Return a trustee group's display name, based on its members' roles; its id if no name fits them."""
     roles = frozenset(trustee.role for trustee in group.trustees if trustee.role != "substitute")
-    return Phrase("the bureau") if roles > {"president", "secretary"} else _GROUPS.get(roles, group.id)
+    return Phrase("the committee") if roles > {"president", "secretary"} else _GROUPS.get(roles, group.id)
 
 
 def describe_need(keys: KeyRecord, given: Collection[str], absent: Collection[str] = ()) -> Phrase:

@@ -35,7 +35,7 @@ class RegisteredVoter:
 
     Attributes:
         id: Opaque, at most 100 characters.
-        name: For the bureau's attendance list; may be empty.
+        name: For the committee's attendance list; may be empty.
         slots: One for each contest, at least one.
     """
 

@@ -71,7 +71,7 @@ class PublicElection:
             manifest: `manifest.json`.
             keys: `keys.json`.
             amendments: `amendments/<n>.json`, in order.
-            election: The election id that the bureau announced, as bytes or hex; b"" accepts any.
+            election: The election id that the committee announced, as bytes or hex; b"" accepts any.
 
         Raises:
             EncodingError: A file is not canonical (ENC).
@@ -185,7 +185,7 @@ class PublicElection:
 
     @property
     def cancellation(self) -> Amendment | None:
-        """The amendment by which the bureau cancelled the vote, if it did (CAN-1).
+        """The amendment by which the committee cancelled the vote, if it did (CAN-1).
 
         An invalid amendment raises an error, as in `in_force`.
         """

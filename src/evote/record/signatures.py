@@ -121,5 +121,5 @@ def verify_signed_act(keys: KeyRecord, act: SignedAct, mode: Mode) -> None:
         )
     if need := describe_need(keys, act.signers):
         raise VerificationError(
-            "No lawful quorum of the bureau has signed the act; missing: {need}.", need=need, check="ACT-8"
+            "No lawful quorum of the committee has signed the act; missing: {need}.", need=need, check="ACT-8"
         )

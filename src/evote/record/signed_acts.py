@@ -190,7 +190,7 @@ class ContestMinutes(Part):
 
 
 class MinutesAct(SignedAct):
-    """`minutes.json`: the signed act by which the electoral board adopts all contests' minutes, with its remarks.
+    """`minutes.json`: the signed act by which the committee adopts all contests' minutes, with its remarks.
 
     Spec: MIN-2
     """

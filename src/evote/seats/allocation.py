@@ -109,7 +109,7 @@ def allocate_seats(
     Raises:
         ParameterError: A value is out of range (SEA-1, SEA-5, SEA-6, SEA-7, SEA-10), or the rule leaves a tie
             open (SEA-5).
-        StateError: The bureau must draw lots between the lists named in `subject` (SEA-6).
+        StateError: The committee must draw lots between the lists named in `subject` (SEA-6).
 
     Spec: SEA-1 to SEA-8, SEA-10, SEA-13
     """

@@ -32,7 +32,7 @@ from evote.record.sealed_election_data import verify_usable
 from evote.record.tally import DecryptionShare, Machine
 
 ONLY_TO_DISPUTE: Final = Phrase(
-    "The bureau has cancelled this vote. Decrypt only if you dispute that; the record takes no result."
+    "The committee has cancelled this vote. Decrypt only if you dispute that; the record takes no result."
 )
 
 
@@ -90,7 +90,7 @@ def decrypt_sums(
         usage: What the share has decrypted before; updated before anything is computed.
         now: The time in POSIX seconds. Mode REAL needs it, and decrypts nothing before the closing time.
         machine: "common" declares that several trustees decrypt on this machine (SHR-7).
-        dispute: Decrypt although the bureau has cancelled the vote.
+        dispute: Decrypt although the committee has cancelled the vote.
         deadline: With a checking period: that of the list which the electors received, in POSIX seconds. Mode REAL
             decrypts nothing before it, nor until one period after the closing. Without it there is a notice.
 

@@ -81,7 +81,7 @@ def audit_record(
         path: The record; untrusted. A path, a storage, a `StoragePath`, or a mapping of relative names to bytes.
         until: "end" for a finished record. For one in progress, the stage it must have reached: "sealed", "open" or
             "closed"; the count is then not checked.
-        election: The expected election id (32 bytes), as announced by the bureau; b"" accepts any.
+        election: The expected election id (32 bytes), as announced by the committee; b"" accepts any.
         progress: Called as ballots are verified.
         means: Workers and a cache to use. Without them, or for a record outside the file system, this process
             verifies everything.
@@ -383,7 +383,7 @@ def _audit_end(report: Report, state: AuditState) -> None:
     folder, election, closing = state.folder, state.election, state.closing
     if closing is None:
         return
-    with report.step("The bureau has adopted the minutes", "MIN ACT") as step:
+    with report.step("The committee has adopted the minutes", "MIN ACT") as step:
         with step.finding(paths.MINUTES):
             state.minutes = folder.read(paths.MINUTES, MinutesAct)
             verify_minutes_act(folder, election, closing, state.minutes, signed=False)

@@ -120,7 +120,7 @@ def _describe_drawing(
             names=", ".join(drawing.witnesses),
         )
         if drawing.remark:
-            yield Phrase("The bureau adds: {remark}", remark=drawing.remark)
+            yield Phrase("The committee adds: {remark}", remark=drawing.remark)
 
 
 def _grouped_hex(digest: bytes) -> str:

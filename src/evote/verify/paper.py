@@ -31,7 +31,7 @@ def audit_paper(report: Report, state: AuditState) -> None:
     is_early = not {Kind.SUM, *COUNTED}.isdisjoint(state.kinds_before(Kind.PAPER))
     if not logged and not is_early:
         return
-    with report.step("The paper figures are the bureau's, and are consistent", "PAP") as step:
+    with report.step("The paper figures are the committee's, and are consistent", "PAP") as step:
         if is_early:
             step.fail(
                 BoardInconsistency(
@@ -65,7 +65,7 @@ def audit_unlogged_paper(report: Report, state: AuditState) -> None:
     ):
         return
     with (
-        report.step("The paper figures are the bureau's, and are consistent", "PAP") as step,
+        report.step("The paper figures are the committee's, and are consistent", "PAP") as step,
         step.finding(path),
     ):
         act = state.folder.read(path, PaperAct)

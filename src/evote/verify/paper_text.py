@@ -48,7 +48,7 @@ def describe_paper_trust(
         "This record cannot show that they match the papers, or that nobody voted both online and on paper."
     )
     if is_signed:
-        yield Phrase("That rests on those signatures, and on the lists and ballots that the bureau keeps.")
+        yield Phrase("That rests on those signatures, and on the lists and ballots that the committee keeps.")
 
 
 def describe_paper_notes(manifest: Manifest, acts: Sequence[PaperAct]) -> Iterator[Phrase]:

@@ -123,12 +123,12 @@ class Report:
         steps: The steps performed, in the order of the specification.
         remarks: Things the reader should know that are not failures.
         left_alone: Leftovers in the folder, which the verdict does not cover (ANS-3).
-        cancelled: The bureau's reason if it has cancelled the vote, else "". Such a record is verified up to "end",
+        cancelled: The committee's reason if it has cancelled the vote, else "". Such a record is verified up to "end",
             but has no result.
         abandoned: The organiser's reason if they have declared the vote abandoned and it is still unfinished, else "".
-        paper_ballots: How many paper ballots the bureau has declared; None without a paper count. No record can prove
-            them, so show `paper` with any verdict.
-        paper: Sentences on what is proved and what rests on signatures, with the bureau's notes and corrections.
+        paper_ballots: How many paper ballots the committee has declared; None without a paper count. No record can
+            prove them, so show `paper` with any verdict.
+        paper: Sentences on what is proved and what rests on signatures, with the committee's notes and corrections.
         minutes: The digest that trustees signed for the adopted minutes, in hexadecimal, to compare with the one that
             they announce; "" unless the record is verified to its end, with a result.
     """

@@ -57,13 +57,13 @@ def add_notes(report: Report, state: AuditState) -> None:
         report.note("The vote was opened or closed before the sealed time (mode TEST).")
     acts = (election.seal, opening, closing, state.minutes, election.cancellation)
     if any(act is not None and not act.signatures for act in acts):
-        report.note("Acts of this test election are not signed by the bureau (mode TEST).")
+        report.note("Acts of this test election are not signed by the committee (mode TEST).")
     if closing is not None and closing.time > election.timetable.grace_ends:
         report.note("The vote was closed after the grace period; no ballot was accepted after it ended.")
     if manifest.issuer is not None:
         report.note(
             "Voters sign their attendance with a voting code. These signatures are not in the record: only the "
-            "bureau can check them, with the attendance list and the issuer's files."
+            "committee can check them, with the attendance list and the issuer's files."
         )
     if manifest.checking_minutes:
         report.note(

@@ -199,7 +199,7 @@ async def find_code(service: CurrentService, code: CodeText) -> schemas.CodeAnsw
 
 @public_router.get("/turnout", responses=schemas.error_responses(401, 403))
 async def turnout(service: CurrentService, request: Request) -> schemas.TurnoutAnswer:
-    """Return the turnout: to the bureau, and to everybody once the vote is closed."""
+    """Return the turnout: to the committee, and to everybody once the vote is closed."""
     if not await service.is_public(record=False):
         await service.verify_bureau(request)
     manifest = (await service.election()).manifest

@@ -82,8 +82,8 @@ def create_app(
             function is called in a worker thread.
         host: The host name, with a port and a path if needed, as in `club.example.org/votes/agm`. A receipt's `url`
             leads to `/r` below it, where you serve a page that checks references.
-        bureau: Given the request, returns the bureau member's id, or raises `BureauOnly`. Without it, nobody can read
-            the bureau's data until the vote is closed.
+        bureau: Given the request, returns the committee member's id, or raises `BureauOnly`. Without it, nobody can
+            read the committee's data until the vote is closed.
         record: The record to serve, in any storage; by default it is not served.
         sequencer: Publish in the background. This uses the application's lifespan, which does not run when it is
             mounted; in that case use `publishing` in the parent's lifespan.

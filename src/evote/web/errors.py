@@ -97,11 +97,11 @@ class AnotherVoter(RequestRefused):
 
 
 class BureauOnly(RequestRefused):
-    """The requested resource is restricted to the election's bureau; raised by the application's `bureau` hook."""
+    """The requested resource is restricted to the election committee; raised by the application's `bureau` hook."""
 
     status = HTTPStatus.FORBIDDEN
     rule = "WEB-5"
-    sentence = "This is for the bureau alone until the vote is closed."
+    sentence = "This is for the committee alone until the vote is closed."
 
 
 class Unavailable(RequestRefused):

@@ -276,7 +276,7 @@ _REFUSALS: Final[Mapping[int, tuple[str, str, str, str]]] = {
     400: ("The request is not understood.", "EncodingError", "ENC-5", "SlotQuestion: contest: missing."),
     401: _refusal(NotSignedIn, "Nobody is signed in."),
     403: (
-        "Not for this voter (NotEligible), not now (NotOpen), or for the bureau alone (BureauOnly).",
+        "Not for this voter (NotEligible), not now (NotOpen), or for the committee alone (BureauOnly).",
         "NotOpen",
         "BOX-8",
         "The vote is not open yet.",

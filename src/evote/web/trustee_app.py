@@ -294,7 +294,7 @@ async def get_file(name: str, service: Service, seat: Caller) -> Response:
 
 @trustee_router.post("/v1/attendance")
 async def export_attendance(service: Service, seat: Caller) -> Response:
-    """The bureau's list, in an election with voting codes. It is a POST because the export is logged."""
+    """The committee's list, in an election with voting codes. It is a POST because the export is logged."""
     return Response(await service.call(seat.export_attendance), media_type="text/csv; charset=utf-8")
 
 
@@ -309,7 +309,7 @@ async def put_inbox_file(path: str, request: Request, service: Service, seat: Ca
 
 @trustee_router.put("/v1/key")
 async def put_key(request: Request, service: Service, seat: Caller) -> Response:
-    """Bring the public files of a key that was made on the bureau's laptop."""
+    """Bring the public files of a key that was made on the committee's laptop."""
     texts = await _read_texts(request, _MAX_KEY_BYTES)
     try:
         files = {name: decode_base64url(text) for name, text in texts.items()}

@@ -24,6 +24,6 @@ def show_announcement(directory: Path, workers: int | None = None) -> None:
     if announcement.lacking:
         tell("This record lacks something that was signed on this machine. Tell the other trustees too.")
     tell(
-        "Each trustee sends this to the electors, on the bureau's own channel and not through the voting site:"
+        "Each trustee sends this to the electors, on the committee's own channel and not through the voting site:"
     )
     tell_each(announcement.text.splitlines())

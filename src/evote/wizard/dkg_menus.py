@@ -59,7 +59,7 @@ def host_dkg(directory: Path, draft: Draft, actor: str) -> None:
             accepts_unreviewed=True,  # asked below, before anybody sees the invitation
         )
         dkg_steps.show_trust_assumptions(invitation)
-        if not confirm("Does the bureau accept this, and the unreviewed protocol?"):
+        if not confirm("Does the committee accept this, and the unreviewed protocol?"):
             raise GoBack
         if by_usb_drive:
             dkg_steps.host_by_usb_drive(

@@ -200,7 +200,7 @@ def verify_invitation_matches(draft: Draft, invitation: Invitation) -> None:
     expected = (draft.mode, draft.parameters, draft.policy)
     if (invitation.mode, invitation.parameters, invitation.policy) != expected:
         raise ParameterError(
-            "This circle is for another bureau or election than this folder's; ask for a new copy.",
+            "This circle is for another committee or election than this folder's; ask for a new copy.",
             check="KEY-8",
         )
 

@@ -62,12 +62,12 @@ CHECK_RECEIPTS: Final = Phrase("Check receipts: yours, and any you were given")
 SAVE_LIST: Final = Phrase("Save the list of tracking codes, to send it to electors")
 _OPEN: Final = Phrase("The deadline has passed: open the list as electors received it")
 _CHECK: Final = Phrase("Check with the issuer's folder")
-_DECIDE: Final = Phrase("The bureau has decided to go on regardless: enter its decision")
+_DECIDE: Final = Phrase("The committee has decided to go on regardless: enter its decision")
 
 
 def ask_list_file() -> Path:
     """Ask for the bureau's list, which a trustee's copy lacks because it is secret."""
-    path = current_ui().ask_path(Phrase("The bureau's list attendance.csv, or its folder:"), "exchange")
+    path = current_ui().ask_path(Phrase("The committee's list attendance.csv, or its folder:"), "exchange")
     return path / "attendance.csv" if is_folder(path) else path
 
 
@@ -143,7 +143,9 @@ class DutyDialogue:
             return task
         report = checked.credentials
         needs_review = report and (report.to_ask or report.replaced or report.by_proxy)
-        if needs_review and not confirm("Has the bureau reviewed these findings, and does it accept them?"):
+        if needs_review and not confirm(
+            "Has the committee reviewed these findings, and does it accept them?"
+        ):
             return task
         return checked
 
@@ -185,7 +187,9 @@ def verify_statements_made(task: Task, out: Path | None = None) -> None:
         if facts_of(task).place == "server":
             tell("Next, send it to the server: evote sync {directory}", directory=folder_of(task))
         elif facts_of(task).place == "exported":
-            tell("Take {folder} back to the bureau, and ask for a new copy.", folder=out or folder_of(task))
+            tell(
+                "Take {folder} back to the committee, and ask for a new copy.", folder=out or folder_of(task)
+            )
         verify_settled(task)
 
 
@@ -265,16 +269,19 @@ def _decide_on_missing_ballots(task: Task) -> Task:
         tell(warning)
     tell(
         "A server that removes ballots can learn from the result how the remaining voters voted. Nothing is decrypted "
-        "here unless the bureau accepts that risk, and the minutes say so."
+        "here unless the committee accepts that risk, and the minutes say so."
     )
-    entries = [Phrase("Do not decrypt: quit now"), Phrase("The bureau accepts the risk: enter its decision")]
+    entries = [
+        Phrase("Do not decrypt: quit now"),
+        Phrase("The committee accepts the risk: enter its decision"),
+    ]
     if choose("What now?", entries) == 0:
         raise QuitSession
     return _ask_decision(task, "missing-ballots")
 
 
 def _ask_decision(task: Task, need: Literal["missing-ballots", "voting-codes"]) -> Task:
-    text = ask("The bureau's decision and its reason (published; name no voter):")
+    text = ask("The committee's decision and its reason (published; name no voter):")
     return show_news(task, task.with_decision(text, need, language=current_ui().language))
 
 
@@ -291,8 +298,8 @@ def explain_difference(task: Task) -> Task:
 def show_box_fingerprint(task: Task) -> None:
     """Show the ballot box's fingerprint, and say to whom it must be sent."""
     tell(
-        "Send this fingerprint of the ballot box to all the other trustees, absent ones included. Use the bureau's own "
-        "channel, such as the call's chat, and not the voting site:"
+        "Send this fingerprint of the ballot box to all the other trustees, absent ones included. Use the "
+        "committee's own channel, such as the call's chat, and not the voting site:"
     )
     tell_each([task.fingerprint])
     tell("You will never be asked to count a different box. If you are, refuse.")

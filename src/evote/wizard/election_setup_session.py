@@ -64,7 +64,7 @@ from evote.wizard.ui import WizardUI, current_ui, using_ui
 
 
 def run_ceremony(office: Office, ui: WizardUI) -> None:
-    """Guide the bureau through setting up an election, from its draft manifest to the open vote.
+    """Guide the committee through setting up an election, from its draft manifest to the open vote.
 
     The steps are the roll, the order of the lists, the key, a test decryption, the sealing and the opening.
 
@@ -76,7 +76,7 @@ def run_ceremony(office: Office, ui: WizardUI) -> None:
         ui: Shows the steps and asks the questions.
 
     Raises:
-        QuitSession: The bureau stopped early; call again to continue.
+        QuitSession: The committee stopped early; call again to continue.
     """
     if RecordFolder(office.record).is_cancelled():
         verify_not_cancelled(office.election)
@@ -132,7 +132,7 @@ class CeremonySession:
                 if offer_regimes(self.office):
                     return  # the draft is shown again, with its rules
                 tell_in_terminal(
-                    "To correct the lists, the bureau or the hours, run evote setup {directory} with --candidates, "
+                    "To correct the lists, the committee or the hours, run evote setup {directory} with --candidates, "
                     "--bureau, --opens or --closes. Anything else can be corrected in {path} with a text editor.",
                     directory=self.office.folder,
                     path=self.office.folder / DRAFT_FILE,
@@ -143,7 +143,7 @@ class CeremonySession:
         return GuidedStep(
             title=Phrase("The election as it is set up"),
             description=Phrase(
-                "Everybody reads what will be sealed: contests, lists, times, bureau and quorum. Correct "
+                "Everybody reads what will be sealed: contests, lists, times, committee and quorum. Correct "
                 "any mistake now; later it will take a new ceremony."
             ),
             done=done,
@@ -210,7 +210,7 @@ class CeremonySession:
                 return
             change = describe_trustee_change(keys, draft)
             tell("{change} Every trustee needs a share of a new key.", change=change)
-            restored = Phrase("That was a mistake, and the bureau is as before: check again")
+            restored = Phrase("That was a mistake, and the committee is as before: check again")
             anew = partial(self._deal_anew, draft, keys)
             offer("What now?", [(Phrase("Deal a new key"), anew), (restored, lambda: None), QUIT_ENTRY])
 
@@ -338,7 +338,7 @@ _ABSENT = Phrase(
 )
 _ABSENT_ON_A_PAGE = Phrase(
     "Every share must take part in the drill. The substitute can act for an absent trustee, or you can take them the "
-    "files on a USB stick. Otherwise, pause the session and change the bureau: a new key is then offered."
+    "files on a USB stick. Otherwise, pause the session and change the committee: a new key is then offered."
 )
 _HELP_DRILL = Phrase(
     "Is the USB stick plugged in, and is it this trustee's own? Type the code exactly as it was chosen: check Caps "

@@ -45,7 +45,7 @@ from evote.wizard.signing import (
 from evote.wizard.ui import GoBack, current_ui
 
 DESTRUCTION_DESCRIPTION: Final = Phrase(
-    "The result can be verified without the key. Each trustee destroys their share in front of the bureau "
+    "The result can be verified without the key. Each trustee destroys their share in front of the committee "
     "and signs a statement for the record. Any share not destroyed is kept under seal by its trustee."
 )
 _DESTROYS_NEXT: Final = Phrase("Next to destroy their share: {who}.")
@@ -198,7 +198,7 @@ class ResultSteps:
             title=Phrase("The minutes are signed"),
             description=Phrase(
                 "The minutes of every contest hold the figures, the seats with every average, incidents, and the "
-                "trustees. The bureau enters its observations and the complaints that it received, and signs."
+                "trustees. The committee enters its observations and the complaints that it received, and signs."
             ),
             missing=missing or "",
             done=ended or (waits and not missing and (self.signed or not self._unsigned())),

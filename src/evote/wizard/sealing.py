@@ -84,10 +84,10 @@ class SealingSteps:
             show_check_list(items)
             if not all(item.right for item in items):
                 tell("Some checks failed; the election is not sealed.")
-            elif confirm("Does the bureau agree to seal this?"):
+            elif confirm("Does the committee agree to seal this?"):
                 self.listed = True
                 return
-            tell_in_terminal("The lists, the bureau and the hours are corrected with evote setup.")
+            tell_in_terminal("The lists, the committee and the hours are corrected with evote setup.")
             again = Phrase("Something was corrected: check again")
             offer("What now?", [(again, lambda: None), *self.changes(draft), QUIT_ENTRY])
 
@@ -147,7 +147,7 @@ class SealingSteps:
         return GuidedStep(
             title=Phrase("The opening of the vote"),
             description=Phrase(
-                "The box and the attendance list are empty; the bureau signs to confirm it. Voters can then "
+                "The box and the attendance list are empty; the committee signs to confirm it. Voters can then "
                 "vote until {time}.",
                 time=hour_in_words(draft.timetable.closes),
             ),

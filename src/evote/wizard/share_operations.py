@@ -35,7 +35,7 @@ def verify_duty(directory: Path, name: str, share_file: Path | None, workers: in
 def read_out_act(directory: Path, name: str, workers: int | None) -> Task:
     """Verify and show an act that the bureau signs at this machine."""
     task = verify_duty(directory, name, None, workers)
-    show_lines([Phrase("This is what the bureau signs:"), *task.lines])
+    show_lines([Phrase("This is what the committee signs:"), *task.lines])
     return task
 
 
@@ -68,7 +68,7 @@ def destroy_share(
     with progress_bar("Verifying the record first") as progress:
         path = trustee.destroy(by_hand=by_hand, workers=workers, progress=progress, abandoned=abandoned)
     if by_hand:
-        tell("Destroy the medium now, in front of the bureau: the statement says that it is destroyed.")
+        tell("Destroy the medium now, in front of the committee: the statement says that it is destroyed.")
     else:
         tell("The share of {name} has been overwritten and removed.", name=trustee.person.name)
     tell_in_terminal(

@@ -53,7 +53,7 @@ from evote.wizard.ui import WizardUI, current_ui, using_ui
 
 
 def run_tally(office: Office, ui: WizardUI) -> None:
-    """Guide the bureau from the closing to the verified record: decryption, result, minutes and the end of the log.
+    """Guide the committee from the closing to the verified record: decryption, result, minutes and the end of the log.
 
     It resumes at the first unfinished step. A step that fails is reported through `ui`, with an offer to try again.
 
@@ -62,7 +62,7 @@ def run_tally(office: Office, ui: WizardUI) -> None:
         ui: Shows the steps and asks the questions.
 
     Raises:
-        QuitSession: The bureau stopped early; call again to continue.
+        QuitSession: The committee stopped early; call again to continue.
         StateError: The election is not sealed (ACT-1), or is cancelled (CAN-4).
     """
     verify_not_cancelled(office.election)
@@ -271,7 +271,7 @@ class TallySession:
 
     def _choose_this_machine(self) -> None:
         self.common = confirm(
-            "A common machine could record what is typed into it. Does the bureau want everyone to use this one?"
+            "A common machine could record what is typed into it. Does the committee want everyone to use this one?"
         )
 
     def _decrypt_with_retry(self, trustee: TrusteeRecord, given: Sequence[str]) -> bool:

@@ -63,7 +63,7 @@ ShareAction = Callable[[Trustee], None]
 def run_trustee_session(directory: Path, ui: WizardUI) -> None:
     """Guide one trustee, on their own machine, through whichever of their tasks are due.
 
-    These are the test decryption, signing the bureau's acts, decrypting the totals, and destroying their key share.
+    These are the test decryption, signing the committee's acts, decrypting the totals, and destroying their key share.
 
     Everything is verified and shown before the activation code is asked for.
 
@@ -123,7 +123,7 @@ def _run_session(directory: Path) -> None:
         serve if sealed or by_a_dealer or ActsFolder(directory).has(SEAL) else choose_a_task,
         help_text=HELP_SHARES,
     )
-    tell("You have finished. Take the bureau's files back to it, and keep your share with you.")
+    tell("You have finished. Take the committee's files back to it, and keep your share with you.")
 
 
 def _perform_duties(directory: Path, path: Path, file: KeyShareFile) -> None:
@@ -169,7 +169,7 @@ def _ask_share_file(directory: Path, known: Path | None) -> Path:
             right.append(share_path)
     if is_folder(path) and not right:
         raise StateError(
-            "{folder} holds no share of this election. Plug in your own stick, not the bureau's.",
+            "{folder} holds no share of this election. Plug in your own stick, not the committee's.",
             folder=printable(path),
             check="KEY-8",
         )
@@ -196,7 +196,7 @@ def _prepare_duty(directory: Path, share_file: Path, keys: KeyRecord, duty: Duty
     show_lines(task.lines)
     if task.closing and not is_copy_from_server(directory):
         show_fingerprint(
-            "Closing root", task.closing.root, "It must be the one that the bureau has read aloud."
+            "Closing root", task.closing.root, "It must be the one that the committee has read aloud."
         )
     task = DutyDialogue().settle(task)
     if task.closing and facts_of(task).trustee in posted_trustees(directory, task.closing):

@@ -29,13 +29,13 @@ class GoBack(Exception):
 
 
 class RemarksDraft(Protocol):
-    """The bureau's observations for the minutes, kept in the election folder while they are typed."""
+    """The committee's observations for the minutes, kept in the election folder while they are typed."""
 
     def load_draft(self) -> str:
-        """Return the bureau's observations typed so far, including those of an interrupted session."""
+        """Return the committee's observations typed so far, including those of an interrupted session."""
 
     def save_draft(self, text: str) -> None:
-        """Save this text as the bureau's draft observations for the minutes, replacing the previous draft."""
+        """Save this text as the committee's draft observations for the minutes, replacing the previous draft."""
 
 
 class WizardUI(ABC):
@@ -155,7 +155,7 @@ class WizardUI(ABC):
 
     @abstractmethod
     def ask_remarks(self, remarks: RemarksDraft) -> str:
-        """Let the bureau edit its observations for the minutes, saving the draft text as it is typed.
+        """Let the committee edit its observations for the minutes, saving the draft text as it is typed.
 
         Return the final text, as `evote.office.publishable_remarks` returns it.
         """

@@ -44,7 +44,7 @@ def eventful() -> RecordContents:
 def test_server_held_minutes_name_no_bureau(eventful: RecordContents, language: str) -> None:
     for reading in (eventful, replace(eventful, act=None, destroyed=())):
         text = words(minutes_printout(reading), language)
-        assert not re.findall("(?i)bureau|technici|aloud|haute voix|trustees|détenteurs", text)
+        assert not re.findall("(?i)bureau|committee|technici|aloud|haute voix|trustees|détenteurs", text)
 
 
 @pytest.mark.parametrize(

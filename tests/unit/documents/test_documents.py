@@ -103,7 +103,7 @@ def test_minutes_contain_required_figures_and_elected_names(reading) -> None:
         "2,290/2\u00a0=\u00a01,145.00", "3,608/7,289", "7,289 + 523 = 7,812", "drawing of lots", "most votes",
         "Order drawn: list 3, list 2", "1 seat remains vacant.", "New times", "Sealed again", "Paul Garnier",
         "Fédération santé 2", "3,608/5", "1,804 | ", "by the largest remainder", "9:00 – 10:00", "24 November",
-        "Anne Lefèvre, présidente, a tiré", "medium destroyed by hand", "the bureau's common machine",
+        "Anne Lefèvre, présidente, a tiré", "medium destroyed by hand", "the committee's common machine",
     ):  # fmt: skip
         assert words in said
     for one in reading.contests:

@@ -36,7 +36,7 @@ def assert_cancelled(hosted: HostedElection) -> None:
     status, report = hosted.exchange.status(), hosted.office.verify()
     assert (status.stage, status.alerts, status.awaited, status.act) == ("cancelled", (), (), "")
     assert (status.can_cancel, status.can_abandon, status.can_close_early) == (False, False, False)
-    assert str(report).startswith("VERIFIED\nCancelled by the bureau: no result.")
+    assert str(report).startswith("VERIFIED\nCancelled by the committee: no result.")
     assert report.cancelled == "A list was left out."
     assert hosted.at(CLOSES + 7200) == []
     assert (hosted.office.stage().value, hosted.office.agenda().step) == ("cancelled", "verify")
@@ -151,7 +151,10 @@ def test_cancellation_stops_the_box_and_lets_everything_be_put_away(
     with BallotBox.open(hosted.folder, clock=hosted.clock) as box:
         assert (box.phase, box.publish(), box.check_integrity().alerts) == (Phase.CANCELLED, 0, ())
         verdict = box.check_reference(receipt.reference)
-    assert (verdict.presence, verdict.presence_sentence) == ("unknown", "Cancelled by the bureau: no result.")
+    assert (verdict.presence, verdict.presence_sentence) == (
+        "unknown",
+        "Cancelled by the committee: no result.",
+    )
     for step in (hosted.office.close_vote, lambda: hosted.office.suspend(reason="Why not.")):
         with refused(NotOpen, "CAN-4"):
             step()
@@ -246,7 +249,7 @@ def test_trustees_who_dispute_a_cancellation_count_outside_the_record(tmp_path: 
         chloe.perform(task.with_fingerprints([]).with_dispute())
     for file in map(hosted.share_file, ("chloe", "david")):
         task = prepare_duty(hosted.folder, "decrypt", file)
-        assert "The bureau has cancelled this vote" in task.summary()
+        assert "The committee has cancelled this vote" in task.summary()
         Trustee.open(hosted.folder, file, CODE).perform(task.with_dispute())
     outcome = hosted.office.count()
     assert (outcome.folder.name, outcome.unlogged.check, list(outcome.seats)) == (

@@ -105,7 +105,7 @@ def test_falsified_list_or_record_is_refused(paper_at):
         with pytest.raises(VerificationError) as refusal:
             prepare([*first, *rest])
         assert refusal.value.check == check
-    with pytest.raises(CouldNotCheck, match="lacks the bureau's list"):
+    with pytest.raises(CouldNotCheck, match="lacks the committee's list"):
         prepare_paper_sheets(copy, clock=hosted.clock)
     altered = copy_of(hosted, lambda name, data: data[:-9] + b"0" * 9 if "ballots/" in name else data)
     with pytest.raises(REFUSALS):

@@ -16,7 +16,7 @@ const MEANINGS = {
   // Verdicts: `Refused`. `subject` is a person's name where the meaning has "somebody".
   invalid: "The data breaks the rule.",
   "invalid-invitation": "The invitation is invalid.",
-  "no-consent": "The bureau has not accepted the unreviewed protocol.",
+  "no-consent": "The committee has not accepted the unreviewed protocol.",
   "absent-trustees": "The invitation has absent trustees, which needs the command line.",
   "not-invited": "The invitation has no seat for this person.",
   "seat-taken": "The server holds another message from this seat, for instance from another tab.",

@@ -69,7 +69,7 @@ class MarkCount:
 
 @dataclass(frozen=True, slots=True)
 class Attendee:
-    """A voter on the attendance list, which only the bureau may see. `minute` is in POSIX seconds."""
+    """A voter on the attendance list, which only the committee may see. `minute` is in POSIX seconds."""
 
     voter: str = field(repr=False)
     name: str = field(repr=False)

@@ -57,8 +57,8 @@ def trustee(
     """Guide a trustee through all that is due: making the key, signing, decrypting, remarks and the minutes.
 
     Run it whenever the organiser calls on you. It asks for your link, unless EVOTE_LINK has it. Other users of this
-    machine can see a LINK that is given as an argument. With the link of the bureau's laptop, it guides the whole
-    bureau at this machine.
+    machine can see a LINK that is given as an argument. With the link of the committee's laptop, it guides the whole
+    committee at this machine.
 
     Example: evote trustee
     """
@@ -93,7 +93,9 @@ def join_by_link(
     )
     with resumable_session(resume), connecting(link) as (election, state):
         if state.you.role == "station":
-            raise Refusal("This is the link of the bureau's laptop, not a trustee's own. Type: evote trustee")
+            raise Refusal(
+                "This is the link of the committee's laptop, not a trustee's own. Type: evote trustee"
+            )
         if state.meeting != "online":
             raise Refusal("No key meeting is open. To do what is due, type: evote trustee")
         files, code = TrusteeFiles.of(election, state, copy, shares), ""

@@ -80,7 +80,7 @@ share_arguments = combined(
 signed_option = click.option(
     "--signed",
     is_flag=True,
-    help="Ask for the bureau's signatures in TEST mode too; in REAL mode they are always needed.",
+    help="Ask for the committee's signatures in TEST mode too; in REAL mode they are always needed.",
 )
 
 

@@ -34,13 +34,13 @@ from evote.storage.files import read_bounded
 
 _KINDS: Final = {
     "evote/seal": Phrase("The seal: what was fixed before the vote. Its SHA-256 is the election id (ACT-1)."),
-    "evote/manifest": Phrase("The manifest: contests, lists, times, bureau and counting plan (MAN)."),
-    "evote/keys": Phrase("The public key, and how it is shared among the bureau (KEY)."),
+    "evote/manifest": Phrase("The manifest: contests, lists, times, committee and counting plan (MAN)."),
+    "evote/keys": Phrase("The public key, and how it is shared among the committee (KEY)."),
     "evote/drill": Phrase("The drill: the key was opened with every required quorum before the seal (DRL)."),
     "evote/open": Phrase("The act that opened the vote (ACT-2)."),
     "evote/close": Phrase("The act that closed the vote, with the attendance marks of each unit (ACT-3)."),
-    "evote/amend": Phrase("An amendment: something that the bureau changed after the seal (AMD)."),
-    "evote/paper": Phrase("The bureau's count of the paper ballots, which rests on its signatures (PAP)."),
+    "evote/amend": Phrase("An amendment: something that the committee changed after the seal (AMD)."),
+    "evote/paper": Phrase("The committee's count of the paper ballots, which rests on its signatures (PAP)."),
     "evote/ballot": Phrase("An encrypted ballot, with the proof that it holds one vote (BAL, SEL)."),
     "evote/sum": Phrase(
         "The product of all encrypted ballots of a group of units: their encrypted sum (SUM)."
@@ -49,7 +49,7 @@ _KINDS: Final = {
     "evote/result": Phrase("The opening of a sum, and the counts that it proves (OPN, RES)."),
     "evote/seats": Phrase("The seats of a contest, with every step of their allocation (SEA)."),
     "evote/minutes": Phrase("The minutes of a contest, as data (MIN-1)."),
-    "evote/minutes-act": Phrase("The act by which the bureau adopted the minutes (MIN-2)."),
+    "evote/minutes-act": Phrase("The act by which the committee adopted the minutes (MIN-2)."),
     "evote/drawing": Phrase("A drawing of lots, with what everybody needs to repeat it (LOT)."),
     "evote/share-destruction": Phrase("A trustee's statement that a key share was destroyed (KEY-12)."),
     "evote/event": Phrase("An operation on the system: who, when, why (EVT)."),

@@ -52,7 +52,9 @@ EVIDENCE_SENTENCES: Final[Mapping[str, Phrase]] = {
     "other-contests-mark": Phrase(
         "The server voted for an abstainer with their signature from another contest."
     ),
-    "hidden-mark": Phrase("The server voted for an abstainer, and left the mark out of the bureau's list."),
+    "hidden-mark": Phrase(
+        "The server voted for an abstainer, and left the mark out of the committee's list."
+    ),
     "invented-letter": Phrase(
         "The server voted for an abstainer with a replacement letter that the issuer never made."
     ),

@@ -9,7 +9,7 @@ from typing import Final
 from evote.phrases import Phrase
 
 SENTENCES: Final[Mapping[str, Phrase]] = {
-    "plain": Phrase("Two contests, three counting units, everything signed by the bureau."),
+    "plain": Phrase("Two contests, three counting units, everything signed by the committee."),
     "merged": Phrase("A small counting unit was merged, and a contest with too few ballots was not opened."),
     "weighted": Phrase("Votes count once, twice or five times."),
     "weights-sealed": Phrase(
@@ -22,7 +22,7 @@ SENTENCES: Final[Mapping[str, Phrase]] = {
     "tied": Phrase("Two lists were tied, and lots decided."),
     "long": Phrase("The log has more than 256 entries."),
     "amended": Phrase(
-        "The bureau postponed the closing, accepted other software and suspended a contest for a while."
+        "The committee postponed the closing, accepted other software and suspended a contest for a while."
     ),
     "questions": Phrase(
         "Ballots of every kind: strike-outs, names with a tie, a motion, grades and approvals."
@@ -49,14 +49,16 @@ SENTENCES: Final[Mapping[str, Phrase]] = {
         "A circle made the key, and the seal is of version 1, which does not bind its file."
     ),
     "letters": Phrase("Voters signed their attendance with voting codes."),
-    "shortened": Phrase("The bureau brought the closing forward, as the sealed rules allow."),
-    "cancelled": Phrase("The bureau cancelled the vote while it was open."),
-    "cancelled-closed": Phrase("The bureau cancelled a closed vote, which too few witnesses had cosigned."),
+    "shortened": Phrase("The committee brought the closing forward, as the sealed rules allow."),
+    "cancelled": Phrase("The committee cancelled the vote while it was open."),
+    "cancelled-closed": Phrase(
+        "The committee cancelled a closed vote, which too few witnesses had cosigned."
+    ),
     "abandoned-and-counted": Phrase(
         "The organiser declared the vote abandoned, and the trustees counted it."
     ),
     "paper": Phrase("Votes from a polling station and by post were added to the electronic ones."),
-    "paper-corrected": Phrase("The bureau corrected its paper count after the decryption."),
+    "paper-corrected": Phrase("The committee corrected its paper count after the decryption."),
     "nobody": Phrase("Nobody voted."),
     "under-way": Phrase("The vote is still open."),
     "stuffed": Phrase("The server put a ballot into the box that no voter cast."),
@@ -69,8 +71,10 @@ SENTENCES: Final[Mapping[str, Phrase]] = {
     "proxies-without-ballots": Phrase("The closing states more ballots by proxy than there are ballots."),
     "proxies-unstated": Phrase("The closing does not state how many ballots were cast by proxy."),
     "dropped-ballot": Phrase("The server left out a ballot that was cast."),
-    "replaced-ballot": Phrase("The server replaced a ballot after the bureau had signed the closing."),
-    "reordered-ballots": Phrase("The server reordered the ballots after the bureau had signed the closing."),
+    "replaced-ballot": Phrase("The server replaced a ballot after the committee had signed the closing."),
+    "reordered-ballots": Phrase(
+        "The server reordered the ballots after the committee had signed the closing."
+    ),
     "swapped-names": Phrase(
         "The names of two lists were swapped after the vote, and the election was resealed."
     ),
@@ -118,17 +122,17 @@ SENTENCES: Final[Mapping[str, Phrase]] = {
     "other-note": Phrase("The note to the reader says something else."),
     "dropped-event": Phrase("An operation was struck from the log of operations."),
     "changed-event": Phrase("An operation was ascribed to somebody else."),
-    "opened-alone": Phrase("The server opened the vote without the bureau."),
+    "opened-alone": Phrase("The server opened the vote without the committee."),
     "closed-without-a-quorum": Phrase("Two delegates signed the closing without president or secretary."),
     "signed-twice": Phrase("A delegate signed the closing twice, to count as two."),
     "unsigned-minutes": Phrase("Nobody signed the minutes."),
     "closed-early": Phrase("The vote was closed two hours early."),
     "other-hours": Phrase("Turnout is reported from an hour before the opening."),
     "extended-alone": Phrase("The server postponed the closing with the signature of the secretary alone."),
-    "withheld-amendment": Phrase("The bureau changed the hours, and the act is withheld."),
+    "withheld-amendment": Phrase("The committee changed the hours, and the act is withheld."),
     "late-amendment": Phrase("The closing was postponed after the vote had closed."),
     "withdrawn-act": Phrase(
-        "The bureau withdrew its closing, and the server used the signatures all the same."
+        "The committee withdrew its closing, and the server used the signatures all the same."
     ),
     "forged-destruction": Phrase("The server states in a trustee's name that their key share is destroyed."),
     "missing-cosignature": Phrase("One witness has cosigned the closing, and two must."),
@@ -179,7 +183,7 @@ SENTENCES: Final[Mapping[str, Phrase]] = {
     "crooked-lots": Phrase("The drawing of lots states an order that does not follow from its secrets."),
     "other-minutes": Phrase("The minutes state a wrong number of voters on the roll."),
     "endless-minutes": Phrase("The minutes are two hundred thousand opening brackets."),
-    "other-minutes-adopted": Phrase("The bureau signed minutes that differ from the published ones."),
+    "other-minutes-adopted": Phrase("The committee signed minutes that differ from the published ones."),
     "moved-lists": Phrase("The lists are not in the order that was drawn."),
     "small-factor": Phrase("The election key has a factor that everybody can find."),
     "no-blum-prime": Phrase("The election key is not made of two primes of the right kind."),
@@ -204,7 +208,7 @@ SENTENCES: Final[Mapping[str, Phrase]] = {
     ),
     "shortened-too-late": Phrase("The closing was brought forward to a time that had passed."),
     "shortened-grace": Phrase("The closing was brought forward, and the grace period was cut."),
-    "cancelled-alone": Phrase("The server cancelled a real election without the bureau."),
+    "cancelled-alone": Phrase("The server cancelled a real election without the committee."),
     "cancelled-after-a-share": Phrase("The vote was cancelled after decryption shares were published."),
     "counted-after-cancelling": Phrase("A cancelled vote was decrypted and counted in its record."),
     "ballot-after-cancelling": Phrase("A ballot was published after the cancellation."),
@@ -217,7 +221,7 @@ SENTENCES: Final[Mapping[str, Phrase]] = {
     "paper-before-closing": Phrase("The paper count was published before the closing."),
     "paper-after-a-sum": Phrase("The first paper count was published after an encrypted sum."),
     "paper-without-a-quorum": Phrase("Too few trustees signed the paper count."),
-    "paper-withdrawn": Phrase("The server published a paper count that the bureau had withdrawn."),
+    "paper-withdrawn": Phrase("The server published a paper count that the committee had withdrawn."),
     "paper-other-election": Phrase("The paper count is that of another election."),
     "paper-other-closing": Phrase("The paper count names another closing."),
     "paper-too-soon": Phrase("The paper count is dated before the end of paper voting."),
@@ -240,6 +244,6 @@ SENTENCES: Final[Mapping[str, Phrase]] = {
     "paper-and-weights": Phrase("Paper votes are allowed, though votes are weighted."),
     "paper-and-ranking": Phrase("Paper votes are allowed in a ranking."),
     "unfinished": Phrase("The record has no end, so that something could still be added."),
-    "another-election": Phrase("A valid record, but not of the election that the bureau announced."),
+    "another-election": Phrase("A valid record, but not of the election that the committee announced."),
 }
 """Name of a record -> what it shows."""

@@ -102,7 +102,7 @@ def combine_subshares(
     if public not in invitation.absent or keys.trustee(trustee)[1].key != public.signing_key:
         raise StateError(
             "The circle did not send this share to these keys. If they are yours, somebody else may have the share: "
-            "tell the bureau, which must make a new key.",
+            "tell the committee, which must make a new key.",
             check="DKG-6",
         )
     position, v = keys.trustee(trustee)[0], verification_base(keys.public_key, keys.clearing)

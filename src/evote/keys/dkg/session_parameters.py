@@ -87,7 +87,7 @@ class Invitation(Document):
         participants: Three to nine people, indexed from 1.
         absent: The keys of the trustees who do not take part.
         batch: The number of candidate moduli in one round.
-        accepts_unreviewed: Whether the bureau accepts that no outside cryptographer has reviewed the protocol.
+        accepts_unreviewed: Whether the committee accepts that no outside cryptographer has reviewed the protocol.
     """
 
     type: Literal["evote/circle-invitation"] = "evote/circle-invitation"
@@ -123,7 +123,7 @@ class Invitation(Document):
             observers: The names of people who take part without getting a key share.
             first: The id of the trustee who is participant 1, and counts twice among an even number.
             by_usb_drive: Make one batch nearly always enough, because rounds by USB drive are slow.
-            accepts_unreviewed: The bureau's consent, which a real election needs.
+            accepts_unreviewed: The committee's consent, which a real election needs.
 
         Raises:
             ParameterError: Not three to nine participants, `first` is not one of them, or `verify` fails.
@@ -165,7 +165,7 @@ class Invitation(Document):
         Each trustee must be listed exactly once, as a participant or as absent, and the keys and sizes must be allowed.
 
         Raises:
-            ParameterError: It is invalid (DKG-1), or a real election lacks the bureau's consent (DKG-9).
+            ParameterError: It is invalid (DKG-1), or a real election lacks the committee's consent (DKG-9).
 
         Spec: DKG-1
         """
@@ -193,8 +193,8 @@ class Invitation(Document):
             raise ParameterError("The invitation's batch or parameter set is not allowed.", check="DKG-1")
         if self.mode == "REAL" and not self.accepts_unreviewed:
             raise ParameterError(
-                "No outside cryptographer has reviewed this protocol yet. For a real election the bureau must accept "
-                "that, with --accept-unreviewed.",
+                "No outside cryptographer has reviewed this protocol yet. For a real election the committee must "
+                "accept that, with --accept-unreviewed.",
                 check="DKG-9",
             )
 
@@ -237,7 +237,8 @@ class Invitation(Document):
     def unsafe_coalitions(self) -> list[tuple[int, ...]]:
         """Return the minimal sets of participants who could learn the private key by colluding, yet are no quorum.
 
-        Key generation tolerates a weighted minority whatever the key policy is, so the bureau must be shown these sets.
+        Key generation tolerates a weighted minority whatever the key policy is, so the committee must be shown these
+        sets.
         """
         structure = self.access_structure
         indices = structure.participants

@@ -121,7 +121,7 @@ _LOCAL_ITEMS: Final = (
     PurgeItem(_CERTIFICATES, Phrase("this user's verification certificates, with ballot digests")),
 )
 _OPERATOR: Final = Phrase("whoever runs the servers")
-_BUREAU: Final = Phrase("the bureau")
+_BUREAU: Final = Phrase("the committee")
 _EXTERNAL_ITEMS: Final = (
     PurgeItem(
         "share-media",

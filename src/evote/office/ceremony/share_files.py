@@ -102,7 +102,7 @@ def verify_can_destroy(path: Location) -> None:
             raise _write_error(path, error) from None
         raise WrongFile(
             "{path} cannot be overwritten ({reason}). Insert a writable medium, or destroy this one by hand "
-            "in front of the bureau and declare it with --by-hand.",
+            "in front of the committee and declare it with --by-hand.",
             reason=reason_of(error),
             path=printable(path),
             check="KEY-12",

@@ -38,7 +38,7 @@ def machine_in_use(directory: Location, mode: str, *, common: bool) -> Machine:
     if at_office and mode == "REAL" and not common:
         raise StateError(
             "This is the office's machine. Each trustee decrypts on their own machine, with what evote export wrote; "
-            "if the bureau decides that everyone uses this one, add --common-machine: the minutes will record this.",
+            "if the committee decides that everyone uses this one, add --common-machine: the minutes will record this.",
             check="SHR-7",
         )
     return "common" if common or at_office else "own"

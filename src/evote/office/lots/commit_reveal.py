@@ -227,7 +227,7 @@ class DrawingTable:
             return missing
 
     def draw_by_hand(self, order: Sequence[str], witnesses: Sequence[str], remark: str) -> Drawing:
-        """Record lots that the bureau drew physically, along with any cancelled commit-reveal attempts.
+        """Record lots that the committee drew physically, along with any cancelled commit-reveal attempts.
 
         Raises:
             StateError: A different drawing exists, or commitments are announced (LOT-6).
@@ -295,7 +295,7 @@ class DrawingTable:
             announced.get(local.name) != local.commitment for local in local_commitments
         ):
             raise StateError(
-                "The commitment announced is not the one made here; do not reveal, and tell the bureau.",
+                "The commitment announced is not the one made here; do not reveal, and tell the committee.",
                 check="LOT-6",
             )
         self._files.announce(step)

@@ -49,7 +49,7 @@ class Exchange:
     """Runs an election on a server, from the key meeting to the end of the log, with trustees who are elsewhere.
 
     The organiser prepares the draft, proposes amendments and draws lots through `Office`, and decides here when the key
-    is made and the draft sealed. Trustees post through their `Seat`, and `advance` does the rest. The bureau signs
+    is made and the draft sealed. Trustees post through their `Seat`, and `advance` does the rest. The committee signs
     every act, in both modes. Everything is kept in the folder, so several threads and processes may serve it.
 
     Args:

@@ -162,7 +162,7 @@ class Seat:
         return shared_files.open_file(self._directory, name)
 
     def export_attendance(self) -> bytes:
-        """Return the bureau's secret list (ATT-7) of an election with voting codes, for ELG-5 or ELG-11.
+        """Return the committee's secret list (ATT-7) of an election with voting codes, for ELG-5 or ELG-11.
 
         It is given between the sealing and the opening, and after the closing. Each is logged once.
         With paper voting, it is given for the sheets once the closing is proposed, which makes that final (PAP-2).
@@ -283,7 +283,7 @@ class Seat:
     def post_remarks(self, text: str) -> None:
         """Replace this participant's remarks for the minutes, which are then proposed again and must be signed again.
 
-        A trustee's are published under their name; the station's are the bureau's.
+        A trustee's are published under their name; the station's are the committee's.
         """
         self._require_role("trustee", "station")
         _verify_not_cancelled(self._snapshot())

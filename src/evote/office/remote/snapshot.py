@@ -26,7 +26,7 @@ class Participant:
     Attributes:
         id: A trustee's id in the key policy, `observer-1` and so on, or `Exchange.STATION`.
         name: As in the key policy; empty for the station.
-        role: An `observer` takes part in making the key, and gets no share; the `station` is the bureau's laptop.
+        role: An `observer` takes part in making the key, and gets no share; the `station` is the committee's laptop.
         chair: Whether this is the policy's first trustee, who restarts the key generation and ends the log.
         has_token: Whether they have a valid token.
     """

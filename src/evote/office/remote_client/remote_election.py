@@ -120,7 +120,7 @@ class RemoteElection:
         self._api.request("POST", "end", b"")
 
     def fetch_attendance(self) -> bytes:
-        """Return the bureau's list (ATT-7), secret and unverified, to check the voting codes; the server logs this."""
+        """Return the committee's list (ATT-7), secret and unverified, to check voting codes; the server logs this."""
         data = self._api.request("POST", "attendance", b"", limit=MAX_LIST_BYTES)
         if len(data) > MAX_LIST_BYTES:
             raise unusable_answer("attendance")

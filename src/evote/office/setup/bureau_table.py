@@ -48,7 +48,7 @@ def read_bureau(table: Table) -> list[tuple[str, Role]]:
     Raises:
         ParameterError: There are bad lines, which the message names (MAN-7).
     """
-    faults = Faults("The bureau was not read: {reason}.", "MAN-7", "bureau")
+    faults = Faults("The committee's table was not read: {reason}.", "MAN-7", "bureau")
     people = PeopleReader(
         table_reader(table, MAX_BUREAU_BYTES), _COLUMNS, faults, MAX_BUREAU_BYTES, doubles=False
     )
@@ -77,6 +77,6 @@ def _role_in(cell: str) -> Role:
     if found and words.isdisjoint(_DEPUTY) and (found[0] == "substitute" or len(found) == 1):
         return found[0]
     raise BadLine(
-        "{cell!r} is no role in the bureau; write president, secretary, delegate or substitute",
+        "{cell!r} is no role on the committee; write president, secretary, delegate or substitute",
         cell=cell[:100],
     )

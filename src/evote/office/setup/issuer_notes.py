@@ -168,7 +168,7 @@ def _place_fault(rights: Mapping[str, Entitlement]) -> Phrase | None:
     if not rights:
         return Phrase("they are not on the roll")
     if all(right.state == Attendance.VOTED for right in rights.values()):
-        return Phrase("a vote is already recorded at their place; tell them, and the bureau")
+        return Phrase("a vote is already recorded at their place; tell them, and the committee")
     return None
 
 

@@ -143,7 +143,7 @@ class PreparedRoll:
         )
 
     def to_csv(self) -> bytes:
-        """Return the roll as a plain table, which needs no rules or choices, for the bureau's check (ATT-10)."""
+        """Return the roll as a plain table, which needs no rules or choices, for the committee's check (ATT-10)."""
         rows = (
             (
                 voter.id,

@@ -385,7 +385,7 @@ def _doubtful_lines(set_up: SetUp) -> Iterator[Phrase]:
 def _invented_trustees(set_up: SetUp) -> Iterator[Phrase]:
     if set_up.draft.mode == "REAL" and (names := invented_trustees(set_up.draft.policy)):
         yield Phrase(
-            "The bureau still has the template’s invented names: {names}. They would be sealed, and printed in the "
+            "The committee still has the template’s invented names: {names}. They would be sealed, and printed in the "
             "minutes. Enter the real members",
             names=", ".join(names),
         )

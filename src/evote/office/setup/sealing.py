@@ -182,7 +182,7 @@ def seal_election(
         reason: Why an election is being resealed; published in the new seal.
         places: Overrides the store locations set in the folder.
         actor: Who seals it; published in the log of operations.
-        signed: Require the bureau's signatures in TEST mode too.
+        signed: Require the committee's signatures in TEST mode too.
         clock: Dates the operation; a real election must close later.
 
     Returns:

@@ -406,7 +406,7 @@ def double_seat_warnings(
             )
         for name in (name for name in lawful if name not in proclaimed):
             yield Phrase(
-                "{name} is next on that list and takes the seat in {contest}; the bureau must proclaim this.",
+                "{name} is next on that list and takes the seat in {contest}; the committee must proclaim this.",
                 name=name,
                 contest=contest.title,
             )
@@ -414,7 +414,7 @@ def double_seat_warnings(
         if pairs.get(contests[1]) != contests[0]:
             yield Phrase(
                 "{name} was proclaimed in both {first} and {second}. If they can hold only one of these seats, the "
-                "bureau must settle the other.",
+                "committee must settle the other.",
                 name=name,
                 first=sealed.contest(contests[0]).title,
                 second=sealed.contest(contests[1]).title,

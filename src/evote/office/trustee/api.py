@@ -180,7 +180,7 @@ class Trustee(Generic[LocationT_co]):
         return self._decrypt(closing, self._verify_ready(task, closing), common=common_machine)
 
     def sign(self, proposal: Proposal) -> LocationT_co:
-        """Sign a proposed act of the bureau, such as the closing, and return the path of the signature file.
+        """Sign a proposed act of the committee, such as the closing, and return the path of the signature file.
 
         Prefer `perform`. This method asks for nothing, and issues a notice where it thereby skips a check; for a
         manifest without `allows_skipped_checks` it refuses instead.
@@ -304,8 +304,8 @@ class Trustee(Generic[LocationT_co]):
         thereby skips a check; for a manifest without `allows_skipped_checks` it refuses instead.
         A key share decrypts for one set of ballots only; any other raises `StateError` (SHR-5).
 
-        `closing` is the root or the ballot box's fingerprint that the bureau announced, as bytes or hex; the record is
-        then verified and summed here. A closing that this program has verified also works. `fingerprints` are those
+        `closing` is the root or the ballot box's fingerprint that the committee announced, as bytes or hex; the record
+        is then verified and summed here. A closing that this program has verified also works. `fingerprints` are those
         that other trustees have sent; if one is not this box's, `StateError` is raised (RMT-11). `common_machine` lets
         trustees decrypt at the office in mode REAL; the minutes will say so.
         """

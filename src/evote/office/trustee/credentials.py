@@ -72,7 +72,7 @@ def _read_issuer_folder(folder: Location, election: PublicElection) -> tuple[Vot
     if keys.issuer != election.manifest.issuer:
         raise CouldNotCheck(
             "{folder} is not from the sealed issuer. If it is the right folder, another issuer was sealed: stop, and "
-            "tell the whole bureau.",
+            "tell the whole committee.",
             folder=printable(folder),
             check="ELG-5",
         )

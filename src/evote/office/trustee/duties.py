@@ -300,7 +300,7 @@ def _nobody_has_decrypted(facts: DutyFacts) -> Findings:
     if goes_back := facts.goes_back():
         yield Phrase(
             "This log does not continue the one that this machine has seen. A restore that lost part of the log would "
-            "explain that. Sign only if the bureau knows the cause."
+            "explain that. Sign only if the committee knows the cause."
         )
     # A server may hide the closing from this trustee.
     may_be_closed = facts.has_closing or facts.memory.shown or facts.clock() >= election.timetable.closes

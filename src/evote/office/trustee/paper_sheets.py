@@ -71,9 +71,9 @@ def prepare_paper_sheets(
 
     Args:
         folder: The election folder, or a copy from `Office.export` or `RemoteElection.sync`; untrusted.
-        attendance: The bureau's list as a file, or a function such as `RemoteElection.fetch_attendance`; untrusted.
+        attendance: The committee's list as a file, or a function such as `RemoteElection.fetch_attendance`; untrusted.
             The office's machine needs none.
-        roll: The contents of the bureau's own roll file. Names are not sealed, so only this checks them.
+        roll: The contents of the committee's own roll file. Names are not sealed, so only this checks them.
 
     Raises:
         StateError: There is no paper voting (PAP-2) or no closing (ATT-11), or the vote is cancelled.
@@ -84,7 +84,7 @@ def prepare_paper_sheets(
     directory = as_location(folder)
     election, paper, closing = _read_due(directory)
     if attendance is None and (is_copy_from_server(directory) or not ElectionFolder(directory).is_office):
-        raise CouldNotCheck("A copy of the election lacks the bureau's list; give it too.", check="ATT-7")
+        raise CouldNotCheck("A copy of the election lacks the committee's list; give it too.", check="ATT-7")
     if (record := ElectionFolder(directory).record).has(paths.CLOSE):
         with options_with_cache(workers_for(directory, workers)) as means:
             raise_first_finding(run_audit(record.path, "closed", means, progress)[0])

@@ -91,7 +91,7 @@ class FileShareUsageLog:
             if known is not None and known != wanted:
                 raise StateError(
                     "This key share was used for another box (see {place}); it opens one box only. Compare "
-                    "the closing root aloud with the bureau.",
+                    "the closing root aloud with the committee.",
                     place=path,
                     check="SHR-5",
                 )
@@ -99,7 +99,7 @@ class FileShareUsageLog:
         if existing and not any(map(_read_usage, existing)):
             raise StateError(
                 "This share's usage history cannot be read: {place} is damaged. Compare the closing root "
-                "aloud with the bureau; if it is the same, remove that file and run the command again.",
+                "aloud with the committee; if it is the same, remove that file and run the command again.",
                 place=existing[0],
                 check="SHR-5",
             )

@@ -150,7 +150,7 @@ class Task:
         """Compare the box with the first fingerprint that each other trustee has sent; [] states that none has come.
 
         If `asks_own_fingerprint`, add the first that this trustee has sent, if any.
-        To decrypt an exported copy, the closing root that the bureau has read aloud will also do.
+        To decrypt an exported copy, the closing root that the committee has read aloud will also do.
 
         Raises:
             ParameterError: One is no fingerprint.
@@ -233,7 +233,7 @@ class Task:
 
         Args:
             letters: The folder with `keys.csv` and `notes.csv`, from the issuer and never from the voting site.
-            attendance: The bureau's list as a file, or a function such as `RemoteElection.fetch_attendance`. The
+            attendance: The committee's list as a file, or a function such as `RemoteElection.fetch_attendance`. The
                 office's machine needs none.
 
         Raises:
@@ -243,7 +243,7 @@ class Task:
         facts, folder = self._facts, as_location(letters)
         if not facts.election.manifest.issuer:
             raise ParameterError(
-                "This election has no voting codes. If it should, stop and tell the whole bureau.",
+                "This election has no voting codes. If it should, stop and tell the whole committee.",
                 check="ELG-5",
             )
         if facts.name not in (OPEN, DECRYPT):
@@ -264,7 +264,9 @@ class Task:
         if file is not None:
             return as_location(file)
         if facts.place == "server" or not ElectionFolder(self._folder).is_office:
-            raise CouldNotCheck("A copy of the election lacks the bureau's list; give it too.", check="ATT-7")
+            raise CouldNotCheck(
+                "A copy of the election lacks the committee's list; give it too.", check="ATT-7"
+            )
         actor = facts.election.keys.trustee(facts.trustee)[1].name if facts.trustee else "office"
         return export_list(self._folder, actor, facts.clock, facts.election.manifest.languages[0])
 
@@ -275,10 +277,10 @@ class Task:
         *,
         language: Language | None = None,
     ) -> Task:
-        """State that the bureau goes on despite missing ballots, or without a passed check of the voting codes.
+        """State that the committee goes on despite missing ballots, or without a passed check of the voting codes.
 
         `Trustee.perform` keeps the statement for the minutes, and `Office.collect` or `RemoteElection.sync` passes it
-        on. A task without a share file is the whole bureau's, and keeps it at once.
+        on. A task without a share file is the whole committee's, and keeps it at once.
 
         Args:
             text: The decision and its reason. It is published, so it must name no voter.

@@ -23,7 +23,7 @@ from evote.verify.report import no_progress
 
 @dataclass(frozen=True, slots=True)
 class CredentialReport:
-    """What the bureau should know once the keys and signatures have passed its check.
+    """What the committee should know once the keys and signatures have passed its check.
 
     Attributes:
         closed: Whether the marks were checked too.
@@ -40,7 +40,7 @@ class CredentialReport:
     to_ask: tuple[str, ...] = ()
 
     def describe(self) -> Iterator[Phrase]:
-        """Say what was checked, and what is left for the bureau to do."""
+        """Say what was checked, and what is left for the committee to do."""
         yield Phrase("Every sealed key is one that the issuer made for that voter.")
         if self.closed:
             yield Phrase("Votes signed with a voting code: {number} of {number}.", number=self.marks)
@@ -66,7 +66,7 @@ def verify_credentials(
     *,
     progress: Progress = no_progress,
 ) -> CredentialReport:
-    """Check the bureau's list against the seal and the closing, and its keys and signatures against the issuer's files.
+    """Check the committee's list against seal and closing, and its keys and signatures against the issuer's files.
 
     Args:
         election: Pinned by its id.
@@ -156,7 +156,7 @@ def _verify_signatures(
     if unsigned:
         raise VerificationError(
             "Votes cast without the voter's voting code: {number}, such as that of {voter}. Count nothing until the "
-            "bureau has decided.",
+            "committee has decided.",
             number=len(unsigned),
             voter=printable(unsigned[0]),
             check="ELG-11",
@@ -165,7 +165,7 @@ def _verify_signatures(
     if unknown:
         raise VerificationError(
             "Votes cast with a letter or a proxy that is not in the issuer's notes.csv: {number}, such as that of "
-            "{voter}. If that file is the newest, count nothing until the bureau has decided.",
+            "{voter}. If that file is the newest, count nothing until the committee has decided.",
             number=len(unknown),
             voter=printable(unknown[0]),
             check="ELG-11",

@@ -228,7 +228,7 @@ class VerificationCache:
         if other is not None:
             raise BoardInconsistency(
                 "This log's history differs from the one you verified before ({size} entries, root {root}): keep both "
-                "copies, and ask the bureau. Only once that is explained, remove {folder} and continue.",
+                "copies, and ask the committee. Only once that is explained, remove {folder} and continue.",
                 size=other.size,
                 root=other.root.hex()[:16],
                 folder=self.home(election),

@@ -44,9 +44,9 @@ _HELP_NETWORK: Final = Phrase(
 
 
 def run_remote_session(election: RemoteElection, directory: Path, ui: WizardUI) -> None:
-    """Guide the bureau, or one trustee, through whatever is due in an election that lives on a server.
+    """Guide the committee, or one trustee, through whatever is due in an election that lives on a server.
 
-    With a station's link the bureau creates the key on this machine, for which the network may be off, and each
+    With a station's link the committee creates the key on this machine, for which the network may be off, and each
     trustee then takes their turn at it: the drill, signing acts, decrypting, and the minutes. With a trustee's link
     the session is that of `evote trustee`, and keeps their share file in the user's state folder. It returns when
     nothing more is due for now.

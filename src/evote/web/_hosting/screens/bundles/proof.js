@@ -1622,7 +1622,7 @@ var Election = class _Election {
    * @param {Uint8Array} files.manifest
    * @param {Uint8Array} files.keys
    * @param {Uint8Array[]} [files.amendments] In order.
-   * @param {Uint8Array} [expected] The election id that the bureau announced.
+   * @param {Uint8Array} [expected] The election id that the committee announced.
    * @param {boolean} [proposed] For trustees: the seal is not signed yet, so a real election takes no ballot.
    * @throws {import("./errors.js").Refused}
    */
@@ -1718,7 +1718,7 @@ async function verifyIssuer({ eligibility, issuer }, noteKeys) {
 }
 var requireNames = (names) => require2(new Set(names).size === names.length, "MAN-1", "The election uses the same id twice.");
 async function verifyBureau(keys, act) {
-  const wrong = "The bureau has not signed this.";
+  const wrong = "The committee has not signed this.";
   const signers = act.signatures.map((one) => one.trustee);
   require2(signers.every((name, i) => i === 0 || signers[i - 1] < name), "ACT-8", wrong);
   const message = await framedDigest("evote/v1/act", [canonicalBytes({ ...act, signatures: [] })]);
@@ -3004,7 +3004,7 @@ var Client = class {
   /**
    * Load and verify the election, and precompute the table that makes encryption fast.
    *
-   * @param {import("./settings.js").OpenArguments} given The election id in hexadecimal, as announced by the bureau, then
+   * @param {import("./settings.js").OpenArguments} given The election id in hexadecimal, as announced by the committee, then
    *   options. `{ unpinned: true }` instead of the id accepts any election, even one that the service made up. Calling with no
    *   argument does the same, but is deprecated.
    * @returns {Promise<Opened>}
