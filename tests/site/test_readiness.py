@@ -60,3 +60,15 @@ def test_readiness_check_reports_version_mismatch_and_mail_failure(
     assert "was sealed with another version" in said
     assert "Email cannot be sent through" in said
     assert "An email was sent" not in said
+
+
+def test_readiness_check_does_not_call_a_printed_email_sent(
+    site: LocalSite, capsys: pytest.CaptureFixture[str]
+) -> None:
+    from voting_site.command.production_readiness_check import report
+
+    with override_settings(EMAIL_BACKEND="django.core.mail.backends.console.EmailBackend"):
+        assert not report("chair@example.org")
+    said = capsys.readouterr().out
+    assert "Emails are printed, with their sign-in codes" in said
+    assert "An email was sent" not in said

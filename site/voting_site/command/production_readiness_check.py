@@ -32,7 +32,7 @@ from voting_site.office.site_settings_forms import MAX_ORGANISER_LENGTH
 from voting_site.officer_permissions import BUREAU, has_permission
 from voting_site.outbox import status as outbox
 from voting_site.outbox.channels import interval, limits_of
-from voting_site.outbox.mail import MailConnection
+from voting_site.outbox.mail import MailConnection, prints_mail
 from voting_site.outbox.models import EMAIL, new_reference
 from voting_site.pages.custom_pages import TITLES, page_text
 from voting_site.providers.outcomes import DeliveryError
@@ -285,6 +285,6 @@ def _messaging_problems(email: str, phone: str) -> Iterator[str]:
         if email:
             with closing(MailConnection()) as mails:
                 mails.send(EmailMessage("Test", TEST_MESSAGE, to=[email]), new_reference(), wants_report=True)
-            click.echo(f"An email was sent to {email}.")
+            click.echo(f"An email was {'printed for' if prints_mail() else 'sent to'} {email}.")
     except DeliveryError as error:
         yield f"Email cannot be sent through {_mail_server()}: {error}"

@@ -8,7 +8,7 @@ from collections.abc import Iterator
 from django.conf import settings
 from django.utils.module_loading import import_string
 
-from voting_site.outbox.mail import mail_preset, mail_server, uses_smtp
+from voting_site.outbox.mail import mail_preset, mail_server, prints_mail, uses_smtp
 from voting_site.providers.oauth import uses_oauth
 from voting_site.providers.settings import is_loopback
 from voting_site.providers.texts import GATEWAYS
@@ -18,6 +18,8 @@ def provider_problems() -> Iterator[str]:
     """Yield a sentence for each thing to correct before a real election."""
     if uses_smtp():
         yield from _mail_problems()
+    if prints_mail():
+        yield "Emails are printed, with their sign-in codes and links, and not sent. Remove EMAIL_BACKEND."
     if settings.SEND_TEXT == "twilio" and settings.TEXT_PER_MINUTE is None:
         yield "Set TEXT_PER_MINUTE to your Twilio sender's rate, or sign-in codes wait behind invitations at Twilio."
     if settings.SEND_TEXT and settings.SEND_TEXT not in GATEWAYS:

@@ -103,6 +103,11 @@ def _prepare(message: EmailMessage, reference: str, *, wants_report: bool) -> No
     raise Rejected("invalid address")
 
 
+def prints_mail() -> bool:
+    """Return whether emails are only written to the terminal, as in a trial."""
+    return settings.EMAIL_BACKEND == "django.core.mail.backends.console.EmailBackend"
+
+
 def uses_smtp() -> bool:
     """Return whether the site's SMTP client is used. It stands in for Django's, which cannot tell what was sent."""
     return settings.EMAIL_BACKEND in (SITE_BACKEND, _DJANGO_BACKEND)
@@ -129,7 +134,7 @@ def mail_limits() -> Limits:
         "per_minute": settings.EMAIL_PER_MINUTE if on_page is None else on_page,
         "per_day": settings.EMAIL_PER_DAY,
     }
-    if settings.EMAIL_BACKEND == "django.core.mail.backends.console.EmailBackend":
+    if prints_mail():
         chosen["connections"] = 1  # each has a lock of its own, so several would mix their messages
     return replace(
         mail_preset().limits, **{name: value for name, value in chosen.items() if value is not None}
