@@ -23,7 +23,7 @@ from benchmarks.report import format_number, markdown_table
 from support.backed_up_site import make_site
 from support.filled_box import RandomBox
 from support.postgres import Servers, require_programs
-from voting_site.command import django_for
+from voting_site.command.django_setup import django_for
 
 REPEATS = 3
 MAX_PAUSE_SECONDS, MAX_RATIO = 1, 12

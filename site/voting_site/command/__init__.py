@@ -3,10 +3,9 @@
 
 from __future__ import annotations
 
-import os
 import shlex
-from collections.abc import Callable, Iterator
-from contextlib import contextmanager, nullcontext
+from collections.abc import Callable
+from contextlib import nullcontext
 from functools import partial
 from pathlib import Path
 from typing import Any
@@ -16,7 +15,7 @@ import click
 from evote.errors import EvoteError
 from evote.frontend.drafts import QUESTION_TEMPLATES
 from evote.frontend.files import require_posix
-from voting_site.configuration import FOLDER
+from voting_site.command.django_setup import as_click_errors, django_for, manage
 
 folder_argument = click.argument("folder", type=click.Path(file_okay=False, path_type=Path))
 vote_option = click.option(
@@ -28,73 +27,6 @@ shared_option = click.option(
     "SERVICE_register, SERVICE_box and SERVICE_files.",
 )  # fmt: skip
 existing_file = click.Path(exists=True, dir_okay=False, path_type=Path)
-
-
-@contextmanager
-def django_for(folder: Path, *, restoring: bool = False, serving: bool = False) -> Iterator[None]:
-    """Set up Django for a site's folder and apply pending migrations, which a restore does itself.
-
-    If the site is shared, only `serving` is allowed on the standby, and leaves the database to the workers.
-    """
-    import django
-    from django.conf import settings
-    from django.core.management import call_command
-
-    from voting_site.backup.unpacking import is_unfinished
-
-    os.environ |= {FOLDER: str(folder.absolute()), "DJANGO_SETTINGS_MODULE": "voting_site.settings"}
-    with as_click_errors():
-        if not restoring and is_unfinished(folder):
-            raise click.ClickException(f"The restore into {folder} is unfinished: repeat evote-site restore.")
-        django.setup()
-        if not (serving and settings.SHARED):
-            _reach_postgresql()
-            if not restoring:
-                call_command("migrate", verbosity=0, skip_checks=True)
-        yield
-
-
-@contextmanager
-def as_click_errors() -> Iterator[None]:
-    """Convert database, command and file errors into one-sentence `ClickException`s."""
-    from django.core.management import CommandError
-    from django.db import DatabaseError
-
-    try:
-        yield
-    except DatabaseError as error:
-        raise click.ClickException(f"The site's database: {' '.join(str(error).split())}") from None
-    except (CommandError, EvoteError, OSError) as error:
-        raise click.ClickException(str(error)) from None
-    except ModuleNotFoundError as error:
-        if not (error.name or "").startswith("psycopg"):
-            raise
-        raise click.ClickException('PostgreSQL needs a driver: pip install "psycopg[binary,pool]"') from None
-
-
-def _reach_postgresql() -> None:
-    """Test the connection to PostgreSQL, if the site uses it, by connecting once without the connection pool.
-
-    The pool would wait a minute and then hide the reason for a refusal.
-    """
-    from django.db import connection
-
-    if connection.vendor == "postgresql":
-        import psycopg
-
-        with connection.wrap_database_errors:
-            pool = connection.settings_dict["OPTIONS"].get("pool", {})
-            pool.get("connection_class", psycopg.Connection).connect(
-                **connection.get_connection_params()
-            ).close()
-
-
-def manage(folder: Path, command: str, *args: object, **options: object) -> None:
-    """Run one of the site's Django commands."""
-    from django.core.management import call_command
-
-    with django_for(folder):
-        call_command(command, *map(str, args), **options)
 
 
 def show_version(context: click.Context, _: click.Parameter, requested: bool) -> None:

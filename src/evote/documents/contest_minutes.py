@@ -26,8 +26,9 @@ from evote.documents.building_blocks import (
     prose,
 )
 from evote.documents.identifier_display_names import MACHINES, ROLES, display_name
+from evote.documents.incident_minutes import incident_blocks
 from evote.documents.list_vote_minutes import list_sections
-from evote.documents.operations_minutes import closing_sections, incident_blocks
+from evote.documents.operations_minutes import closing_sections
 from evote.documents.outcome_text import describe_weighting, turnout_thresholds
 from evote.documents.paper_minutes import channel_blocks, describe_paper_hours, paper_notices
 from evote.documents.question_minutes import question_blocks

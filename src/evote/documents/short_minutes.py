@@ -26,12 +26,8 @@ from evote.documents.building_blocks import (
     prose,
 )
 from evote.documents.contest_minutes import annex_sections, quorum_blocks, turnout
-from evote.documents.operations_minutes import (
-    closing_sections,
-    has_incidents,
-    is_loss_alert,
-    operations_sections,
-)
+from evote.documents.incident_minutes import has_incidents, is_loss_alert
+from evote.documents.operations_minutes import closing_sections, operations_sections
 from evote.documents.outcome_text import (
     describe_candidate_tie,
     describe_scores,

@@ -7,7 +7,7 @@ import pytest
 
 from evote import KeyPolicy, software
 from evote.board.operations_journal import read_chain
-from evote.documents.operations_minutes import incident_blocks
+from evote.documents.incident_minutes import incident_blocks
 from evote.documents.record_reader import read_record
 from evote.errors import ParameterError, StateError
 from evote.notices import collect_notices

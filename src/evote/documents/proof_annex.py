@@ -1,0 +1,154 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The annex of the minutes: what proves the count, how to verify it, and what the verification of this copy found.
+
+Spec: DOC-6
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from typing import LiteralString
+
+from evote.documents.building_blocks import (
+    Block,
+    Chapter,
+    Column,
+    Item,
+    Items,
+    Paragraph,
+    Section,
+    Table,
+    prose,
+)
+from evote.documents.paper_results_text import describe_paper_basis
+from evote.documents.question_text import join_sentences, with_contest_names
+from evote.documents.record_reader import RecordContents
+from evote.documents.server_key_text import server_proof_explanation
+from evote.phrases import Phrase
+from evote.verify.paper_text import EXCEPT_PAPER
+
+
+def proof_chapter(reading: RecordContents, *, lists_checks: bool = True) -> Chapter:
+    """Return the annex of the minutes that explains how to verify the count.
+
+    Spec: DOC-6
+    """
+    manifest = reading.election.manifest
+    checks = [_checks_table(reading)] if lists_checks else []
+    return Chapter(
+        Phrase("Annex"),
+        Phrase("Proof of the count"),
+        (manifest.title,),
+        (),
+        (
+            *_explanation_sections(reading),
+            Section(Phrase("How to verify it"), (Items(tuple(_verification_steps(reading))),)),
+            Section(Phrase("Verification of this copy"), (*checks, *_report_blocks(reading))),
+        ),
+    )
+
+
+def _explanation_sections(reading: RecordContents) -> Iterator[Section]:
+    basis = list(describe_paper_basis(reading.election.manifest))
+    title = Phrase("What proves the electronic count" if basis else "What proves the count")
+    yield Section(title, tuple(_explanation_blocks(reading)))
+    if basis:
+        limit = Phrase("The section above applies only to electronic ballots, and to those who voted online.")
+        yield Section(Phrase("What the record does not prove"), (Paragraph(join_sentences([limit, *basis])),))
+
+
+def _explanation_blocks(reading: RecordContents) -> Iterator[Block]:
+    yield (
+        server_proof_explanation()
+        if reading.is_server_held
+        else prose(
+            "The public record of this election holds every encrypted ballot, with a proof that it is a valid vote "
+            "or a blank one. Anyone can multiply the ballots of a counting unit: the product encrypts "
+            "the sum of the votes. For each sum that it opened, the committee published the one number that opens it. "
+            "One equation shows that the sum is correct and that no other is possible. So no trust in the "
+            "server, in the committee's software or in its members is needed to accept the count."
+        )
+    )
+    yield prose(
+        "Every voter was given a reference for their ballot. With it they can find their ballot in the "
+        "record, before and after the count."
+    )
+
+
+def _verification_steps(reading: RecordContents) -> Iterator[Item]:
+    election = reading.election
+    yield Item(Phrase("Get the record from the organiser: a folder of plain files. No password is needed."))
+    yield Item(
+        Phrase("Compare the fingerprint of the election with one that was noted before or during the vote.")
+        if reading.is_server_held
+        else Phrase(
+            "Compare the fingerprint of the election with the one that the committee announced before the vote."
+        )
+    )
+    install = Phrase(
+        "Install the software, {name} {release}, from the address that the organiser has published, and from "
+        "nowhere else: others could offer something under the same name. The digest of its sources is the "
+        "fingerprint of the software in these minutes; this prints it:",
+        name=election.software.name,
+        release=election.software.release,
+    )
+    yield Item(install, "evote --version")
+    yield Item(Phrase("Verify the record:"), f"evote verify RECORD --election {election.id.hex()}")
+    yield Item(Phrase("Regenerate this document and compare:"), "evote minutes RECORD --out FOLDER --pdf")
+    yield Item(
+        Phrase(
+            "Or write a verifier of your own: the specification of evote/1 gives every format, equation and check."
+        )
+    )
+
+
+def _step_title(reading: RecordContents, title: LiteralString | Phrase) -> Phrase:
+    if reading.is_server_held and str(title) == "The committee has adopted the minutes":
+        return Phrase("The server has signed the minutes")
+    return Phrase("{text}", text=title) if isinstance(title, Phrase) else Phrase(title)
+
+
+def _checks_table(reading: RecordContents) -> Table:
+    rows = tuple(
+        (
+            str(step.number),
+            _step_title(reading, step.title),
+            step.checks,
+            step.count,
+            Phrase("errors: {number}", number=len(step.failures)) if step.failures else Phrase("no error"),
+        )
+        for step in reading.report.steps
+    )
+    return Table(
+        Phrase("What was verified before this document was produced"),
+        (
+            Column(Phrase("No.")),
+            Column(Phrase("Check"), width=4),
+            Column(Phrase("Rules"), width=1),
+            Column(Phrase("Examined"), number=True),
+            Column(Phrase("Result")),
+        ),
+        rows,
+    )
+
+
+def _report_blocks(reading: RecordContents) -> Iterator[Block]:
+    report = reading.report
+    if report.verified and reading.election.manifest.paper:
+        yield Paragraph(EXCEPT_PAPER, kind="strong")
+        yield from (Paragraph(with_contest_names(reading.election.manifest, said)) for said in report.paper)
+        if not reading.ended:
+            yield prose("The election record is not final yet.")
+    elif report.verified and reading.ended:
+        yield prose("Everything is correct: the record is fully verified.")
+    elif report.verified:
+        yield prose("Everything is correct so far; the record is not final.")
+    else:
+        yield prose("The record is NOT fully verified.")
+        for finding in report.failures[:20]:
+            sentence = finding.phrase or finding.detail
+            yield prose(
+                "{rule} {subject}: {sentence}", rule=finding.check, subject=finding.subject, sentence=sentence
+            )
+    for remark in report.remarks:
+        yield Paragraph(with_contest_names(reading.election.manifest, remark), kind="note")
