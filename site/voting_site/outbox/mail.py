@@ -105,7 +105,7 @@ def _prepare(message: EmailMessage, reference: str, *, wants_report: bool) -> No
 
 def prints_mail() -> bool:
     """Return whether emails are only written to the terminal, as in a trial."""
-    return settings.EMAIL_BACKEND == "django.core.mail.backends.console.EmailBackend"
+    return bool(settings.EMAIL_BACKEND == "django.core.mail.backends.console.EmailBackend")
 
 
 def uses_smtp() -> bool:

@@ -36,8 +36,8 @@ class TrusteeShare:
     _trustee: Trustee[Path] | None = None
     _keys: KeyRecord | None = None
 
-    def keep(self, trustee: Trustee[Path], keys: KeyRecord) -> None:
-        """Keep an opened share of this key, so that its code is not asked for again."""
+    def keep(self, trustee: Trustee[Path] | None, keys: KeyRecord) -> None:
+        """Keep an opened share of this key, so that its code is not asked for again. An observer has none."""
         self._trustee, self._keys = trustee, keys
 
     def is_open(self, keys: KeyRecord) -> bool:
