@@ -173,7 +173,7 @@ def test_demonstrations_and_embedding_example_run_outside_the_clone(
         pytest.skip(f"NO PYTHON {version}: put python{version} on the PATH")
     library, site = f"{dist / LIBRARY}[web]", dist / SITE
     if source == "git":
-        address = f"git+{dist.parent.as_uri()}"
+        address = f"git+file://localhost{dist.parent}"  # after a name, older pip refuses an empty host
         library, site = f"evote[web] @ {address}", f"evote-site @ {address}#subdirectory=site"
     commands = tmp_path / "venv" / "bin"
     install = (commands / "pip", "install", "--quiet", "--no-compile")
