@@ -21,8 +21,8 @@ SMALL_ORDERS: Final = mpz(lcm(*range(1, 1 << 10, 2)))
 def is_equal_up_to_small_order(left: mpz, right: mpz, modulus: mpz) -> bool:
     """Tell whether two invertible numbers are equal, modulo the modulus, up to a factor of small order.
 
-    Apart from order two, only a malformed modulus has such factors. A batch can pass them by chance, so no
-    verifier may be stricter.
+    A modulus of safe primes has only those of order two; a circle's, or a malicious one, can have others. A batch
+    can pass them by chance, so no verifier may be stricter.
 
     Spec: SEL-4, DEC-3, DEC-4
     """
