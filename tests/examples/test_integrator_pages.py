@@ -170,7 +170,9 @@ def test_tutorial_counts_a_motion(tmp_path, monkeypatch, capsys) -> None:
     program = first_program("for result in").replace('Contest.of_lists("Council", lists, seats=3)', "meeting")
     program = re.sub(r" +choice = .*\n", "", program).replace('"council"', '"meeting"')
     start = "from evote import Choice\n" + block(TUTORIAL, "of_motion")
-    exec(start + program + block(TUTORIAL, "motion_result"), {})
+    end = blocks(TUTORIAL)[0].partition("result.elected)\n")[2]
+    assert "write_minutes" in end
+    exec(start + program + block(TUTORIAL, "motion_result") + end, {})
     assert capsys.readouterr().out == "True 12 0 8\n"
 
 
