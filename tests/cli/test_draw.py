@@ -94,6 +94,11 @@ def test_drawing_of_lots_stores_the_commitments_whose_digest_was_announced(folde
     assert digest in "".join(said.split())
 
 
+def test_announcement_names_the_contest_that_lacks_commitments(folder: Path) -> None:
+    succeed(*step(folder, "commit", PEOPLE[0]))
+    assert "must first commit for one." in refusal("draw", "announce", folder)
+
+
 def test_seal_rejects_lists_reordered_after_drawing(folder: Path) -> None:
     draw(folder)
     path = folder / "manifest.json"

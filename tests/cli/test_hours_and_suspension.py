@@ -224,6 +224,15 @@ def test_amendments_are_rejected_after_results_are_published(at, stages) -> None
     refused("AMD-4", "amend", "apply", folder)
 
 
+def test_status_of_ended_election_ignores_amendment_that_never_came_into_force(at, stages) -> None:
+    open_vote = at("voted")
+    succeed("suspend", open_vote, "--reason", "a name is wrong")
+    ended = shutil.copytree(stages["ended"], open_vote.parent / "ended")
+    shutil.copytree(open_vote / "acts", ended / "acts", dirs_exist_ok=True)
+    assert state(ended)["waits"] == []
+    assert "evote verify" in succeed("status", ended)
+
+
 # A real election
 
 

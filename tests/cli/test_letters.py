@@ -166,6 +166,17 @@ def test_same_file_and_flags_give_the_people_of_the_roll(name: str, flags: str) 
     assert letters == {voter.id: voter.name for voter in Office("election").voters()}
 
 
+def test_attendance_export_prints_a_check_whose_letters_option_is_outside_the_quotes(at) -> None:
+    folder = at("ready")
+    voters = "".join(f"{voter.id},Name {voter.id}\n" for voter in Office(folder).voters())
+    write("voters.csv", "voter_id,name\n" + voters)
+    evote(f"letters make voters.csv --origin {Office(folder).draft.origin} --out issuer")
+    Office(folder).import_keys(keys())
+    evote("seal election")
+    said = evote("attendance export election --out list.csv --reason check")
+    assert said.endswith("check-list list.csv --record election/record --letters FOLDER")
+
+
 def test_mandates_and_lost_letters_are_read_as_people_write_them() -> None:
     evote(f"letters make {TABLES / 'proxies-roll.csv'} --origin {ORIGIN} --out issuer")
     shutil.copy(TABLES / "proxies-number-and-name-differ.csv", "table.csv")

@@ -143,7 +143,7 @@ def export(directory: Path, out: Path, reason: str, actor: str) -> None:
     """
     with BoxContext.open(directory) as context:
         data = export_attendance(context, actor=actor, reason=reason)
-        letters = " --letters FOLDER" if context.manifest.issuer else ""
+        has_voting_codes = bool(context.manifest.issuer)
     write_durably(out, data, mode=0o600)
     say("Wrote {path}, readable only by you.", path=printable(out))
     say("The log of operations records who exported it and why.")
@@ -151,11 +151,12 @@ def export(directory: Path, out: Path, reason: str, actor: str) -> None:
         "This list is SECRET: it shows who voted, who did not, and what opens every mark. "
         "It is for the committee alone."
     )
-    say(
+    check = Phrase(
         "Next: evote attendance check-list {path} --record {record}",
         path=printable(out),
-        record=printable(ElectionFolder(directory).record.path) + letters,
+        record=printable(ElectionFolder(directory).record.path),
     )
+    say(Phrase("{command} --letters FOLDER", command=check) if has_voting_codes else check)
 
 
 @attendance.command(name="print", short_help="Write the attendance list to print and sign.")

@@ -342,6 +342,8 @@ def _with_pending_acts(directory: Location, agenda: Agenda, *, signed: bool) -> 
     """Return the agenda with any acts proposed to the bureau (seal, opening and so on) as its first steps (ACT-8)."""
     folder = ActsFolder(directory)
     names = folder.proposed()
+    if agenda.phase == Phase.TALLIED:  # the log has ended, so no amendment can come into force
+        names = tuple(name for name in names if not amendment_number(name))
     if folder.paper_proposal():  # a correction comes before the minutes
         names = tuple(name for name in names if name != MINUTES)
     elif agenda.step == "enter_paper":  # the station does not wait for a quorum to sign the closing

@@ -135,7 +135,7 @@ _EXTERNAL_ITEMS: Final = (
     ),
     PurgeItem(
         "site",
-        Phrase("accounts, sessions and SECRET of the voting site: python -m django forget_voters"),
+        Phrase("accounts, sessions and SECRET of the voting site: evote-site forget-voters"),
         who=_OPERATOR,
     ),
     PurgeItem("web", Phrase("the record on other web servers and mirrors"), who=_OPERATOR),

@@ -251,7 +251,11 @@ class DrawingTable:
     def _gather_commitments(self, number: int) -> Announcement:
         found = self._files.commitments(number)
         if len(found) < 2:
-            raise StateError("At least two people must commit first.", check="LOT-6")
+            raise StateError(
+                "At least two people must first commit for {contest}.",
+                contest=self.subject.contest,
+                check="LOT-6",
+            )
         people = tuple(
             Participant.make(name=commitment.name, commitment=commitment.commitment, revealed=())
             for commitment in found
