@@ -8,7 +8,7 @@ PYTHON=${PYTHON:-python3}
 VENV=${VENV:-.venv}
 if [ ! -x "$VENV/bin/python" ] || [ ! -x "$VENV/bin/pip" ]; then
     "$PYTHON" -c 'import sys; sys.exit(sys.version_info < (3, 11))' || {
-        echo "evote needs Python 3.11 or later; set PYTHON to one." >&2
+        echo "evote needs Python 3.11 to 3.14; set PYTHON to one." >&2
         exit 2
     }
     "$PYTHON" -m venv "$VENV"
