@@ -169,6 +169,30 @@ def test_draw_command_without_contest_option_draws_list_order_of_all_contests(fo
     succeed("seal", folder)
 
 
+@pytest.mark.parametrize("name", ["announce", "void", "reveal", "finish"])
+def test_step_changes_no_contest_unless_all_are_ready(folder: Path, name: str) -> None:
+    other = read_draft(folder).contests[1].id
+    for person in PEOPLE:
+        succeed(*step(folder, "commit", person))
+    succeed(*step(folder, "commit", PEOPLE[0], contest_id=other))
+    if name != "announce":
+        succeed(*step(folder, "announce"))
+    if name in ("reveal", "finish"):
+        succeed(*step(folder, "commit", "Eva Weber", contest_id=other))
+        succeed(*step(folder, "announce", contest_id=other))
+    if name == "finish":
+        for person in PEOPLE:
+            succeed(*step(folder, "reveal", person))
+
+    def files() -> dict[Path, bytes]:
+        return {path: path.read_bytes() for path in folder.rglob("*.json")}
+
+    before = files()
+    said = refusal(*step(folder, name, PEOPLE[1] if name == "reveal" else ""), "--contest", other)
+    assert files() == before
+    assert f"for {other}" in said
+
+
 def test_manual_drawing_of_lots_stores_list_order_and_witness_names(folder: Path) -> None:
     hand = [
         "draw",
@@ -377,3 +401,7 @@ def test_finished_drawing_of_lots_cannot_be_redone_manually(tied: Path) -> None:
     for order in ("a,c", "c,a"):
         assert "[LOT-6]" in refusal(*hand, "--order", order)
     succeed("tally", "finish", tied)
+
+
+def test_tie_is_reported_in_words_that_fit_people_and_proposals_too(tied: Path) -> None:
+    assert "There is a tie, and lots must be drawn: a, c in one" in refusal("tally", "finish", tied)

@@ -5,7 +5,7 @@ from __future__ import annotations
 
 import shlex
 from pathlib import Path
-from unittest.mock import patch
+from unittest.mock import Mock, patch
 
 import pytest
 import time_machine
@@ -19,6 +19,9 @@ from evote.manifest.civil_service_policy import civil_service_policy
 from evote.manifest.templates import small_list_election
 from evote.office.setup.bureau_table import read_bureau
 from evote.record import paths
+from evote.wizard.draft_display import show_draft
+from evote.wizard.results_summary import show_contest_result
+from evote.wizard.ui import using_ui
 
 JUNE_8_AT_NINE = 1_812_438_000
 HOURS = "--opens '2027-06-08 09:00' --closes '2027-06-15 17:00'"
@@ -75,6 +78,28 @@ def test_setup_makes_real_draft_from_files_and_two_answers() -> None:
     assert [len(voter.slots) for voter in office.voters()] == [1, 2]
     assert list(office.attachments().values()) == [b"%PDF-1.4"]
     assert said.endswith("Next: evote ceremony e\n")
+
+
+def test_college_is_named_once_and_the_roll_is_asked_for_only_if_it_is_not_given() -> None:
+    header = "Instance;Collège;Sièges;Liste;Nom;Prénom;Date de naissance\n"
+    first = "CAP;Catégorie A;1;Nord;Faure;Gil;13/01/1970\nCAP;Catégorie B;1;Sud;Joly;Karim;15/01/1972\n"
+    Path("lists.csv").write_text(header + first)
+    Path("roll.csv").write_text("Matricule;Nom;Collège\n11;Ada Un;Catégorie A\n12;Bo Deux;Catégorie B\n")
+    said = setup(ANSWERED).output
+    assert "was made: CAP, Catégorie A, 1 seat" in said
+    assert "import the roll" not in said
+
+    draft, ui = Office("e").draft, Mock()
+    with using_ui(ui):
+        show_draft(draft, ())
+        show_contest_result(Mock(), draft.contests[0], Mock(withheld=True))
+    shown = [str(call.args[0]).strip() for call in ui.show_text.call_args_list]
+    assert "CAP, Catégorie A" in shown
+    assert "Catégorie A, Catégorie A" not in str(shown)
+
+    Path("lists.csv").write_text(header + first + "CAP;Catégorie C;1;Sud;Hubert;Ines;14/01/1971\n")
+    revised = CliRunner().invoke(main, ["setup", "e", "--candidates", "lists.csv"])
+    assert "import the roll next" in revised.output
 
 
 def test_setup_names_a_single_contest_after_the_election() -> None:

@@ -73,10 +73,21 @@ def test_record_that_does_not_verify_is_reported_and_not_published(tmp_path: Pat
         assert "once the votes have been counted" in host.browser().get("agm/results/").text
 
 
-def test_too_few_trustees_for_a_meeting_are_reported(tmp_path: Path) -> None:
+@pytest.mark.parametrize("number", [2, 10])
+def test_trustees_who_cannot_meet_are_refused_before_anything_is_made(tmp_path: Path, number: int) -> None:
+    names = {letter: f"Trustee {letter}" for letter in "abcdefghij"[:number]}
+    votes = Elections(tmp_path / "votes", url=URL, sign_in="/login")
+    with pytest.raises(ParameterError, match=f"three to nine participants, not {number}: name .* trustees"):
+        votes.create("agm", hosted_draft(KeyPolicy.of(names, threshold=number // 2 + 1)))
+    assert list(tmp_path.iterdir()) == []
+
+
+def test_too_few_trustees_after_a_revision_are_reported(tmp_path: Path) -> None:
     told = []
     with hosting(tmp_path, on_change=lambda _, status: told.extend(status.alerts)) as host:
-        host.create(draft=hosted_draft(KeyPolicy.of({"a": "Ada Roy", "b": "Bo Duc"}, threshold=2))).submit()
+        vote = host.create()
+        vote.office.revise(hosted_draft(KeyPolicy.of({"a": "Ada Roy", "b": "Bo Duc"}, threshold=2)))
+        vote.submit()
         host.at(START)
     (alert,) = told
     assert alert.kind == "meeting"

@@ -15,7 +15,7 @@ from evote.cli.terminal.secret_input import ask_phrase
 from evote.errors import ParameterError, StateError
 from evote.manifest import Drawing
 from evote.manifest.lot_drawing_model import announcements_digest, tidy_name
-from evote.office.lots.commit_reveal import DrawingTable, next_step
+from evote.office.lots.commit_reveal import DrawingTable, next_step, verify_all_ready
 from evote.office.lots.in_progress_drawing_files import Announcement, Revelation, parse_step
 from evote.office.lots.manual_drawing_correction import correct_drawing
 from evote.office.lots.same_order_across_contests import copy_drawn_order
@@ -107,6 +107,7 @@ def announce(directory: Path, contests: tuple[str, ...]) -> None:
     Example: evote draw announce election
     """
     tables = _drawings_in_progress(directory, contests)
+    verify_all_ready(tables, "announce")
     announced = [table.announce() for table in tables]
     _say_all_announced([announcement for announcement, _ in announced])
     for _, file in announced:
@@ -159,6 +160,7 @@ def reveal(
     """
     tables, name, phrase = _drawings_in_progress(directory, contests, own), tidy_name(participant), ""
     announced = [table.announced() for table in tables]
+    verify_all_ready(tables, "reveal", name)
     if own is not None or heard is not None:
         _confirm_announcement(announced, heard)
     for table, announcement in zip(tables, announced, strict=True):
@@ -236,6 +238,7 @@ def finish(directory: Path, contests: tuple[str, ...], *, same_order: bool) -> N
     Example: evote draw finish election
     """
     tables = _drawings_in_progress(directory, contests)
+    verify_all_ready(tables, "finish")
     drawings = [table.finish() for table in tables]  # finish all before applying any
     _record_drawings(directory, drawings, same_order=same_order)
 
@@ -249,6 +252,7 @@ def void(directory: Path, contests: tuple[str, ...]) -> None:
     Example: evote draw void election
     """
     tables = _drawings_in_progress(directory, contests)
+    verify_all_ready(tables, "void")
     for table in tables:
         say("Void for {contest}: {names} did not reveal. This stays on record.",
             contest=table.subject.contest, names=", ".join(table.declare_void()))  # fmt: skip

@@ -30,6 +30,7 @@ from evote.office.setup.bureau_table import read_bureau
 from evote.office.setup.candidate_columns import MAX_LISTS_BYTES
 from evote.office.setup.election_folder_creation import roll_commitments
 from evote.office.setup.eligibility_rules import RULES_FILE, EligibilityRules
+from evote.office.setup.list_import import IMPORT_ROLL_NEXT
 from evote.office.setup.profession_files import ProfessionFiles
 from evote.office.setup.table_input import table_reader
 from evote.phrases import Phrase
@@ -223,6 +224,8 @@ def _read_files(office: Office[Path], given: _Given) -> list[Path]:
                 refused.append(file)
                 return False
             finally:
+                if given.roll:  # this command imports it itself
+                    noticed.sentences.pop(f"{IMPORT_ROLL_NEXT}.", None)
                 print_notices(noticed)
         return True
 

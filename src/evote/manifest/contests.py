@@ -41,6 +41,13 @@ def refuse_contest(check: str, name: str, sentence: LiteralString, /, **values: 
     return ParameterError(sentence, check=check, subject=name, contest=name, **values)
 
 
+def title_with_college(title: str, college: str, separator: str = ", ") -> str:
+    """Return a contest's title followed by its college, unless the title is that college or ends with it."""
+    if title == college or title.endswith((f", {college}", f" – {college}")):
+        return title
+    return f"{title}{separator}{college}"
+
+
 class Section(Part):
     """A section of a contest's electorate: the smallest group of voters that is assigned to a counting unit."""
 

@@ -189,7 +189,7 @@ def _verify_tie_drawing(name: str, tie: DrawingSubject | None, drawing: Drawing 
         raise TallyMismatch("Lots were drawn although no tie required it.", check="SEA-8", subject=name)
     elif tie:
         raise StateError(
-            "{contest}: the lists {tied} are tied; draw lots between them.",
+            "{contest}: there is a tie between {tied}; draw lots.",
             contest=name,
             tied=", ".join(tie.items),
             check="SEA-6",

@@ -11,6 +11,7 @@ from itertools import pairwise, zip_longest
 from typing import Final
 
 from evote.manifest import Manifest
+from evote.manifest.contests import title_with_college
 from evote.phrases import Joined, Phrase, utc
 from evote.record import Closing, PaperAct, PaperContest
 from evote.record.sealed_election_data import PublicElection
@@ -142,4 +143,4 @@ def describe_small_paper_changes(
 
 def _name(manifest: Manifest, count: PaperContest) -> str:
     contest = manifest.contest(count.contest)
-    return ", ".join(dict.fromkeys((contest.title, contest.college)))
+    return title_with_college(contest.title, contest.college)

@@ -11,6 +11,7 @@ from evote.documents.question_text import seats_in_words
 from evote.documents.signed_act_text import describe_questions, group_by_lists
 from evote.languages import hour_in_words
 from evote.manifest import Contest, Draft, QuestionContest
+from evote.manifest.contests import title_with_college
 from evote.manifest.voting_options import describe_regime, describe_round
 from evote.phrases import Phrase
 from evote.record.roll import RegisteredVoter, weighted_contests
@@ -46,7 +47,7 @@ def show_draft(draft: Draft, voters: Sequence[RegisteredVoter] = ()) -> None:
 
 def _describe_contest(contest: Contest) -> Phrase:
     seats = seats_in_words(contest.seats)
-    return Phrase("{title}, {college}: {seats}", title=contest.title, college=contest.college, seats=seats)
+    return Phrase("{title}: {seats}", title=title_with_college(contest.title, contest.college), seats=seats)
 
 
 def _show_lists(draft: Draft) -> None:
@@ -84,7 +85,7 @@ def _show_questions(draft: Draft, voters: Sequence[RegisteredVoter]) -> None:
     weighted = weighted_contests(voters)
     for contest in draft.contests:
         if isinstance(contest, QuestionContest):
-            tell("{title}, {college}", title=contest.title, college=contest.college)
+            tell(Phrase("{text}", text=title_with_college(contest.title, contest.college)))
             # Without a roll, speak of votes: that is true whether or not they are weighted.
             may_weigh = not any(question.strike for question in contest.questions)
             tell_each(describe_questions(contest, weighted=contest.id in weighted if voters else may_weigh))

@@ -33,7 +33,7 @@ def run_drawings(directory: Path, tables: Sequence[DrawingTable], others: Sequen
     for table in tables:
         if table.drawn():
             tell(
-                "Lots were already drawn between these same lists of {contest}; that order stands.",
+                "These lots were already drawn for {contest}; that order stands.",
                 contest=drawing_title(election, table.subject),
             )
     session = _DrawingSession(directory, election, together=ordering, others=others)

@@ -12,6 +12,7 @@ from evote.documents.question_text import fills_seats, seats_in_words
 from evote.documents.works_council_results_text import audience_title, describe_audience, describe_mandates
 from evote.manifest import AnyContest, Manifest
 from evote.manifest.contest_quorum import QuorumCount, count_quorum
+from evote.manifest.contests import title_with_college
 from evote.manifest.regime import regime_of
 from evote.office.count.pipeline import Outcome
 from evote.office.setup.first_round_winners import NO_FURTHER_ROUND, follows_first_round
@@ -87,7 +88,7 @@ def show_contest_result(
 ) -> None:
     """Show a contest's vote totals, then each candidate list's votes, seats and elected candidates."""
     tell_in_terminal("")
-    tell(Phrase("{text}", text=", ".join(dict.fromkeys((contest.title, contest.college)))))
+    tell(Phrase("{text}", text=title_with_college(contest.title, contest.college)))
     tell_each(describe_quorum_count(contest, quorum, weighted=manifest.is_weighted(contest.id)))
     if seats.withheld and contest.has_candidates:
         tell("  Too few ballots to open, overall or of one weight, under the sealed plan.")

@@ -31,6 +31,17 @@ _EXPECTED_CANDIDATES: Final = {512: 460, 2048: 7300, 3072: 16_400, 4096: 29_200}
 _NETWORK_BATCH: Final = 1024
 
 
+def verify_circle_size(count: int, *, too_few: Phrase, too_many: Phrase) -> None:
+    """Raise `ParameterError`, with the remedy that applies, unless so many people can make a key together (DKG-1)."""
+    if not MIN_PARTICIPANTS <= count <= MAX_PARTICIPANTS:
+        raise ParameterError(
+            "A circle has three to nine participants, not {number}: {remedy}.",
+            number=count,
+            remedy=too_few if count < MIN_PARTICIPANTS else too_many,
+            check="DKG-1",
+        )
+
+
 class InvitedParticipant(Part):
     """A person who takes part in key generation on their own machine.
 
@@ -135,18 +146,11 @@ class Invitation(Document):
         present.sort(key=lambda member: member.id != first)
         participants = [{"name": member.name, "trustee": member.id} for member in present]
         participants += [{"name": name, "trustee": ""} for name in observers]
-        if not MIN_PARTICIPANTS <= (count := len(participants)) <= MAX_PARTICIPANTS:
-            remedy = (
-                Phrase("invite observers")
-                if count < MIN_PARTICIPANTS
-                else Phrase("let some trustees be absent")
-            )
-            raise ParameterError(
-                "A circle has three to nine participants, not {number}: {remedy}.",
-                number=count,
-                remedy=remedy,
-                check="DKG-1",
-            )
+        verify_circle_size(
+            len(participants),
+            too_few=Phrase("invite observers"),
+            too_many=Phrase("let some trustees be absent"),
+        )
         expected = _EXPECTED_CANDIDATES[draft.sizes.modulus_bits]
         invitation = cls.make(
             nonce=secrets.token_bytes(32),

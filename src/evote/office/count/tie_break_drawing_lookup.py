@@ -82,7 +82,7 @@ def _undecided_ties_error(directory: Location, ties: Sequence[DrawingTable]) -> 
         for tie in ties
     ]
     return StateError(
-        "Lists are tied, and lots must be drawn between them: {needs}. In Python, use Office.open_ties and "
+        "There is a tie, and lots must be drawn: {needs}. In Python, use Office.open_ties and "
         "draw_by_hand. Next: {command}",
         needs=Joined("; ", needs),
         command=next_step(directory, ties[0]),

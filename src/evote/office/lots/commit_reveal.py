@@ -10,6 +10,7 @@ from __future__ import annotations
 
 import secrets
 from collections.abc import Sequence
+from typing import Literal
 
 from evote.errors import ParameterError, StateError
 from evote.manifest import Drawing, DrawingSubject, drawn_by_hand, verify_drawing
@@ -33,6 +34,8 @@ from evote.office.lots.in_progress_drawing_files import (
 )
 from evote.phrases import Phrase
 from evote.storage.file_location_type import Location
+
+_Step = Literal["announce", "reveal", "finish", "void"]
 
 
 class DrawingTable:
@@ -102,8 +105,7 @@ class DrawingTable:
         Spec: LOT-6, LOT-7
         """
         with self._files.lock() as number:
-            self._verify_not_drawn()
-            made = self._files.announcement(number) or self._gather_commitments(number)
+            made = self._announcement_to_make(number)
             self._files.keep_announcement(made)
             return made, self._files.announce(made)
 
@@ -123,15 +125,7 @@ class DrawingTable:
         """
         name = tidy_name(name)
         with self._files.lock() as number:
-            kept = self._saved_salt(number, name)
-            if kept is None:
-                raise StateError(
-                    "The salt of {name} for attempt {number} is not here; if it is in their own folder, specify it.",
-                    name=name,
-                    number=number,
-                    check="LOT-6",
-                    subject=name,
-                )
+            kept = self._salt_to_reveal(number, name)
             announced = self._announced(number)
             if self._files.own is not None and heard != announced.announced_digest():
                 raise StateError(
@@ -185,15 +179,7 @@ class DrawingTable:
         with self._files.lock() as number:
             if drawing := self.drawn():
                 return drawing
-            attempt = self._attempt_so_far(number)
-            if missing := _not_revealed(attempt):
-                names = ", ".join(missing)
-                raise StateError(
-                    "Not revealed yet: {names}. If anyone will not reveal, declare the attempt void.",
-                    names=names,
-                    check="LOT-6",
-                    subject=names,
-                )
+            attempt = self._attempt_to_finish(number)
             return self._save_drawing(
                 Drawing.make(
                     version=self.subject.drawing_version,
@@ -217,14 +203,10 @@ class DrawingTable:
         Spec: LOT-3, LOT-6
         """
         with self._files.lock() as number:
-            self._verify_not_drawn()
-            attempt = self._attempt_so_far(number)
-            missing = _not_revealed(attempt)
-            if not missing:
-                raise StateError("Everybody has revealed; the drawing is valid. Finish it.", check="LOT-6")
+            attempt = self._attempt_to_void(number)
             void = Announcement.make(subject=self.subject, attempt=number, participants=attempt.participants)
             self._files.declare_void(void)
-            return missing
+            return _not_revealed(attempt)
 
     def draw_by_hand(self, order: Sequence[str], witnesses: Sequence[str], remark: str) -> Drawing:
         """Record lots that the committee drew physically, along with any cancelled commit-reveal attempts.
@@ -247,6 +229,60 @@ class DrawingTable:
                     "A drawing by secrets is announced: finish it, or declare it void.", check="LOT-6"
                 )
             return self._save_drawing(made)
+
+    def _verify_ready(self, step: _Step, name: str) -> None:
+        """Raise `StateError` if it is too early or too late for a step; change nothing."""
+        number = self._files.attempt()
+        if step == "announce":
+            self._announcement_to_make(number)
+        elif step == "reveal":
+            self._salt_to_reveal(number, name)
+        elif step == "void":
+            self._attempt_to_void(number)
+        elif not self.drawn():
+            self._attempt_to_finish(number)
+
+    def _announcement_to_make(self, number: int) -> Announcement:
+        self._verify_not_drawn()
+        return self._files.announcement(number) or self._gather_commitments(number)
+
+    def _salt_to_reveal(self, number: int, name: str) -> SavedSalt:
+        kept = self._saved_salt(number, name)
+        if kept is None:
+            raise StateError(
+                "The salt of {name} for {contest}, attempt {number}, is not here; if it is in their own folder, "
+                "specify it.",
+                name=name,
+                contest=self.subject.contest,
+                number=number,
+                check="LOT-6",
+                subject=name,
+            )
+        return kept
+
+    def _attempt_to_finish(self, number: int) -> Attempt:
+        attempt = self._attempt_so_far(number)
+        if missing := _not_revealed(attempt):
+            names = ", ".join(missing)
+            raise StateError(
+                "Not revealed yet for {contest}: {names}. If anyone will not reveal, declare the attempt void.",
+                contest=self.subject.contest,
+                names=names,
+                check="LOT-6",
+                subject=names,
+            )
+        return attempt
+
+    def _attempt_to_void(self, number: int) -> Attempt:
+        self._verify_not_drawn()
+        attempt = self._attempt_so_far(number)
+        if not _not_revealed(attempt):
+            raise StateError(
+                "Everybody has revealed for {contest}; the drawing is valid. Finish it.",
+                contest=self.subject.contest,
+                check="LOT-6",
+            )
+        return attempt
 
     def _gather_commitments(self, number: int) -> Announcement:
         found = self._files.commitments(number)
@@ -282,7 +318,11 @@ class DrawingTable:
     def _announced(self, number: int) -> Announcement:
         announced = self._files.announcement(number)
         if announced is None:
-            raise StateError("The commitments are not announced yet.", check="LOT-6")
+            raise StateError(
+                "The commitments for {contest} are not announced yet.",
+                contest=self.subject.contest,
+                check="LOT-6",
+            )
         return announced
 
     def _accept_announcement(self, step: Announcement) -> None:
@@ -356,6 +396,17 @@ class DrawingTable:
         if kept and (kept.subject, kept.attempt, kept.name) == (self.subject, number, name):
             return kept
         return None
+
+
+def verify_all_ready(tables: Sequence[DrawingTable], step: _Step, participant: str = "") -> None:
+    """Raise `StateError` unless every drawing of lots is ready for a step, so that it is taken in all or in none.
+
+    `participant` is the person who is to reveal.
+
+    Spec: LOT-6
+    """
+    for table in tables:
+        table._verify_ready(step, tidy_name(participant))  # noqa: SLF001
 
 
 def next_step(directory: Location, table: DrawingTable, drawings: int = 1) -> Phrase:

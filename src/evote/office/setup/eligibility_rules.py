@@ -15,6 +15,7 @@ from importlib.resources import files
 from typing import Final, Self
 
 from evote.manifest import Election
+from evote.manifest.contests import title_with_college
 from evote.office.setup.body_names import ContestName
 from evote.office.setup.contest_names import (
     contest_family,
@@ -96,9 +97,7 @@ class EligibilityRule:
         titles = []
         for name in split_names(self.ballots, election):
             if contests := find_contests(name, election, colleges_first=name != id_from_cell(name)):
-                titles += [
-                    " – ".join(dict.fromkeys((contest.title, contest.college))) for contest in contests
-                ]
+                titles += [title_with_college(contest.title, contest.college, " – ") for contest in contests]
             elif family := contest_family(name, election):
                 shared = (
                     word

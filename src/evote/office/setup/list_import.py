@@ -32,6 +32,7 @@ from evote.manifest.candidate_checks import (
     short_name,
     without_candidates,
 )
+from evote.manifest.contests import title_with_college
 from evote.manifest.regime import council_contests
 from evote.manifest.reserved_seats import reserved_seat_warnings
 from evote.notices import notice
@@ -58,6 +59,9 @@ from evote.tables.row_errors import WHOLE_TABLE
 
 Removing = Callable[[Phrase], bool]
 _Entered = Mapping[str, TableContest]
+
+IMPORT_ROLL_NEXT = Phrase("The contests have changed: import the roll next, even if you did before")
+"""The notice that follows an import which made or removed contests."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -394,10 +398,9 @@ def _contest_changes(before: Draft, after: Draft) -> Iterator[Phrase]:
             seats = seats_in_words(question.seats)
             if name not in old:
                 yield Phrase(
-                    "The contest {contest} was made: {title}, {college}, {seats}",
+                    "The contest {contest} was made: {title}, {seats}",
                     contest=contest.id,
-                    title=contest.title,
-                    college=contest.college,
+                    title=title_with_college(contest.title, contest.college),
                     seats=seats,
                 )
             elif old[name].seats != question.seats:
@@ -405,7 +408,7 @@ def _contest_changes(before: Draft, after: Draft) -> Iterator[Phrase]:
     for name in (name for name in old if name not in new):
         yield Phrase("The template's contest {contest} was removed", contest=short_name(before, name))
     if old.keys() != new.keys():
-        yield Phrase("The contests have changed: import the roll next, even if you did before")
+        yield IMPORT_ROLL_NEXT
 
 
 def _left_waiting(draft: Draft, imported: Mapping[str, Question]) -> Iterator[Phrase]:

@@ -19,12 +19,14 @@ from evote.box.stores.database_locations import database_owner_id, has_database_
 from evote.box.stores.schema_removal import drop_shared_stores
 from evote.documents import ContestResult, read_contest_result
 from evote.errors import ParameterError, StateError, TooEarly
+from evote.keys.dkg.session_parameters import verify_circle_size
 from evote.languages import display_zone, zone_by_name
 from evote.manifest import Draft
 from evote.office.organiser_api import Office
 from evote.office.remote.exchange import Exchange
 from evote.office.remote.status import ExchangeStatus
 from evote.office.spare_erasure import detach_spare
+from evote.phrases import Phrase
 from evote.record import paths
 from evote.storage.files import hold_lock, is_file, is_folder, make_folder, move, remove_tree
 from evote.web._hosting.screens.theme_colour_contrast import DEFAULT
@@ -98,7 +100,8 @@ class Elections:
 
         Raises:
             ParameterError: The name is not of the form below, or the draft is invalid. A name has 1 to 64 small
-                letters, digits, hyphens and underscores, and begins with a letter or digit.
+                letters, digits, hyphens and underscores, and begins with a letter or digit. Unless the server holds
+                the key, the draft must have three to nine trustees, since they make it together (DKG-1).
             StateError: The name is taken.
         """
         if not is_name(name):
@@ -106,6 +109,12 @@ class Elections:
                 "{name} cannot be a vote's name: use 1 to 64 small letters, digits, hyphens and underscores, "
                 "and begin with a letter or digit.",
                 name=repr(name)[:80],
+            )
+        if not draft.policy.is_server_held:  # the clock will invite all the trustees, and nobody else
+            verify_circle_size(
+                len(draft.policy.members),
+                too_few=Phrase("name more trustees"),
+                too_many=Phrase("name fewer trustees"),
             )
         with hold_lock(self._settings.lock_path(name, "create")):
             if name in self:
