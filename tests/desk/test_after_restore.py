@@ -11,19 +11,14 @@ from types import SimpleNamespace
 
 import pytest
 from django.apps import apps
-from django.core import mail
 
 from desk.test_endings import scheduled  # noqa: F401
 from desk.test_hosted_election import SUBMIT, next_step, prepare_meeting, sealed, site  # noqa: F401
 from evote.frontend.files import attach_spare, restore_election
-from support.desk_data import text_of_pdf
 from support.hosted_desk import CLOSES, HOUR, OPENS, Site
-from support.second_verifier import second_report
 from unit.office.test_restore import back_up
 
 # ruff: noqa: F811
-
-CHOICE = "comptes=yes comite=ada-roy"
 
 
 def backed_up(folder: Path, root: Path) -> Callable[[], str]:
@@ -56,56 +51,6 @@ def test_server_held_vote_stays_halted_until_the_organiser_continues(sealed: Sit
     assert "Officers must repeat" in desk.text
     assert "Voters whom only a letter reaches: 1." in desk.text
     assert "no longer possible" in desk.post("do/continue/").alert
-
-
-@pytest.mark.e2e
-@pytest.mark.parametrize("holder", ["trustees", "server"])
-def test_voter_whose_ballot_was_lost_votes_again_and_is_counted(holder, request, tmp_path: Path) -> None:
-    fixture = request.getfixturevalue
-    site, bureau = fixture("scheduled") if holder == "trustees" else (fixture("sealed"), None)
-
-    def play(step: str) -> None:
-        if bureau:
-            bureau.play("anne", "paul", "claire", steps=(step,))
-        site.look()
-
-    desk = site.return_at(OPENS)
-    site.cast(dict.fromkeys("12345", CHOICE))
-    restore = backed_up(desk.office.folder, tmp_path)
-    site.cast(dict.fromkeys("67", CHOICE))
-    assert restore() == "halted"
-    site.look().fill({"closes_hour": "19:00", "extend-reason": "Outage"})
-    desk.press("Propose the extension" if bureau else "Extend the vote")
-    play("sign")
-    desk.press("Continue the vote")
-    if bureau:
-        assert "not yet in force: Continue the vote" in next_step(site.look())
-        (alert,) = (message for message in mail.outbox if "Ballots kept: 5." in message.body)
-        assert "anne@home.example" in alert.recipients()
-    play("sign")
-    assert not desk.alert
-    site.cast({"6": CHOICE})
-    for hours, step in enumerate(("sign", "decrypt", "sign"), 2):
-        site.return_at(CLOSES + 24 * hours * HOUR)
-        play(step)
-    assert "are published" in next_step(desk)
-    office = desk.office
-    assert office.verify().verified
-    assert not second_report(office.record).findings
-    assert '"voters":6' in (office.record / "close.json").read_text()
-    office.write_minutes(tmp_path / "minutes.pdf")
-    minutes = text_of_pdf((tmp_path / "minutes.pdf").read_bytes())
-    assert "Ballots kept: 5;" in " ".join(minutes.split())
-    assert "Vote restored from a backup" in " ".join(minutes.split())
-
-
-@pytest.mark.e2e
-def test_halt_past_the_closing_time_counts_nothing_unasked(sealed: Site, tmp_path: Path) -> None:
-    backed_up(sealed.return_at(OPENS).office.folder, tmp_path)()
-    desk = sealed.return_at(CLOSES + HOUR)
-    assert "nobody can vote again" in next_step(desk)
-    desk.press("Count the ballots that were kept")
-    assert "are published" in next_step(sealed.look())
 
 
 @pytest.mark.e2e

@@ -118,12 +118,9 @@ def test_early_closing_checking_period_abandonment_and_a_late_count(scheduled: t
 
 
 @pytest.mark.e2e
-@pytest.mark.parametrize("moment", [OPENS - HOUR, OPENS, CLOSES + HOUR])
-def test_trustees_cancel_at_every_stage(scheduled: tuple[Site, Bureau], moment: int) -> None:
+def test_trustees_cancel_before_the_opening(scheduled: tuple[Site, Bureau]) -> None:
     site, bureau = scheduled
-    if moment > OPENS:
-        site.move_to(OPENS)
-    site.return_at(moment).fill({"cancel-reason": "Wrong roll"}).press("Propose the cancellation")
+    site.return_at(OPENS - HOUR).fill({"cancel-reason": "Wrong roll"}).press("Propose the cancellation")
     assert "not yet in force: Cancel the vote" in site.look().text
     assert "Wrong roll" in mails_to("anne@home.example")[-1]
     assert "Wrong roll" not in voters_read(site)

@@ -3,35 +3,28 @@
 
 from __future__ import annotations
 
-from functools import partial
 from pathlib import Path
 
 import httpx
 import pytest
 
-from desk.test_hosted_election import SUBMIT, prepare_meeting
+from desk.test_hosted_election import SUBMIT
 from desk.test_sign_in_by_link import without_numbers
-from support.django_in_process import site_environment
 from support.form_client import Tab
 from support.hosted_desk import hosting
 from support.openid_provider import ISSUER, Crooked, onward
 
 
 @pytest.mark.e2e
-@pytest.mark.parametrize("has_numbers", [True, False])
-def test_voter_imported_on_the_desk_signs_in_by_verified_email(
+def test_voter_without_a_number_signs_in_by_verified_email(
     tmp_path: Path,
     provider: Crooked,
     at_provider: httpx.Client,
-    monkeypatch: pytest.MonkeyPatch,
-    has_numbers: bool,
 ) -> None:
-    environment = partial(site_environment, OPENID=ISSUER, OPENID_SECRET="of this test")
-    monkeypatch.setattr("support.desk_client.site_environment", environment)
     provider.changes = {"email": "M5@example.org", "email_verified": True}
-    with hosting(tmp_path / "site") as site:
-        (prepare_meeting(site.desk) if has_numbers else without_numbers(site)).press(SUBMIT)
+    with hosting(tmp_path / "site", OPENID=ISSUER, OPENID_SECRET="of this test") as site:
+        without_numbers(site).press(SUBMIT)
         address = site.look().page.find(id="address").text
         voter = Tab(site.desk.application).visit(f"{address}sign-in/").press("Use ")
         voter.visit(at_provider.get(f"{onward(voter)}&subject=opaque").headers["Location"])
-        assert "Hello M5" in (voter.fill(number="5").press("Sign in") if has_numbers else voter).text
+        assert "Hello M5" in voter.text

@@ -191,8 +191,8 @@ def laptop(machine: Path) -> Iterator[Laptop]:
 
 
 @contextmanager
-def server(folder: Path, role: str = "organiser") -> Iterator[Desk]:
-    """Run a site that has a desk, and sign an officer in."""
+def server(folder: Path, role: str = "organiser", **more: str) -> Iterator[Desk]:
+    """Run a site that has a desk, with any `more` settings, and sign an officer in."""
     (folder / "elections").mkdir(parents=True, exist_ok=True)
     given = {
         "ELECTIONS": "",
@@ -201,7 +201,7 @@ def server(folder: Path, role: str = "organiser") -> Iterator[Desk]:
         "PARAMETERS": "toy-512",
     }
     with (
-        configured(site_environment(folder, **given)),
+        configured(site_environment(folder, **given | more)),
         patch("os.sync"),
     ):
         from django.contrib.auth.models import User

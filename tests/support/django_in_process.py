@@ -32,7 +32,7 @@ from starlette.types import ASGIApp
 from voting_site.configuration import NAMES
 
 SITE, LAPTOP = "voting_site.settings", "voting_site.desk.laptop.settings"
-HOST = "vote.example.org"
+HOST, SECRET = "vote.example.org", "for this test alone"
 _FIXED = ("DATABASES", "INSTALLED_APPS", "LOGGING")  # Django reads them only while it is set up
 _COSTLY = ("TEMPLATES", "LANGUAGES", "LANGUAGE_CODE", "LOCALE_PATHS")  # setting one empties caches
 _BESIDE_A_BROWSER = {"DJANGO_ALLOW_ASYNC_UNSAFE": "1"}  # Playwright runs an event loop in the test's thread
@@ -49,7 +49,7 @@ def site_environment(folder: Path, **changed: str) -> dict[str, str]:
     return {
         "ELECTIONS": str(folder / "election"),
         "HOST": HOST,
-        "SECRET": "for this test alone",
+        "SECRET": SECRET,
         "SITE_DATABASE": str(folder / "site.db"),
         "SEND_TEXT": f"{__name__}.send_text",
         "EMAIL_BACKEND": "django.core.mail.backends.locmem.EmailBackend",
@@ -165,11 +165,13 @@ def _own_state() -> Iterator[None]:
     from support.outbox import sending_on_demand
     from voting_site.desk.laptop import local_test_site, wizard_thread
     from voting_site.elections import integrity_alert_emails, registry
+    from voting_site.mailings import restore_announcement
     from voting_site.pages import candidate_and_motion_downloads
     from voting_site.sign_in.provider_circuit_breaker import ExternalService
 
     caches = (
         registry.proof_pool,
+        restore_announcement._was_restored,
         candidate_and_motion_downloads.lists_pdf,
     )
     with ExitStack() as stack:

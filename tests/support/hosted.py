@@ -34,7 +34,7 @@ from evote.office.ceremony.share_check_and_destruction import sign_destruction_s
 from evote.office.ceremony.share_files import read_share_file
 from evote.office.trustee.preparation import prepare_duty
 from evote.office.trustee.proposal import read_verified_closing
-from evote.office.trustee.task import meet_need
+from evote.office.trustee.task import Task, meet_need
 from evote.record.key_share import KeyShareSecret
 from evote.record.keys import KeyRecord
 from evote.storage import Location, MemoryStorage, StoragePath, read_files
@@ -298,14 +298,18 @@ class HostedElection:
         task = prepare_duty(holder.folder, name, holder.file, clock=self.clock).with_nobody_decrypted()
         if task.fingerprint:
             task = task.with_fingerprints([])
-        if "voting-codes" in task.needs:  # the check with the issuer's files has its own tests
-            task = meet_need(task, "voting-codes")
+        if "voting-codes" in task.needs:
+            task = self._check_voting_codes(task)
         if "checking-list" in task.needs:
             sent, manifest = task.checking_list(), task.election.manifest
             if manifest.mode == "REAL":
                 self.clock.now += 60 * (manifest.checking_minutes or 0)
             task = task.with_checking_list(sent).with_no_complaints()
         holder.perform(task.with_paper_sheets())
+
+    def _check_voting_codes(self, task: Task) -> Task:
+        """Skip the check with the issuer's files, which has its own tests."""
+        return meet_need(task, "voting-codes")
 
     def destruction_statement(self, trustee: str) -> bytes:
         """Return a trustee's statement for the sealed election (KEY-12), even if the share is still needed."""

@@ -83,8 +83,8 @@ class Site:
 
 
 @contextmanager
-def hosting(folder: Path, now: float = START) -> Iterator[Site]:
-    with time_machine.travel(now, tick=False) as clock, server(folder) as desk:
+def hosting(folder: Path, now: float = START, **settings: str) -> Iterator[Site]:
+    with time_machine.travel(now, tick=False) as clock, server(folder, **settings) as desk:
         yield Site(desk, clock)
 
 
