@@ -49,10 +49,8 @@ def drain() -> None:
 def send_due() -> None:
     """Do what the sender does by the clock: start mailings, and try again."""
     from voting_site.mailings.proxy_notices import announce_proxy_changes
-    from voting_site.mailings.restore_announcement import announce_restores
     from voting_site.mailings.scheduling import start_due_mailings
 
-    announce_restores()
     start_due_mailings()
     messages_sent()
     drain()

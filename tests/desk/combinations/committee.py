@@ -63,7 +63,7 @@ class Committee(Bureau):
     def work(self, steps: Collection[str] = ("drill", "sign", "decrypt")) -> None:
         """Let the server and the trustees take turns, until nobody has one of these steps to take."""
         for _ in range(20):
-            self._server.site.tick()
+            self._server.tick()
             if not sum(self._do_duties(trustee, steps) for trustee in self.trustees):
                 return
         raise AssertionError(self._stuck())

@@ -103,7 +103,8 @@ class Round:
         checks.visit_all_pages(self, self.voters.sign_in("first"))
 
     def _wait_until(self, moment: float) -> None:
-        self.server.site.move_to(moment)
+        self.server.site.clock.move_to(moment)
+        self.server.tick()
 
     def _amend(self, by_server: str, by_trustees: str, fields: dict[str, str]) -> None:
         """Press the button that the holder of the key calls for, and have the amendment signed."""
@@ -122,7 +123,7 @@ class Round:
             if not self.committee.issuer:
                 accepted(desk.read(f"Giver;Holder\n{giver};{holder}\n".encode()))
         accepted(desk.step("review/").press("Submit the election"))
-        self.server.site.tick()
+        self.server.tick()
         if self.plan.key == "trustees":
             self.committee.join()
         elif self.plan.key == "laptop":
@@ -251,7 +252,7 @@ class Round:
             self._wait_until(self.office.election.timetable.grace_ends + MINUTE)
         self.server.back_up()
         said = self.server.lose_and_restore()
-        self.server.site.tick()
+        self.server.tick()
         if not is_proposed:
             self.kept_at_restore = len(self.voters.kept())
             assert f"halted. Ballots kept: {self.kept_at_restore};" in said

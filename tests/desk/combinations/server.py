@@ -17,6 +17,7 @@ from support.desk_client import Desk
 from support.django_in_process import HOST, SECRET
 from support.hosted_desk import START, Site, hosting
 from support.openid_provider import ISSUER, Crooked
+from support.outbox import send_due
 from support.site_commands import evote_site
 
 _BACKUP_KEY = "5" * 64
@@ -50,6 +51,14 @@ class Server:
 
     def __exit__(self, *_: object) -> None:
         self._running.close()
+
+    def tick(self) -> None:
+        """Run the scheduler, and all that the sender does by the clock."""
+        from voting_site.mailings.restore_announcement import announce_restores
+
+        self.site.tick()
+        announce_restores()
+        send_due()
 
     def overview(self, election: str) -> Desk:
         """Show the organiser an election's page, without running the scheduler."""
