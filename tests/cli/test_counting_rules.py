@@ -5,7 +5,7 @@ from __future__ import annotations
 
 from pathlib import Path
 
-from evote.manifest.result_rules import HALF
+from evote.manifest.questions import HALF
 from support.questions import contest, named, ranking
 from vectors.cases.format_version_3 import _lists, _reserving
 

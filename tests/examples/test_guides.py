@@ -18,6 +18,8 @@ PAGES = sorted((ROOT / "docs" / "how-to").glob("*.md"))
 def test_documented_pip_commands_avoid_pypi_and_use_existing_extras(page) -> None:
     known = set(tomllib.loads((ROOT / "pyproject.toml").read_text())["project"]["optional-dependencies"])
     for words in re.findall(r"pip install (.+?)(?:  |`|$)", page.read_text(encoding="utf-8"), re.MULTILINE):
-        assert "evote" not in re.sub(r'"evote\S* @ git\+[^"]+"|\S+\.whl|\./evote', "", words)  # never by name alone
+        assert "evote" not in re.sub(
+            r'"evote\S* @ git\+[^"]+"|\S+\.whl|\./evote', "", words
+        )  # never by name alone
         if extras := re.search(r"'\.\[(.+?)\]'", words):
             assert set(extras[1].split(",")) <= known

@@ -29,7 +29,7 @@ from evote.manifest import (
 )
 from evote.manifest.ballot_encoding_plan import QuestionCount
 from evote.manifest.lot_drawing_model import drawn_by_hand
-from evote.manifest.result_rules import HALF
+from evote.manifest.questions import HALF
 from evote.manifest.roll_commitment import RollCommitment
 from evote.manifest.templates import QUESTION_TEMPLATES
 from evote.protocol.minutes_derivation import MinutesContext, derive_minutes

@@ -111,7 +111,7 @@ def encrypt_ballot(
             `base_table(election.key)`, which is built once and cached (8 MB at 3072 bits).
 
     Returns:
-        The ballot, about 16 kB at 3072 bits and 11 options. The choice and nonce are discarded.
+        The ballot, about 17 kB at 3072 bits and 11 options. The choice and nonce are discarded.
 
     Raises:
         ParameterError: The choice is unknown or is not a `Choice` (MAN-1), or the ballot does not allow it (QST-8).

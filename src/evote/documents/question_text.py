@@ -32,7 +32,7 @@ from evote.manifest import (
     is_second_round,
     round_of,
 )
-from evote.manifest.result_rules import HALF
+from evote.manifest.questions import HALF
 from evote.phrases import Joined, Phrase
 
 _PARTS: Final = {

@@ -55,7 +55,17 @@ if TYPE_CHECKING:
     from evote.manifest.motion_answer_recognition import MotionAnswers, abstention_options, motion_answers
     from evote.manifest.preference_rules import MAX_GRADES, JudgmentRule, RankingRule
     from evote.manifest.question_validation import max_options
-    from evote.manifest.questions import Question
+    from evote.manifest.questions import (
+        AnswerRule,
+        Base,
+        CountsRule,
+        Method,
+        MostVotesRule,
+        Question,
+        ReservedSeats,
+        SeatsRule,
+        Threshold,
+    )
     from evote.manifest.real_election_draft import real_draft
     from evote.manifest.regime import (
         SECOND_ROUND_SUFFIX,
@@ -66,16 +76,6 @@ if TYPE_CHECKING:
         round_of,
     )
     from evote.manifest.reserved_seats import reserved_seat_warnings, with_reserved_seats
-    from evote.manifest.result_rules import (
-        AnswerRule,
-        Base,
-        CountsRule,
-        Method,
-        MostVotesRule,
-        ReservedSeats,
-        SeatsRule,
-        Threshold,
-    )
     from evote.manifest.roll_commitment import (
         RollCommitment,
         UnitCommitment,

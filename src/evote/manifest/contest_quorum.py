@@ -11,7 +11,7 @@ from typing import NamedTuple
 
 from evote.manifest.contests import AnyContest
 from evote.manifest.model import Manifest
-from evote.manifest.result_rules import AnswerRule
+from evote.manifest.questions import AnswerRule
 
 
 class QuorumCount(NamedTuple):

@@ -25,8 +25,7 @@ from evote.encoding import Field, Identifier, Part, Text
 from evote.errors import ParameterError
 from evote.manifest.ballot_options import CandidateList, Option
 from evote.manifest.lot_drawing_model import Drawing, DrawingSubject
-from evote.manifest.questions import Question, id_of, option_ids
-from evote.manifest.result_rules import Method, Seats, SeatsRule, Threshold, TieRule
+from evote.manifest.questions import Method, Question, Seats, SeatsRule, Threshold, TieRule, id_of, option_ids
 from evote.params import MAX_OPTIONS
 
 LONGEST_NAME: Final = 95

@@ -9,8 +9,7 @@ from __future__ import annotations
 from typing import Final, NamedTuple
 
 from evote.encoding.text_decoding import plain_words
-from evote.manifest.questions import Question
-from evote.manifest.result_rules import AnswerRule
+from evote.manifest.questions import AnswerRule, Question
 
 _FOR: Final = frozenset({
     "oui", "pour", "favorable", "avis favorable", "j approuve", "approuve", "j accepte", "accepte", "j adopte",

@@ -19,8 +19,7 @@ from evote.manifest.contests import LONGEST_NAME, QuestionContest, refuse_contes
 from evote.manifest.model import Election, Manifest
 from evote.manifest.plan_builder import too_large
 from evote.manifest.preference_rules import JudgmentRule, RankingRule
-from evote.manifest.questions import Question
-from evote.manifest.result_rules import AnswerRule, CountsRule, SeatsRule, Threshold
+from evote.manifest.questions import AnswerRule, CountsRule, Question, SeatsRule, Threshold
 from evote.params import MAX_CIPHERTEXTS, MAX_FORMS, MAX_SUMS, ParameterSet
 from evote.phrases import Phrase
 

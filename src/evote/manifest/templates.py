@@ -18,8 +18,15 @@ from evote.manifest.civil_service_policy import policy_of_groups
 from evote.manifest.contests import AnyContest, Contest, QuestionContest, Section
 from evote.manifest.model import Draft, Publication, Timetable
 from evote.manifest.preference_rules import JudgmentRule, RankingRule
-from evote.manifest.questions import Question
-from evote.manifest.result_rules import HALF, AnswerRule, CountsRule, MostVotesRule, SeatsRule, Threshold
+from evote.manifest.questions import (
+    HALF,
+    AnswerRule,
+    CountsRule,
+    MostVotesRule,
+    Question,
+    SeatsRule,
+    Threshold,
+)
 from evote.manifest.trustee_threshold_policy import Group, KeyPolicy, Member
 from evote.params import DEFAULT_PARAMETERS
 

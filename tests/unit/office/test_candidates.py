@@ -12,7 +12,7 @@ import pytest
 from evote import Office
 from evote.demo.scripted_bureau import plan_answers
 from evote.errors import ParameterError
-from evote.manifest.result_rules import NOTHING
+from evote.manifest.questions import NOTHING
 from evote.manifest.templates import (
     QUESTION_TEMPLATES,
     association,
