@@ -152,7 +152,11 @@ def _checks_in_process(election: Path) -> Iterator[None]:
 @contextmanager
 def _serving(application: ASGIApp, listener: socket) -> Iterator[None]:
     """Serve in a thread. The socket already listens, so nobody need wait for the start."""
-    server = uvicorn.Server(uvicorn.Config(application, log_config=None, access_log=False, ws="none"))
+    # By default uvicorn closes an idle connection after five seconds, which resets a request that is just reusing it.
+    config = uvicorn.Config(
+        application, log_config=None, access_log=False, ws="none", timeout_keep_alive=DEADLINE
+    )
+    server = uvicorn.Server(config)
     thread = threading.Thread(target=server.run, args=([listener],))
     thread.start()
     try:
