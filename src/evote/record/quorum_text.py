@@ -24,6 +24,11 @@ _GROUPS: Final = {
     frozenset({"president", "secretary"}): Phrase("the president and the secretary"),
     frozenset({"delegate"}): Phrase("the delegates"),
 }
+_OWN_GROUP_IDS: Final = {  # those that `KeyPolicy.of`, the templates and the desk give, and no user chose
+    "bureau": Phrase("the committee"),
+    "members": Phrase("the trustees"),
+    "officers": Phrase("the committee's officers"),
+}
 
 
 def role_name(role: str) -> Phrase | str:
@@ -34,7 +39,11 @@ def role_name(role: str) -> Phrase | str:
 def group_name(group: KeyGroup) -> Phrase | str:
     """Return a trustee group's display name, based on its members' roles; its id if no name fits them."""
     roles = frozenset(trustee.role for trustee in group.trustees if trustee.role != "substitute")
-    return Phrase("the committee") if roles > {"president", "secretary"} else _GROUPS.get(roles, group.id)
+    if roles > {"president", "secretary"}:
+        return Phrase("the committee")
+    if roles in _GROUPS:
+        return _GROUPS[roles]
+    return _OWN_GROUP_IDS.get(group.id, group.id)
 
 
 def describe_need(keys: KeyRecord, given: Collection[str], absent: Collection[str] = ()) -> Phrase:

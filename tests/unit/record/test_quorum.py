@@ -3,10 +3,12 @@
 
 from __future__ import annotations
 
+import pytest
+
 from evote.manifest import KeyPolicy, Member
 from evote.manifest.templates import sample_key_policy
 from evote.record.keys import KeyRecord
-from evote.record.quorum_text import describe_need, describe_replacements
+from evote.record.quorum_text import describe_need, describe_replacements, group_name
 from support.simulator import dealt
 
 
@@ -32,6 +34,21 @@ def test_quorum_message_names_trustees_still_needed() -> None:
         str(describe_need(keys(), ["garnier", "petit"]))
         == "1 more of the delegates: Philippe Moreau (or Jean Noël), Samir Roux, Lucie Fontaine"
     )
+
+
+@pytest.mark.parametrize(
+    ("group_id", "name"),
+    [
+        ("bureau", "the committee"),
+        ("members", "the trustees"),
+        ("officers", "the committee's officers"),
+        ("north", "north"),
+    ],
+)
+def test_group_without_roles_is_named_by_its_id_only_if_a_user_chose_it(group_id: str, name: str) -> None:
+    group = keys().groups[0]
+    trustees = [trustee.replace(role="trustee") for trustee in group.trustees]
+    assert str(group_name(group.replace(id=group_id, trustees=trustees))) == name
 
 
 def test_delegate_and_substitute_count_once_towards_quorum() -> None:
