@@ -262,7 +262,7 @@ def void(directory: Path, contests: tuple[str, ...]) -> None:
 @draw.command(name="by-hand", short_help="Record a drawing from a hat.")
 @folder_argument
 @click.option("--contest", required=True, metavar="ID", help="The contest.")
-@click.option("--order", required=True, metavar="LIST,LIST", help="The lists in the order drawn.")
+@click.option("--order", required=True, metavar="ID,ID", help="The lists or candidates in the order drawn.")
 @click.option("--witness", "witnesses", multiple=True, metavar="NAME",
               help="Person who drew or watched; repeat for each.")  # fmt: skip
 @click.option("--remark", default="", help="How it was done; published.")
