@@ -149,6 +149,15 @@ def test_share_destroy_is_rejected_before_tally_finishes(at, stage: str) -> None
     assert contents(folder) == before
 
 
+def test_share_destroy_is_rejected_during_a_hold(at) -> None:
+    folder = at("ended")
+    assert "tell the trustees to keep their shares" in succeed("purge", folder, "--hold", "Case 12")
+    before = contents(folder)
+    refused = run("share", "destroy", folder, *share_options(folder, "moreau"))
+    assert (refused.exit_code, "Case 12" in refused.stderr, "[ARC-5]" in refused.stderr) == (1, True, True)
+    assert contents(folder) == before
+
+
 @pytest.mark.parametrize("regime", ["own-rules", "fr-works-council"])
 def test_advice_to_keep_a_share_comes_before_the_code_is_asked_for(at, monkeypatch, regime: str) -> None:
     """MAN-21"""

@@ -18,6 +18,7 @@ from evote.errors import ParameterError, StateError
 from evote.keys.dkg.session_parameters import Invitation
 from evote.manifest.hospital_election_drafts import invented_demonstration_draft
 from evote.manifest.regime import REGIMES
+from evote.office.archive.purge import hold_purge
 from evote.office.ceremony.share_handover import record_common_folder, unclaimed_share_files
 from evote.office.lots.commit_reveal import DrawingTable
 from evote.office.organiser_api import Office
@@ -282,6 +283,15 @@ def test_wizard_offers_works_council_key_share_destruction_after_expert_agrees(a
     for answers in (("Each trustee keeps", "no"), ("The expert has agreed",)):
         with answering(*answers):
             titled(counted.steps(ended=False), "kept under seal").perform()
+    assert not titled(counted.steps(ended=False), "destroyed").done
+
+
+def test_wizard_keeps_key_shares_until_a_hold_is_lifted(at) -> None:
+    counted = tally_of(folder := at("ended")).counted
+    hold_purge(folder, "Case 12")
+    assert "Case 12" in str(titled(counted.steps(ended=False), "kept under seal").description)
+    assert not any("destroyed" in str(one.title) for one in counted.steps(ended=False))
+    hold_purge(folder, "")
     assert not titled(counted.steps(ended=False), "destroyed").done
 
 

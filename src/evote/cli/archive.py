@@ -233,6 +233,7 @@ def _say_purge_status(folder: Path, found: Purge) -> None:
     )
     if found.hold:
         say("Everything is on hold: {reason}", reason=found.hold)
+        say("A trustee's own machine does not know of the hold: tell the trustees to keep their shares.")
     for destroyed in found.done:
         say(
             "  destroyed {day} by {by}: {item}",

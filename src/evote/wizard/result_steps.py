@@ -15,6 +15,7 @@ from evote.documents.bureau_members_text import describe_members
 from evote.errors import StateError
 from evote.languages import translate
 from evote.manifest.regime import regime_of
+from evote.office.archive.hold import read_hold
 from evote.office.ceremony.quorum_decryption_drill import position_of
 from evote.office.ceremony.share_check_and_destruction import read_destructions
 from evote.office.count.pipeline import Outcome
@@ -106,12 +107,10 @@ class ResultSteps:
 
     def steps(self, *, ended: bool) -> tuple[GuidedStep, ...]:
         """Return the tally's steps from showing the result to the last verification; `ended` if the log is complete."""
-        may_keep = regime_of(self.election.manifest).keeps_shares and not self.expert_agrees
-        keeps = may_keep and undestroyed(self.office.folder, self.election.keys)
         return (
             self._result_step(),
             self._sign_step(ended=ended),
-            self._keep_shares_step(ended=ended) if keeps else self._destroy_shares_step(ended=ended),
+            self._shares_step(ended=ended),
             self._end_step(ended=ended),
             self._verify_step(),
         )
@@ -242,24 +241,34 @@ class ResultSteps:
                 file=file,
             )
 
-    def _keep_shares_step(self, *, ended: bool) -> GuidedStep:
+    def _shares_step(self, *, ended: bool) -> GuidedStep:
+        if undestroyed(self.office.folder, self.election.keys):
+            if reason := read_hold(self.office.folder):
+                held = Phrase("Nothing can be destroyed during a hold: {reason}", reason=reason)
+                return self._keep_shares_step(held, [], ended=ended)
+            if regime_of(self.election.manifest).keeps_shares and not self.expert_agrees:
+                destroy = (Phrase("The expert has agreed: destroy the shares"), self._note_expert_agrees)
+                return self._keep_shares_step(RETENTION_ADVICE, [destroy], ended=ended)
+        return self._destroy_shares_step(ended=ended)
+
+    def _note_expert_agrees(self) -> None:
+        self.expert_agrees = True
+
+    def _keep_shares_step(self, why: Phrase, alternatives: list[MenuEntry], *, ended: bool) -> GuidedStep:
         def keep() -> None:
             self.destroyed = confirm("The public log will now be ended for good. Continue?")
 
-        def destroy() -> None:
-            self.expert_agrees = True
-
         entries: list[MenuEntry] = [
             (Phrase("Each trustee keeps their share under seal (recommended)"), keep),
-            (Phrase("The expert has agreed: destroy the shares"), destroy),
+            *alternatives,
             QUIT_ENTRY,
         ]
         return GuidedStep(
             title=Phrase("The key shares are kept under seal"),
-            description=RETENTION_ADVICE,
+            description=why,
             done=ended or self.destroyed,
             perform=lambda: offer("What becomes of the shares?", entries),
-            help=RETENTION_ADVICE,
+            help=why,
         )
 
     def _destroy_shares_step(self, *, ended: bool) -> GuidedStep:

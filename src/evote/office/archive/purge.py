@@ -26,6 +26,7 @@ from evote.box.stores.database_locations import STORES_FILE
 from evote.box.stores.schema_removal import drop_shared_stores
 from evote.errors import ParameterError, StateError
 from evote.manifest.regime import regime_of
+from evote.office.archive.hold import verify_no_hold
 from evote.office.archive.reader import PURGE_FILE, open_bundle, read_contents
 from evote.office.endings import (
     ABANDONED_FILE,
@@ -255,7 +256,7 @@ def verify_due(folder: Location, now: float) -> Purge:
     Spec: ARC-5
     """
     purge = _read_for_update(folder)
-    _verify_released(purge, purge.due, now)
+    _verify_released(folder, purge.due, now)
     return purge
 
 
@@ -314,7 +315,7 @@ def verify_closure_due(folder: Location, now: float, *, voter_data: bool) -> Pur
     if (times := closure_times(folder)) is None:
         raise StateError("A file is closed only once its vote has ended.", check="ARC-6")
     purge = _read_for_update(folder)
-    _verify_released(purge, times[voter_data], now)
+    _verify_released(folder, times[voter_data], now)
     return purge
 
 
@@ -342,9 +343,8 @@ def delete_voter_data(folder: Location, *, by: str, now: float, keep: Collection
     return _save(folder, purge.replace(done=(*purge.done, entry)))
 
 
-def _verify_released(purge: Purge, due: int, now: float) -> None:
-    if purge.hold:
-        raise StateError("Nothing can be destroyed during a hold: {reason}", reason=purge.hold, check="ARC-5")
+def _verify_released(folder: Location, due: int, now: float) -> None:
+    verify_no_hold(folder)
     if now < due:
         day = datetime.fromtimestamp(due, UTC).date()
         raise StateError("Nothing is due before {day}.", day=day, check="ARC-5")

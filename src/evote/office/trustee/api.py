@@ -17,6 +17,7 @@ from evote.board.unsealed_key_record_reader import is_key_dealt, read_keys
 from evote.errors import CouldNotCheck, ParameterError, StateError, verify_type
 from evote.keys.share_encryption import open_key_share
 from evote.notices import notice
+from evote.office.archive.hold import verify_no_hold
 from evote.office.ceremony.dealer_key_generation import read_verified_keys
 from evote.office.ceremony.quorum_decryption_drill import read_drill_progress, take_part_in_drill
 from evote.office.ceremony.share_check_and_destruction import (
@@ -338,11 +339,12 @@ class Trustee(Generic[LocationT_co]):
     ) -> LocationT_co:
         """Destroy this trustee's key share file and post a signed statement that it is destroyed.
 
-        This is refused while the share may still be needed (KEY-12). With `abandoned`, the trustee accepts the
-        organiser's declaration that the vote will never be counted (CAN-5).
+        This is refused while the share may still be needed (KEY-12), or the folder is on hold (ARC-5). With
+        `abandoned`, the trustee accepts the organiser's declaration that the vote will never be counted (CAN-5).
         With `by_hand` only the statement is made, and the trustee destroys the medium. Return the file posted.
         """
         election, target = ElectionFolder(self.folder).election(), self.out or self.folder
+        verify_no_hold(self.folder)
         with options_with_cache(workers_for(self.folder, workers)) as means:
             accepts = abandoned and self.clock() >= election.timetable.closes
             verify_share_not_needed(self.folder, election, self._share, progress, means, abandoned=accepts)
