@@ -17,6 +17,7 @@ from evote.cli.terminal.prompts import ask_new_code
 from evote.cli.terminal.secret_input import ask_code, ask_without_echo
 from evote.crypto.password_encryption import TOY_COST
 from evote.keys.activation_codes import verify_new_code
+from evote.office.archive.hold import verify_no_hold
 from evote.office.ceremony.share_files import (
     destroy_share_file,
     finish_destruction,
@@ -137,6 +138,7 @@ def destroy(
         say("{file}: the interrupted destruction is now complete.", file=share_file)
         return
     election = ElectionFolder(directory).election()
+    verify_no_hold(directory)
     warn_before_destroying(election)  # before the code is asked for, so that the trustee can still stop
     unlocked = unlock_share(directory, share_file, code_file, election.keys, out)
     destroy_share(unlocked, workers, by_hand=by_hand, abandoned=abandoned)

@@ -17,6 +17,7 @@ from evote.cli.terminal.prompts import show_command, tell
 from evote.cli.terminal.raw_keyboard_input import keyboard, signal_handler
 from evote.errors import EvoteError, StateError
 from evote.manifest.regime import regime_of
+from evote.office.archive.hold import read_hold
 from evote.office.organiser_api import Office
 from evote.phrases import Phrase
 from evote.record.log_entry import LogPhase
@@ -84,7 +85,9 @@ def run_tally_wizard(directory: Path, actor: str) -> None:
     tell("If the vote was held on a voting site, publish the results there:")
     show_command("evote-site publish-results SITE")
     election = office.election
-    if undestroyed(office.folder, election.keys) and not regime_of(election.manifest).keeps_shares:
+    if reason := read_hold(office.folder):
+        tell("Nothing can be destroyed during a hold: {reason}", reason=reason)
+    elif undestroyed(office.folder, election.keys) and not regime_of(election.manifest).keeps_shares:
         tell("To destroy the remaining shares, run the session again, before the bundle is made:")
         show_command("evote tally {directory}", directory=office.folder)
     tell("Create the bundle to be kept for two years:")

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The legal hold, during which no tool destroys an election's data or a key share.
+"""The legal hold, during which no tool destroys an election's data or a trustee's key share.
 
 Spec: ARC-5
 """

@@ -15,7 +15,13 @@ from fnmatch import fnmatchcase
 from pathlib import Path
 from typing import Final
 
-from evote.board.file_closure_markers import DESTRUCTION_REQUESTED, VOTER_DATA_PURGED, provisional_result_time
+from evote.board.file_closure_markers import (
+    DESTRUCTION_REQUESTED,
+    VOTER_DATA_PURGED,
+    is_destruction_requested,
+    is_voter_data_purged,
+    provisional_result_time,
+)
 from evote.board.log_writer_state import STATE_FILE
 from evote.board.manifest_draft_file import DRAFT_FILE
 from evote.board.operations_journal import Journal
@@ -243,9 +249,14 @@ def record_destruction(folder: Location, item: str, *, by: str, now: float, rema
 def hold_purge(folder: Location, reason: str) -> Purge:
     """Suspend the destruction of an election's data while it is contested; an empty `reason` lifts the hold.
 
-    Spec: ARC-5
+    A hold withdraws a request that the trustees destroy their shares, unless the voters' data is already purged.
+
+    Spec: ARC-5, ARC-6
     """
-    return _save(folder, _read_for_update(folder).replace(hold=reason))
+    purge = _save(folder, _read_for_update(folder).replace(hold=reason))
+    if reason and is_destruction_requested(folder) and not is_voter_data_purged(folder):
+        remove_file(folder / DESTRUCTION_REQUESTED)
+    return purge
 
 
 def verify_due(folder: Location, now: float) -> Purge:

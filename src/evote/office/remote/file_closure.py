@@ -9,11 +9,7 @@ from __future__ import annotations
 from collections.abc import Callable, Collection
 from dataclasses import dataclass
 
-from evote.board.file_closure_markers import (
-    DESTRUCTION_REQUESTED,
-    is_destruction_requested,
-    is_voter_data_purged,
-)
+from evote.board.file_closure_markers import DESTRUCTION_REQUESTED, is_destruction_requested
 from evote.office.archive import purge
 from evote.office.remote.exchange import Exchange
 from evote.office.remote.seat import advance_lock
@@ -22,7 +18,7 @@ from evote.office.remote.snapshot import Snapshot
 from evote.office.remote.stored_shares import erase_shares, stored_keys
 from evote.office.remote.stored_state import set_state, state_lock
 from evote.office.spare_erasure import detach_spare
-from evote.storage.files import remove_file, write_durably
+from evote.storage.files import write_durably
 
 
 @dataclass(frozen=True, slots=True)
@@ -100,8 +96,6 @@ class FileClosure:
         directory = self.exchange.office.folder
         with advance_lock(directory):
             purge.hold_purge(directory, reason)
-            if reason and not is_voter_data_purged(directory):
-                remove_file(directory / DESTRUCTION_REQUESTED)
 
     def erase_stored_shares(self) -> None:
         """Erase the server's copies of the shares whose trustees do not answer; raises as `close` does."""

@@ -19,6 +19,7 @@ from evote.board.file_closure_markers import FILE_CLOSED, is_destruction_request
 from evote.board.trustee_inbox import DESTROYED, inbox_folder, post
 from evote.box.election_phase import Phase, voting_phase
 from evote.languages import Language, translate
+from evote.office.archive.hold import read_hold
 from evote.office.lifecycle import ElectionStage
 from evote.office.organiser_api import Office
 from evote.office.remote import (
@@ -200,6 +201,12 @@ class Seat:
         if name == DESTROYED and not (snapshot.is_opened or is_destruction_requested(self._directory)):
             # Until then the key can be replaced, and the statement would erase or shut out the new share.
             raise ExchangeRefusal("The count has not started yet.", kind="conflict", check="KEY-12")
+        if name == DESTROYED and read_hold(self._directory):  # the statement would erase the stored share
+            raise ExchangeRefusal(
+                "The election is challenged, so nothing may be destroyed. Keep your share.",
+                kind="conflict",
+                check="ARC-5",
+            )
         if act:  # read first, so that damage on the server is not blamed on the signature
             snapshot.acts.election_of(act)
         with judging():

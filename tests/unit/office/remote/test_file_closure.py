@@ -11,6 +11,7 @@ from evote import BallotBox, verify_record
 from evote.errors import StateError
 from evote.frontend.files import FileClosure
 from evote.office import ExchangeRefusal, RemoteDuty
+from evote.office.archive.purge import hold_purge
 from support.forgery import refused
 from support.hosted_stages import HostedAt
 
@@ -28,6 +29,22 @@ def test_interrupted_closure_is_not_recorded_and_completes_when_repeated(hosted_
     assert refusal.value.check == "ARC-6"
     assert (list(hosted.folder.rglob("*.db")), hosted.exchange.advance()) == ([], [])
     verify_record(hosted.folder / "record")
+
+
+def test_hold_withdraws_the_request_to_destroy_and_keeps_the_stored_shares(hosted_at: HostedAt) -> None:
+    hosted = hosted_at("ended")
+    with pytest.raises(OSError, match="away"):
+        FileClosure.read(hosted.exchange).close(by="Anne", purge_elsewhere=Mock(side_effect=OSError("away")))
+    hold_purge(hosted.folder, "Case 12")
+    seat, statement = hosted.seat("alice"), hosted.destruction_statement("alice")
+    assert not seat.state()["destruction_requested"]
+    assert "destroy" not in [duty["step"] for duty in seat.state()["duties"]]
+    with refused(ExchangeRefusal, "ARC-5"):
+        seat.post_file("destroyed.json", statement)
+    assert "alice" in FileClosure.read(hosted.exchange).stored
+    hold_purge(hosted.folder, "")
+    seat.post_file("destroyed.json", statement)
+    assert "alice" not in FileClosure.read(hosted.exchange).stored
 
 
 @pytest.mark.e2e
