@@ -12,11 +12,14 @@ from playwright.sync_api import Browser
 
 from evote.cli.verify.selftest_specimens import unpack
 from evote.record import MinutesAct
+from evote.storage import read_files
 from support.browser_trustee import BrowserTrustee, ChromiumTab
 from support.hosted import HostedElection
 from support.node import ROOT
 from support.offline_check import as_tar, as_zip, files_of
+from support.paper import PAPER
 from support.site_browser import browser  # noqa: F401 - fixture
+from unit.office.test_paper_acts import server_held, sheet
 
 pytestmark = pytest.mark.e2e
 
@@ -27,6 +30,16 @@ WATCH_MEMORY = """
     owner[name] = function (...given) { touched.push(name); return original.apply(this, given); };
   }
 """
+
+
+def files_with_server_held_key_and_paper() -> bytes:
+    hosted = server_held()
+    hosted.at(PAPER.ends)
+    hosted.exchange.enter_paper(sheet(5, 0))
+    hosted.exchange.advance()
+    hosted.exchange.end_log()
+    hosted.exchange.advance()
+    return as_tar({f"record/{name}": data for name, data in read_files(hosted.office.record).items()})
 
 
 def test_saved_page_verifies_records_offline(browser: Browser, tmp_path: Path) -> None:
@@ -76,6 +89,11 @@ def test_saved_page_verifies_records_offline(browser: Browser, tmp_path: Path) -
         assert "No election id was compared" in reader.text()
         assert verify(samples / "paper-corrected") == "The electronic votes are verified"
         assert "Choice\tOnline\tPaper\tTotal" in reader.text()
+        assert "signed by" in reader.text("#paper-trust")
+        assert verify(files_with_server_held_key_and_paper()) == "The electronic votes are verified"
+        assert "rest on the organiser’s word alone" in reader.text("#paper-trust")
+        assert "signatures" not in reader.text("#paper-trust")
+        assert "no trustee confirms these minutes" in reader.text()
         assert verify(samples / "cancelled") == "The vote was cancelled: there is no result"
         assert verify(samples / "under-way") == "This record is not finished"
         assert verify(as_tar(files_of(samples / "forged-destruction"))) == "This record is not valid"

@@ -17,6 +17,7 @@ from evote import BallotBox, Choice, KeyPolicy
 from evote.crypto.password_encryption import decrypt_with_password
 from evote.encoding import encode_base64url
 from evote.manifest import Contest
+from evote.office.archive.purge import hold_purge
 from evote.record.key_share import KeyShareFile, KeyShareSecret
 from support import webdriver
 from support.accessibility import axe, axe_faults  # noqa: F401 - fixture
@@ -434,6 +435,10 @@ def test_saved_page_with_a_dealt_share_file_counts_and_destroys(
     count_with_bruno(hosted, alice)
     alice.sign_minutes()
     hosted.play("bruno", "chloe")
+    hold_purge(hosted.folder, "Case 12")
+    alice.reads("The election is challenged")
+    assert (alice.count("#announcement"), alice.count("[value=to-destroy]")) == (1, 0)
+    hold_purge(hosted.folder, "")
     alice.destroy()
     alice.reads("Your statement is recorded")
     assert json.loads(hosted.read("inbox/alice/destroyed.json"))["method"] == "by-hand"

@@ -21,6 +21,7 @@ from evote.errors import CouldNotCheck
 from evote.keys.dkg.participant import DkgParticipant
 from evote.keys.dkg.session_parameters import Invitation
 from evote.office import Exchange
+from evote.office.archive.purge import hold_purge
 from evote.office.ceremony.dkg_transport import UsbTransport, attempt_name
 from evote.record import MinutesAct, paths
 from evote.storage import read_files
@@ -220,6 +221,9 @@ def test_trustees_own_link_does_only_their_duties_with_stored_share(tmp_path: Pa
         at.press("Sign the minutes")
         assert "Not yet signed: Chloé Durand" in at.text
         assert "the log has ended" in at.press("Yes").text
+        hold_purge(hosted.folder, "Case 12")
+        assert "The election is challenged" in at.press("Continue").press(DUE).text
+        hold_purge(hosted.folder, "")
         at.press("Continue").press(DUE).press("Yes")
         assert "is destroyed" in at.reply(".button", secret=CODE).text
     assert OBSERVATION in MinutesAct.from_bytes(hosted.read(f"record/{paths.MINUTES}")).remarks
@@ -345,7 +349,9 @@ def test_trustees_own_link_joins_key_meeting_and_stores_share_under_random_code(
 
 
 @pytest.mark.e2e
-def test_bureau_signs_a_cancellation_on_the_laptop(scheduled, tmp_path: Path) -> None:
+def test_bureau_signs_a_cancellation_on_the_laptop_and_keeps_its_shares_during_a_hold(
+    scheduled, tmp_path: Path
+) -> None:
     scheduled.at(OPENS)
     scheduled.exchange.cancel_vote(reason="A wrong roll.")
     with connected(scheduled, tmp_path / "laptop") as (at, _):
@@ -353,7 +359,13 @@ def test_bureau_signs_a_cancellation_on_the_laptop(scheduled, tmp_path: Path) ->
         room.sit(DUE)
         assert "Council election" in at.go().text
     assert scheduled.stage == "cancelled"
-    assert "A wrong roll." in "\n".join(room.heard)
+    assert all(text in "\n".join(room.heard) for text in ("A wrong roll.", "destroys their"))
+    hold_purge(scheduled.folder, "Case 12")
+    with connected(scheduled, tmp_path / "laptop") as (at, _):
+        room = Room(at.go(PAGE), at.machine / "Downloads")
+        room.sit(DUE)
+    assert "The election is challenged" in "\n".join(room.heard)
+    assert "destroys their" not in "\n".join(room.heard)
 
 
 @pytest.mark.e2e

@@ -22,7 +22,7 @@ import { absent } from "./service.js";
 const FILE = "close.json";
 const otherLog = () => new Refused("ACT-10", "The ballots in the log do not match the closing.", FILE);
 
-/** Return who is to sign an election's closing. @param {Election} election @returns {ClosingSigner} */
+/** Return who is to sign an election's closing. @param {Pick<Election, "manifest">} election @returns {ClosingSigner} */
 export function expectedSigner({ manifest }) {
   const members = manifest.policy.groups.flatMap((group) => group.members);
   return members.length === 1 && members[0].id === "server" && members[0].role === "technician" ? "server" : "trustees";

@@ -29,6 +29,7 @@ import { Unchecked } from "./verify/outcomes.js";
  * @property {string[]} [signers] Those who have signed the first pending act.
  * @property {string} [abandoned] Why the organiser has declared the vote abandoned, or "".
  * @property {boolean} [destruction_requested] The organiser is closing the file.
+ * @property {boolean} [legal_hold] The election is challenged, so no share may be destroyed.
  * @property {"" | "awaited" | "proposed" | "counted"} [paper] How far the paper count has come.
  * @property {boolean} [sheets_fetched] Somebody has fetched the list for the paper vote.
  * @property {{paper: boolean, checking: boolean}} [sealed] Added by the page: whether the manifest has a paper vote, and a checking period.

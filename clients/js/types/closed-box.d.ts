@@ -1,5 +1,5 @@
-/** Return who is to sign an election's closing. @param {Election} election @returns {ClosingSigner} */
-export function expectedSigner({ manifest }: Election): ClosingSigner;
+/** Return who is to sign an election's closing. @param {Pick<Election, "manifest">} election @returns {ClosingSigner} */
+export function expectedSigner({ manifest }: Pick<Election, "manifest">): ClosingSigner;
 /**
  * Check `close.json`, if it can be had, against the pinned election's trustees and against a verified log.
  *

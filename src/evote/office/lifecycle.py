@@ -16,7 +16,6 @@ from typing import TYPE_CHECKING, Final, Literal, NamedTuple
 from evote.board.acts_awaiting_signatures import CLOSE, MINUTES, SEAL
 from evote.board.file_closure_markers import is_destruction_requested
 from evote.box.election_phase import Phase
-from evote.office.archive.hold import read_hold
 from evote.office.ceremony.quorum_decryption_drill import position_of
 
 if TYPE_CHECKING:
@@ -184,8 +183,7 @@ def trustee_duties(facts: ElectionFacts, trustee: str) -> Iterator[tuple[DutySte
     if facts.restriction == "read-only" or (facts.is_hosted and facts.has_destroyed(trustee)):
         return
     if is_destruction_requested(facts.directory):  # even if the vote was only abandoned (ARC-6)
-        if not read_hold(facts.directory):
-            yield "destroy", ""
+        yield "destroy", ""
         return
     if _has_signed_cancellation(facts, trustee):
         return
@@ -199,7 +197,7 @@ def trustee_duties(facts: ElectionFacts, trustee: str) -> Iterator[tuple[DutySte
         yield "check", ""
     if takes_decryptions(facts) and trustee not in facts.decrypted:
         yield "decrypt", ""
-    if _may_destroy(facts, trustee) and not read_hold(facts.directory):
+    if _may_destroy(facts, trustee):
         yield "destroy", ""
 
 

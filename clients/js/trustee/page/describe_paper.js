@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Describes a paper count in the rows of the count sheet, and says what rests on its signatures (PAP-3).
 
+import { expectedSigner } from "../../src/closed-box.js";
 import { questionsOf } from "../../src/questions.js";
 import { total } from "../verify/kinds.js";
 import { isSmallChange } from "../verify/paper.js";
@@ -126,14 +127,16 @@ export function describePaperTrust({ manifest, keys, paperActs }, box) {
     envelopes: total(act.contests.map(({ envelopes }) => envelopes)),
     names: listed(signers.map(({ name }) => name)),
   };
+  const isSigned = signers.length > 0 && expectedSigner({ manifest }) === "trustees";
   const trust = notice(
     "plain",
     strong(t("The votes are verified, except for the paper ballots")),
     t("Electronic ballots: {ballots}. Their count is proved.", values),
-    signers.length
+    isSigned
       ? t("Paper ballots: {envelopes}. Their figures were signed by {names}, and are added correctly.", values)
-      : t("Paper ballots: {envelopes}. Their figures are added correctly, but nobody signed them.", values),
-    t("This page cannot show that they match the papers, or that nobody voted both online and on paper. That rests on the trustees' signatures, and on the lists and ballots that the committee keeps."),
+      : t("Paper ballots: {envelopes}. Their figures are added correctly, but rest on the organiser's word alone.", values),
+    t("This page cannot show that they match the papers, or that nobody voted both online and on paper."),
+    isSigned && t("That rests on the trustees' signatures, and on the lists and ballots that the committee keeps."),
   );
   const notes = act.contests.map(({ contest, note }) => note && notice("wait", strong(contestName(manifest, contest)), describeNote(note)));
   return element("div", { id: "paper-trust", class: "flow" }, trust, notes);

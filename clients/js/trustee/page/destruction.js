@@ -46,7 +46,8 @@ const adviseKeeping = (manifest) =>
 
 /** Destruction is for later, so it gets a screen only when the organiser or the trustee asks. @param {Visit} visit @param {AbortSignal} signal */
 export async function offerToDestroy(visit, signal) {
-  const call = Boolean(visit.state.destruction_requested) && t("The organiser is closing the file, and asks you to destroy your key share.");
+  const isHeld = Boolean(visit.state.legal_hold);
+  const call = !isHeld && Boolean(visit.state.destruction_requested) && t("The organiser is closing the file, and asks you to destroy your key share.");
   if (call && visit.state.stage === "minutes") {
     // KEY-12 allows no statement here. The manifest is unverified, like the rest of this screen.
     const manifest = readDocument((await visit.api.file("record/manifest.json", MANIFEST.limit)) ?? new Uint8Array(), MANIFEST);
@@ -66,9 +67,12 @@ export async function offerToDestroy(visit, signal) {
     await showAnnouncement(visit, signal);
     showStatus(visit.state);
     offerFinalMinutes(visit);
-    const later = p(t("Keep your link and your activation code while the election can be challenged. When the organiser closes the file, you will be asked to destroy your key share."));
+    const later = isHeld
+      ? p(t("The election is challenged, so nothing may be destroyed. Keep your link and your activation code."))
+      : p(t("Keep your link and your activation code while the election can be challenged. When the organiser closes the file, you will be asked to destroy your key share."));
     const announce = isAnnouncementDue(visit) ? [submit(t("Prepare my announcement to the voters"), "announce")] : [];
-    if ((await ask(signal, later, [...announce, submit(t("Go on to destroy my share"), "to-destroy", true)], (pressed) => pressed)) !== "announce") break;
+    const destroy = isHeld ? [] : [submit(t("Go on to destroy my share"), "to-destroy", true)];
+    if ((await ask(signal, later, [...announce, ...destroy], (pressed) => pressed)) !== "announce") break;
     await unlock(visit, signal, t("With your code, this page checks that the published minutes are those that you signed."));
     show("status", t("Where the election stands"));
   }

@@ -46,7 +46,7 @@ function dueTask(visit) {
     const run = act.startsWith("paper-") ? signCorrection : signAct;
     return { id: `${act} ${visit.proposals[act]}`, run: (_, signal) => run(visit, signal, act) };
   }
-  if (visit.owes("destroy") && !visit.owes("decrypt") && !act) return { id: `destroy ${visit.state.destruction_requested}`, run: offerToDestroy, optional: true };
+  if (visit.owes("destroy") && !visit.owes("decrypt") && !act) return { id: `destroy ${visit.state.destruction_requested} ${visit.state.legal_hold}`, run: offerToDestroy, optional: true };
   // Between signing the closing and decrypting there is no duty, but the count goes on.
   const awaitsClosing = (stage === "closing" || stage === "paper") && you.role === "trustee" && !visit.state.destruction_requested && shown() !== "cancel";
   const awaitsFigures = visit.state.paper === "awaited";

@@ -2,6 +2,7 @@
 // The screens on which anybody verifies a downloaded record. They use neither the network nor the browser's storage (RMT-26).
 
 import { readHex } from "../../src/bytes.js";
+import { expectedSigner } from "../../src/closed-box.js";
 import { ArchiveError, openArchive, openFolder } from "../archive/index.js";
 import { Wrong, verifyFinished } from "../verify/index.js";
 import { describeResults, electionName } from "./describe_election.js";
@@ -153,7 +154,9 @@ function describeFinished(finished, isCompared, ignored) {
         id,
         h2(t("Digest of the minutes")),
         digest(finished.digest, "minutes-digest"),
-        p(t("The minutes are final once as many trustees as are needed to count have themselves announced this digest, without reservation. If they announced another, tell them.")),
+        expectedSigner(election) === "server"
+          ? p(t("The server alone held the key, so no trustee confirms these minutes."))
+          : p(t("The minutes are final once as many trustees as are needed to count have themselves announced this digest, without reservation. If they announced another, tell them.")),
         small(signers.length ? t("The minutes are signed by {names}.", { names: listed(signers.map((one) => one.name)) }) : t("Nobody signed these minutes.")),
       ),
       paperTrust,

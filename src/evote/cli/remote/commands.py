@@ -185,6 +185,8 @@ def _due_commands(election: RemoteElection, state: RemoteState, files: TrusteeFi
     share = ("--share", (keys and files.find_share(election, state, keys)) or "FILE")
     join = (copy,) if state.meeting == "laptop" else ("join", copy, "--relay", "-")
     for step, act in state.duties:
+        if step == "destroy" and state.legal_hold:
+            continue
         has_check = (step == "decrypt" or act == OPEN) and ElectionFolder(copy).is_sealed
         letters = (
             ("--letters", "FOLDER") if has_check and ElectionFolder(copy).election().manifest.issuer else ()

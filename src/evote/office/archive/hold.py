@@ -6,11 +6,16 @@ Spec: ARC-5
 
 from __future__ import annotations
 
+from typing import Final
+
 from evote.errors import StateError
 from evote.office.archive.reader import PURGE_FILE
+from evote.phrases import Phrase
 from evote.record.archive import Purge
 from evote.storage.file_location_type import Location
 from evote.storage.files import is_file, read_document
+
+KEEP_SHARES: Final = Phrase("The election is challenged, so nothing may be destroyed. Keep your share.")
 
 
 def read_hold(folder: Location) -> str:

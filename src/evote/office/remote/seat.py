@@ -19,7 +19,7 @@ from evote.board.file_closure_markers import FILE_CLOSED, is_destruction_request
 from evote.board.trustee_inbox import DESTROYED, inbox_folder, post
 from evote.box.election_phase import Phase, voting_phase
 from evote.languages import Language, translate
-from evote.office.archive.hold import read_hold
+from evote.office.archive.hold import KEEP_SHARES, read_hold
 from evote.office.lifecycle import ElectionStage
 from evote.office.organiser_api import Office
 from evote.office.remote import (
@@ -137,6 +137,7 @@ class Seat:
             "remarks": [{"trustee": author, "text": text} for author, text in shown_remarks.items() if text],
             "remarks_closed": status.remarks_closed,
             "destruction_requested": is_destruction_requested(self._directory),
+            "legal_hold": bool(read_hold(self._directory)),
             "abandoned": status.abandoned,
             "paper": status.paper,
             "sheets_fetched": status.sheets_fetched,
@@ -202,11 +203,7 @@ class Seat:
             # Until then the key can be replaced, and the statement would erase or shut out the new share.
             raise ExchangeRefusal("The count has not started yet.", kind="conflict", check="KEY-12")
         if name == DESTROYED and read_hold(self._directory):  # the statement would erase the stored share
-            raise ExchangeRefusal(
-                "The election is challenged, so nothing may be destroyed. Keep your share.",
-                kind="conflict",
-                check="ARC-5",
-            )
+            raise ExchangeRefusal(KEEP_SHARES, kind="conflict", check="ARC-5")
         if act:  # read first, so that damage on the server is not blamed on the signature
             snapshot.acts.election_of(act)
         with judging():

@@ -66,6 +66,7 @@ class RemoteState:
         destruction_requested: Whether the organiser has closed the file, and asks for the shares' destruction.
         sheets_fetched: Whether anybody has obtained the attendance list for the paper vote.
         paper: Whether the paper count is `awaited`, it or a correction is `proposed`, or it is `counted`; else "".
+        legal_hold: Whether the election is challenged, so that no share may be destroyed.
     """
 
     revision: str
@@ -91,6 +92,7 @@ class RemoteState:
     destruction_requested: bool = False
     sheets_fetched: bool = False
     paper: str = ""
+    legal_hold: bool = False
 
 
 def is_over(state: RemoteState) -> bool:
@@ -160,6 +162,7 @@ def parse_state(data: bytes, shown: Callable[[str], str]) -> RemoteState:
             destruction_requested=_of_type(found.get("destruction_requested", False), bool),
             paper=_matching(found.get("paper", ""), "|awaited|proposed|counted"),
             sheets_fetched=_of_type(found.get("sheets_fetched", False), bool),
+            legal_hold=_of_type(found.get("legal_hold", False), bool),
             alerts=tuple(map(text, _items(found["alerts"]))),
             remarks={_matching(one["trustee"], _ID): remark(one["text"]) for one in _items(found["remarks"])},
             **{

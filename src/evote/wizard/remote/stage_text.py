@@ -11,6 +11,7 @@ from typing import Final
 from evote.board.file_closure_markers import FILE_CLOSED
 from evote.board.record_folder import ElectionFolder
 from evote.languages import hour_in_words
+from evote.office.archive.hold import KEEP_SHARES
 from evote.office.remote_client.remote_election import Synced
 from evote.office.remote_client.server_state import RemoteState
 from evote.office.trustee.task import Task
@@ -68,6 +69,8 @@ def describe_stage(state: RemoteState, copy: Path) -> Iterator[Phrase]:
         yield ABANDONED.filled(reason=state.abandoned)
     if state.hold:
         yield Phrase("The organiser is holding back the opening.")
+    if state.legal_hold:
+        yield KEEP_SHARES
 
 
 def describe_alerts(state: RemoteState, known: Container[str] = ()) -> Iterator[Phrase]:

@@ -125,7 +125,7 @@ class StationSteps:
         if "shares-left" not in self._done and unclaimed_share_files(self.directory):
             return self._handover_step()
         if is_over(state):
-            return self._last_step(state.abandoned)
+            return self._last_step(state)
         if state.stage == "drill":
             return self._drill_step(state)
         if state.stage == "decryption":
@@ -364,8 +364,9 @@ class StationSteps:
             offer_checks,
         )
 
-    def _last_step(self, abandoned: str) -> StationStep | None:
+    def _last_step(self, state: RemoteState) -> StationStep | None:
         """Return the step that verifies the finished record, then the one that offers to destroy the shares."""
+        abandoned = state.abandoned
         if "verified" not in self._done and not abandoned:
             return StationStep(
                 Phrase("Everything is verified once more"),
@@ -377,7 +378,7 @@ class StationSteps:
             )
         keys = ElectionFolder(self.directory).election().keys
         left = undestroyed(self.directory, keys)
-        if not left or "shares-kept" in self._done:
+        if not left or state.legal_hold or "shares-kept" in self._done:
             return None
         return StationStep(
             Phrase("The key shares are destroyed"),

@@ -287,6 +287,8 @@ class TrusteeSteps:
 
     def _destroy(self) -> bool:
         self._done.add("destroy")
+        if self.server.state.legal_hold:
+            return False
         election = ElectionFolder(self.server.files.copy).election()
         if current_ui().is_terminal and not self.share.find(election.keys):
             return False

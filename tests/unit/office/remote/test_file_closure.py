@@ -37,8 +37,7 @@ def test_hold_withdraws_the_request_to_destroy_and_keeps_the_stored_shares(hoste
         FileClosure.read(hosted.exchange).close(by="Anne", purge_elsewhere=Mock(side_effect=OSError("away")))
     hold_purge(hosted.folder, "Case 12")
     seat, statement = hosted.seat("alice"), hosted.destruction_statement("alice")
-    assert not seat.state()["destruction_requested"]
-    assert "destroy" not in [duty["step"] for duty in seat.state()["duties"]]
+    assert (seat.state()["destruction_requested"], seat.state()["legal_hold"]) == (False, True)
     with refused(ExchangeRefusal, "ARC-5"):
         seat.post_file("destroyed.json", statement)
     assert "alice" in FileClosure.read(hosted.exchange).stored
