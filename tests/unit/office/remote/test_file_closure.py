@@ -7,12 +7,13 @@ from unittest.mock import Mock
 
 import pytest
 
-from evote import BallotBox, verify_record
+from evote import BallotBox, Trustee, verify_record
 from evote.errors import StateError
 from evote.frontend.files import FileClosure
 from evote.office import ExchangeRefusal, RemoteDuty
 from evote.office.archive.purge import hold_purge
 from support.forgery import refused
+from support.hosted import CODE
 from support.hosted_stages import HostedAt
 
 
@@ -38,6 +39,8 @@ def test_hold_withdraws_the_request_to_destroy_and_keeps_the_stored_shares(hoste
     hold_purge(hosted.folder, "Case 12")
     seat, statement = hosted.seat("alice"), hosted.destruction_statement("alice")
     assert (seat.state()["destruction_requested"], seat.state()["legal_hold"]) == (False, True)
+    with refused(StateError, "ARC-5"):
+        Trustee.open(hosted.folder, hosted.share_file("alice"), CODE).destroy()
     with refused(ExchangeRefusal, "ARC-5"):
         seat.post_file("destroyed.json", statement)
     assert "alice" in FileClosure.read(hosted.exchange).stored
