@@ -12,6 +12,7 @@ import tarfile
 from collections.abc import Iterator
 from copy import copy
 from pathlib import Path
+from types import SimpleNamespace
 
 import pytest
 import time_machine
@@ -21,6 +22,7 @@ from evote.manifest import Election
 from evote.manifest.templates import small_list_election
 from evote.software import client_folder
 from evote.verify import Report
+from evote.web import Elections
 from released import commands, names, routes, visiting
 from released.visiting import evote
 from support import node
@@ -29,8 +31,8 @@ from support.document_text import minutes
 from support.folders import DATA_ONLY
 
 HERE = Path(__file__).parent
-RELEASES = HERE / "025168e", HERE / "2c6b6981", HERE / "22c658a1", HERE / "9c32cdc2"
-FIRST, SECOND, THIRD, FOURTH = RELEASES
+RELEASES = HERE / "025168e", HERE / "2c6b6981", HERE / "22c658a1", HERE / "9c32cdc2", HERE / "44e14316"
+FIRST, SECOND, THIRD, FOURTH, FIFTH = RELEASES
 every_release = pytest.mark.parametrize("release", RELEASES, ids=lambda release: release.name)
 
 
@@ -54,6 +56,14 @@ def python(*words: object, folder: Path = HERE) -> str:
     )
     assert done.returncode == 0, done.stdout + done.stderr
     return done.stdout
+
+
+def load_program(file: Path, monkeypatch: pytest.MonkeyPatch) -> dict:
+    """Load a released program into this process, and return its names."""
+    monkeypatch.setitem(sys.modules, "visiting", visiting)
+    for name in ("path", "dont_write_bytecode"):  # the program changes them
+        monkeypatch.setattr(sys, name, copy(getattr(sys, name)))
+    return runpy.run_path(str(file))
 
 
 @every_release
@@ -106,6 +116,38 @@ def test_released_program_using_every_public_name_still_runs(release: Path) -> N
 
 
 @pytest.mark.e2e
+@pytest.mark.parametrize("parts", [["record", "hosted"], ["embedded", "counting"]], ids=" and ".join)
+def test_what_release_44e14316_stored_still_works(parts: list[str], tmp_path: Path) -> None:
+    assert python(FIFTH / "stored.py", *parts, folder=unpack(FIFTH / "stored.tar.xz", tmp_path)) == ""
+
+
+@pytest.mark.parametrize("is_restored", [False, True], ids=["as it was", "from its backup"])
+def test_embedded_vote_backed_up_by_the_recipe_of_44e14316_is_counted(
+    is_restored: bool, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.chdir(unpack(FIFTH / "embedded-backup.tar.xz", tmp_path))
+    (spare,) = (tmp_path / "spare").iterdir()
+    for file in tmp_path.rglob("private/spare"):  # the spare folder cannot be mounted at its former path
+        file.write_text(str(spare))
+    program = load_program(FIFTH / "program.py", monkeypatch)
+    folder = "restored" if is_restored else "votes"
+    votes = Elections(folder, url=program["URL"], sign_in="/login")
+    if is_restored:
+        monkeypatch.setitem(sys.modules, "club", SimpleNamespace(FOLDER=folder))
+        monkeypatch.setitem(sys.modules, "voting", SimpleNamespace(votes=votes))
+        restore = load_program(FIFTH / "backup_recipe.py", monkeypatch)["restore"]
+        assert restore("agm", Path("backup")) == "halted"
+        votes["agm"].continue_vote()
+        votes.tick()
+        program["cast"](votes, "agm", "7", "ben-blanc", "no")  # the backup lacks this member's ballot
+    program["cast"](votes, "agm", "Ada", "ben-blanc", "yes")
+    with time_machine.travel(votes["agm"].office.election.timetable.grace_ends + 60):
+        votes.tick()
+        assert program["figures"](votes, "agm") == [((1, 2), ("ben-blanc",)), ((2, 1), ("yes",))]
+    assert votes["agm"].office.verify()
+
+
+@pytest.mark.e2e
 @pytest.mark.parametrize("part", ["records", "trustees", "voting", "backup"])
 def test_what_release_9c32cdc2_stored_still_works(part: str, tmp_path: Path) -> None:
     assert python(FOURTH / "stored.py", part, folder=unpack(FOURTH / "stored.tar.xz", tmp_path)) == ""
@@ -117,7 +159,9 @@ def test_released_records_give_the_same_minutes(release: Path, tmp_path: Path) -
     files = sorted((HERE / "minutes").glob(f"{release.name}-*.txt"))
     assert files
     for file in files:
-        text = minutes(read_record(tmp_path / file.stem.partition("-")[2], Report("end")))
+        name = file.stem.partition("-")[2]
+        record = f"votes/elections/{name}/record" if release == FIFTH else name
+        text = minutes(read_record(tmp_path / record, Report("end")))
         assert text.strip().replace(". ", ".\n").splitlines() == lines(file)
 
 
@@ -147,10 +191,7 @@ def test_elections_stored_by_release_2c6b6981_still_work(
     part: str, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.chdir(unpack(SECOND / "stored.tar.xz", tmp_path))
-    monkeypatch.setitem(sys.modules, "visiting", visiting)
-    for name in ("path", "dont_write_bytecode"):  # the program changes them
-        monkeypatch.setattr(sys, name, copy(getattr(sys, name)))
-    runpy.run_path(str(SECOND / "stored.py"))[part]()
+    load_program(SECOND / "stored.py", monkeypatch)[part]()
 
 
 @pytest.mark.e2e
