@@ -1562,7 +1562,9 @@ class Verifier:
         self.bits, self.trustees = SETS[m.parameters], {t.id: t for g in keys.groups for t in g.trustees}
         public = [trustee.key for trustee in self.trustees.values()]
         check(distinct(public) and all(map(usable, public)), "KEY-7 signing keys")
-        check(keys.share_bits == self.bits + 320 * (keys.ceremony == "distributed"), "KEY-7 keys.json")
+        reduced = keys.share_bits == self.bits and keys.ceremony == "dealer"
+        integers = keys.share_bits == self.bits + 320 and (keys.ceremony != "dealer" or len(keys.groups) > 1)
+        check(reduced or integers, "KEY-7 keys.json")
         check(n % 2 and n.bit_length() == self.bits == 8 * len(keys.modulus), "MOD-1 modulus")
         self.n, self.nn, self.delta = n, n * n, math.factorial(max(group.size for group in keys.groups))
         self.H2 = pow(hash_to_unit(n, "h", 0), 4 * n, self.nn)  # KEY-1: H²

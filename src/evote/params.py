@@ -69,11 +69,12 @@ class ParameterSet:
         return self.modulus_bits // 2 - 2
 
     def share_bits(self, ceremony: str) -> int:
-        """Return the bit length of a trustee's key share (B in the specification).
+        """Return the bit length of a key share (B in the specification), for a key with one group of trustees.
 
-        It is longer after distributed key generation, which shares the key over the integers.
+        It is longer after distributed key generation, which shares the key over the integers. So does a dealer if
+        there are several groups: for a given key, read `KeyRecord.share_bits`.
         """
-        return self.modulus_bits + (0 if ceremony == "dealer" else 320)
+        return self.modulus_bits + (0 if ceremony == "dealer" else INTEGER_SHARE_EXTRA_BITS)
 
     def mask_bits(self, share_bits: int) -> int:
         """Return the bit length of the random mask that hides a `share_bits`-bit key share in a decryption proof."""
@@ -107,6 +108,9 @@ MOD_ROOTS: Final = 8  # n-th roots in a modulus certificate
 MOD_SQUARES: Final = 128  # square roots in a modulus certificate
 MOD_TRIAL_BOUND: Final = 1 << 20  # lower bound on the prime factors of a modulus
 DRILL_VALUES: Final = 48  # random test ciphertexts that the trustees decrypt before sealing
+# Sharing over the integers, in bits beyond |n|: the coefficients that hide a polynomial's constant, and a key share.
+COEFFICIENT_EXTRA_BITS: Final = 208
+INTEGER_SHARE_EXTRA_BITS: Final = 320
 MAX_GROUP_SIZE: Final = 20
 """The most trustees in one group of a key policy."""
 MAX_OPTIONS: Final = 256  # lists and blank in one contest

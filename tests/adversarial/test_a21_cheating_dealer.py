@@ -162,7 +162,7 @@ def test_key_record_differing_from_manifest_policy_is_rejected(keys) -> None:
 
 
 def test_key_record_rejects_bad_share_size_and_duplicate_or_weak_signing_keys(keys) -> None:
-    for change in ({"share_bits": 511}, {"share_bits": 1024}, {"ceremony": "distributed"}):
+    for change in ({"share_bits": 511}, {"share_bits": 1024}, {"ceremony": "distributed", "share_bits": 512}):
         with refused(VerificationError, "KEY-7"):
             check(keys.replace(**change))
     trustees = keys.groups[1].trustees

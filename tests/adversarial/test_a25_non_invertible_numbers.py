@@ -172,7 +172,7 @@ def test_a26_decryption_response_above_bit_bound_is_rejected() -> None:
     _, proof = proven.numbers(KEYS)
     bound = KEYS.public_key.parameters.share_response_bits(512)
     width = KEYS.public_key.parameters.share_response_bytes(512)
-    assert bound == 897 < 8 * width
+    assert bound == 1217 < 8 * width
     larger = dataclasses.replace(proof, response=proof.response + (mpz(1) << bound))
     assert len(encode_number(larger.response, width)) == width
     with refused(InvalidProof, "DEC-1"):

@@ -30,6 +30,7 @@ from evote.record.keys import Absence, CircleRecord
 from support.dkg import EARLY, Attempt, absentee, flipped, invited, seeded
 
 SEARCH = ("products", "tests")
+SUBSHARE_BOUND = 1 << (512 + 320 - 8)
 
 
 def sizes(*sample: int) -> pytest.MarkDecorator:
@@ -213,6 +214,40 @@ def test_dkg_blame_names_participant_withholding_or_faking_secret() -> None:
 def test_dkg_participant_never_reveals_secret_after_signing_the_generated_key() -> None:
     attempt = Attempt(invited(3), EARLY[3]).run("joined")
     assert not [one for one in attempt.secrets.values() if one in b"".join(attempt.opened().openings)]
+
+
+def with_longer_polynomial(added: int) -> Attempt:
+    """Run an attempt in which participant 2 adds `added`·Y to the delegates' polynomial; shares still pass KEY-5."""
+    away = absentee("h4")
+    invitation = invited(3, absent=[away])
+    key = Attempt(invitation, 21).run().participants[0].result.keys.public_key
+    factor = pow(verification_base(key, delta_of(invitation)), added, key.n)
+
+    def lie(name: str, posts: RoundItems) -> None:
+        if name == "deal":
+            seen, own = attempt.participants[0].transcript, posts[1]
+            own[2] = key.number_bytes(item_to_number(own[2]) * factor % key.n)
+            for index, reader in enumerate([seen.encryption_keys[2], away.box_key], 1):
+                label = subshare_context(seen.attempt, f"h{index + 2}", 2)
+                own[index - 3] = resealed(attempt, reader, own[index - 3], label, added * index)
+
+    attempt = Attempt(invitation, 21, 2, lie)
+    return attempt.run()
+
+
+def test_present_trustee_refuses_long_subshare_that_matches_its_commitments() -> None:
+    attempt = with_longer_polynomial(SUBSHARE_BOUND)
+    assert attempt.checks == {"DKG-6"}
+    assert attempt.verdict() == BlameVerdict("lie", (2,), "deal")
+
+
+def test_absent_trustee_refuses_long_subshare_that_matches_its_commitments() -> None:
+    made = with_longer_polynomial(SUBSHARE_BOUND // 2).participants[0].result  # too long only at index 2
+    with pytest.raises(FaultyTrustee) as refusal:
+        combine_subshares(
+            made.keys, made.circle, made.sent, absentee("h4"), EncryptionKey(seeded("box", "h4"))
+        )
+    assert (refusal.value.check, refusal.value.subject) == ("DKG-6", "Holder 2")
 
 
 def test_absent_trustee_identifies_sender_of_wrong_dkg_subshare() -> None:

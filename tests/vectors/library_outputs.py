@@ -261,7 +261,7 @@ def share_files(given: Given) -> Gives:
     keys = ELECTIONS[given["election"]].keys
     share = open_key_share(keys, read(KeyShareFile, given["file"]), given["code"])
     return {
-        "key_share": text_of(keys.public_key.number_bytes(share.secret)),
+        "key_share": text_of(int(share.secret).to_bytes(keys.share_bits // 8)),
         "signing_seed": text_of(share.signing_key.seed_bytes()),
     }
 

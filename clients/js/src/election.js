@@ -6,7 +6,7 @@ import { canonicalBytes, readDocument } from "./documents.js";
 import { isUsableKey, verifySignature } from "./ed25519.js";
 import { citing, require } from "./errors.js";
 import { framedDigest, sha256 } from "./hashes.js";
-import { PublicKey, verifyModulus } from "./key.js";
+import { PublicKey, hasValidShareBits, verifyModulus } from "./key.js";
 import { AMENDMENT, KEYS, MANIFEST, SEAL } from "./kinds.js";
 import { readNoteKey } from "./notes.js";
 import { Plan, questionsOf, verifyQuestions } from "./questions.js";
@@ -85,7 +85,7 @@ export class Election {
     require(trustees.every((one) => isUsableKey(readBase64url(one.key))), "KEY-7", wrong);
     require(new Set(trustees.map((one) => one.key)).size === trustees.length, "KEY-7", wrong);
     const bits = 8 * readBase64url(keys.modulus).length;
-    require(keys.share_bits === bits + (keys.ceremony === "dealer" ? 0 : 320), "KEY-7", wrong);
+    require(hasValidShareBits(keys, bits), "KEY-7", wrong);
     require(manifest.mode === keys.mode, "KEY-14", wrong);
     require(manifest.parameters === keys.parameters, "KEY-8", wrong);
     const planned = manifest.policy.groups.map((group) => [group.id, group.threshold, group.members]);

@@ -145,3 +145,17 @@ async function* unitsWithSymbol(n, label, symbol) {
 
 /** @param {PublicKey} key @param {bigint} value */
 export const ciphertextOf = (key, value) => writeNumber(value, key.ciphertextBytes);
+
+/** The bits beyond |n| in a key share that was dealt over the integers. */
+export const INTEGER_SHARE_EXTRA_BITS = 320;
+
+/**
+ * Return whether B, the bound on key shares, fits the ceremony and the groups (KEY-7).
+ *
+ * @param {import("./kinds.js").Keys} keys
+ * @param {number} bits Of n.
+ */
+export function hasValidShareBits({ ceremony, groups, share_bits }, bits) {
+  if (share_bits === bits) return ceremony === "dealer";
+  return share_bits === bits + INTEGER_SHARE_EXTRA_BITS && (ceremony === "distributed" || groups.length > 1);
+}

@@ -107,8 +107,8 @@ const KEYS = {
     "KEY-7",
     { groups: [bureau, { ...delegates, trustees: delegates.trustees.map((one) => ({ ...one, key })) }] },
   ],
-  "a circle's key with a dealer's bound on shares": ["KEY-7", { ceremony: "distributed" }],
-  "a dealer's key with a circle's bound on shares": ["KEY-7", { share_bits: 512 + 320 }],
+  "a circle's key with a dealer's bound on shares": ["KEY-7", { ceremony: "distributed", share_bits: 512 }],
+  "a dealer's key for one group with a circle's bound on shares": ["KEY-7", { groups: [delegates], share_bits: 512 + 320 }],
   "a lower threshold than the manifest's": ["KEY-8", { groups: [bureau, { ...delegates, threshold: 1 }] }],
   "a short key": ["MOD-1", { modulus: written(2n ** 504n - 1n) }],
 };
@@ -143,6 +143,11 @@ for (const [what, contests] of Object.entries(MANIFESTS))
   test(`refused: ${what}`, async () => {
     const service = await Service.open({ manifest: { contests } });
     await assert.rejects(visit(service), { name: "Refused", check: "MAN-1" });
+  });
+
+for (const share_bits of [512, 512 + 320])
+  test(`a dealer's key for two groups, with shares of ${share_bits} bits, is voted under`, async () => {
+    await visit(await Service.open({ keys: { share_bits } }));
   });
 
 test("a key that a circle has made is voted under", async () => {

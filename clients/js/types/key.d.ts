@@ -10,6 +10,13 @@ export function verifyModulus({ n, bits }: PublicKey, certificate: {
     roots: string[];
     square_roots: string[];
 }): Promise<void>;
+/**
+ * Return whether B, the bound on key shares, fits the ceremony and the groups (KEY-7).
+ *
+ * @param {import("./kinds.js").Keys} keys
+ * @param {number} bits Of n.
+ */
+export function hasValidShareBits({ ceremony, groups, share_bits }: import("./kinds.js").Keys, bits: number): boolean;
 /** Bits of a challenge (PAR-2). */
 export const CHALLENGE_BITS: 256;
 /** A public key: n, and H which everybody derives from it. */
@@ -49,4 +56,6 @@ export class PublicKey {
     isUnit(x: bigint): boolean;
 }
 export function ciphertextOf(key: PublicKey, value: bigint): Uint8Array<ArrayBuffer>;
+/** The bits beyond |n| in a key share that was dealt over the integers. */
+export const INTEGER_SHARE_EXTRA_BITS: 320;
 import { FixedBase } from "./arithmetic.js";

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Shamir sharing over Z_m, and combining decryption shares into an n-th root modulo n.
+"""Shamir sharing over Z_m or the integers, and combining decryption shares into an n-th root modulo n.
 
 The Lagrange coefficients are integers, as in Shoup's threshold RSA, here with the exponent n.
 
@@ -19,12 +19,12 @@ def random_polynomial(constant: mpz, degree: int, modulus: mpz) -> tuple[mpz, ..
     return (constant % modulus, *(random_below(modulus) for _ in range(degree)))
 
 
-def evaluate(coefficients: Sequence[mpz], point: int, modulus: mpz) -> mpz:
-    """Return the polynomial's value at `point` modulo `modulus` (Horner)."""
+def evaluate(coefficients: Sequence[mpz], point: int, modulus: mpz | None = None) -> mpz:
+    """Return the polynomial's value at `point` (Horner): modulo `modulus`, or over the integers without one."""
     value = mpz(0)
     for coefficient in reversed(coefficients):
-        value = (value * point + coefficient) % modulus
-    return value
+        value = value * point + coefficient
+    return value if modulus is None else value % modulus
 
 
 def lagrange_at_zero(points: Sequence[int], clearing: int) -> dict[int, int]:

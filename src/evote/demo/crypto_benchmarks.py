@@ -31,7 +31,7 @@ from evote.keys.dealer import Deal, deal_from_primes
 from evote.manifest import Manifest, RollCommitment, Software, Unit, count_weights, verify_manifest
 from evote.manifest.contests import AnyContest
 from evote.manifest.hospital_election_drafts import demonstration_draft
-from evote.params import DEFAULT_PARAMETERS
+from evote.params import DEFAULT_PARAMETERS, MAX_GROUP_SIZE
 from evote.proofs.ballot_validity import (
     SelectionItem,
     find_invalid_selections,
@@ -238,7 +238,8 @@ def _prime(bits: int) -> mpz:
     """Return a random prime that is 3 modulo 4, and whose top two bits are set."""
     while True:
         candidate = random_bits(bits - 2) | mpz(3) << (bits - 2) | 3
-        if is_prime(candidate):
+        # The dealer divides by Delta modulo (p - 1)/2 (KEY-P2).
+        if all((candidate >> 1) % small for small in range(3, MAX_GROUP_SIZE)) and is_prime(candidate):
             return candidate
 
 

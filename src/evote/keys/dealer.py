@@ -6,7 +6,7 @@ Spec: KEY-1 to KEY-4
 
 from __future__ import annotations
 
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
 from dataclasses import dataclass, field
 from functools import cached_property
 
@@ -24,7 +24,8 @@ from evote.crypto.safe_prime_generation import safe_prime_pair
 from evote.crypto.shamir import evaluate, random_polynomial
 from evote.crypto.signing import SigningKey
 from evote.errors import StateError, verify_type
-from evote.manifest import Election, Group
+from evote.manifest import Election, Group, KeyPolicy
+from evote.params import COEFFICIENT_EXTRA_BITS, INTEGER_SHARE_EXTRA_BITS
 from evote.proofs.modulus_certificate import prove_modulus
 from evote.record.key_share import KeyShare, KeyShareSecret
 from evote.record.key_verification import verify_key_record
@@ -75,26 +76,33 @@ def deal_keys(plan: Election, progress: Callable[[], None] | None = None) -> Dea
 
 
 def deal_from_primes(plan: Election, p: mpz, q: mpz) -> Deal:
-    """Split the key with these secret factors, both 3 modulo 4; for an election they must be safe primes."""
+    """Split the key with these secret factors; for an election they must be safe primes.
+
+    Other primes can be dealt if they are 3 modulo 4, and neither (p - 1)/2 nor (q - 1)/2 has a factor in Delta.
+    """
     parameters, policy = plan.sizes, plan.policy
     key = PublicKey(parameters, p * q)
     _self_test(key, p, q)
     order = (p >> 1) * (q >> 1)  # m' = p' q'
     clearing = delta(max(group.size for group in policy.groups))
-    secrets: dict[str, KeyShareSecret] = {}
-    groups = []
+    v = verification_base(key, clearing)
     # The secret is d = 1/n mod m', the exponent that takes n-th roots. Each group gets one summand of it, so that
     # a quorum of every group is needed, and shares its summand with Shamir's scheme.
-    parts = _additive_shares(inverse(key.n, order), len(policy.groups), order)
-    for group, part in zip(policy.groups, parts, strict=True):
-        polynomial = random_polynomial(part, group.threshold - 1, order)
-        v = verification_base(key, clearing)
+    if _needs_integer_shares(policy):
+        polynomials = _integer_polynomials(key, policy, order, clearing)
+        share_modulus, share_bits = None, parameters.modulus_bits + INTEGER_SHARE_EXTRA_BITS
+    else:
+        polynomials = _modular_polynomials(key, policy, order)
+        share_modulus, share_bits = order, parameters.modulus_bits
+    secrets: dict[str, KeyShareSecret] = {}
+    groups = []
+    for group, polynomial in zip(policy.groups, polynomials, strict=True):
         # Feldman commitments: anybody can check a share against them, and they reveal no coefficient.
         commitments = tuple(
             key.number_bytes(secret_power(v, coefficient, key.n)) for coefficient in polynomial
         )
         for member in group.members:  # a substitute has the delegate's index, hence the same share
-            share = encode_number(evaluate(polynomial, member.index, order), parameters.number_bytes)
+            share = encode_number(evaluate(polynomial, member.index, share_modulus), share_bits // 8)
             seed = SigningKey.generate().seed_bytes()
             secrets[member.id] = KeyShareSecret.make(key_share=share, signing_seed=seed)
         groups.append(_public_group(group, commitments, secrets))
@@ -104,7 +112,7 @@ def deal_from_primes(plan: Election, p: mpz, q: mpz) -> Deal:
         parameters=parameters.name,
         ceremony="dealer",
         modulus=key.n_bytes,
-        share_bits=parameters.modulus_bits,
+        share_bits=share_bits,
         groups=tuple(groups),
         certificate=CertificateRecord.make(
             roots=tuple(key.number_bytes(root) for root in certificate.roots),
@@ -113,6 +121,34 @@ def deal_from_primes(plan: Election, p: mpz, q: mpz) -> Deal:
     )
     verify_key_record(record, plan)
     return Deal(record, secrets)
+
+
+def _needs_integer_shares(policy: KeyPolicy) -> bool:
+    """Tell whether shares that were reduced modulo m' could reveal m', and so the factors, to less than a quorum.
+
+    The reduction shows to whoever reaches a group's threshold. Only with one group are they always a quorum.
+    """
+    return len(policy.groups) > 1
+
+
+def _modular_polynomials(key: PublicKey, policy: KeyPolicy, order: mpz) -> Iterator[tuple[mpz, ...]]:
+    """Yield each group's secret polynomial modulo m', constant first (KEY-P2, KEY-P3)."""
+    summands = _additive_shares(inverse(key.n, order), len(policy.groups), order)
+    for group, summand in zip(policy.groups, summands, strict=True):
+        yield random_polynomial(summand, group.threshold - 1, order)
+
+
+def _integer_polynomials(
+    key: PublicKey, policy: KeyPolicy, order: mpz, clearing: int
+) -> Iterator[tuple[mpz, ...]]:
+    """Yield each group's secret polynomial over the integers, constant first (KEY-P2, KEY-P3)."""
+    # An integer share f(i) reveals the constant modulo i. So each constant is a multiple of Delta, which is 0 modulo
+    # every i, and it is d/Delta that is split.
+    summands = _additive_shares(inverse(clearing * key.n, order), len(policy.groups), order)
+    # Nothing wraps around, so the other coefficients hide the constant only by being much longer.
+    bits = key.parameters.modulus_bits + COEFFICIENT_EXTRA_BITS
+    for group, summand in zip(policy.groups, summands, strict=True):
+        yield (clearing * summand, *(random_bits(bits) for _ in range(group.threshold - 1)))
 
 
 def _additive_shares(secret: mpz, parts: int, order: mpz) -> list[mpz]:

@@ -14,6 +14,7 @@ from evote.crypto.paillier_public_key import verification_base
 from evote.crypto.signing import is_public_key, verify_signature
 from evote.errors import InvalidProof, VerificationError
 from evote.manifest.trustee_threshold_policy import KeyPlan
+from evote.params import INTEGER_SHARE_EXTRA_BITS
 from evote.proofs.modulus_certificate import verify_modulus
 from evote.record.keys import CircleRecord, KeyRecord
 from evote.record.verified_digests import VerifiedDigests
@@ -49,7 +50,10 @@ def _verify_key(keys: KeyRecord) -> None:
     key = keys.public_key
     n = key.n
     # KEY-7. Counts, ranges, units; one signing key for each trustee.
-    if keys.share_bits != key.parameters.share_bits(keys.ceremony):
+    bounds = {key.parameters.share_bits(keys.ceremony)}
+    if len(keys.groups) > 1:  # a dealer then shares over the integers, but releases up to 0.3.0 did not
+        bounds.add(key.parameters.modulus_bits + INTEGER_SHARE_EXTRA_BITS)
+    if keys.share_bits not in bounds:
         raise VerificationError("The bound on key shares does not match the ceremony.", check="KEY-7")
     for g, group in enumerate(keys.groups, 1):
         if len(group.commitments) != group.threshold:

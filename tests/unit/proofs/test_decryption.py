@@ -138,7 +138,7 @@ def test_a46_decryption_proof_mask_hides_key_share() -> None:
         e = decryption.decryption_challenge(statement, proof.value_commitment, proof.key_commitment)
         assert abs(proof.response // e - secret) > mpz(1) << (sizes.slack_bits // 2)
         tops.append(int(proof.response >> (sizes.mask_bits(statement.share_bits) - 3)))
-    assert sizes.mask_bits(statement.share_bits) == 512 + 256 + 128
+    assert sizes.mask_bits(statement.share_bits) == 512 + 320 + 256 + 128
     counts = [tops.count(top) for top in range(8)]
     assert sum(counts) == 200
     assert all(5 <= count <= 50 for count in counts)  # 25 expected of each

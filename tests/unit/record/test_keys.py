@@ -108,7 +108,7 @@ def test_key_drill_decryption_shares_round_trip_and_verify() -> None:
     proven = prove_share(KEYS, share, contexts[0])
     number, proof = proven.numbers(KEYS)
     assert ProvenShare.of(KEYS, number, proof) == proven
-    assert (len(proven.share), len(proven.response)) == (64, 113)
+    assert (len(proven.share), len(proven.response)) == (64, 153)
     for posted in DRILL.shares:
         for item in drill_items(KEYS, posted, contexts)[:2]:
             verify_decryption(*item)

@@ -6,6 +6,7 @@ from __future__ import annotations
 import json
 import tempfile
 from collections.abc import Mapping
+from contextlib import nullcontext
 from dataclasses import dataclass, field
 from functools import cached_property
 from pathlib import Path
@@ -36,6 +37,7 @@ from evote.record.signed_acts import (
     merge_hours,
     turnout_span,
 )
+from support.exposed_keys import earlier_dealer
 from vectors.cases.seeded_random import SOURCE, Recorder
 
 OPENS: Final = 1_718_089_200
@@ -199,9 +201,10 @@ class Stage:
 
     @cached_property
     def deal(self) -> Deal:
-        """The key, dealt from the public primes."""
+        """The key, dealt from the public primes; the large one as by earlier releases, so that both B occur."""
         SOURCE.begin(f"deal/{self.parameters}")
-        return deal_keys(self.draft)
+        with nullcontext() if self.parameters == "toy-512" else earlier_dealer():
+            return deal_keys(self.draft)
 
     @cached_property
     def shares(self) -> dict[str, KeyShare]:

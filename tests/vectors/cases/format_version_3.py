@@ -108,7 +108,6 @@ def add_elections(file: VectorFile) -> None:
     """Add what a voter's device must read and refuse."""
     file.accept("a manifest of version 3", **_sealed(_with_every_field(), TOY.election.keys))
     file.reject("ENC-5", "it claims version 2", ["manifest", "version"], 2)
-    file.reject("ENC-5", "it claims version 6", ["manifest", "version"], 6)
     file.reject("ENC-5", "details without a paragraph", [*ASKED, "details"], [])
     file.reject("ENC-5", "no abstentions", [*ASKED, "result", "abstentions"], [])
     file.reject("ENC-5", "substitutes of an empty name", [*SUBSTITUTES, "substitutes_of"], "")

@@ -16,7 +16,7 @@ from evote.params import parameter_set
 from evote.proofs.modulus_certificate import prove_modulus
 from evote.record.key_share import ShareCheck, ShareDestruction, sign_statement
 from vectors.cases import format_version_3
-from vectors.cases.elections import CLOSES, OPENS, ORIGIN, STAGES, TOY
+from vectors.cases.elections import CLOSES, LARGE, OPENS, ORIGIN, STAGES, TOY
 from vectors.cases.file import VectorFile
 from vectors.cases.seeded_random import PRIMES, SOURCE
 from vectors.library_outputs import ELECTIONS, plain, text_of
@@ -309,6 +309,10 @@ def key_records() -> VectorFile:
     file.reject("KEY-8", "another threshold than the manifest's", [*group, "threshold"], 1)
     file.reject("KEY-8", "another parameter set than the manifest's", ["keys", "parameters"], "evote-2048")
     file.reject("KEY-14", "a key of a real election", ["keys", "mode"], "REAL")
+    file.accept(
+        "two groups and B = |n|, as dealt up to 0.3.0", election="evote-2048", keys=plain(LARGE.election.keys)
+    )
+    file.reject("KEY-7", "a circle's key with B = |n|", ["keys", "ceremony"], "distributed")
     return file
 
 

@@ -147,7 +147,7 @@ def decryption() -> VectorFile:
                 election=stage.parameters,
                 sum=sums_of(stage)[0],
                 trustee=trustee,
-                key_share=text_of(key.number_bytes(stage.shares[trustee].secret)),
+                key_share=text_of(stage.deal.secrets[trustee].key_share),
                 mask=text_of(mask),
             )
     return file
@@ -157,8 +157,8 @@ def decryption() -> VectorFile:
 def _proven(trustee: str, more: int = 0) -> Any:
     """Return a trustee's proven share of the first sum of the toy election; `more` is added to their key share."""
     SOURCE.begin(f"share/{trustee}")
-    key_share = text_of(TOY.election.key.number_bytes(TOY.shares[trustee].secret + more))
-    mask = text_of(SOURCE.token_bytes((512 + 384) // 8))
+    key_share = text_of(int(TOY.shares[trustee].secret + more).to_bytes(TOY.election.keys.share_bits // 8))
+    mask = text_of(SOURCE.token_bytes((832 + 384) // 8))
     given = {
         "election": "toy-512",
         "sum": sums_of(TOY)[0],
@@ -186,9 +186,9 @@ def decryption_proofs() -> VectorFile:
     change("PAR-3", "a share with a byte too many", "share", share, WIDTH + 1)
     change("DEC-1", "a commitment that is 0", "value_commitment", 0)
     change("DEC-1", "a commitment that is n", "key_commitment", n)
-    change("DEC-1", "a response of 898 bits", "response", 1 << 897, 113)
+    change("DEC-1", "a response of 1218 bits", "response", 1 << 1217, 153)
     change("DEC-2", "the larger of two signs", "share", n - share)
-    change("DEC-3", "another response", "response", response + 1, 113)
+    change("DEC-3", "another response", "response", response + 1, 153)
     change("DEC-3", "another share", "share", 4)
     file.reject("DEC-3", "another trustee", ["trustee"], "garnier")
     file.reject("DEC-3", "another sum", ["sum"], sums_of(TOY)[1])

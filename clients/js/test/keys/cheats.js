@@ -3,8 +3,8 @@
 
 import { checkPrimeSync } from "node:crypto";
 
-import { power } from "../../src/arithmetic.js";
-import { base64url, utf8 } from "../../src/bytes.js";
+import { gcd, power } from "../../src/arithmetic.js";
+import { base64url, readBase64url, utf8 } from "../../src/bytes.js";
 import { EncryptionKey } from "../../trustee/keys/dkg/encryption.js";
 import { Participant } from "../../trustee/keys/dkg/participant.js";
 import { decodeBody } from "../../trustee/keys/dkg/transcript.js";
@@ -54,12 +54,30 @@ const modulusOf = (rounds) => {
 
 const itemsOf = (message) => decodeBody(message.subarray(64), Infinity).slice(1);
 
-/** Encrypt a subshare of 1 for the second trustee, as only its sender can. */
-function wrongSubshare(items, { rounds, secret, participant, invitation }) {
+/** Encrypt another subshare for the second trustee, as only its sender can. */
+function changeSubshare(items, { rounds, secret, participant, invitation }, change) {
   const key = new EncryptionKey(framedDigest("evote/v1/circle-x25519", [secret]));
+  const [reader] = itemsOf(rounds.messages[0][1]);
   const context = [participant.transcript.attempt, utf8("share"), utf8(invitation.trustees[1].id), u32(1)];
-  return items.with(-2, key.encrypt(itemsOf(rounds.messages[0][1])[0], toBytes(1n, 104), context));
+  const subshare = change(toNumber(key.decrypt(reader, items.at(-2), context)));
+  return items.with(-2, key.encrypt(reader, toBytes(subshare, 104), context));
 }
+
+const wrongSubshare = (items, view) => changeSubshare(items, view, () => 1n);
+
+/** Return φ(n) of the vector's circle. The shares of a quorum add up to D, and D·n − 1 is a multiple of φ(n). */
+function totientOf(n) {
+  const { h1, h3 } = vectors("circle-sizes").accepted[0].gives.shares;
+  let odd = sum([h1, h3].map((share) => toNumber(readBase64url(share)))) * n - 1n;
+  while (odd % 2n === 0n) odd /= 2n;
+  for (let base = 2n; ; base++) {
+    const p = gcd(power(base, odd, n) + 1n, n);
+    if (1n < p && p < n) return (p - 1n) * (n / p - 1n);
+  }
+}
+
+/** Add a multiple of φ(n) just above 2^(B−8) to the second trustee's subshare. Their share still passes KEY-5. */
+const longSubshare = (items, view) => changeSubshare(items, view, (subshare) => subshare + (totientOf(modulusOf(view.rounds)) << 313n));
 
 /**
  * `lies` maps a round's name to what the cheater makes of their honest items. `by` lists who must refuse, if not both others.
@@ -91,6 +109,7 @@ export const CHEATS = [
   { what: "a contribution that does not decrypt", check: "DKG-6", blamed: "parts", by: [1], lies: { parts: flip(0) } },
   { what: "a subshare that does not decrypt", check: "DKG-6", blamed: "deal", by: [1], lies: { deal: flip(-3) } },
   { what: "a false subshare", check: "DKG-6", blamed: "deal", seat: 1, by: [2], lies: { deal: wrongSubshare } },
+  { what: "a subshare that matches the commitments but is too long", check: "DKG-6", blamed: "deal", seat: 1, by: [2], lies: { deal: longSubshare } },
   { what: "accepting another offset", check: "DKG-7", blamed: "accept", lies: { accept: flip(1) } },
   { what: "accepting nothing", check: "DKG-7", blamed: "accept", lies: { accept: () => [] } },
   { what: "spoiling every candidate", check: "DKG-8", blamed: "products", batch: 1380, lies: { products: (items) => items.map(flipped) } },

@@ -4,7 +4,7 @@
 import { base64url, hex, readBase64url, utf8 } from "../../src/bytes.js";
 import { readDocument } from "../../src/documents.js";
 import { isUsableKey, verifySignature } from "../../src/ed25519.js";
-import { verifyModulus } from "../../src/key.js";
+import { hasValidShareBits, verifyModulus } from "../../src/key.js";
 import { KEYS } from "../../src/kinds.js";
 import { sha256 } from "../vendor/noble.js";
 import { CIRCLE } from "./documents.js";
@@ -22,9 +22,6 @@ import { areDistinct, areNamesDistinct, isQuorum, isWellFormed, sizeOf } from ".
 
 /** Return the length of n in a known parameter set. @param {string} parameters Such as `evote-3072`. */
 export const modulusBits = (parameters) => Number(parameters.split("-")[1]);
-
-/** Return B, the bound on key shares in bits. @param {number} bits Of n. @param {string} ceremony */
-export const shareBitsOf = (bits, ceremony) => bits + (ceremony === "dealer" ? 0 : 320);
 
 /** Return v, the base of all commitments to key shares (KEY-2). @param {bigint} n @param {bigint} delta */
 export const commitmentBase = (n, delta) => new Modulus(n).power(commitmentRoot(n), 2n * delta);
@@ -137,7 +134,7 @@ export async function verifyKeyEquations(bytes) {
   const keys = readKeyRecord(bytes);
   const { n, bits, document, trustees } = keys;
   // KEY-7. Counts, ranges and units; one safe signing key for each trustee.
-  ensure(keys.shareBits === shareBitsOf(bits, document.ceremony), "KEY-7");
+  ensure(hasValidShareBits(document, bits), "KEY-7");
   keys.groups.forEach((group, g) => {
     const commitments = keys.commitments(g + 1);
     const complete = isWellFormed(group) && sizeOf(group) === document.groups[g].size && commitments.length === group.threshold;

@@ -18,6 +18,7 @@ from evote.crypto.fiat_shamir_transcript import framed_digest, u32
 from evote.crypto.hybrid_encryption import TAG_BYTES, EncryptionKey, is_encryption_key
 from evote.crypto.paillier_public_key import PublicKey, delta, verification_base
 from evote.crypto.replicated_sharing import ReplicatedShares, ToleratedSet, draw
+from evote.crypto.shamir import evaluate
 from evote.errors import REFUSALS, ProtocolError
 from evote.keys.dkg.broadcast_rounds import (
     ItemBound,
@@ -30,7 +31,7 @@ from evote.keys.dkg.broadcast_rounds import (
 from evote.keys.dkg.joint_modulus_generation import certify_and_invert, find_modulus
 from evote.keys.dkg.messages import RoundItems, encode_body, next_chain
 from evote.keys.dkg.session_parameters import Invitation
-from evote.params import MOD_ROOTS
+from evote.params import COEFFICIENT_EXTRA_BITS, MOD_ROOTS
 from evote.proofs.modulus_certificate import root_challenges
 from evote.record.key_verification import verify_key_record
 from evote.record.keys import CertificateRecord, KeyGroup, KeyRecord, TrusteeRecord
@@ -38,7 +39,7 @@ from evote.record.keys import CertificateRecord, KeyGroup, KeyRecord, TrusteeRec
 DEAL, ACCEPT, JOINED = "deal", "accept", "joined"  # the names of the last three rounds
 # Sharing is over the integers, since nobody knows phi(n). Each value is hidden statistically by a longer one.
 _CONSTANT_EXTRA_BITS: Final = 144  # bits beyond |n| in a polynomial's constant, which hides D
-_COEFFICIENT_EXTRA_BITS: Final = 208  # bits beyond |n| in its other coefficients, which hide the constant
+_SUBSHARE_MARGIN_BITS: Final = 8  # a subshare is this much shorter than a key share; an honest one, 22 bits
 Polynomials = Mapping[ToleratedSet, Sequence[Sequence[mpz]]]
 """Set A -> for each group g of trustees, the coefficients of f_(A,g), constant first; secret."""
 
@@ -120,7 +121,7 @@ def _derive_polynomials(invitation: Invitation, shares: ReplicatedShares) -> Pol
     bits, factor = invitation.sizes.modulus_bits, delta_of(invitation)
 
     def coefficients(key: bytes, group: int, threshold: int) -> list[mpz]:
-        higher = (draw(key, b"f", group, k, bits + _COEFFICIENT_EXTRA_BITS) for k in range(1, threshold))
+        higher = (draw(key, b"f", group, k, bits + COEFFICIENT_EXTRA_BITS) for k in range(1, threshold))
         # An integer share f(i) reveals the constant modulo i. A multiple of Delta is 0 modulo every i.
         return [factor * draw(key, b"f", group, 0, bits + _CONSTANT_EXTRA_BITS), *higher]
 
@@ -129,11 +130,6 @@ def _derive_polynomials(invitation: Invitation, shares: ReplicatedShares) -> Pol
         subset: [coefficients(key, g, group.threshold) for g, group in groups]
         for subset, key in shares.set_keys.items()
     }
-
-
-def _evaluate(polynomial: Sequence[mpz], point: int) -> mpz:
-    """Evaluate a polynomial over the integers."""
-    return sum((coefficient * point**k for k, coefficient in enumerate(polynomial)), mpz(0))
 
 
 def subshare_context(attempt: bytes, trustee: str, sender: int) -> tuple[bytes, ...]:
@@ -149,7 +145,10 @@ def decrypt_subshares(
     sender_keys: Sequence[bytes],
     received: RoundItems,
 ) -> Iterator[mpz | None]:
-    """Decrypt and yield the piece of a trustee's key share that each participant sent; None where decryption fails.
+    """Decrypt and yield the piece of a trustee's key share that each participant sent.
+
+    It yields None for one that does not decrypt, or is too long (DKG-6). Without that bound, a cheater could send so
+    much that the whole share is in range only for some secrets, and learn from the trustee's verdict.
 
     Args:
         invitation: The session parameters.
@@ -161,9 +160,13 @@ def decrypt_subshares(
     """
     trustees = [member.id for _, member in invitation.policy.members]
     position = trustees.index(trustee) - len(trustees)
+    bits = invitation.sizes.share_bits("distributed") - _SUBSHARE_MARGIN_BITS
     for sender, (key, items) in enumerate(zip(sender_keys, received, strict=True), 1):
         plaintext = own_key.decrypt(key, items[position], *subshare_context(attempt, trustee, sender))
-        yield None if plaintext is None else item_to_number(plaintext)
+        if plaintext is None or (subshare := item_to_number(plaintext)) >> bits:
+            yield None
+        else:
+            yield subshare
 
 
 @dataclass(frozen=True)
@@ -297,7 +300,7 @@ class _Session:
             recipient, encryption_key, _ = self._trustee_keys(member.id)
             # A participant computes the terms of the sets that they hold; an absent trustee (index 0) holds none.
             missing = {
-                subset: _evaluate(by_group[g - 1], member.index) * (not recipient or recipient in subset)
+                subset: evaluate(by_group[g - 1], member.index) * (not recipient or recipient in subset)
                 for subset, by_group in polynomials.items()
             }
             subshare = encode_number(shares.sum_led(missing), share_bytes)
@@ -324,7 +327,7 @@ class _Session:
         subshares = list(
             decrypt_subshares(invitation, self.attempt, trustee, self.own_key, sender_keys, received)
         )
-        known = (_evaluate(by_group[g - 1], member.index) for by_group in polynomials.values())
+        known = (evaluate(by_group[g - 1], member.index) for by_group in polynomials.values())
         # The groups' secrets add up to D, so only one group, the first, adds the offset.
         share = sum((*(subshare or 0 for subshare in subshares), *known), offset * (g == 1))
         v = verification_base(key, delta_of(invitation))

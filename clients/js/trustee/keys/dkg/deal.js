@@ -7,10 +7,11 @@
 import { base64url, readBase64url, utf8 } from "../../../src/bytes.js";
 import { canonicalBytes } from "../../../src/documents.js";
 import { Refused } from "../../../src/errors.js";
+import { INTEGER_SHARE_EXTRA_BITS } from "../../../src/key.js";
 import { ensure, refusal } from "../errors.js";
 import { Modulus } from "../exponentiation.js";
 import { rootChallenges, u32 } from "../hashing.js";
-import { commitmentBase, shareBitsOf, verifyKeyRecord } from "../key-record.js";
+import { commitmentBase, verifyKeyRecord } from "../key-record.js";
 import { isCommittedShare } from "../key-share.js";
 import { factorial, range, sum, toBytes, toNumber } from "../numbers.js";
 import { sizeOf } from "../policy.js";
@@ -23,6 +24,8 @@ import { numbersAt, toItem } from "./session.js";
 const CONSTANT_EXTRA_BITS = 144;
 /** The bits beyond |n| in its other coefficients, which hide the constant. */
 const COEFFICIENT_EXTRA_BITS = 208;
+/** A subshare is this much shorter than a key share; an honest one, 22 bits. */
+const SUBSHARE_MARGIN_BITS = 8;
 
 /** @typedef {import("./invitation.js").Invitation["trustees"][number]} Member */
 
@@ -40,7 +43,7 @@ export class Dealing {
     this.#session = session;
     this.#shares = shares;
     this.delta = factorial(Math.max(...groups.map(sizeOf)));
-    this.shareBits = shareBitsOf(keys.bits, "distributed");
+    this.shareBits = keys.bits + INTEGER_SHARE_EXTRA_BITS;
     for (const set of shares.held)
       this.#polynomials[set] = groups.map(({ threshold }, g) => [
         // An integer share f(i) reveals the constant modulo i. A multiple of Δ is 0 modulo every i.
@@ -151,7 +154,10 @@ export class Dealing {
     const subshares = encrypted.map((ciphertexts, i) => {
       const plaintext = ownKey.decrypt(encryptionKeys[i], ciphertexts[position], this.#context(member.id, i + 1));
       ensure(plaintext, "DKG-6", "check-failed");
-      return toNumber(plaintext);
+      const subshare = toNumber(plaintext);
+      // A longer one could put the whole share in range only for some secrets, which the verdict would then reveal.
+      ensure(subshare < 1n << BigInt(this.shareBits - SUBSHARE_MARGIN_BITS), "DKG-6", "check-failed");
+      return subshare;
     });
     // The groups' secrets add up to D, so only one group, the first, adds the offset.
     const share = sum(subshares) + this.#evaluate(this.#shares.held, member) + (member.group === 1 ? offset : 0n);

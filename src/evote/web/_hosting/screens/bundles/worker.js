@@ -873,6 +873,11 @@ async function* unitsWithSymbol(n, label, symbol) {
   }
 }
 var ciphertextOf = (key, value) => writeNumber(value, key.ciphertextBytes);
+var INTEGER_SHARE_EXTRA_BITS = 320;
+function hasValidShareBits({ ceremony, groups, share_bits }, bits) {
+  if (share_bits === bits) return ceremony === "dealer";
+  return share_bits === bits + INTEGER_SHARE_EXTRA_BITS && (ceremony === "distributed" || groups.length > 1);
+}
 
 // clients/js/src/kinds.js
 var MODE = oneOf("REAL", "TEST");
@@ -1734,7 +1739,7 @@ var Election = class _Election {
     require2(trustees.every((one) => isUsableKey(readBase64url(one.key))), "KEY-7", wrong);
     require2(new Set(trustees.map((one) => one.key)).size === trustees.length, "KEY-7", wrong);
     const bits = 8 * readBase64url(keys.modulus).length;
-    require2(keys.share_bits === bits + (keys.ceremony === "dealer" ? 0 : 320), "KEY-7", wrong);
+    require2(hasValidShareBits(keys, bits), "KEY-7", wrong);
     require2(manifest.mode === keys.mode, "KEY-14", wrong);
     require2(manifest.parameters === keys.parameters, "KEY-8", wrong);
     const planned = manifest.policy.groups.map((group) => [group.id, group.threshold, group.members]);
