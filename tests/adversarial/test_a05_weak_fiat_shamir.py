@@ -98,7 +98,9 @@ def test_selection_challenge_depends_on_every_transcript_item() -> None:
 
 def decryption_statement(context: DecryptionContext) -> DecryptionStatement:
     keys = dealt()[0].record
-    return DecryptionStatement(keys.public_key, keys.clearing, 512, keys.positions[2, 1], context, mpz(9))
+    return DecryptionStatement(
+        keys.public_key, keys.clearing, keys.share_bits, keys.positions[2, 1], context, mpz(9)
+    )
 
 
 def decryption_items(context: DecryptionContext, moves=(5, 6), place=(2, 1, 7), share=9) -> Items:
@@ -201,7 +203,7 @@ def test_forged_decryption_proof_passes_only_if_challenge_omits_the_share(monkey
     key, holder = keys.public_key, shares["moreau"]
     context = tally_context(key, b"e" * 32, 3, b"r" * 32, "u", random_below(key.n))
     right = decryption.compute_decryption_share(key, keys.clearing, context.value, holder.secret)
-    statement = DecryptionStatement(key, keys.clearing, 512, holder.position, context, right)
+    statement = DecryptionStatement(key, keys.clearing, keys.share_bits, holder.position, context, right)
     decryption.verify_decryption(
         statement, decryption.prove_decryption(statement, holder.secret, random_bits)
     )

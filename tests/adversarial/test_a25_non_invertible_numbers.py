@@ -98,7 +98,9 @@ def share_item() -> tuple[DecryptionStatement, ProvenShare]:
     proven = prove_share(deal.record, shares["moreau"], context)
     value, _ = proven.numbers(KEYS)
     return (
-        DecryptionStatement(KEYS.public_key, KEYS.clearing, 512, shares["moreau"].position, context, value),
+        DecryptionStatement(
+            KEYS.public_key, KEYS.clearing, KEYS.share_bits, shares["moreau"].position, context, value
+        ),
         proven,
     )
 
@@ -170,8 +172,8 @@ def test_a26_decryption_response_above_bit_bound_is_rejected() -> None:
     """B + 385 bits take whole bytes: what is beyond the bound is refused though it fits."""
     statement, proven = share_item()
     _, proof = proven.numbers(KEYS)
-    bound = KEYS.public_key.parameters.share_response_bits(512)
-    width = KEYS.public_key.parameters.share_response_bytes(512)
+    bound = KEYS.public_key.parameters.share_response_bits(KEYS.share_bits)
+    width = KEYS.public_key.parameters.share_response_bytes(KEYS.share_bits)
     assert bound == 1217 < 8 * width
     larger = dataclasses.replace(proof, response=proof.response + (mpz(1) << bound))
     assert len(encode_number(larger.response, width)) == width

@@ -43,7 +43,7 @@ def test_negated_decryption_share_is_rejected() -> None:
     context = tally_context(key, b"e" * 32, 1, b"r" * 32, "u", hash_to_unit(key.n, 64, b"a27", 0))
     value = compute_decryption_share(key, keys.clearing, context.value, holder.secret)
     assert 0 < 2 * value < key.n
-    statement = DecryptionStatement(key, keys.clearing, 512, holder.position, context, value)
+    statement = DecryptionStatement(key, keys.clearing, keys.share_bits, holder.position, context, value)
     verify_decryption(statement, prove_decryption(statement, holder.secret, random_bits))
     negative = dataclasses.replace(statement, share=key.n - value)
     item = negative, prove_decryption(negative, holder.secret, random_bits)

@@ -60,7 +60,7 @@ def shares(count: int):
         x = hash_to_unit(key.n, 64, b"a30", number // 6)
         context = tally_context(key, b"e" * 32, 1, b"r" * 32, "u", x)
         value = compute_decryption_share(key, keys.clearing, x, share.secret)
-        statement = DecryptionStatement(key, keys.clearing, 512, share.position, context, value)
+        statement = DecryptionStatement(key, keys.clearing, keys.share_bits, share.position, context, value)
         yield statement, prove_decryption(statement, share.secret, random_bits)
 
 

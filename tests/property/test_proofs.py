@@ -92,7 +92,7 @@ def decryption_item(trustee: str, x: int, unit: str, *, drill: bool):
         else tally_context(key, b"e" * 32, 1, b"r" * 32, unit, value)
     )
     own = compute_decryption_share(key, keys.clearing, value, share.secret)
-    statement = DecryptionStatement(key, keys.clearing, 512, share.position, context, own)
+    statement = DecryptionStatement(key, keys.clearing, keys.share_bits, share.position, context, own)
     return statement, prove_decryption(statement, share.secret, random_bits)
 
 
