@@ -70,6 +70,10 @@ class Refused(Exception):
     """A finding: the rule that is broken, and what breaks it."""
 
 
+class LaterFormat(Exception):
+    """ANS-1: only a later verifier can judge this record."""
+
+
 def check(holds: Any, finding: str) -> None:
     """Go on only if it holds."""
     if not holds:
@@ -1257,10 +1261,21 @@ class Verifier:
     def below(self, *folders: str) -> list[str]:
         return sorted(path for path in self.files if path.startswith(folders))
 
+    def known_format(self) -> None:
+        """ANS-1: a later version of the manifest may come with other changes, so it is looked for before all else."""
+        try:
+            data = self.data("manifest.json", limit=LIMITS["manifest"])
+        except Refused:  # reported in its turn
+            return
+        found = re.search(rb'"type": ?"evote/manifest",\s*"version": ?([1-9][0-9]{0,14})\s*[,}]', data)
+        if found and (version := int(found[1])) > 1 and f"evote/manifest:{version}" not in OBJECTS:
+            raise LaterFormat(f"the manifest has format version {version}: upgrade this verifier")
+
     def seal_and_files(self) -> None:
         """1. Seal, manifest and keys belong together."""
         self.files = self.record.names()
         self.notes += [f"left alone and not checked: {name}" for name in sorted(self.record.left)]
+        self.known_format()
         seal = self.seal = self.read("seal.json", "seal")
         self.election = seal.sha
         check(self.wanted in (b"", seal.sha), f"ACT-1 seal.json (of election {seal.sha.hex()})")
@@ -1565,6 +1580,14 @@ class Verifier:
         reduced = keys.share_bits == self.bits and keys.ceremony == "dealer"
         integers = keys.share_bits == self.bits + 320 and (keys.ceremony != "dealer" or len(keys.groups) > 1)
         check(reduced or integers, "KEY-7 keys.json")
+        leaking = [group for group in m.policy.groups if 1 < group.threshold < group.size]
+        if reduced and len(keys.groups) > 1 and leaking:  # KEY-15
+            group = min(leaking, key=lambda group: group.threshold)
+            self.notes.append(
+                "This key was dealt by an earlier release. Trustees who are no quorum, such as "
+                f"{group.threshold + 1} of the group '{group.name}', may be able to read every ballot. "
+                "They cannot change the count. SECURITY.md says what to do."
+            )
         check(n % 2 and n.bit_length() == self.bits == 8 * len(keys.modulus), "MOD-1 modulus")
         self.n, self.nn, self.delta = n, n * n, math.factorial(max(group.size for group in keys.groups))
         self.H2 = pow(hash_to_unit(n, "h", 0), 4 * n, self.nn)  # KEY-1: H²

@@ -14,6 +14,7 @@ from evote.cli.verify.selftest_specimens import unpack
 from evote.record import MinutesAct
 from evote.storage import read_files
 from support.browser_trustee import BrowserTrustee, ChromiumTab
+from support.exposed_keys import unpack_exposed_keys
 from support.hosted import HostedElection
 from support.node import ROOT
 from support.offline_check import as_tar, as_zip, files_of
@@ -87,6 +88,9 @@ def test_saved_page_verifies_records_offline(browser: Browser, tmp_path: Path) -
 
         assert verify(as_zip(files_of(hosted.office.record, "record/"))) == "The votes are verified"
         assert "No election id was compared" in reader.text()
+        assert "earlier release" not in reader.text()
+        assert verify(unpack_exposed_keys(tmp_path) / "finished/record") == "The votes are verified"
+        assert "Trustees who are no quorum, such as 3 of the group" in reader.text()
         assert verify(samples / "paper-corrected") == "The electronic votes are verified"
         assert "Choice\tOnline\tPaper\tTotal" in reader.text()
         assert "signed by" in reader.text("#paper-trust")

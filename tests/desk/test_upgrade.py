@@ -21,6 +21,8 @@ from desk.test_hosted_election import SUBMIT, deal_key, prepare_lists, sealed, s
 from evote.cli import main
 from evote.office import RemoteDuty
 from evote.office.remote.stored_state import set_state
+from support.desk_client import Laptop
+from support.exposed_keys import draft_with_groups, earlier_dealer, unpack_exposed_keys
 from support.hosted import HostedElection
 from support.hosted_desk import BUREAU, OPENS, Bureau, Site, mails_to
 from support.waiting import DEADLINE
@@ -76,6 +78,43 @@ def test_start_after_upgrade_names_both_releases_and_the_page_that_accepts_it(se
             assert len(mails_to(ADMIN)) == 2  # the bureau's and the organiser's
             sealed.desk.fill({"software-reason": "Upgrade"}).press("Accept the new software")
             assert not sealed.look().alert
+
+
+def test_exposed_key_is_named_on_the_desk_by_the_check_and_in_both_emails(
+    site: Site, tmp_path: Path, capsys: pytest.CaptureFixture
+) -> None:
+    """KEY-15. A laptop that was not upgraded deals the key."""
+    from voting_site.command.production_readiness_check import report
+
+    def assert_shown(advice: str) -> None:
+        notice = site.look().page.find(id="key-notice").text
+        assert ("such as 3 of the group" in notice, advice in notice) == (True, True)
+        report()
+        assert capsys.readouterr().out.count(notice) == 1
+
+    desk = prepare_lists(site.desk, BUREAU | {"key_holder": "laptop"})
+    draft, chair = desk.office.draft, draft_with_groups((1, 1)).policy
+    desk.office.revise(draft.replace(policy=chair.replace(groups=chair.groups + draft.policy.groups)))
+    bureau = Bureau(desk.office.folder, tmp_path, desk)
+    with earlier_dealer():
+        keys = bureau.deal_on_laptop()
+    assert_shown("deal a new key, and repeat the drill")
+    desk.step("review/").press(SUBMIT)
+    bureau.sign_all(*(trustee.id for trustee in keys.trustees))
+    assert_shown("seal again")
+    with override_settings(ALERTS_TO=[ADMIN]), upgraded():
+        start_worker()
+        site.tick()
+        assert ["may be able to read every ballot" in one.body for one in mail.outbox if ADMIN in one.to] == [
+            True,
+            True,
+        ]
+
+
+def test_laptop_names_an_exposed_key_in_every_state(at: Laptop) -> None:
+    unpack_exposed_keys(at.folder)
+    for state in ("dealt", "sealed", "open", "finished"):
+        assert at.go(f"elections/{state}/").page.find(id="key-notice").text == str(at.office.key_notice())
 
 
 @pytest.mark.e2e

@@ -212,7 +212,7 @@ const UNIT = object({
  * @property {{ opens: number, closes: number, grace_ends: number }} timetable
  * @property {{ times: number[], audience: "bureau" | "public", delay: number }} publication
  * @property {Contest[]} contests
- * @property {{ groups: { id: string, threshold: number, members: Omit<Trustee, "key">[] }[] }} policy
+ * @property {{ groups: { id: string, name: string, threshold: number, members: Omit<Trustee, "key">[] }[] }} policy
  * @property {{ minimum: number, units: { id: string, contest: string, sections: string[] }[] }} counting
  * @property {{ unit: string, voters: number, weight: number, weights?: { weight: number, voters: number }[], root: string }[]} roll
  * @property {Software} software

@@ -284,6 +284,7 @@ export type Manifest = {
     policy: {
         groups: {
             id: string;
+            name: string;
             threshold: number;
             members: Omit<Trustee, "key">[];
         }[];

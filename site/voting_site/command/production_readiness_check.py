@@ -24,6 +24,8 @@ from voting_site.accounts.models import active_accounts, voters_with_accounts
 from voting_site.command.backup_readiness_check import backup_advice, backup_problems
 from voting_site.command.provider_readiness_check import provider_advice, provider_problems
 from voting_site.command.sharing.readiness import server_advice, server_problems
+from voting_site.desk.election_folders import list_elections
+from voting_site.elections.key_notice import key_notice_of
 from voting_site.elections.registry import SiteElection
 from voting_site.mailings import reach
 from voting_site.management.terminal_progress import showing_progress
@@ -76,6 +78,7 @@ def report(email: str = "", phone: str = "", vote: str = "") -> bool:
     if vote and not votes:
         click.echo(f"The vote at {online[0].path} has ended, and was not checked.")
     for sentence in (
+        *_key_notices(online, with_desk=not vote),
         *(
             sentence
             for one in votes
@@ -94,6 +97,17 @@ def report(email: str = "", phone: str = "", vote: str = "") -> bool:
             f"Email goes through {_mail_server()}. Try it with: evote-site check FOLDER --email ADDRESS"
         )
     return not missing
+
+
+def _key_notices(votes: list[Vote], *, with_desk: bool) -> Iterator[str]:
+    """An exposed key also matters before the sealing and after the end, when its election is no running vote."""
+    folders = [folder for vote in votes for folder in vote.folders]
+    if with_desk and settings.DESK:
+        folders += [desk_election.folder for desk_election in list_elections()]
+    with override("en"):
+        for folder in dict.fromkeys(folder.resolve() for folder in folders):
+            if notice := key_notice_of(folder):
+                yield f"{folder}: {notice}"
 
 
 def _mail_server() -> str:

@@ -33,6 +33,7 @@ from evote.web._hosting.screens.time_formatting import day, day_and_time, from_t
 from voting_site.desk.backend import backend
 from voting_site.desk.election_folders import STEPS, DeskElection, DeskNotes
 from voting_site.desk.stage import DeskStage
+from voting_site.elections.key_notice import key_notice_of
 from voting_site.form_validation import translated
 from voting_site.votes import Vote
 
@@ -78,6 +79,11 @@ class ElectionStatus(ABC):
     def agenda(self) -> Agenda:
         """The election's progress: its phase, and which steps (key creation, sealing and so on) are done or pending."""
         return self.desk_election.office.agenda()
+
+    @cached_property
+    def key_notice(self) -> str:
+        """The warning for a key that an earlier release dealt so that it can leak, or an empty string."""
+        return key_notice_of(self.desk_election.folder)
 
     @cached_property
     def load_error(self) -> str:

@@ -28,6 +28,7 @@ from evote.software import software
 from evote.web._hosting.served_election import ELECTION_FAILURES
 from voting_site.desk_names import desk_name
 from voting_site.elections.integrity_alert_emails import file_report
+from voting_site.elections.key_notice import key_notice_of
 from voting_site.elections.registry import SiteElection
 from voting_site.integrity_check_subprocess import Finding
 from voting_site.models import IntegrityReport
@@ -78,6 +79,8 @@ def software_finding(served: SiteElection) -> Finding:
             else:
                 step = _("The administrator has it accepted with this command: evote amend software")
             found[code] = f"{describe_software_change(served.public.software, installed)} {step}"
+            if notice := key_notice_of(served.folder):
+                found[code] += f" {notice}"
     return found
 
 

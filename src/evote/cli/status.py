@@ -175,16 +175,21 @@ def status(directory: Path, *, as_json: bool) -> None:
         )
     folder = ElectionFolder(directory)
     _recover_log(folder)
-    agenda = Office.open(directory).agenda()
+    office = Office.open(directory)
+    agenda, key_notice = office.agenda(), office.key_notice()
     state = _state(folder, agenda)
     left = unclaimed_share_files(directory)
     if as_json:
         state |= {"handover": [file.header.trustee for file in left.values()]} if left else {}
+        if key_notice:
+            state["key notice"] = str(key_notice)
         waits = [{"kind": wait.kind, "missing": wait.missing} for wait in agenda.waits]
         commands = {"next": str(agenda.command), "session": str(agenda.session or agenda.command)}
         say_json({**state, "waits": waits, **commands})
     else:
         _say_state(state, agenda)
+        if key_notice:
+            tell(key_notice)
         remind_of_handover(left)
         _say_agenda(agenda, state)
 

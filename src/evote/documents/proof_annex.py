@@ -25,6 +25,7 @@ from evote.documents.question_text import join_sentences, with_contest_names
 from evote.documents.record_reader import RecordContents
 from evote.documents.server_key_text import server_proof_explanation
 from evote.phrases import Phrase
+from evote.record.exposed_key import ExposedKeyNotice
 from evote.verify.paper_text import EXCEPT_PAPER
 
 
@@ -151,4 +152,5 @@ def _report_blocks(reading: RecordContents) -> Iterator[Block]:
                 "{rule} {subject}: {sentence}", rule=finding.check, subject=finding.subject, sentence=sentence
             )
     for remark in report.remarks:
-        yield Paragraph(with_contest_names(reading.election.manifest, remark), kind="note")
+        if not isinstance(remark, ExposedKeyNotice):
+            yield Paragraph(with_contest_names(reading.election.manifest, remark), kind="note")

@@ -44,6 +44,7 @@ from evote.office.count.pipeline import Outcome, finish_tally, start_tally
 from evote.office.count.remarks_for_minutes import Remarks
 from evote.office.count.tie_break_drawing_lookup import open_ties
 from evote.office.election_facts import ElectionFacts
+from evote.office.key_notice import read_key_notice
 from evote.office.lifecycle import ElectionStage, stage_of
 from evote.office.lots.commit_reveal import DrawingTable
 from evote.office.lots.manual_drawing_correction import correct_drawing
@@ -236,6 +237,10 @@ class Office(Generic[LocationT_co]):
     def agenda(self) -> Agenda:
         """Return the election's status: the steps completed, the next step, and who must take it (BOX-18)."""
         return read_agenda(self.folder, signed=self.signed, clock=self.clock)
+
+    def key_notice(self) -> Phrase | None:
+        """Return a warning and advice if an earlier release dealt the key so that it can leak; else None (KEY-15)."""
+        return read_key_notice(ElectionFacts(self.folder, self.clock()))
 
     def revise(self, draft: Draft) -> None:
         """Replace the draft manifest, which is possible until the vote opens. If sealed, seal again afterwards."""

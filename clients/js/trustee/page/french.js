@@ -652,6 +652,7 @@ export default {
   "This is too large to be an election's record, or would be once unpacked.": "Ce que vous avez choisi est trop volumineux pour être le dossier d'une élection, ou le serait une fois décompressé.",
   "This is too much to check at once. Paste fewer receipts, or choose smaller files.": "C'est trop pour une seule vérification. Collez moins d'accusés, ou choisissez des fichiers plus petits.",
   "This key has already served in an election. Each election, and each round, needs a new key.": "Cette clé a déjà servi à une élection. Chaque élection, et chaque tour, exige une nouvelle clé.",
+  "This key was dealt by an earlier release. Trustees who are no quorum, such as {count} of the group “{group}”, may be able to read every ballot. They cannot change the count.": "Cette clé a été créée par une version antérieure. Des détenteurs qui ne réunissent pas le quorum, par exemple {count} membres du groupe « {group} », pourraient lire tous les bulletins. Ils ne peuvent pas modifier le décompte des voix.",
   "This link is for the ceremony's laptop": "Ce lien est destiné à l'ordinateur de la cérémonie",
   "This link is no longer valid. Ask the organiser for a new one.": "Ce lien n'est plus valable. Demandez-en un nouveau à l'organisateur.",
   "This list belongs to another election. If it is the one that voters received, save a new list and send it.": "Cette liste concerne une autre élection. Si c'est celle que les électeurs ont reçue, enregistrez-en une nouvelle et diffusez-la.",

@@ -4,6 +4,8 @@
 import { readHex } from "../../src/bytes.js";
 import { expectedSigner } from "../../src/closed-box.js";
 import { ArchiveError, openArchive, openFolder } from "../archive/index.js";
+import { modulusBits } from "../keys/key-record.js";
+import { sizeOf } from "../keys/policy.js";
 import { Wrong, verifyFinished } from "../verify/index.js";
 import { describeResults, electionName } from "./describe_election.js";
 import { describeCorrections, describePaperTrust } from "./describe_paper.js";
@@ -127,6 +129,7 @@ function describeFinished(finished, isCompared, ignored) {
     !isCompared &&
       notice("wait", strong(t("No election id was compared")), t("Anybody can make up an election whose record passes every check. Compare the id below with the one that the committee announced.")),
     election.manifest.mode === "TEST" && notice("wait", t("This is a test election. Its result does not count.")),
+    describeExposedKey(election),
   ];
   const id = [h2(t("Election id")), digest(election.id, "election-id"), isCompared && p(t("It is the one that you entered."))];
   if (finished.ending === "unfinished") {
@@ -166,6 +169,15 @@ function describeFinished(finished, isCompared, ignored) {
       closing,
     ],
   };
+}
+
+/** Warn of a key whose shares were reduced for several groups (KEY-15). @param {Finished["election"]} election */
+function describeExposedKey({ keys, manifest }) {
+  const { groups } = manifest.policy;
+  if (groups.length === 1 || keys.share_bits !== modulusBits(keys.parameters)) return undefined;
+  const [group] = groups.filter((one) => 1 < one.threshold && one.threshold < sizeOf(one)).sort((a, b) => a.threshold - b.threshold);
+  if (!group) return undefined;
+  return notice("wait", t("This key was dealt by an earlier release. Trustees who are no quorum, such as {count} of the group “{group}”, may be able to read every ballot. They cannot change the count.", { count: group.threshold + 1, group: group.name }));
 }
 
 /** @param {Finished} finished */

@@ -23,7 +23,7 @@ from voting_site.desk.election_folders import DeskElection, read_json, write_jso
 from voting_site.desk.hosted.restore_summary import describe_backup
 from voting_site.desk.hosted.status import alert_text, tie_notice
 from voting_site.elections.software_check import describe_software_change, proposed_software
-from voting_site.form_validation import FormError
+from voting_site.form_validation import FormError, translated
 from voting_site.office.organisers.accounts import organisers
 from voting_site.outbox.letterhead import Letterhead
 from voting_site.outbox.messaging import send_alert
@@ -86,6 +86,8 @@ def _problems(desk_election: DeskElection, failed_jobs: Iterable[str]) -> tuple[
             del problems[_SOFTWARE]
         elif (approved := desk_election.office.election.software) != software():
             problems[_SOFTWARE] += f" {describe_software_change(approved, software())}"
+            if progress.key_notice:
+                problems[_SOFTWARE] += f" {translated(progress.key_notice)}"
     if progress.stage == "tie":
         problems["tie"] = tie_notice(progress)
     return progress.event, problems

@@ -16,6 +16,7 @@ from evote.errors import StateError
 from evote.languages import Language
 from evote.office import endings
 from evote.office.amendments import soonest_closing
+from evote.office.key_notice import read_key_notice
 from evote.office.lifecycle import PROJECTIONS, ElectionStage, ExchangeStage
 from evote.office.remote.lapsed_amendments import has_closing_lapsed
 from evote.office.remote.snapshot import Participant, RemoteDuty, Snapshot
@@ -123,6 +124,7 @@ class ExchangeStatus:
             so until another change of hours is proposed.
         ties: In stage `tie`, the contests or questions that wait for lots. Nobody is `awaited`, and there is no alert:
             the organiser reads `Office.open_ties`, and gives each of these names to `Office.draw_by_hand`.
+        key_notice: As `Office.key_notice` returns it. It is no alert, since it stops nothing.
     """
 
     stage: ExchangeStage
@@ -155,6 +157,7 @@ class ExchangeStatus:
     sheets_fetched: bool = False
     closing_lapsed: bool = False
     ties: tuple[str, ...] = ()
+    key_notice: Phrase | None = None
 
 
 def read_status(snapshot: Snapshot) -> ExchangeStatus:
@@ -209,6 +212,7 @@ def read_status(snapshot: Snapshot) -> ExchangeStatus:
         sheets_fetched=snapshot.has_paper_votes and snapshot.sheets_fetched,
         closing_lapsed=has_closing_lapsed(snapshot),
         ties=tuple(tie.subject.contest for tie in snapshot.open_ties) if stage == "tie" else (),
+        key_notice=read_key_notice(snapshot),
     )
 
 

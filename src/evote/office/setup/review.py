@@ -42,6 +42,8 @@ from evote.manifest.candidate_checks import (
 from evote.manifest.regime import REGIMES, guessed_regimes, looks_like_works_council, regime_of
 from evote.manifest.templates import invented_trustees
 from evote.manifest.voting_options import verify_voting_options
+from evote.office.election_facts import ElectionFacts
+from evote.office.key_notice import read_key_notice
 from evote.office.setup.ballot_box_size import large_box_warnings
 from evote.office.setup.candidates_on_roll import ineligibility_warnings
 from evote.office.setup.first_round_winners import (
@@ -405,6 +407,11 @@ def _no_witnesses(set_up: SetUp) -> Iterator[Phrase]:
         )
 
 
+def _exposed_key(set_up: SetUp) -> Iterator[Phrase]:
+    if notice := read_key_notice(ElectionFacts(set_up.directory, set_up.now)):
+        yield notice
+
+
 CHECKS: Final = (
     Check("elected-member", "ballots", _elected_members, blocks=True),
     Check("candidates", "ballots", _candidate_errors, blocks=True),
@@ -442,6 +449,7 @@ CHECKS: Final = (
     Check("small-ranking", "electors", lambda set_up: small_ranking_warnings(set_up.draft, set_up.voters)),
     Check("large-box", "electors", lambda set_up: large_box_warnings(set_up.draft, set_up.voters)),
     Check("server-key", "bureau", _server_key, blocks=True),
+    Check("exposed-key", "bureau", _exposed_key),
     Check("invented-trustees", "bureau", _invented_trustees),
     Check("no-witnesses", "bureau", _no_witnesses),
 )
