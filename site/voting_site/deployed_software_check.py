@@ -19,7 +19,7 @@ from urllib.parse import urljoin, urlsplit
 import requests
 
 from evote import KeyRecord, PublicElection
-from evote.errors import REFUSALS
+from evote.errors import REFUSALS, CouldNotCheck
 from evote.manifest import Manifest, Software
 from evote.record import Amendment, Seal, paths
 from evote.software import software
@@ -215,7 +215,7 @@ def main(address: str, election: str, session: str = "") -> None:
         count = verify_served(address, election, getpass("Session cookie: ") if session == "-" else session)
     except SiteAltered as error:
         sys.exit(f"DO NOT VOTE THERE. {error}")
-    except CheckInconclusive as error:
+    except (CheckInconclusive, CouldNotCheck) as error:
         reason = str(error)
     except requests.RequestException as error:
         reason = f"{address} does not answer ({type(error).__name__})."

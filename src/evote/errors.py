@@ -103,6 +103,8 @@ class WrongFile(StorageError):
 class CouldNotCheck(StorageError):
     """No verdict was reached because a disk, database, network or memory failed. Try again.
 
+    It is also raised for a manifest of a later format version. Then upgrade.
+
     Spec: ANS-1
     """
 

@@ -216,8 +216,16 @@ class RecordFolder(Generic[Location_co]):
         """
         if not self.has(paths.SEAL):
             raise StateError(self._explain_missing_seal(), check="ACT-1")
+        try:
+            seal = self.read(paths.SEAL, Seal)
+        except EncodingError:
+            with suppress(
+                *REFUSALS
+            ):  # a manifest of a later version would explain it, and raises `CouldNotCheck`
+                self.read(paths.MANIFEST, Manifest)
+            raise
         election = PublicElection(
-            self.read(paths.SEAL, Seal),
+            seal,
             self.read(paths.MANIFEST, Manifest),
             self.read(paths.KEYS, KeyRecord),
             tuple(self._amendments()),

@@ -10,15 +10,16 @@ from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
 from datetime import datetime
-from typing import TYPE_CHECKING, Annotated, Any, ClassVar, Literal, Self, TypedDict, Unpack
+from typing import TYPE_CHECKING, Annotated, Any, ClassVar, Literal, Self, TypedDict, Unpack, get_args
 
 from evote.crypto.cosignatures import WitnessKey
 from evote.encoding import Count, Digest, Document, Field, Identifier, Part, Remark, Text, Time
 from evote.encoding.canonical_document_base import discriminated_by, tagged
-from evote.errors import ParameterError
+from evote.errors import EncodingError, ParameterError
 from evote.manifest.ballot_encoding_plan import BallotPlan, plan_ballot
 from evote.manifest.ballot_options import Option, Positive, Profession
 from evote.manifest.contests import AnyContest, Contest, QuestionContest
+from evote.manifest.later_version import refuse_later_version
 from evote.manifest.lot_drawing_model import Drawing, Origin
 from evote.manifest.questions import Question
 from evote.manifest.regime import RegimeId, regime_of
@@ -454,6 +455,14 @@ class Manifest(Election):
     version: Literal[1, 2, 3, 4, 5] = 1
     roll: Annotated[tuple[RollCommitment, ...], Field(max_length=1000)]
     software: Software
+
+    @classmethod
+    def _from_canonical(cls, data: bytes) -> Self:
+        try:
+            return super()._from_canonical(data)
+        except EncodingError:
+            refuse_later_version(data, max(get_args(cls.model_fields["version"].annotation)))
+            raise
 
     def fits_version(self) -> bool:
         """Tell whether the manifest's format version allows its contents; version 1 has no questions."""

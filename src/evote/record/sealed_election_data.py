@@ -77,9 +77,12 @@ class PublicElection:
             EncodingError: A file is not canonical (ENC).
             VerificationError: The files do not belong together or are from another election (ACT-1); or the
                 manifest (MAN), the key (KEY, MOD) or an amendment (ACT-7) is invalid.
+            CouldNotCheck: The manifest has a later format version than this release reads.
         """
-        expected, acts = election_id(election), tuple(map(Amendment.from_bytes, amendments))
-        found = cls(Seal.from_bytes(seal), Manifest.from_bytes(manifest), KeyRecord.from_bytes(keys), acts)
+        expected = election_id(election)
+        plan = Manifest.from_bytes(manifest)  # first: if its version is later, the others cannot be judged
+        acts = tuple(map(Amendment.from_bytes, amendments))
+        found = cls(Seal.from_bytes(seal), plan, KeyRecord.from_bytes(keys), acts)
         if expected and found.id != expected:
             raise VerificationError("The record is not from the expected election.", check="ACT-1")
         verify_setup(found, signed=False)
