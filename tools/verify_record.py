@@ -1269,6 +1269,13 @@ class Verifier:
             return
         found = re.search(rb'"type": ?"evote/manifest",\s*"version": ?([1-9][0-9]{0,14})\s*[,}]', data)
         if found and (version := int(found[1])) > 1 and f"evote/manifest:{version}" not in OBJECTS:
+            if self.wanted:  # then a replaced file shows in any format
+                check(sha(self.data("seal.json", limit=2**20)) == self.wanted, "ACT-1 seal.json (of another election)")
+                try:
+                    sealed = self.read("seal.json", "seal").manifest
+                except Refused:  # a seal of a later format
+                    sealed = None
+                check(sealed in (None, sha(data)), "ACT-1 seal.json (manifest)")
             raise LaterFormat(f"the manifest has format version {version}: upgrade this verifier")
 
     def seal_and_files(self) -> None:

@@ -250,6 +250,17 @@ def test_absent_trustee_refuses_long_subshare_that_matches_its_commitments() -> 
     assert (refusal.value.check, refusal.value.subject) == ("DKG-6", "Holder 2")
 
 
+def test_absent_trustee_refuses_an_offset_of_another_width() -> None:
+    away, own_key = absentee("h4"), EncryptionKey(seeded("box", "h4"))
+    made = Attempt(invited(3, absent=[away]), 21).run().participants[0].result
+    assert combine_subshares(made.keys, made.circle, made.sent, away, own_key)
+    with pytest.raises(EvoteError) as refusal:
+        combine_subshares(
+            made.keys, made.circle, made.sent.replace(rest=bytes(8) + made.sent.rest), away, own_key
+        )
+    assert refusal.value.check == "DKG-6"
+
+
 def test_absent_trustee_identifies_sender_of_wrong_dkg_subshare() -> None:
     away = absentee("h4")
 

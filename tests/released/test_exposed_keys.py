@@ -25,7 +25,7 @@ ADVICE = {
     "dealt": "deal a new key, and repeat the drill.",
     "sealed": "seal again. The election id then changes",
     "open": "the vote goes on",
-    "finished": "Destroy the remaining shares",
+    "finished": "Otherwise destroy them",
 }
 
 
@@ -133,12 +133,15 @@ def test_shares_that_must_be_kept_are_not_to_be_destroyed(codes):
     election = Office.open("finished").election
     council = Office.open("finished").draft.replace(regime="fr-works-council")
     evote("purge", "finished", "--hold", "An appeal")
+    Path("finished/record/seats/council.json").unlink()
+    (of_damaged_record,) = (note for note in Office.open("finished").verify().notes if WARNING in note)
     for notice in (
+        of_damaged_record,
         Office.open("finished").key_notice(),
         exposed_key_notice(election.keys, council, "finished"),
     ):
         assert "put them under seal" in str(notice)
-        assert "Destroy" not in str(notice)
+        assert "destroy" not in str(notice)
 
 
 @pytest.mark.parametrize(

@@ -30,6 +30,7 @@ from evote.errors import (
     concerning,
 )
 from evote.manifest import Manifest
+from evote.manifest.later_version import LaterFormat
 from evote.params import MAX_AMENDMENTS
 from evote.phrases import Phrase, printable
 from evote.record import Amendment, PaperAct, Seal, paths
@@ -44,7 +45,7 @@ from evote.record.log_tiles import (
     tile_path,
     tile_widths,
 )
-from evote.record.sealed_election_data import PublicElection
+from evote.record.sealed_election_data import PublicElection, verify_digests
 from evote.record.setup_verification import verify_setup
 from evote.storage.file_location_type import Location, RecordSource, as_location, name_below
 from evote.storage.files import (
@@ -219,19 +220,25 @@ class RecordFolder(Generic[Location_co]):
         try:
             seal = self.read(paths.SEAL, Seal)
         except EncodingError:
-            with suppress(
-                *REFUSALS
-            ):  # a manifest of a later version would explain it, and raises `CouldNotCheck`
+            with suppress(*REFUSALS):  # a later manifest would explain it, and raises `LaterFormat`
                 self.read(paths.MANIFEST, Manifest)
             raise
         election = PublicElection(
             seal,
-            self.read(paths.MANIFEST, Manifest),
+            self._manifest(seal),
             self.read(paths.KEYS, KeyRecord),
             tuple(self._amendments()),
         )
         self._verify_setup(election, signed=False)
         return election
+
+    def _manifest(self, seal: Seal, /) -> Manifest:
+        try:
+            return self.read(paths.MANIFEST, Manifest)
+        except LaterFormat:
+            if self.office_private is not None:  # the office's own seal gives the election id
+                verify_digests(seal.digest(), seal.to_bytes(), self.bytes_of(paths.MANIFEST))
+            raise
 
     def _verify_setup(self, election: PublicElection, *, signed: bool = True) -> None:
         verify_setup(election, signed=signed)
@@ -328,6 +335,9 @@ class UnverifiedRecord(RecordFolder[Location]):
 
     def _verify_setup(self, election: PublicElection, *, signed: bool = True) -> None:
         """Check nothing."""
+
+    def _manifest(self, _seal: Seal, /) -> Manifest:
+        return self.read(paths.MANIFEST, Manifest)
 
 
 class ElectionFolder(Generic[Location_co]):

@@ -27,6 +27,7 @@ from evote.box.service_keys import KEY_FILES
 from evote.box.shared_box_resources import BoxContext
 from evote.box.store_consistency import BallotScan, count_during_casts, logged_ballots
 from evote.errors import REFUSALS, CouldNotCheck, StateError, StorageError
+from evote.manifest.later_version import LaterFormat
 from evote.manifest.roll_commitment import total_weight
 from evote.notices import notice
 from evote.phrases import Phrase, utc
@@ -290,7 +291,11 @@ def _check_record(context: BoxContext) -> Iterator[Alert]:
         )
     with suppress(*REFUSALS):  # a malformed act is reported below
         _verify_no_act_is_half_done(context)
-    report = audit_record(context.record.path, until=_STAGES[context.phase])
+    until = _STAGES[context.phase]
+    try:
+        report = audit_record(context.record.path, until=until)
+    except LaterFormat:  # this process has read the manifest, so it was replaced since
+        report = audit_record(context.record.path, until=until, election=context.election.id)
     for finding in report.failures:
         message = Phrase("{detail} ({rule})", detail=finding.phrase, rule=finding.check)
         yield Alert(AlertKind.RECORD_WRONG, finding.subject, message)

@@ -16,11 +16,15 @@ from evote.errors import CouldNotCheck
 _VERSION: Final = re.compile(rb'"type": ?"evote/manifest",\s*"version": ?([1-9][0-9]{0,14})\s*[,}]')
 
 
+class LaterFormat(CouldNotCheck):
+    """The manifest claims a later version. Whoever knows its digest can still tell that it was replaced."""
+
+
 def refuse_later_version(data: bytes, newest: int) -> None:
-    """Raise `CouldNotCheck` if these untrusted bytes claim to be a manifest of a version above `newest`."""
+    """Raise `LaterFormat` if these untrusted bytes claim to be a manifest of a version above `newest`."""
     found = _VERSION.search(data)
     if found and int(found[1]) > newest:
-        raise CouldNotCheck(
+        raise LaterFormat(
             "The manifest has format version {version}, and this release reads versions up to {newest}: upgrade evote.",
             version=int(found[1]),
             newest=newest,

@@ -23,7 +23,7 @@ def read_key_notice(facts: ElectionFacts) -> Phrase | None:
         return None
     if keys is None or exposed_group(keys) is None:
         return None
-    return exposed_key_notice(keys, facts.plan, _key_state(facts), on_hold=bool(read_hold(facts.directory)))
+    return exposed_key_notice(keys, facts.plan, _key_state(facts), must_keep=bool(read_hold(facts.directory)))
 
 
 def _key_state(facts: ElectionFacts) -> KeyState:

@@ -26,8 +26,8 @@ _ADVICE: Final[dict[KeyState, Phrase]] = {
         "Cancelling protects no ballot that is already cast."
     ),
     "finished": Phrase(
-        "Destroy the remaining shares, including those of substitutes. If the election is challenged, put them under "
-        "seal instead, apart from their activation codes."
+        "If the election is challenged or on hold, put the remaining shares under seal, apart from their activation "
+        "codes. Otherwise destroy them. Include those of substitutes."
     ),
 }
 _KEEP_SHARES: Final = Phrase(
@@ -49,13 +49,13 @@ def exposed_group(keys: KeyRecord) -> KeyGroup | None:
 
 
 def exposed_key_notice(
-    keys: KeyRecord, plan: Election, state: KeyState, *, on_hold: bool = False
+    keys: KeyRecord, plan: Election, state: KeyState, *, must_keep: bool = False
 ) -> ExposedKeyNotice | None:
     """Return what the holders of an exposed key must know and do; None for any other key.
 
     Args:
         plan: The manifest, or its draft.
-        on_hold: Whether a legal hold is known to forbid destroying the shares.
+        must_keep: Whether the shares may still be needed, because of a legal hold or a record that does not verify.
     """
     if (group := exposed_group(keys)) is None:
         return None
@@ -66,5 +66,6 @@ def exposed_key_notice(
         count=group.threshold + 1,
         group=names.get(group.id, group.id),
     )
-    must_keep = state == "finished" and (on_hold or regime_of(plan).keeps_shares)
-    return ExposedKeyNotice(" ", [warning, _KEEP_SHARES if must_keep else _ADVICE[state]])
+    if state == "finished" and (must_keep or regime_of(plan).keeps_shares):
+        return ExposedKeyNotice(" ", [warning, _KEEP_SHARES])
+    return ExposedKeyNotice(" ", [warning, _ADVICE[state]])

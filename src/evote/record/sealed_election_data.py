@@ -10,13 +10,15 @@ import re
 from collections.abc import Container, Iterable, Iterator
 from dataclasses import dataclass
 from functools import cached_property
+from hashlib import sha256
 from typing import Self
 
 from evote.crypto.big_integer_arithmetic import mpz
 from evote.crypto.paillier_public_key import PublicKey
-from evote.errors import NotOpen, ParameterError, VerificationError, verify_type
+from evote.errors import EncodingError, NotOpen, ParameterError, VerificationError, verify_type
 from evote.manifest import Manifest, Software, Timetable
 from evote.manifest.ballot_encoding_plan import BallotPlan
+from evote.manifest.later_version import LaterFormat
 from evote.proofs.ballot_validity import SelectionItem, SelectionStatement
 from evote.record.amendments import CANCELLED, Amendment, EffectiveTerms, ReferenceKey
 from evote.record.ballot import Ballot
@@ -80,7 +82,14 @@ class PublicElection:
             CouldNotCheck: The manifest has a later format version than this release reads.
         """
         expected = election_id(election)
-        plan = Manifest.from_bytes(manifest)  # first: if its version is later, the others cannot be judged
+        try:
+            plan = Manifest.from_bytes(
+                manifest
+            )  # first: if its version is later, the others cannot be judged
+        except LaterFormat:
+            if expected:
+                verify_digests(expected, seal, manifest)
+            raise
         acts = tuple(map(Amendment.from_bytes, amendments))
         found = cls(Seal.from_bytes(seal), plan, KeyRecord.from_bytes(keys), acts)
         if expected and found.id != expected:
@@ -295,3 +304,19 @@ def election_id(given: bytes | str) -> bytes:
     if given and not re.fullmatch("[0-9a-fA-F]{64}", digits):
         raise ParameterError("Give the election id as 32 bytes or as 64 hexadecimal digits.", check="ACT-1")
     return bytes.fromhex(digits)
+
+
+def verify_digests(election: bytes, seal: bytes, manifest: bytes) -> None:
+    """Raise `VerificationError` if files of a later format are visibly not those of the election with this id.
+
+    Otherwise changing the version of a manifest would hide any finding. Without a trusted id the digests show
+    nothing, since the seal can be changed too.
+
+    Spec: ANS-1
+    """
+    try:
+        is_replaced = Seal.from_bytes(seal).manifest != sha256(manifest).digest()
+    except EncodingError:  # a seal of a later format
+        is_replaced = False
+    if is_replaced or sha256(seal).digest() != election:
+        raise VerificationError("The record is not from the expected election.", check="ACT-1")

@@ -16,18 +16,19 @@ from evote.board.log_reader import LogReader
 from evote.board.record_folder import RecordFolder, UnverifiedRecord
 from evote.errors import CouldNotCheck, EvoteError, ParameterError, TooEarly, VerificationError, reason_of
 from evote.manifest import verify_manifest
+from evote.manifest.later_version import LaterFormat
 from evote.notices import collect_notices
 from evote.protocol.drill_verification import verify_drill
 from evote.protocol.encrypted_unit_totals import empty_tallies, verify_ballots_fit_roll
 from evote.protocol.minutes_derivation import MinutesContext
 from evote.protocol.paper_count import add_paper
 from evote.protocol.sum_verification import ClosingPoint, VerifiedClosing, expected_sums, mark_verified
-from evote.record import Closing, Drill, MinutesAct, Opening, Sum, paths
+from evote.record import Closing, Drill, MinutesAct, Opening, Seal, Sum, paths
 from evote.record.amendments import CANCELLED
 from evote.record.checkpoint import Checkpoint
 from evote.record.key_verification import verify_key_record
 from evote.record.log_entry import Kind
-from evote.record.sealed_election_data import PublicElection, election_id
+from evote.record.sealed_election_data import PublicElection, election_id, verify_digests
 from evote.record.setup_verification import verify_seal
 from evote.storage.file_location_type import RecordSource, StoragePath
 from evote.verify.dkg_statement_check import audit_circle
@@ -93,18 +94,31 @@ def audit_record(
         NoRecord: The path holds no record (ACT-1).
         TooEarly: The election is not sealed yet (ACT-1).
         ParameterError: `until` is no stage, `election` no election id, or `path` a mapping that no folder could hold.
-        CouldNotCheck: The machine failed; this says nothing about the record.
+        CouldNotCheck: The machine failed, or the manifest has a later format; this says nothing about the record.
 
     Spec: the catalogue of checks in checks.md
     """
     election = election_id(election)
-    report = run_audit(path, until, means or VerifyOptions(), progress)[0]
+    try:
+        report = run_audit(path, until, means or VerifyOptions(), progress)[0]
+    except LaterFormat:
+        if election and (report := _audit_digests(RecordFolder(path), until, election)).failures:
+            return report
+        raise
     if election:
         with report.step("The election is the one expected", "ACT-1") as step, step.finding(paths.SEAL):
             if report.election != election.hex():
                 raise VerificationError("The record is not from the expected election.", check="ACT-1")
     if not report.verified:
         report.minutes = ""
+    return report
+
+
+def _audit_digests(folder: RecordFolder, until: Stage, election: bytes) -> Report:
+    """Check the one thing that needs no knowledge of a record's format: that it is the expected election's."""
+    report = Report(until)
+    with report.step("The election is the one expected", "ACT-1") as step, step.finding(paths.SEAL):
+        verify_digests(election, folder.bytes_of(paths.SEAL, Seal.max_bytes), folder.bytes_of(paths.MANIFEST))
     return report
 
 

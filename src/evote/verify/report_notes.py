@@ -17,7 +17,6 @@ from evote.params import LEGACY_PARAMETERS
 from evote.phrases import Phrase, printable_prose, utc
 from evote.record import AnyOutcome, Result, paths
 from evote.record.exposed_key import KeyState, exposed_key_notice
-from evote.record.log_entry import Kind
 from evote.record.reseal_and_amendment_incidents import Incident, incidents
 from evote.seats.elected_candidates import double_mandates
 from evote.verify.lot_drawing_summary import describe_drawings
@@ -55,8 +54,7 @@ def add_notes(report: Report, state: AuditState) -> None:
         report.note("{parameters} is not recommended beyond 2030.", parameters=manifest.parameters)
     if manifest.sizes.toy:
         report.note("{parameters} protects nothing: for tests only.", parameters=manifest.parameters)
-    if notice := exposed_key_notice(election.keys, manifest, _key_state(report, state)):
-        report.note(notice)
+    _note_exposed_key(report, state)
     if any(act is not None and act.early for act in (opening, closing)):
         report.note("The vote was opened or closed before the sealed time (mode TEST).")
     acts = (election.seal, opening, closing, state.minutes, election.cancellation)
@@ -87,12 +85,15 @@ def add_notes(report: Report, state: AuditState) -> None:
         report.remarks += describe_drawings(drawings)
 
 
-def _key_state(report: Report, state: AuditState) -> KeyState:
-    """Return how far the key has served. Only a record that verifies may lead to advice to destroy the shares."""
-    is_over = Kind.END in state.kinds() or report.cancelled or report.abandoned
-    if is_over and all(finding.check == "END-1" for finding in report.failures):
-        return "finished"
-    return "in-use" if state.folder.has(paths.OPEN) else "sealed"
+def _note_exposed_key(report: Report, state: AuditState) -> None:
+    """Add the notice for an exposed key (KEY-15). A record with a fault never leads to advice to destroy shares."""
+    election = state.election
+    key_state: KeyState = "in-use" if state.folder.has(paths.OPEN) else "sealed"
+    if state.folder.has(paths.END) or election.cancellation or report.abandoned:
+        key_state = "finished"
+    has_fault = any(finding.check != "END-1" for finding in report.failures)
+    if notice := exposed_key_notice(election.keys, election.manifest, key_state, must_keep=has_fault):
+        report.note(notice)
 
 
 def _note_small_groups(report: Report, manifest: Manifest) -> None:

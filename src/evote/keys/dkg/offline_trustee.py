@@ -107,6 +107,9 @@ def combine_subshares(
         )
     position, v = keys.trustee(trustee)[0], verification_base(keys.public_key, keys.clearing)
     start = sum(group.threshold for group in keys.groups[: position.group - 1])
+    # The offset is unsigned. One wider than the modulus mu would defeat the bound on subshares.
+    if len(sent.rest) != len(keys.modulus) + 32:
+        raise _wrong_deal_error()
     share = item_to_number(sent.rest) * (position.group == 1)
     subshares = decrypt_subshares(
         invitation, circle.attempt, trustee, own_key, transcript.encryption_keys, received
