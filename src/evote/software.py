@@ -6,24 +6,21 @@ Spec: BOX-12
 
 from __future__ import annotations
 
-import hashlib
-from collections.abc import Iterator
+from functools import cache, lru_cache
 from importlib import metadata
 from pathlib import Path
 from typing import Final
 
 from evote.crypto.fiat_shamir_transcript import framed_digest
 from evote.manifest import Software
-from evote.storage.file_location_type import name_below
-from evote.storage.files import is_folder, read_bounded, walk_files
+from evote.storage.files import is_folder, is_leftover, read_bounded
+from evote.storage.installed_files import InstalledFile, list_installed
 
 __all__ = ["client_folder", "software"]
 
 _PACKAGE: Final = Path(__file__).parent
 _MAX_SOURCE_BYTES: Final = 16 << 20
-_SPECIFICATION_PAGES: Final = (
-    "specification/"  # documentation: inside the package in a wheel, outside it in a clone
-)
+_SPECIFICATION_PAGES: Final = "specification"  # inside the package in a wheel, outside it in a clone
 
 
 def software() -> Software:
@@ -45,9 +42,26 @@ def release() -> str:
 def software_digest() -> bytes:
     """Return the digest that identifies the installed software: a hash of each source file's path and SHA-256, sorted.
 
+    The files are read again only if one was added or removed, or has another inode, size, mtime or ctime.
+
     Spec: BOX-12
     """
-    return framed_digest("evote/v1/software", _sources())
+    first_software_digest()
+    return _digest_of(_sources())
+
+
+def clear_software_cache() -> None:
+    """Make the next digest read every file. Whatever seals, accepts or checks the installation calls this first.
+
+    A failing disk, or somebody with enough privileges, can change a file and leave its metadata as it was.
+    """
+    _digest_of.cache_clear()
+
+
+@cache
+def first_software_digest() -> bytes:
+    """Return the first digest that this process computed. It runs that code even after an upgrade on the disk."""
+    return _digest_of(_sources())
 
 
 def client_folder() -> Path:
@@ -61,19 +75,30 @@ def read_trustee_page() -> bytes:
     return read_bounded(_PACKAGE / "web" / "trustee.html", _MAX_SOURCE_BYTES)
 
 
-def _files(folder: Path, prefix: str = "") -> dict[str, Path]:
-    """Map the relative path of each file below a folder, with `prefix` prepended, to its full path."""
-    return {prefix + name_below(folder, found.path): found.path for found in walk_files(folder)}
+@lru_cache(maxsize=1)
+def _digest_of(files: tuple[InstalledFile, ...]) -> bytes:
+    return framed_digest(
+        "evote/v1/software", (item for file in files for item in (file.name.encode(), file.digest()))
+    )
 
 
-def _sources() -> Iterator[bytes]:
-    """Yield the name and then the SHA-256 of each source file, sorted by name, skipping what never runs."""
-    files = _files(_PACKAGE) | _files(client_folder(), "client/")
-    for name in sorted(files):
-        if (
-            not name.startswith(_SPECIFICATION_PAGES)
-            and "__pycache__" not in name
-            and not name.endswith((".pyc", ".pyo", ".po"))  # a wheel has only the compiled catalogue
-        ):
-            yield name.encode()
-            yield hashlib.sha256(read_bounded(files[name], _MAX_SOURCE_BYTES)).digest()
+def _sources() -> tuple[InstalledFile, ...]:
+    """List the source files, sorted by name. In a wheel both folders hold the client, which counts once."""
+    folders = {"": _PACKAGE, "client/": client_folder()}
+    files = {
+        file.name: file
+        for prefix, folder in folders.items()
+        for file in list_installed(str(folder), prefix, _is_source)
+    }
+    return tuple(sorted(files.values()))
+
+
+@lru_cache(maxsize=4096)
+def _is_source(name: str) -> bool:
+    """Tell whether a file or folder counts. What never runs does not, and a wheel has only the compiled catalogues."""
+    return not (
+        name == _SPECIFICATION_PAGES
+        or "__pycache__" in name
+        or name.endswith((".pyc", ".pyo", ".po"))
+        or is_leftover(name)
+    )

@@ -60,7 +60,6 @@ _NOT_COMPARED = re.compile(
     r"^state/|/$|lock$|/(tile|ballots|events|trees)/|\.(served|earlier)$|ballots\.most$"
 )
 _PURE_FUNCTIONS = {  # slow, and without fault points in the election's files
-    "evote.software": "software_digest",
     "evote.documents.pdf": "render_pdf",
 }
 

@@ -117,7 +117,7 @@ def test_log_fork_evidence_survives_upgrades_and_io_faults(before, monkeypatch) 
     with failing("record/tile", within="verify.parallel.cache").armed() as faults:
         assert "ANOTHER" not in command("verify e/record --until open").out
     assert faults.injected
-    monkeypatch.setattr(cache, "software_digest", lambda: b"n" * 32)
+    monkeypatch.setattr(cache, "first_software_digest", lambda: b"n" * 32)
     with failing("state/verified", within="verify.parallel.cache").armed():
         command("verify fork/record --until open")
     for _ in range(2):
@@ -250,7 +250,7 @@ def test_user_without_home_folder_can_verify_and_decrypt(before, monkeypatch) ->
         ("ulimit -n 5; evote integrity e", 3, 1),
     ],
 )
-@pytest.mark.e2e
+@pytest.mark.exhaustive
 def test_cli_exits_without_traceback_on_broken_streams_or_descriptor_limit(
     before, line, status, sentences
 ) -> None:
@@ -262,7 +262,7 @@ def test_cli_exits_without_traceback_on_broken_streams_or_descriptor_limit(
     assert "Exception" not in run.stderr
 
 
-@pytest.mark.resilience
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("file", ["record/.checkpoint", "entries/000.p/."])
 @pytest.mark.parametrize("step", ["publish", "integrity"])
 def test_interrupted_publication_does_not_make_record_invalid(before, step, file) -> None:

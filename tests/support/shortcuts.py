@@ -17,14 +17,11 @@ import pytest
 import sqlalchemy
 import typst
 
-from evote import software
 from evote.crypto import password_encryption as password_sealing
 from evote.encoding.canonical_document_base import Document, Part
 from evote.manifest import Contest
 from evote.record.keys import Drill, KeyRecord
 
-read_sources = software._sources
-"""The original, for its own test."""
 _DOCUMENTS = 2048
 _LARGE = 1 << 18  # bytes; the memory that larger documents take is itself tested
 _is_bypassed = False
@@ -34,8 +31,6 @@ _is_bypassed = False
 def computing_once() -> Iterator[None]:
     """Install all the shortcuts."""
     with pytest.MonkeyPatch.context() as patch:
-        patch.setattr(software, "_sources", cache(lambda: tuple(read_sources())))
-        patch.setattr(software, "framed_digest", lru_cache(4)(software.framed_digest))
         patch.setattr("httpx._transports.default.create_ssl_context", cache(httpx.create_ssl_context))
         patch.setattr(password_sealing, "_derive_key", lru_cache(256)(password_sealing._derive_key))
         patch.setattr("hashlib.pbkdf2_hmac", lru_cache(256)(pbkdf2_hmac))

@@ -30,6 +30,7 @@ from evote.keys.dkg import DkgParticipant, Invitation
 from evote.office import Exchange, ExchangeStatus, Participant, Proposal, RemoteDuty, Seat
 from evote.record import KeyShareFile
 from evote.record.key_share import KeyShareSecret
+from evote.software import _sources
 from evote.storage import MemoryStorage, read_files
 from evote.web import NotSignedIn, advancing, create_trustee_app
 from support.asgi import AsgiTransport
@@ -37,7 +38,6 @@ from support.hosted import CODE, TRUSTEES, HostedElection, hosted_draft
 from support.hosted_stages import HostedAt, hosted_at
 from support.second_verifier import second_report
 from support.seeding import seed_secrets
-from support.shortcuts import read_sources
 
 __all__ = ["hosted_at"]
 PAGE = Path(evote.web.__file__).with_name("trustee.html")
@@ -72,7 +72,7 @@ def test_page_is_served_unchanged_unframed_and_is_in_software_digest() -> None:
         "no-store",
         "no-referrer",
     )
-    assert sha256(response.content).digest() in read_sources()
+    assert sha256(response.content).digest() in [file.digest() for file in _sources()]
 
 
 @pytest.mark.parametrize(("asked", "languages"), [("de", ["en", "fr"]), ("fr-FR", ["fr", "en"])])

@@ -32,7 +32,7 @@ from evote.manifest.roll_commitment import total_weight
 from evote.notices import notice
 from evote.phrases import Phrase, utc
 from evote.record import Closing, Opening, paths
-from evote.software import software
+from evote.software import clear_software_cache, software
 from evote.storage.files import paths_in
 from evote.storage.private_folder_permissions import is_exposed, protect
 from evote.verify import Stage, audit_record
@@ -122,6 +122,7 @@ def _run_checks(context: BoxContext) -> list[Alert]:
 
 def _check_machine(context: BoxContext) -> Iterator[Alert]:
     """Yield alerts for changed software, a shared database role, a missing spare key folder or a clock set back."""
+    clear_software_cache()
     if software() != context.election.software:
         yield make_alert(
             AlertKind.SOFTWARE_CHANGED,

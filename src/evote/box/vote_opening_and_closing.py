@@ -42,6 +42,7 @@ from evote.record.attendance import UnitTrees
 from evote.record.log_entry import LogPhase
 from evote.record.sealed_election_data import PublicElection, verify_not_cancelled
 from evote.record.signed_acts import Closing, Opening, UnitMarks, turnout_span
+from evote.software import clear_software_cache
 from evote.verify.signed_acts import verify_opening_act
 
 
@@ -92,6 +93,7 @@ def _propose_if_changed(context: BoxContext, act: Opening) -> None:
 
 def _current_opening(context: BoxContext) -> Opening:
     """Return the act that opens the vote: the proposed one if still valid, else a new one signed by the register."""
+    clear_software_cache()
     verify_unchanged_since_sealing(context.directory, context.election)
     election, hours, now = context.election, context.election.timetable, int(context.clock())
     if now >= hours.closes:

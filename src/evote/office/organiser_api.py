@@ -95,7 +95,7 @@ from evote.record.amendments import (
 from evote.record.operations_audit_log import Event
 from evote.record.roll import RegisteredVoter, Roll
 from evote.record.sealed_election_data import PublicElection
-from evote.software import software
+from evote.software import clear_software_cache, software
 from evote.storage.file_location_type import (
     Location,
     LocationLike,
@@ -614,6 +614,7 @@ class Office(Generic[LocationT_co]):
 
     def accept_software(self, *, reason: str) -> Amendment:
         """Propose to replace the sealed software version with the installed one. `amend` applies the proposal."""
+        clear_software_cache()
         return self._propose(SoftwareChange.make(software=software()), reason)
 
     def replace_reference_key(self, cause: Cause, *, reason: str) -> Amendment:

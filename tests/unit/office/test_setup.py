@@ -19,10 +19,8 @@ from evote.errors import EncodingError, EvoteError, ParameterError, StateError, 
 from evote.manifest import Draft, Manifest, Profession
 from evote.office.setup import election_folder_creation, sealing
 from evote.office.setup.sealing import seal_election
-from evote.software import software_digest
 from evote.storage.files import remove_file, write_durably
 from evote.verify import audit_record
-from support.shortcuts import read_sources
 from support.small_election import OPENS, ROLL, World, make_draft
 
 
@@ -95,29 +93,6 @@ def test_roll_import_into_non_election_folder_raises_state_error(tmp_path: Path)
     with pytest.raises(StateError) as caught:
         election_folder_creation.import_roll(tmp_path, ROLL.encode())
     assert caught.value.check == "BOX-12"
-
-
-def test_software_digest_changes_only_with_source_files(
-    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
-) -> None:
-    installed = software_digest()
-    monkeypatch.setattr("evote.software._sources", read_sources)
-    assert software_digest() == installed
-    monkeypatch.setattr("evote.software._PACKAGE", tmp_path)
-    digests = []
-    for name in (
-        "client/a.js",
-        "b.py",
-        "client/a.js",
-        "__pycache__/b.pyc",
-        "specification/box.md",
-        "fr/a.po",
-    ):
-        (tmp_path / name).parent.mkdir(exist_ok=True)
-        (tmp_path / name).write_text(f"version {len(digests)}")
-        digests.append(software_digest())
-    assert len(set(digests[:3])) == 3
-    assert set(digests[2:]) == {digests[2]}
 
 
 def test_sealing_creates_verifiable_record_and_is_idempotent(

@@ -43,7 +43,7 @@ from evote.office.remote.used_keys import UsedKeys
 from evote.office.trustee.preparation import prepare_duty
 from evote.office.trustee.task import meet_need
 from evote.record import Amendment, Opening, paths
-from evote.software import software
+from evote.software import clear_software_cache, software
 from evote.storage.file_location_type import Location
 from evote.storage.files import remove_tree
 
@@ -185,6 +185,7 @@ class Steps:
         return state.compared_at + (_RECOMPARISON_SECONDS if state.difference else _COMPARISON_SECONDS)
 
     def _compare(self) -> None:
+        clear_software_cache()
         difference = submission.find_difference(self.snapshot)
         set_state(self.office.folder, difference=difference, compared_at=int(self.snapshot.now))
         _SOFTWARE_COMPARED.add(self._election_key)

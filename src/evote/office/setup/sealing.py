@@ -46,6 +46,7 @@ from evote.record.key_verification import verify_key_record
 from evote.record.keys import CircleRecord, Drill, KeyRecord
 from evote.record.log_entry import LogPhase
 from evote.record.sealed_election_data import PublicElection
+from evote.software import clear_software_cache
 from evote.storage.file_location_type import Location, LocationLike, as_location
 from evote.storage.files import (
     exists,
@@ -218,6 +219,7 @@ def verify_not_opened(context: BoxContext) -> None:
 def _verify_setup(context: BoxContext) -> _VerifiedSetup:
     """Build the manifest to seal, and verify the key, its test decryption, attachments, databases and closing time."""
     directory = context.directory
+    clear_software_cache()
     manifest = build_manifest(StoredRoll(context, read_draft(directory)))
     keys = read_ceremony(directory, "keys.json", KeyRecord)
     drill = read_ceremony(directory, "drill.json", Drill)

@@ -29,7 +29,7 @@ from evote.errors import REFUSALS, BoardInconsistency, CouldNotCheck, EncodingEr
 from evote.manifest.roll_commitment import Weights, count_weights, weight_counter
 from evote.protocol.encrypted_unit_totals import Tallies, UnitTally
 from evote.record.log_entry import Kind, LogPhase
-from evote.software import software_digest
+from evote.software import first_software_digest
 from evote.storage.files import (
     exists,
     make_folder,
@@ -179,7 +179,7 @@ class VerificationCache:
     @classmethod
     def of_user(cls) -> VerificationCache:
         """Return the verification cache in this user's state folder, for the software that is running."""
-        return cls(state_folder() / _VERIFIED, software_digest())
+        return cls(state_folder() / _VERIFIED, first_software_digest())
 
     def latest(self, election: bytes, reader: LogReader) -> Certificate | None:
         """Return the cached verification result for the longest verified prefix of this log; None if there is none."""

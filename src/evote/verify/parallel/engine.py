@@ -13,7 +13,7 @@ from collections import Counter, deque
 from collections.abc import Callable, Iterator, Mapping
 from concurrent.futures import CancelledError, Executor, Future
 from dataclasses import dataclass, field, replace
-from functools import cache, lru_cache
+from functools import lru_cache
 from typing import Final
 
 from evote.board.ballot_bundle_reader import open_file, read_ballots
@@ -27,7 +27,7 @@ from evote.record import Seal, paths
 from evote.record.keys import KeyRecord
 from evote.record.log_tiles import TILE_WIDTH
 from evote.record.sealed_election_data import PublicElection
-from evote.software import software_digest
+from evote.software import first_software_digest
 from evote.storage.file_location_type import StoragePath
 from evote.storage.files import AnyDocument
 
@@ -35,9 +35,6 @@ _MAX_BUNDLES: Final = 16  # per part; bounds a worker's memory
 _QUEUED_PER_WORKER: Final = 2
 _MAX_WAITS: Final = 180  # half an hour for one part
 _POLL_SECONDS: Final = 10  # between checks that the workers are alive
-
-
-_own_software: Final = cache(software_digest)
 
 
 @dataclass(frozen=True, slots=True)
@@ -161,7 +158,7 @@ def verify_part_in_worker(software: bytes, part: LogPart) -> PartResult | None:
 
     Spec: REC-9
     """
-    return verify_part(part) if software == _own_software() else None
+    return verify_part(part) if software == first_software_digest() else None
 
 
 def _always_alive() -> bool:
@@ -215,7 +212,7 @@ class PartQueue:
         if self.engine.executor is not None:
             try:
                 remote = replace(part, source=self.engine.source or part.source)
-                future = self.engine.executor.submit(verify_part_in_worker, _own_software(), remote)
+                future = self.engine.executor.submit(verify_part_in_worker, first_software_digest(), remote)
             except Exception:  # noqa: BLE001 - the executor is broken, shut down or gone, each kind in its own words
                 self.redone += 1
         self._waiting.append((part, root, future))
