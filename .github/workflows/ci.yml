@@ -1,22 +1,47 @@
-# Runs .ci/run as root on Debian 12, where it installs the programs that the tests drive.
+# Runs what .ci/run does, with one job for each tier. Once a week it runs the tier `exhaustive` instead.
 name: CI
 
 on:
   push:
     branches: [main]
   pull_request:
+  schedule:
+    - cron: "17 2 * * 0"
 
 permissions:
   contents: read
 
 concurrency:
-  group: ${{ github.workflow }}-${{ github.ref }}
+  group: ${{ github.workflow }}-${{ github.event_name }}-${{ github.ref }}
   cancel-in-progress: true
 
 jobs:
-  tests:
+  quick:
+    strategy:
+      fail-fast: false
+      matrix:
+        include:
+          - { system: ubuntu-24.04, python: "3.11" }
+          - { system: ubuntu-24.04, python: "3.14" }
+          - { system: macos-15, python: "3.14" }
+    runs-on: ${{ matrix.system }}
+    timeout-minutes: 30
+    steps:
+      - uses: actions/checkout@v6
+        with:
+          persist-credentials: false
+      - uses: actions/setup-python@v6
+        with:
+          python-version: ${{ matrix.python }}
+      - run: ./scripts/test.sh
+
+  tier:
+    strategy:
+      fail-fast: false
+      matrix:
+        tier: ${{ fromJSON(github.event_name == 'schedule' && '["exhaustive"]' || '["default", "e2e", "resilience", "proofs"]') }}
     runs-on: ubuntu-24.04
-    timeout-minutes: 180
+    timeout-minutes: ${{ matrix.tier == 'exhaustive' && 360 || 90 }}
     container:
       image: debian:12
       # Tests mount small disks, make network namespaces, and kill processes whose children must be reaped.
@@ -32,4 +57,7 @@ jobs:
       - uses: actions/checkout@v6
         with:
           persist-credentials: false
-      - run: .ci/run
+      - if: matrix.tier == 'default'
+        run: ./scripts/test.sh --install-programs --full
+      - if: matrix.tier != 'default'
+        run: ./scripts/test.sh --install-programs --tier ${{ matrix.tier }}
