@@ -13,7 +13,7 @@ from support.node import missing
 from support.questions import KINDS
 
 
-@pytest.mark.e2e
+@pytest.mark.exhaustive
 def test_ballot_benchmark_compares_strike_outs_with_lists() -> None:
     if chromium() is None:
         missing("NO CHROMIUM: install it (Debian: apt-get install chromium) to run this test")

@@ -16,7 +16,7 @@ def test_demo_benchmark_table_shows_ratio_of_medians() -> None:
     ]
 
 
-@pytest.mark.e2e
+@pytest.mark.exhaustive
 def test_demo_benchmark_runs_both_installations(capsys) -> None:
     main([sys.prefix, "--runs", "1", "--parameters", "toy-512", "--voters", "1"])
     assert [row.split()[1] for row in capsys.readouterr().out.splitlines()[2:]] == ["this", "other"]

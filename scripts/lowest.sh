@@ -10,7 +10,6 @@ VENV=${VENV:-.venv/lowest}
 "$VENV/bin/uv" pip install --quiet --python "$VENV/bin/python" -e . -e ./site -r "$VENV/lowest.txt"
 "$VENV/bin/evote" demo --parameters toy-512 --voters 12
 . scripts/parts/programs.sh
-install_programs all
 require_programs all
 [ $# -gt 0 ] || set -- tests/web tests/examples tests/site tests/desk tests/released tests/cli/test_table_import.py tests/cli/test_documents.py tests/cluster
 unset PYTHONDONTWRITEBYTECODE

@@ -1,29 +1,39 @@
 #!/bin/sh
 # Usage: test.sh [OPTIONS] [PATHS]
-# Installs what is missing, then checks style, types and imports and runs the default tier. See tests/README.md.
-#   --tier NAME   run only this tier: default, e2e, resilience, proofs, exhaustive or timing; may be repeated
-#   --run-slow    run the checks and all tiers
-#   --shuffle     run the tests in random order
-#   --coverage    also report the line coverage of library and site
-# Other arguments go to pytest; paths start at the clone, and do not narrow the other checks.
-tiers= timing= checks=1 complete=--complete coverage= before=
+# Installs the project into .venv, checks its style, and runs the quick tests of the protocol. See tests/README.md.
+#   --full              run the whole default tier, and check types, imports and completeness
+#   --rest              the same, without the quick tests
+#   --tier NAME         run only this tier: default, e2e, resilience, proofs, exhaustive or timing; may be repeated
+#   --run-slow          run the checks and all tiers
+#   --shuffle           run the tests in random order
+#   --coverage          as --full, and report the line coverage of library and site
+#   --install-programs  as root on Debian, install the programs that the tests need, such as PostgreSQL and Chromium
+# Other arguments go to pytest. Paths start at the clone, and select from the whole tier, with all other checks.
+QUICK='unit/encoding unit/crypto unit/proofs unit/manifest unit/record unit/seats unit/protocol unit/keys unit/ballot
+    unit/tally unit/core unit/verify property vectors adversarial records/test_selftest_archive.py web/test_elections.py
+    architecture/test_readme.py'
+quick=1 rest= tiers= timing= checks=1 complete=--complete coverage= install= before=
 for argument; do
     shift
     [ "$before" != --tier ] || argument=--tier=$argument
     before=$argument
     case $argument in
-    -h | --help) sed -n '2,8s/^# //p' "$0" && exit ;;
+    -h | --help) sed -n '2,11s/^# //p' "$0" && exit ;;
+    --full) quick= ;;
+    --rest) quick= rest=1 ;;
+    --install-programs) install=1 ;;
     --tier) ;;
-    --tier=timing) timing=1 checks= complete= ;;
-    --tier=*) tiers="$tiers $argument" checks= complete= ;;
-    --run-slow) tiers="--tier=default --tier=e2e --tier=resilience --tier=proofs --tier=exhaustive" timing=1 ;;
+    --tier=timing) quick= timing=1 checks= complete= ;;
+    --tier=*) quick= tiers="$tiers $argument" checks= complete= ;;
+    --run-slow) quick= tiers="--tier=default --tier=e2e --tier=resilience --tier=proofs --tier=exhaustive" timing=1 ;;
     --shuffle) set -- "$@" -p randomly ;;
-    --coverage) coverage=1 && set -- "$@" --cov --cov-report= ;;
-    -q | -v | -x | --durations=* | --randomly-seed=* | --cov-*) set -- "$@" "$argument" ;;
-    *) complete= && set -- "$@" "$argument" ;; # it may select only some tests
+    --coverage) quick= coverage=1 && set -- "$@" --cov --cov-report= ;;
+    -q | -v | -x | --durations=* | --randomly-seed=* | --cov-* | --cost=*) set -- "$@" "$argument" ;;
+    *) quick= complete= && set -- "$@" "$argument" ;; # it may select only some tests
     esac
 done
 [ "$before" != --tier ] || { echo "--tier needs a name: default, e2e, resilience, proofs, exhaustive or timing." >&2 && exit 2; }
+[ -z "$rest" ] || [ -z "$tiers$timing" ] || { echo "--rest is for the default tier alone." >&2 && exit 2; }
 [ -n "$tiers$timing" ] || tiers=--tier=default
 case $tiers in *=proofs*) with_coq=1 ;; *) with_coq= ;; esac
 case $(echo $tiers$timing | sed 's/--tier=proofs//g; s/ //g') in
@@ -31,12 +41,23 @@ case $(echo $tiers$timing | sed 's/--tier=proofs//g; s/ //g') in
 --tier=default) programs_for=default ;;
 *) programs_for=all ;;
 esac
+if [ -n "$quick" ]; then
+    programs_for=quick complete=
+    for path in $QUICK; do set -- "$@" "tests/$path"; done
+elif [ -n "$rest" ]; then
+    for path in $QUICK; do set -- "$@" "--ignore=tests/$path"; done
+fi
+if [ -n "$quick$rest" ]; then # only both parts together are complete, so .ci/run gives them a common folder
+    if [ -n "${EVOTE_TEST_RUN:-}" ]; then set -- "$@" "--used=$EVOTE_TEST_RUN/used.json"; else complete=; fi
+fi
 
 types= scratch=
 trap '[ -z "$types" ] || kill $types 2>/dev/null || true; wait; [ -z "$scratch" ] || rm -rf "$scratch"' EXIT
 trap 'exit 130' INT TERM
 . "$(dirname "$0")/parts/programs.sh"
-install_programs $programs_for & # while pip works
+if [ -n "$install" ]; then
+    install_programs $programs_for & # while pip works
+fi
 EXTRAS='.[dev]' SITE=1
 . "$(dirname "$0")/parts/environment.sh"
 wait
@@ -67,6 +88,8 @@ times >"$VENV/times.log" # the installation is not counted
 if [ -n "$checks" ]; then
     "$VENV/bin/ruff" check .
     "$VENV/bin/ruff" format --check src site proofs tests benchmarks examples
+fi
+if [ -n "$checks" ] && [ -z "$quick" ]; then
     "$VENV/bin/lint-imports" >"$VENV/checks.log" || { cat "$VENV/checks.log" && exit 1; }
     "$VENV/bin/mypy" >"$VENV/checks.log" 2>&1 & # beside the tests
     types=$!
@@ -89,4 +112,7 @@ if [ -n "$coverage" ]; then
 fi
 times >>"$VENV/times.log" # its second line gives the children's user and system time, as 1m2.5s
 awk -F '[ms ]+' 'NR % 2 == 0 { used = 60 * ($1 + $3) + $2 + $4 - used } END { printf "This run used %d core-seconds.\n", used }' "$VENV/times.log"
+if [ -n "$quick" ]; then
+    echo "Not run: types, imports, and most tests of the office, commands and site (./scripts/test.sh --full); browsers, failures and Coq (.ci/run)."
+fi
 exit $status

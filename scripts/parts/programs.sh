@@ -10,7 +10,8 @@ has_postgres() {
     return 1
 }
 
-missing_packages() { # Debian's names, for the tiers $1: `default`, `proofs` or `all`; or for `standby`
+missing_packages() { # Debian's names, for the tiers $1: `quick`, `default`, `proofs` or `all`; or for `standby`
+    [ "$1" != quick ] || return 0
     if [ -n "${with_coq:-}" ]; then # only the tier `proofs` sets it
         { has coqc && has ocamlfind; } || echo coq # it depends on OCaml, ocamlfind and gcc
         [ -f "$(ocamlfind query zarith 2>/dev/null)/zarith.cmxa" ] || echo libzarith-ocaml-dev # and this on GMP

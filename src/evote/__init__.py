@@ -1,6 +1,14 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Verifiable elections.
 
+The ten packages that do no I/O are the core:
+
+    Start here     keys, ballot, tally, verify
+    No I/O         the first three, and protocol, seats, record, manifest, proofs, crypto, encoding
+    Files          storage, board, tables, credentials
+    Workflows      office, box, documents, issuer, standby
+    Front ends     cli, wizard, web, frontend, demo, testing
+
 The public names are loaded on first use, so that a verifier loads nothing that encrypts, decrypts or votes.
 """
 

@@ -24,7 +24,7 @@ ROOT = Path(__file__).parents[2]
 SOURCES = sorted((ROOT / "src" / "evote").rglob("*.py"))
 
 
-@pytest.mark.e2e  # in the default run, test.sh calls lint-imports itself
+@pytest.mark.e2e  # `test.sh --full` calls lint-imports itself
 def test_package_imports_respect_layer_contracts() -> None:
     script = "from importlinter.cli import lint_imports; raise SystemExit(lint_imports())"
     run = subprocess.run(

@@ -18,7 +18,6 @@ import pytest
 from evote.manifest.templates import sample_key_policy
 from support import simulator
 from support.ports import reserved_port
-from support.tiers import TOO_SLOW_FOR_CI
 
 TESTS = Path(__file__).parents[1]
 GUARDED = """
@@ -39,6 +38,9 @@ def test_smoke(): subprocess.run(["true"])
 @pytest.mark.e2e
 @pytest.mark.parametrize("n", [0, pytest.param(1, marks=pytest.mark.exhaustive)])
 def test_tier(n): time.sleep(0.001)
+@pytest.mark.exhaustive
+@pytest.mark.parametrize("n", [pytest.param(0, marks=pytest.mark.e2e)])
+def test_long(n): pass
 """
 PARTIAL = """
 import pytest
@@ -89,6 +91,14 @@ def test_pytest_complete_option_fails_run_that_leaves_features_untested(tmp_path
     assert {"command evote open", "route api cast", "name BallotBox.cast", "rule BOX-7"} <= missed
     assert any(one.startswith("button desk/ballots.html:") for one in missed)
     assert not {"command evote new", "name allocate_seats", f"rule {rule}"} & missed
+
+
+@pytest.mark.e2e
+def test_completeness_check_adds_what_an_earlier_part_of_the_run_used(tmp_path: Path) -> None:
+    options = ("-psupport.completeness", "--used=used.txt")
+    assert run_pytest(tmp_path, PARTIAL, *options).returncode == 0
+    missed = run_pytest(tmp_path, "def test_nothing(): pass", *options, "--complete").stdout.splitlines()
+    assert ("command evote new" in missed, "command evote open" in missed) == (False, True)
 
 
 def test_reserved_port_can_be_bound_only_with_address_reuse() -> None:
@@ -146,13 +156,8 @@ def test_no_fixture_replaces_arithmetic_or_verification() -> None:
         "Part.to_bytes",
         "SealedBallots.pause",  # `time.sleep`, which the default tier forbids
         "evote.crypto.password_encryption._derive_key",
-        "evote.software._sources",
-        "evote.software.framed_digest",
     }
-    assert is_replacement(members["evote.software.framed_digest"]), "the search finds the caches"
+    assert is_replacement(members["evote.crypto.password_encryption._derive_key"]), (
+        "the search finds the caches"
+    )
     assert all(isinstance(power, BuiltinFunctionType) for power in (gmpy2.powmod, gmpy2.powmod_sec))
-
-
-def test_list_of_slow_tests_names_only_tests_that_exist() -> None:
-    for file, _, name in (line.partition("::") for line in TOO_SLOW_FOR_CI):
-        assert f"def {name}(" in (Path(__file__).parents[2] / file).read_text(encoding="utf-8"), name

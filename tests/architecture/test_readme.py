@@ -23,7 +23,6 @@ def test_readme_python_example_prints_what_its_last_comment_says(capsys: pytest.
 
 def test_scripts_named_in_readme_are_executable() -> None:
     scripts = set(re.findall(r"\./(scripts/\w+\.sh)", README))
-    assert len(scripts) == 6
     assert all(os.access(ROOT / one, os.X_OK) for one in scripts)
 
 

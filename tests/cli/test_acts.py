@@ -275,17 +275,9 @@ def test_withdrawing_proposed_closing_lets_voting_resume(at) -> None:
     assert taken == [("Anne", "Somebody still waits", "Act close,")]
 
 
-@pytest.mark.resilience
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("every", [11, SLOW])
-@pytest.mark.parametrize(
-    "step",
-    [
-        "close",
-        pytest.param("seal", marks=pytest.mark.exhaustive),
-        pytest.param("open", marks=pytest.mark.exhaustive),
-        pytest.param("finish", marks=pytest.mark.exhaustive),
-    ],
-)
+@pytest.mark.parametrize("step", ["close", "seal", "open", "finish"])
 def test_bureau_signed_operation_completes_on_rerun_after_kill_at_any_step(at, tmp_path, step, every) -> None:
     folder = at({"seal": "ready", "open": "sealed", "close": "voted", "finish": "quorum"}[step])
     command = ("tally", "finish") if step == "finish" else (step,)

@@ -128,7 +128,7 @@ def test_ceremony_wizard_on_real_terminal_opens_vote(start, tmp_path: Path) -> N
     assert "dauphin" not in person.text
 
 
-@pytest.mark.e2e
+@pytest.mark.exhaustive
 @on_both_terminals(pytest.mark.resilience)
 def test_ceremony_wizard_resumes_after_mistakes_and_kills(start, place: Path) -> None:
     folder, called = place / "election", names(place)

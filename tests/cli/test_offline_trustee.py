@@ -96,6 +96,7 @@ def media(at, tmp_path) -> tuple[Path, Path, Path]:
     return office, tmp_path / "stick", safe
 
 
+@pytest.mark.exhaustive
 def test_key_share_check_and_decryption_work_with_read_only_media(media, tmp_path) -> None:
     office, stick, safe = media
     own = MachineApart(tmp_path / "own", read_only=(stick, safe))

@@ -296,7 +296,7 @@ def test_candidate_tie_is_broken_by_lot_and_second_round_excludes_elected_candid
     )
 
 
-@pytest.mark.e2e
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("template", sorted(QUESTION_TEMPLATES))
 def test_demo_of_every_template_ends_verified(tmp_path: Path, template: str) -> None:
     said = succeed("demo", tmp_path / "e", "--template", template, "--parameters", "toy-512", "--voters", 8)

@@ -201,7 +201,7 @@ def test_commands_that_sync_prints_lead_through_the_whole_election(call: Call) -
     assert sync(call, "alice") == []
 
 
-@pytest.mark.e2e
+@pytest.mark.exhaustive
 def test_real_command_line_trustee_works_beside_two_others(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:

@@ -160,7 +160,7 @@ def test_simulation_of_2024_election_keeps_its_contests_with_new_timetable() -> 
     )
 
 
-@pytest.mark.e2e
+@pytest.mark.exhaustive
 def test_scaled_down_simulation_of_2024_election_gives_official_seats(tmp_path: Path) -> None:
     said = succeed(
         "demo", "--replay", "cspm-2024", tmp_path / "election",
@@ -194,7 +194,7 @@ def test_simulation_of_2024_election_fails_when_seats_differ_from_official_resul
     verify_replay(tmp_path / "election", plan_for(60))
 
 
-@pytest.mark.e2e
+@pytest.mark.exhaustive
 def test_election_simulation_with_worker_processes_gives_planned_counts(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:

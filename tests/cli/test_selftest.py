@@ -13,21 +13,16 @@ import pytest
 
 from evote.cli.verify import selftest
 from evote.cli.verify.selftest_evidence import EVIDENCE
-from evote.cli.verify.selftest_specimens import read_index, unpack
+from evote.cli.verify.selftest_specimens import read_index
+from records.selftest_archive import unpacked
 
 from .conftest import run, succeed
 
 
-@pytest.fixture(scope="module")
-def unpacked(tmp_path_factory) -> tuple[Path, dict]:
-    folder = tmp_path_factory.mktemp("specimens")
-    return folder, {one.name: one for one in unpack(folder)}
-
-
 @pytest.fixture
-def use(unpacked, monkeypatch):
+def use(monkeypatch):
     """Return a function that leaves the command some records, with changes to what it is told of them."""
-    source, specimens = unpacked
+    source, specimens = unpacked()
 
     def using(*names: str, evidence: tuple[str, ...] = (), **changes: object) -> None:
         def unpack(folder: Path) -> list:

@@ -34,7 +34,7 @@ def come(person: BaseTerminal, folder: Path, trustee: str, name: str, code: str 
     person.answer_hidden("(hidden):", code or code_of(trustee))
 
 
-@pytest.mark.e2e
+@pytest.mark.exhaustive
 @on_both_terminals(pytest.mark.resilience)
 def test_tally_wizard_reaches_verified_result_despite_mistakes_and_kill(start, at, tmp_path) -> None:
     folder, state = at("voted"), tmp_path / "state"

@@ -207,7 +207,7 @@ def test_tally_without_log_key_gives_same_results_as_normal_tally(at, stages) ->
         assert contents(folder / "opened" / kind) == contents(ended / kind)
 
 
-@pytest.mark.resilience
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("every", [11, SLOW])
 @pytest.mark.parametrize(("step", "stage", "least"), [("start", "closed", 36), ("finish", "quorum", 150)])
 def test_tally_step_completes_on_rerun_after_kill_at_any_write(

@@ -99,7 +99,7 @@ def say_secret(person: BaseTerminal, words: str) -> None:
     person.answer_hidden("Type it again:", words)
 
 
-@pytest.mark.e2e
+@pytest.mark.exhaustive
 @on_both_terminals(pytest.mark.resilience)
 def test_tally_wizard_breaks_tie_by_commit_reveal_drawing(terminal, tied: Path) -> None:
     person = terminal(tied.parent, "tally", tied.name)

@@ -11,9 +11,10 @@ from pathlib import Path
 
 import pytest
 
-from evote.cli.verify.selftest_specimens import Specimen, unpack
+from evote.cli.verify.selftest_specimens import Specimen
 from evote.record import MinutesAct
 from evote.verify import audit_record
+from records.selftest_archive import unpacked
 from support.offline_check import answers_to
 
 LEFT_OUT = {"SEA-8", "SEA-9", "LOT-4"}
@@ -24,9 +25,9 @@ SAMPLE = ("plain", "cancelled-closed", "forged-destruction", "another-election",
 
 
 @pytest.fixture(scope="module")
-def selftest(tmp_path_factory) -> tuple[Path, list[Specimen]]:
-    folder = tmp_path_factory.mktemp("selftest")
-    return folder, unpack(folder)
+def selftest() -> tuple[Path, list[Specimen]]:
+    folder, specimens = unpacked()
+    return folder, list(specimens.values())
 
 
 def judge(folder: Path, specimens: Sequence[Specimen], out: Path) -> list[Specimen]:

@@ -10,9 +10,9 @@ from pathlib import Path
 import pytest
 from playwright.sync_api import Browser
 
-from evote.cli.verify.selftest_specimens import unpack
 from evote.record import MinutesAct
 from evote.storage import read_files
+from records.selftest_archive import unpacked
 from support.browser_trustee import BrowserTrustee, ChromiumTab
 from support.exposed_keys import unpack_exposed_keys
 from support.hosted import HostedElection
@@ -49,8 +49,7 @@ def test_saved_page_verifies_records_offline(browser: Browser, tmp_path: Path) -
     election = hosted.office.election.id.hex()
     minutes = MinutesAct.from_bytes((hosted.office.record / "minutes.json").read_bytes()).signed_bytes().hex()
     saved = Path(shutil.copy(ROOT / "src" / "evote" / "web" / "trustee.html", tmp_path))
-    (samples := tmp_path / "samples").mkdir()
-    unpack(samples)
+    samples, _ = unpacked()
 
     with browser.new_context(locale="en-GB", offline=True) as context:
         requests, errors = [], []

@@ -177,7 +177,7 @@ def hold_election(hosted: HostedElection, page: Page, own: str, other: str, dril
     verify_record(hosted.folder / "record")
 
 
-@pytest.mark.e2e
+@pytest.mark.exhaustive
 @pytest.mark.usefixtures("fixed_attempt")
 def test_page_and_python_make_a_key_and_use_each_others_share_files(tmp_path: Path, page: Page) -> None:
     """The page chairs. Afterwards the two swap: Python opens the page's file, and the page Python's."""

@@ -115,7 +115,7 @@ def test_honest_election_is_decrypted_only_after_the_check_and_a_press(
     assert not hosted.exchange.status().remarks
 
 
-@pytest.mark.e2e
+@pytest.mark.exhaustive
 def test_vote_for_an_abstainer_is_counted_only_by_a_decision_that_the_minutes_state(
     hosted: HostedElection, serve: Callable, visitor: Visitor, axe: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:

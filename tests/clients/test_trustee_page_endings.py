@@ -103,6 +103,7 @@ def sign_closing(hosted: HostedElection, alice: BrowserTrustee) -> None:
     alice.reaches("checking")
 
 
+@pytest.mark.exhaustive
 def test_vote_closed_early_is_counted_only_after_its_checking_period(
     real: HostedElection, visitor: Visitor, axe: Path, tmp_path: Path
 ) -> None:
@@ -164,6 +165,7 @@ def test_vote_closed_early_is_counted_only_after_its_checking_period(
     assert not second_report(real.office.record).findings
 
 
+@pytest.mark.exhaustive
 def test_dropped_ballot_is_found_by_its_receipt_and_the_vote_cancelled_without_a_share(
     real: HostedElection, visitor: Visitor, axe: Path, tmp_path: Path
 ) -> None:
@@ -206,6 +208,7 @@ def test_dropped_ballot_is_found_by_its_receipt_and_the_vote_cancelled_without_a
     assert real.read("inbox/alice/destroyed.json")
 
 
+@pytest.mark.exhaustive
 def test_restore_is_signed_and_then_quoted_beside_the_receipt_that_it_lost(
     open_vote: HostedElection, visitor: Visitor, axe: Path, tmp_path: Path, stack
 ) -> None:
@@ -236,6 +239,7 @@ def test_restore_is_signed_and_then_quoted_beside_the_receipt_that_it_lost(
     examine(alice, axe)
 
 
+@pytest.mark.exhaustive
 def test_withdrawn_cancellation_binds_its_signer_and_abandonment_binds_nobody(
     hosted: HostedElection, serve: Callable, visitor: Visitor, axe: Path
 ) -> None:
@@ -270,6 +274,7 @@ def test_withdrawn_cancellation_binds_its_signer_and_abandonment_binds_nobody(
     assert page.inner_text("body") == "Minutes"
 
 
+@pytest.mark.exhaustive
 def test_unattended_checking_screen_locks_and_share_of_an_abandoned_vote_is_destroyed(
     tmp_path: Path, serve: Callable, visitor: Visitor
 ) -> None:
@@ -297,6 +302,7 @@ def test_unattended_checking_screen_locks_and_share_of_an_abandoned_vote_is_dest
     assert FileClosure.read(hosted.exchange).awaited == ("bruno", "chloe")
 
 
+@pytest.mark.exhaustive
 def test_second_seal_lists_its_differences_and_shared_rules_once_until_it_is_deleted(
     tmp_path: Path, serve: Callable, visitor: Visitor, axe: Path
 ) -> None:
@@ -329,6 +335,7 @@ def test_second_seal_lists_its_differences_and_shared_rules_once_until_it_is_del
     assert "does not answer" not in alice.text()
 
 
+@pytest.mark.exhaustive
 def test_file_closed_on_a_provisional_result_takes_no_statement(
     tmp_path: Path, serve: Callable, visitor: Visitor
 ) -> None:

@@ -30,6 +30,7 @@ def begin_count(trustee: BrowserTrustee) -> BrowserTrustee:
     return trustee
 
 
+@pytest.mark.exhaustive
 def test_one_trustee_prints_checked_sheets_in_two_screens(
     paper_at, serve, visitor: Visitor, axe: Path
 ) -> None:
@@ -76,6 +77,7 @@ def test_one_trustee_prints_checked_sheets_in_two_screens(
     bruno.reads("ATT-9")
 
 
+@pytest.mark.exhaustive
 def test_sheets_name_holders_and_are_refused_if_a_used_proxy_is_hidden(
     tmp_path: Path, serve, visitor: Visitor
 ) -> None:
@@ -97,6 +99,7 @@ def test_sheets_name_holders_and_are_refused_if_a_used_proxy_is_hidden(
     alice.reads("PRX-4")
 
 
+@pytest.mark.exhaustive
 def test_one_press_signs_and_decrypts_and_a_correction_shows_what_changed(
     paper_at, serve, visitor: Visitor, axe: Path
 ) -> None:
@@ -148,6 +151,7 @@ def test_one_press_signs_and_decrypts_and_a_correction_shows_what_changed(
     hosted.run_until("ended", players=("bruno", "chloe"))
 
 
+@pytest.mark.exhaustive
 def test_signer_is_warned_of_a_correction_that_reveals_a_vote(paper_at, serve, visitor: Visitor) -> None:
     """PAP-5."""
     hosted = serve(paper_at("paper")).hosted
@@ -160,6 +164,7 @@ def test_signer_is_warned_of_a_correction_that_reveals_a_vote(paper_at, serve, v
     alice.reads("differ by very few envelopes")
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("is_away", [False, True])
 def test_figures_replaced_after_the_press_need_another(
     paper_at, serve, visitor: Visitor, is_away: bool
@@ -186,6 +191,7 @@ def test_figures_replaced_after_the_press_need_another(
     alice.until(lambda: shares_made(hosted))
 
 
+@pytest.mark.exhaustive
 def test_seal_and_postponement_state_the_paper_vote_and_a_checking_period_overlaps_it(
     tmp_path: Path, serve, visitor: Visitor
 ) -> None:

@@ -17,13 +17,13 @@ from benchmarks.synthetic import BallotFactory
 
 from evote.board import Kind
 from evote.board.acts_awaiting_signatures import ActsFolder
-from evote.cli.verify.selftest_specimens import unpack
 from evote.encoding import canonical_json, decode_base64url
 from evote.manifest.roll_commitment import roll_digest
 from evote.record import Closing, Opening, Seal
 from evote.record.amendments import HoursChange
 from evote.record.operations_audit_log import withdrawal
 from evote.verify import verify_closing
+from records.selftest_archive import unpacked
 from support.hosted import HostedElection, hosted_draft
 from support.node import CLIENT, FRUGAL, ROOT, run
 from support.simulator import (
@@ -132,9 +132,9 @@ def assert_records_are_accepted(records: Sequence[Path]) -> None:
 
 
 @pytest.fixture(scope="module")
-def selftest(tmp_path_factory) -> tuple[Path, list]:
-    folder = tmp_path_factory.mktemp("selftest")
-    return folder, unpack(folder)
+def selftest() -> tuple[Path, list]:
+    folder, specimens = unpacked()
+    return folder, list(specimens.values())
 
 
 @pytest.mark.e2e

@@ -131,6 +131,7 @@ def verdict(process: subprocess.Popen[str]) -> tuple[list[tuple[str, str, str]],
     return [(one["check"], one["subject"], one["detail"]) for one in report["failures"]], report["notes"]
 
 
+@pytest.mark.exhaustive
 def test_dask_cluster_reports_same_invalid_ballots_as_local_verification(world, expected, cluster) -> None:
     found, notes = verdict(verify(world, cluster.address))
     assert found == expected

@@ -143,7 +143,7 @@ def test_no_byte_of_voters_data_stays_and_the_record_is_unchanged(
     assert "have been erased" in visitor.visit("/e/conseil/sign-in/").text
 
 
-@pytest.mark.e2e
+@pytest.mark.exhaustive
 def test_civil_service_waits_for_appeals_then_keeps_voters_data_two_years(tmp_path: Path) -> None:
     hosted = HostedElection.create(
         tmp_path,

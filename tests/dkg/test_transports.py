@@ -85,7 +85,7 @@ def test_killed_dkg_participant_writes_nothing_and_reuses_no_randomness(
     assert len(set(said)) == len(said)
 
 
-@pytest.mark.resilience
+@pytest.mark.exhaustive
 def test_killed_dkg_relay_leaves_no_key_and_next_attempt_succeeds(machines: CeremonyProcesses) -> None:
     port = reserved_port()
     relay, address = machines.relay("127.0.0.1", "--port", port)
@@ -107,7 +107,7 @@ def test_killed_dkg_relay_leaves_no_key_and_next_attempt_succeeds(machines: Cere
 
 
 @pytest.mark.parametrize("way", ["relay", "stick"])
-@pytest.mark.e2e
+@pytest.mark.exhaustive
 def test_dkg_cheater_is_named_on_every_machine(machines: CeremonyProcesses, way: str, monkeypatch) -> None:
     monkeypatch.setattr(dkg_runner, "_OPENING_TIMEOUT", 0)  # the liar does not wait for the others' openings
     if way == "relay":

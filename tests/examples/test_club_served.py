@@ -145,6 +145,7 @@ def install_wheel_without_django(folder: Path) -> None:
         (folder / f"{absent}.py").write_text(f"raise ModuleNotFoundError(name={absent!r})")
 
 
+@pytest.mark.exhaustive
 def test_wheel_holds_two_votes_under_three_workers_while_a_clock_is_killed(
     python, tmp_path, monkeypatch
 ) -> None:

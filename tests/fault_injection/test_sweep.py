@@ -57,10 +57,9 @@ def test_system_fault_in_main_election_steps_gives_normal_or_inconclusive_result
         try_faults(snapshots, tmp_path, step_index(step), 1)
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("part", range(4))
-@pytest.mark.parametrize(
-    "faults", [pytest.param(1, marks=pytest.mark.resilience), pytest.param(3, marks=pytest.mark.exhaustive)]
-)
+@pytest.mark.parametrize("faults", [1, 3])
 def test_system_fault_in_any_election_step_gives_normal_or_inconclusive_result(
     snapshots, tmp_path, part, faults
 ) -> None:
@@ -92,7 +91,7 @@ with memoising(), working_in(folder / "work"):
 """
 
 
-@pytest.mark.resilience
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("step", ["roll show", "board cosign", "share recode"])
 def test_fault_injection_gives_same_outcomes_by_forking_as_by_rerunning(snapshots, tmp_path, step) -> None:
     """It runs in a process of its own: the sweep does not fork beside other threads, and pytest's workers have some."""

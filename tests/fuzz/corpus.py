@@ -5,6 +5,7 @@ from __future__ import annotations
 
 import atexit
 import json
+import shutil
 import tempfile
 from collections.abc import Iterator
 from contextlib import ExitStack
@@ -17,12 +18,12 @@ from fastapi import FastAPI
 
 from evote.board.record_folder import RecordFolder
 from evote.box import BallotBox
-from evote.cli.verify.selftest_specimens import unpack
 from evote.encoding import canonical_json
 from evote.office.setup.election_folder_creation import create_election_folder
 from evote.record.ballot import Ballot
 from evote.record.ballot_reference import Dispute, Receipt
 from evote.record.sealed_election_data import PublicElection
+from records.selftest_archive import unpacked
 from support import honest_server as office
 from support.web_api import make_app
 from vectors.library_outputs import ELECTIONS, read_election
@@ -69,10 +70,9 @@ def documents_in(value: Any) -> Iterator[dict[str, Any]]:
 
 @cache
 def record() -> dict[str, bytes]:
-    """Unpack the right record and return its files."""
+    """Copy the right record and return its files."""
     folder = workplace() / "records"
-    folder.mkdir()
-    unpack(folder)
+    shutil.copytree(unpacked()[0] / RIGHT_RECORD, folder / RIGHT_RECORD)
     found = RecordFolder(folder / RIGHT_RECORD)
     return {name: (found.path / name).read_bytes() for name in sorted(found.files())}
 

@@ -25,7 +25,7 @@ class NotChecked(Exception):
 
 def run(folder: Path, program: str, *arguments: str, given: str = "") -> str:
     if not shutil.which(program):
-        raise NotChecked(f"{program} is missing. Run ./scripts/test.sh --tier proofs.")
+        raise NotChecked(f"{program} is missing. Run ./scripts/test.sh --install-programs --tier proofs.")
     done = subprocess.run(
         [program, *arguments], cwd=folder, input=given, capture_output=True, text=True, check=False
     )

@@ -17,10 +17,9 @@ pytestmark = pytest.mark.proofs
 RULES_1_TO_5 = list(RULES)[:5]
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("tool", TOOLS)
-@pytest.mark.parametrize(
-    ("seed", "wanted"), [(6, 500), pytest.param(1000, 3000, marks=pytest.mark.exhaustive)]
-)
+@pytest.mark.parametrize(("seed", "wanted"), [(6, 500), (1000, 3000)])
 def test_model_and_code_agree_on_random_requests(bench: Bench, seed: int, wanted: int, tool: str) -> None:
     compared, refused_by = Counter(), Counter()
     for scenario, walk in random_walks(tool, seed):

@@ -286,7 +286,7 @@ def test_both_verifiers_agree_on_records_with_one_field_changed(
     assert differ == []
 
 
-@pytest.mark.e2e
+@pytest.mark.exhaustive
 def test_second_verifier_checks_record_served_by_static_http_server(world, tmp_path) -> None:  # noqa: F811
     """What a stranger does with `python -m http.server` on a record's folder."""
     copy_folder(world.record.path, tmp_path / "record")

@@ -36,7 +36,7 @@ SAMPLE = ("under-way", "extra-file", "altered-tile", "withheld-profession", "cop
 @pytest.mark.parametrize(
     "name",
     [
-        pytest.param(name, marks=() if name in SAMPLE else pytest.mark.e2e)
+        pytest.param(name, marks=() if name in SAMPLE else pytest.mark.exhaustive)
         for name in SENTENCES
         if name != "link"
     ],

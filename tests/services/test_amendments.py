@@ -50,7 +50,7 @@ def test_suspension_applies_to_every_open_ballot_box_instance(tmp_path) -> None:
         assert used.turnout() == {"one": 3}
 
 
-@pytest.mark.resilience
+@pytest.mark.exhaustive
 def test_suspension_applies_to_every_running_process(tmp_path, stores) -> None:
     folder = polling_place(tmp_path / "e", VOTERS, stores, ("one", "two"))
     ones, twos = encrypted(folder, VOTERS, "one"), encrypted(folder, VOTERS, "two")
@@ -76,7 +76,7 @@ def test_suspension_applies_to_every_running_process(tmp_path, stores) -> None:
     verify_record(folder, "closed")
 
 
-@pytest.mark.resilience
+@pytest.mark.exhaustive
 def test_suspension_under_load_leaves_no_half_cast_ballot(tmp_path, stores) -> None:
     folder = polling_place(tmp_path / "e", VOTERS, stores)
     ballots = encrypted(folder, VOTERS)

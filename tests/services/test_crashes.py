@@ -108,11 +108,8 @@ def test_mark_and_signature_stay_together_after_simulated_kill(tmp_path) -> None
     assert len(list(crashes("cast", folder, every, die=simulate_death_in))) >= kills(every, "sqlite", "cast")
 
 
-@pytest.mark.resilience
-@pytest.mark.parametrize(
-    "where",
-    ["cast", *(pytest.param(slow, marks=pytest.mark.exhaustive) for slow in ("copy", "after-cast", "close"))],
-)
+@pytest.mark.exhaustive
+@pytest.mark.parametrize("where", ["cast", "copy", "after-cast", "close"])
 def test_mark_and_signature_stay_together_after_process_kill_at_every_step(tmp_path, stores, where) -> None:
     folder = polling_place(tmp_path / "e", FEW_VOTERS, stores, credentials=True)
     assert len(crash(folder, where)) >= FEWEST["postgresql" if any(stores) else "sqlite", where]

@@ -145,7 +145,7 @@ def run_suites(folder: Path, adapters: str) -> subprocess.CompletedProcess[str]:
     return subprocess.run(command, cwd=folder, capture_output=True, text=True, check=False)
 
 
-@pytest.mark.e2e
+@pytest.mark.exhaustive
 def test_documented_conformance_suites_pass_sound_adapter_and_fail_faulty_one(tmp_path) -> None:
     sound = run_suites(tmp_path / "sound", ADAPTERS)
     assert sound.returncode == 0, sound.stdout

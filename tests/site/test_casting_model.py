@@ -260,9 +260,8 @@ def test_page_status_matches_ballot_box_in_fixed_scenarios_and_at_closing(
     assert "This device has found it in the public ballot box." in machine.tabs.pages["a"].said
 
 
-@pytest.mark.parametrize(
-    "runs", [pytest.param(12, marks=pytest.mark.e2e), pytest.param(300, marks=pytest.mark.exhaustive)]
-)
+@pytest.mark.exhaustive
+@pytest.mark.parametrize("runs", [12, 300])
 def test_page_status_matches_ballot_box_with_voting_codes(start: Callable[..., Sites], runs: int) -> None:
     explore(start(name="letters"), runs)
 

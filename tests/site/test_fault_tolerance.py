@@ -132,7 +132,7 @@ def workers(site: VotingSite) -> list[int]:
     return spawned_by(site.process)
 
 
-@pytest.mark.resilience
+@pytest.mark.exhaustive
 def test_voter_gets_receipt_when_workers_are_killed_during_cast(tmp_path: Path, browser: Browser) -> None:
     with rough_place(tmp_path / "open") as (site, _):
         lina = Person(browser.new_context(**LARGE), site, "lina", "en")

@@ -92,6 +92,7 @@ def wait_for_metrics(monitor: httpx.Client, **wanted: int) -> None:
     wait_until(lambda: wanted.items() <= found().items(), lambda: str(found()))
 
 
+@pytest.mark.exhaustive
 def test_site_with_a_queue_and_a_broken_vote_is_ready_until_its_workers_hang(tmp_path: Path) -> None:
     with running(tmp_path, tmp_path, 2, "waiting_room.BUSY_REQUESTS = 0") as (site, monitor):
         assert httpx.get(site.url, headers={"Accept": "text/html"}, timeout=DEADLINE).status_code == 503
@@ -116,7 +117,7 @@ def test_site_with_one_process_answers_too(tmp_path: Path) -> None:
         assert httpx.get(f"{site.url}/metrics", timeout=DEADLINE).status_code == 404
 
 
-@pytest.mark.resilience
+@pytest.mark.exhaustive
 def test_full_disk_is_emailed_once_and_hides_no_finding_and_voting_resumes(
     tmp_path: Path, disk: Path
 ) -> None:

@@ -32,9 +32,10 @@ def authenticate(person: Person, user: str) -> None:
     person.page.locator("#lform button[type=submit]").click()
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize(
     ("accounts", "settings"),
-    [pytest.param(BY_SUBJECT, {}, marks=pytest.mark.exhaustive), (BY_EMAIL, {"OPENID_CLAIM": "email"})],
+    [(BY_SUBJECT, {}), (BY_EMAIL, {"OPENID_CLAIM": "email"})],
     ids=["subject", "email"],
 )
 def test_two_voters_sign_in_and_out_in_one_browser_and_an_outsider_does_not(

@@ -109,7 +109,7 @@ def test_server_guide_creates_site_its_officers_and_the_files_to_install(home: P
     assert [(home / path).is_file() for path in copied] == [True, True]
 
 
-@pytest.mark.e2e
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("workers", ["1", "2"])
 def test_set_up_address_answers_once_printed_and_survives_a_second_start(workers: str) -> None:
     command = [sys.executable, "-m", "voting_site", "serve", "vote"]
@@ -195,7 +195,7 @@ def hold_ceremony(home: Path, words: list[str]) -> None:
         person.end()
 
 
-@pytest.mark.e2e
+@pytest.mark.exhaustive
 def test_deploy_guide_opens_election_in_postgresql(home: Path, servers, monkeypatch) -> None:
     server = servers.new("bare", bare=True)
     server.psql("".join(blocks("deploy", "sql")), "PASSWORD\n" * 6)

@@ -445,6 +445,7 @@ def test_backup_warns_without_a_spare_and_refuses_root_in_the_site_of_another(ho
         assert "not as root" in machine.run("backup-key", machine.old, status=1)
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("survives", [False, True])
 def test_postgresql_is_filled_if_empty_and_kept_if_it_survived(
     survives, hosted_at, postgres: Cluster, tmp_path

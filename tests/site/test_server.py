@@ -248,6 +248,7 @@ def test_request_in_progress_completes_after_shutdown_grace_period_expires(
     assert asyncio.run(ask()).endswith(b"ballot")
 
 
+@pytest.mark.exhaustive
 def test_server_logs_file_descriptor_exhaustion_once(site) -> None:
     workers = site.workers()
     for worker in workers:

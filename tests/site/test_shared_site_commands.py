@@ -192,7 +192,7 @@ def add_standby(first: Path, second: Path) -> Path:
     return second
 
 
-@pytest.mark.e2e
+@pytest.mark.exhaustive
 def test_new_site_takes_only_empty_databases_and_is_checked_on_both_servers(services, tmp_path) -> None:
     first, service = tmp_path / "a", services("evote")
     assert "none_site" in evote_site("serve", first, "--postgresql", "none", status=1)
@@ -223,7 +223,7 @@ def test_new_site_takes_only_empty_databases_and_is_checked_on_both_servers(serv
     assert "No standby is running" in " ".join(readiness.server_problems(SharedFolder(first)))
 
 
-@pytest.mark.e2e
+@pytest.mark.exhaustive
 def test_faults_of_postgresql_stop_creation_and_joining_and_fail_the_check_of_a_pair(
     servers, tmp_path, monkeypatch
 ) -> None:
@@ -279,7 +279,7 @@ def test_faults_of_postgresql_stop_creation_and_joining_and_fail_the_check_of_a_
                 assert fault in said
 
 
-@pytest.mark.e2e
+@pytest.mark.exhaustive
 def test_open_vote_moves_to_two_servers_then_to_new_databases_or_one_machine(
     services, hosted_at, tmp_path
 ) -> None:
@@ -334,7 +334,7 @@ def test_open_vote_moves_to_two_servers_then_to_new_databases_or_one_machine(
     assert "only be cancelled" in run("restore", latest, second, "--dry-run", now=now, status=1)
 
 
-@pytest.mark.e2e
+@pytest.mark.exhaustive
 def test_draft_is_held_and_counted_after_an_upgrade(services, hosted_at, tmp_path) -> None:
     old, first = write_site(tmp_path / "old"), tmp_path / "a"
     now = hosted_at("seal").copy_to(old / "desk").clock.now
@@ -348,7 +348,7 @@ def test_draft_is_held_and_counted_after_an_upgrade(services, hosted_at, tmp_pat
     verify_record(HostedElection(first / "desk", now).run_until("ended").office.record)
 
 
-@pytest.mark.e2e
+@pytest.mark.exhaustive
 def test_interrupted_restore_of_a_closed_vote_is_repeated(services, hosted_at, tmp_path) -> None:
     old, first, file = write_site(tmp_path / "old", 'SPARE = "../spare"'), tmp_path / "a", tmp_path / "file"
     now = hosted_at("decryption").copy_to(old / "desk").clock.now

@@ -86,10 +86,8 @@ def freeze_and_thaw(vote: Vote, databases: Databases, voters: Sequence[Voter]) -
     )
 
 
-@pytest.mark.parametrize(
-    "freezes",
-    [pytest.param(1, marks=pytest.mark.resilience), pytest.param(10, marks=pytest.mark.exhaustive)],
-)
+@pytest.mark.exhaustive
+@pytest.mark.parametrize("freezes", [1, 10])
 def test_vote_survives_a_freeze_of_site_database_leader_and_etcd(sandbox: Sandbox, freezes: int) -> None:
     databases = Databases(sandbox)
     site = Site(sandbox, Balancer(sandbox), databases, WORKERS="2")

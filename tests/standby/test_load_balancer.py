@@ -153,7 +153,8 @@ def test_longer_outage_shows_a_page_that_goes_on_by_itself(start: Callable, axe:
         assert not axe_faults(still, axe)
 
 
-@pytest.mark.parametrize("fault", ["cut", pytest.param("hang", marks=pytest.mark.resilience)])
+@pytest.mark.exhaustive
+@pytest.mark.parametrize("fault", ["cut", "hang"])
 def test_form_of_an_officer_is_never_sent_twice(start: Callable, fault: str) -> None:
     anna, servers = start({})
     servers.late["/office/sign-in/"] = LOST if fault == "cut" else DEADLINE

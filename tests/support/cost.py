@@ -13,6 +13,8 @@ from pathlib import Path
 
 import pytest
 
+from support.tiers import tier_of
+
 _SHOWN = 10
 
 
@@ -32,19 +34,25 @@ class _Meter:
     def __init__(self) -> None:
         self._last = 0.0
         self._by_test: Counter[str] = Counter()
+        self._by_tier: Counter[str] = Counter()
 
     def pytest_runtest_logstart(self) -> None:
         self._last = _processor_seconds()
 
     @pytest.hookimpl(wrapper=True)
-    def pytest_runtest_makereport(self) -> Generator[None, pytest.TestReport, pytest.TestReport]:
+    def pytest_runtest_makereport(
+        self, item: pytest.Item
+    ) -> Generator[None, pytest.TestReport, pytest.TestReport]:
         report = yield
         before, self._last = self._last, _processor_seconds()
         report.processor_seconds = self._last - before  # a worker sends a report with all its attributes
+        report.tier = tier_of(item)
         return report
 
     def pytest_runtest_logreport(self, report: pytest.TestReport) -> None:
-        self._by_test[report.nodeid] += getattr(report, "processor_seconds", 0)
+        if hasattr(report, "tier"):  # the report of a crashed worker has none
+            self._by_test[report.nodeid] += report.processor_seconds
+            self._by_tier[report.tier] += report.processor_seconds
 
     def pytest_terminal_summary(
         self, terminalreporter: pytest.TerminalReporter, config: pytest.Config
@@ -59,3 +67,6 @@ class _Meter:
             terminalreporter.section(f"the tests used {by_file.total():.0f} core-seconds; the dearest files")
             for file, seconds in by_file.most_common(_SHOWN):
                 terminalreporter.line(f"{seconds:7.1f}  {file}")
+        if len(self._by_tier) > 1:
+            tiers = (f"{tier} {seconds:.0f}" for tier, seconds in self._by_tier.most_common())
+            terminalreporter.line(f"By tier: {', '.join(tiers)}")

@@ -24,6 +24,7 @@ from playwright.sync_api import BrowserContext, Locator, expect
 from support.desk_data import HOLDERS, PDF, TITLES, File, candidates_table, electors_table
 from support.ports import reserved_port
 from support.site_browser import QUICKLY, Person, VotingSite, _wait_until_served
+from support.site_commands import evote_site
 from support.waiting import DEADLINE, wait_until
 
 
@@ -92,34 +93,16 @@ def server(folder: Path) -> Iterator[tuple[VotingSite, str]]:
         "EMAIL_BACKEND": "django.core.mail.backends.console.EmailBackend",
         "PROOFS_AT_ONCE": "1",
     }
-    program = [sys.executable, "-c", QUICKLY.format("voting_site")]
-    setup = [
-        "setup",
-        site,
-        "--desk",
-        "--support-email",
-        "vote@ateliers.example",
-        "--host",
-        f"localhost:{port}",
-        "--without-tls",
-        "--organiser",
-        "Ateliers de démonstration",
-    ]
-    subprocess.run([*program, *setup], env=environment, check=True, capture_output=True)
-    officer = [
-        sys.executable,
-        "-c",
-        QUICKLY.format("django"),
-        "make_officer",
-        "secretariat",
-        "--role",
-        "organiser",
-        "--password-alone",
-    ]
+    evote_site(
+        *("setup", site, "--desk", "--support-email", "vote@ateliers.example", "--host", f"localhost:{port}"),
+        *("--without-tls", "--organiser", "Ateliers de démonstration"),
+    )
+    officer = ["make_officer", "secretariat", "--role", "organiser", "--password-alone"]
     settings = {"EVOTE_SITE": str(site), "DJANGO_SETTINGS_MODULE": "voting_site.settings"}
-    password = subprocess.run(
-        officer, env=environment | settings, check=True, capture_output=True, text=True
-    ).stdout.split()[-1]
+    # In a process of its own, since this one hashes passwords in a way that a real server refuses.
+    password = subprocess.check_output(
+        [sys.executable, "-c", QUICKLY.format("django"), *officer], env=environment | settings, text=True
+    ).split()[-1]
     with (said := folder / "site.log").open("wb") as log:
         serve = [sys.executable, "-m", "voting_site", "serve", site]
         process = subprocess.Popen(serve, env=environment, stdout=log, stderr=log, start_new_session=True)

@@ -154,7 +154,7 @@ def voting_site(
         else:
             copy_folder(open_election(), folder / "election")
         (folder / "voters.csv").write_text(VOTERS, encoding="utf-8")
-    if quick and not (folder / "site.db").exists():
+    if not (folder / "site.db").exists():
         (folder / "site.db").touch(mode=0o600)
         (folder / "site.db").write_bytes(start_django())
     port = reserved_port()

@@ -11,7 +11,6 @@ import time
 from collections.abc import Generator, Iterator
 from contextlib import contextmanager
 from multiprocessing.process import BaseProcess
-from pathlib import Path
 from typing import NoReturn
 
 import pytest
@@ -26,11 +25,6 @@ MARKERS = {
     "timing": "measures elapsed time; needs an idle machine",
 }
 TIERS = (DEFAULT, *(name for name in MARKERS if name != "smoke"))
-TOO_SLOW_FOR_CI = frozenset(
-    line
-    for line in (Path(__file__).parents[1] / "too_slow_for_ci.txt").read_text().splitlines()
-    if line[0] != "#"
-)
 _AUDITED = {
     "subprocess.Popen": "starts a process",
     "os.fork": "starts a process",
@@ -45,17 +39,18 @@ _YIELDING = {"voting_site.batches", "evote.box.locks", "evote.board.record_folde
 
 
 def marker_of(item: pytest.Item) -> str:
-    """Return the closest of a test's markers: a parameter's, the function's, the class's, the module's."""
+    """Return the closest of a test's markers: a parameter's, the function's, the class's, the module's.
+
+    A function or parameter that is marked `exhaustive` stays so, whatever marker another parameter has.
+    """
     for node in reversed(item.listchain()):
         if names := [mark.name for mark in node.own_markers if mark.name in MARKERS]:
-            return names[-1]
+            return "exhaustive" if "exhaustive" in names else names[-1]
     return DEFAULT
 
 
 def tier_of(item: pytest.Item) -> str:
     marker = marker_of(item)
-    if marker in ("e2e", "resilience", "proofs") and item.nodeid.partition("[")[0] in TOO_SLOW_FOR_CI:
-        return "exhaustive"
     return DEFAULT if marker == "smoke" else marker
 
 

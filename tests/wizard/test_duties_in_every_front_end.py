@@ -130,7 +130,7 @@ def test_every_check_has_a_row_that_makes_it_in_the_default_tier() -> None:
             row,
             front_end,
             id=f"{row.check}-{row.stage}-{front_end}",
-            marks=() if (row, front_end) in SAMPLE else pytest.mark.e2e,
+            marks=() if (row, front_end) in SAMPLE else pytest.mark.exhaustive,
         )
         for row, front_end in product(ROWS, FRONT_ENDS)
     ],

@@ -7,6 +7,9 @@ use in their own process. Line coverage would tell more, but would double the ti
 
 from __future__ import annotations
 
+import json
+from pathlib import Path
+
 import pytest
 
 
@@ -16,10 +19,13 @@ def pytest_addoption(parser: pytest.Parser) -> None:
         action="store_true",
         help="fail if a command, route, button, public name or rule is missed",
     )
+    parser.addoption(
+        "--used", type=Path, metavar="FILE", help="add what the tests use to FILE, for a run in several parts"
+    )
 
 
 def pytest_configure(config: pytest.Config) -> None:
-    if config.getoption("--complete"):
+    if config.getoption("--complete") or config.getoption("--used"):
         config.pluginmanager.register(Check())
 
 
@@ -41,12 +47,17 @@ class Check:
         self._recording.used.update(getattr(node, "workeroutput", {}).get("used", ()))
 
     def pytest_sessionfinish(self, session: pytest.Session) -> None:
-        if hasattr(session.config, "workeroutput"):
-            session.config.workeroutput["used"] = sorted(self._recording.used)
-        elif (
-            session.exitstatus == pytest.ExitCode.OK
-        ):  # after a failure, what it would have used is only noise
-            self._missed = sorted(self._inventory.everything() - self._recording.used)
+        config, used = session.config, self._recording.used
+        if hasattr(config, "workeroutput"):
+            config.workeroutput["used"] = sorted(used)
+            return
+        if file := config.getoption("--used"):
+            if file.exists():
+                used.update(json.loads(file.read_text(encoding="utf-8")))
+            file.write_text(json.dumps(sorted(used)), encoding="utf-8")
+        # After a failure, what the test would have used is only noise.
+        if config.getoption("--complete") and session.exitstatus == pytest.ExitCode.OK:
+            self._missed = sorted(self._inventory.everything() - used)
             if self._missed:
                 session.exitstatus = pytest.ExitCode.TESTS_FAILED
 

@@ -37,7 +37,7 @@ def require(program: str) -> str:
     if not (found := shutil.which(program, path=path)):
         missing = pytest.fail if os.environ.get("CI") else pytest.skip
         missing(
-            f"There is no {program}: `./scripts/test.sh --tier resilience` installs it, or names its package."
+            f"There is no {program}: `./scripts/test.sh --install-programs --tier resilience` installs it, or names its package."
         )
     return found
 

@@ -73,7 +73,7 @@ def test_works_council_and_civil_service_keep_minutes_for_each_contest() -> None
     assert not has_short_minutes(club.replace(policy=sample_results.draft().policy))
 
 
-@pytest.mark.e2e
+@pytest.mark.exhaustive
 def test_signatures_are_on_the_first_page_of_the_pdf(eventful: RecordContents) -> None:
     ranking = meeting("ended", [Question.of_ranking("Port", ["Brest", "Sète", "Nice"])], ["brest,sete"] * 3)
     motions = [Question.of_motion(f"Résolution {number}") for number in range(1, 13)]

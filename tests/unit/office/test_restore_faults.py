@@ -119,7 +119,7 @@ def test_damaged_server_key_counts_as_gone_and_only_a_whole_one_is_copied(spare,
         assert restore(new, dry_run=True) == "halted"
 
 
-@pytest.mark.e2e
+@pytest.mark.exhaustive
 @pytest.mark.parametrize(
     ("stage", "outcome"), [("seal", "draft"), ("voting", "halted"), ("closing", "closed")]
 )

@@ -61,10 +61,9 @@ def check_recovery(holder: str, work: Path, every: int) -> int:
     return checked
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("holder", ["server", "trustees"])
-@pytest.mark.parametrize(
-    "every", [pytest.param(29, marks=pytest.mark.resilience), pytest.param(1, marks=pytest.mark.exhaustive)]
-)
+@pytest.mark.parametrize("every", [29, 1])
 def test_election_recovers_from_crash_at_durable_write(tmp_path: Path, holder: str, every: int) -> None:
     assert check_recovery(holder, tmp_path, every) >= 200 // every
 

@@ -1,0 +1,77 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""What `scripts/test.sh` and `.ci/run` start. They run among stand-ins that record their arguments."""
+
+from __future__ import annotations
+
+import re
+import shutil
+import subprocess
+from pathlib import Path
+
+import pytest
+
+ROOT = Path(__file__).parents[2]
+pytestmark = pytest.mark.e2e
+
+
+@pytest.fixture
+def run(tmp_path):
+    for folder in ("scripts", ".ci"):
+        shutil.copytree(ROOT / folder, tmp_path / folder)
+    programs = tmp_path / "scripts/parts/programs.sh"
+    programs.write_text(
+        programs.read_text()
+        + 'install_programs() { echo "apt-get for $1" >>"$VENV/calls"; }\nmissing_packages() { :; }\ninstall_patroni() { :; }\n'
+    )
+    (tmp_path / "bin").mkdir()
+    for name in ("python", "pip", "ruff", "mypy", "lint-imports", "coverage"):
+        (tmp_path / "bin" / name).write_text(f'#!/bin/sh\necho {name} "$@" >>"$VENV/calls"\n')
+        (tmp_path / "bin" / name).chmod(0o755)
+
+    def run_script(command):
+        settings = {"PATH": "/usr/bin:/bin", "VENV": tmp_path, "TMPDIR": tmp_path}
+        said = subprocess.check_output(command.split(), cwd=tmp_path, env=settings, text=True)
+        return (tmp_path / "calls").read_text(), said
+
+    return run_script
+
+
+def test_quick_run_installs_no_program_and_ends_with_what_it_left_out(run):
+    calls, said = run("./scripts/test.sh")
+    assert "ruff check" in calls
+    assert not re.search("apt-get|mypy|--complete", calls)
+    paths = re.findall(r" (tests/\S+)", calls)
+    assert {"tests/adversarial", "tests/vectors"} <= set(paths)
+    assert all((ROOT / path).exists() for path in paths)
+    assert re.match(r"Not run: .*--full", said.splitlines()[-1])
+
+
+@pytest.mark.parametrize(
+    ("options", "has_checks", "is_complete"),
+    [
+        ("--full", True, True),
+        ("--coverage", True, True),
+        ("--run-slow", True, True),
+        ("tests/cli", True, False),
+        ("--tier default", False, False),
+    ],
+)
+def test_other_options_select_from_the_whole_tier_and_install_nothing(run, options, has_checks, is_complete):
+    calls, _ = run(f"./scripts/test.sh {options}")
+    assert not re.search("apt-get|tests/adversarial", calls)
+    assert ("mypy" in calls, "lint-imports" in calls, "--complete" in calls) == (
+        has_checks,
+        has_checks,
+        is_complete,
+    )
+
+
+def test_ci_runs_every_test_of_its_tiers_once_and_checks_completeness(run):
+    calls, _ = run(".ci/run")
+    quick, rest, slower = re.findall(r"-m pytest .*", calls)
+    assert re.findall(r" (tests/\S+)", quick) == re.findall(r"--ignore=(\S+)", rest)
+    assert re.search(r"--used=\S+", quick)[0] in rest.split()
+    assert "--complete" in rest
+    assert re.findall(r"--(?:tier|ignore|used)=(\S+)", slower) == ["proofs", "e2e", "resilience"]
+    assert "mypy" in calls
+    assert calls.index(quick) < calls.index("apt-get")
