@@ -1240,7 +1240,8 @@ class Verifier:
             except (Exception, KeyboardInterrupt) as error:
                 self.tell(f"left out  {step.__doc__}")
                 if not self.findings:  # else it needs what an earlier step did not establish
-                    self.unchecked = f"{type(error).__name__}: {error}"
+                    kind = "" if isinstance(error, LaterFormat) else f"{type(error).__name__}: "
+                    self.unchecked = f"{kind}{error}"
                     break
         return not self.findings and not self.unchecked
 

@@ -12,6 +12,7 @@ import time_machine
 from evote import BallotBox, Choice, Office, Trustee, encrypt_ballot
 from evote.documents.record_reader import read_record
 from evote.keys.dealer import deal_from_primes
+from evote.notices import collect_notices
 from evote.office import Exchange, prepare_duty
 from evote.record.exposed_key import exposed_key_notice
 from released.visiting import evote
@@ -24,7 +25,7 @@ WARNING = "This key was dealt by an earlier release. Trustees who are no quorum,
 ADVICE = {
     "dealt": "deal a new key, and repeat the drill.",
     "sealed": "seal again. The election id then changes",
-    "open": "the vote goes on",
+    "open": "the election goes on",
     "finished": "Otherwise destroy them",
 }
 
@@ -69,7 +70,8 @@ def test_status_check_list_and_verifiers_give_the_notice_for_the_state(state, co
     notice = str(office.key_notice())
     assert notice.startswith(WARNING)
     assert [name for name, advice in ADVICE.items() if advice in notice] == [state]
-    assert notice in said("status", state)
+    assert notice in (status := said("status", state))
+    assert ("--again" in status) == (state in ("dealt", "sealed"))
     assert "pourraient lire tous les bulletins" in said("--lang", "fr", "status", state)
     assert json.loads(evote("status", state, "--json"))["key notice"] == notice
     assert str(Exchange(state).status().key_notice) == notice
@@ -105,6 +107,14 @@ def test_new_key_ends_the_notice_and_counts(state, codes):
     office.open_vote()
     assert vote_and_count(office, "new-shares", codes) == [1, 0]
     assert not any("earlier release" in notes for notes in notes_of_both_verifiers(office))
+
+
+def test_proposing_the_opening_repeats_the_notice(codes):
+    office = Office.open("dealt")
+    office.seal()
+    with collect_notices() as noticed, BallotBox.open("dealt") as box:
+        box.propose_opening()
+    assert str(office.key_notice()) in map(str, noticed.sentences)
 
 
 def test_minutes_leave_the_notice_out(codes):

@@ -37,8 +37,10 @@ from evote.box.store_consistency import (
 from evote.errors import REFUSALS, NotOpen, StateError, StorageError
 from evote.languages import hour_in_words
 from evote.manifest.roll_commitment import total_weight
+from evote.notices import notice
 from evote.record import paths
 from evote.record.attendance import UnitTrees
+from evote.record.exposed_key import exposed_key_notice
 from evote.record.log_entry import LogPhase
 from evote.record.sealed_election_data import PublicElection, verify_not_cancelled
 from evote.record.signed_acts import Closing, Opening, UnitMarks, turnout_span
@@ -89,6 +91,8 @@ def _propose_if_changed(context: BoxContext, act: Opening) -> None:
     """Propose the act that opens the vote, unless the same one awaits signatures: proposing again would drop them."""
     if not context.acts.has(OPEN) or context.acts.read(OPEN, Opening) != act:
         context.acts.propose(OPEN, act)
+        if warning := exposed_key_notice(context.election.keys, context.election.manifest, "sealed"):
+            notice("{remark}", remark=warning)  # the last moment at which the key can be replaced
 
 
 def _current_opening(context: BoxContext) -> Opening:

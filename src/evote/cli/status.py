@@ -190,6 +190,11 @@ def status(directory: Path, *, as_json: bool) -> None:
         _say_state(state, agenda)
         if key_notice:
             tell(key_notice)
+            if folder.is_office and agenda.phase in (Phase.DRAFT, Phase.SEALED):
+                tell("The next steps below keep this key. To replace it first:")
+                show_command(
+                    Phrase("evote ceremony deal {directory} --out SHARES --again", directory=directory)
+                )
         remind_of_handover(left)
         _say_agenda(agenda, state)
 

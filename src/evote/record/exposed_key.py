@@ -22,11 +22,11 @@ _ADVICE: Final[dict[KeyState, Phrase]] = {
         "The election id then changes, and trustees who use their own copy of the page need the new file."
     ),
     "in-use": Phrase(
-        "The key cannot be replaced now, and the vote goes on. Tell the committee, and keep the shares apart. "
+        "The key cannot be replaced now, and the election goes on. Tell the committee, and keep the shares apart. "
         "Cancelling protects no ballot that is already cast."
     ),
     "finished": Phrase(
-        "If the election is challenged or on hold, put the remaining shares under seal, apart from their activation "
+        "If the election is challenged or on hold, put any remaining shares under seal, apart from their activation "
         "codes. Otherwise destroy them. Include those of substitutes."
     ),
 }
