@@ -1,6 +1,7 @@
 #!/bin/sh
 # With the lowest versions that both packages allow: a demonstration election, and the tests of the tables, the web API
 # and the voting site. Arguments go to pytest in place of those tests.
+# They need the programs that `test.sh --install-programs --tier e2e` installs.
 set -eu
 cd "$(dirname "$0")/.."
 VENV=${VENV:-.venv/lowest}

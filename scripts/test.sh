@@ -2,13 +2,13 @@
 # Usage: test.sh [OPTIONS] [PATHS]
 # Installs the project into .venv, checks its style, and runs the quick tests of the protocol. See tests/README.md.
 #   --full              run the whole default tier, and check types, imports and completeness
-#   --rest              the same, without the quick tests
+#   --rest              run what --full adds to the quick tests; completeness needs both, as in .ci/run
 #   --tier NAME         run only this tier: default, e2e, resilience, proofs, exhaustive or timing; may be repeated
 #   --run-slow          run the checks and all tiers
 #   --shuffle           run the tests in random order
 #   --coverage          as --full, and report the line coverage of library and site
 #   --install-programs  as root on Debian, install the programs that the tests need, such as PostgreSQL and Chromium
-# Other arguments go to pytest. Paths start at the clone, and select from the whole tier, with all other checks.
+# Other arguments go to pytest. Paths, which start at the clone, and options such as -k select from the whole tier.
 QUICK='unit/encoding unit/crypto unit/proofs unit/manifest unit/record unit/seats unit/protocol unit/keys unit/ballot
     unit/tally unit/core unit/verify property vectors adversarial records/test_selftest_archive.py web/test_elections.py
     architecture/test_readme.py'
@@ -19,7 +19,7 @@ for argument; do
     before=$argument
     case $argument in
     -h | --help) sed -n '2,11s/^# //p' "$0" && exit ;;
-    --full) quick= ;;
+    --full) quick= rest= ;;
     --rest) quick= rest=1 ;;
     --install-programs) install=1 ;;
     --tier) ;;
@@ -28,12 +28,12 @@ for argument; do
     --run-slow) quick= tiers="--tier=default --tier=e2e --tier=resilience --tier=proofs --tier=exhaustive" timing=1 ;;
     --shuffle) set -- "$@" -p randomly ;;
     --coverage) quick= coverage=1 && set -- "$@" --cov --cov-report= ;;
-    -q | -v | -x | --durations=* | --randomly-seed=* | --cov-* | --cost=*) set -- "$@" "$argument" ;;
+    -q | -v | -vv | -s | -x | -r?* | -n?* | --tb=* | --durations=* | --randomly-seed=* | --cov-* | --cost=*) set -- "$@" "$argument" ;;
     *) quick= complete= && set -- "$@" "$argument" ;; # it may select only some tests
     esac
 done
 [ "$before" != --tier ] || { echo "--tier needs a name: default, e2e, resilience, proofs, exhaustive or timing." >&2 && exit 2; }
-[ -z "$rest" ] || [ -z "$tiers$timing" ] || { echo "--rest is for the default tier alone." >&2 && exit 2; }
+[ -z "$rest" ] || [ -z "$tiers$timing$coverage" ] || { echo "--rest takes neither a tier nor --coverage." >&2 && exit 2; }
 [ -n "$tiers$timing" ] || tiers=--tier=default
 case $tiers in *=proofs*) with_coq=1 ;; *) with_coq= ;; esac
 case $(echo $tiers$timing | sed 's/--tier=proofs//g; s/ //g') in
@@ -73,10 +73,8 @@ fi
 unset PYTHONDONTWRITEBYTECODE # compile once, for all workers and all the processes that they start
 PYTHONPYCACHEPREFIX=$VENV/compiled
 export PYTHONPYCACHEPREFIX PYDANTIC_DISABLE_PLUGINS=1 # no process searches all packages for a plugin
-has_room_in_memory() {
-    df -Pk /dev/shm 2>/dev/null | awk 'END { exit $4 < 8000000 }' && ! grep -q ' /dev/shm .*noexec' /proc/mounts
-}
-if [ -z "${TMPDIR:-}" ] && has_room_in_memory; then # the tests write and sync very many small files
+. scripts/parts/scratch.sh
+if has_scratch_in_memory; then
     scratch=$(mktemp -d /dev/shm/evote.XXXX)
     chmod 1777 "$scratch" # PostgreSQL runs as another user
     export TMPDIR="$scratch"

@@ -1,4 +1,4 @@
-# Runs what .ci/run does, with one job for each tier. Once a week it runs the tier `exhaustive` instead.
+# Runs what .ci/run does, with one job for each tier. Once a week, or on request, it runs the tier `exhaustive` instead.
 name: CI
 
 on:
@@ -7,6 +7,7 @@ on:
   pull_request:
   schedule:
     - cron: "17 2 * * 0"
+  workflow_dispatch:
 
 permissions:
   contents: read
@@ -39,7 +40,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        tier: ${{ fromJSON(github.event_name == 'schedule' && '["exhaustive"]' || '["default", "e2e", "resilience", "proofs"]') }}
+        tier: ${{ fromJSON(contains('schedule workflow_dispatch', github.event_name) && '["exhaustive"]' || '["default", "e2e", "resilience", "proofs"]') }}
     runs-on: ubuntu-24.04
     timeout-minutes: ${{ matrix.tier == 'exhaustive' && 360 || 90 }}
     container:

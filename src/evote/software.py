@@ -60,7 +60,7 @@ def clear_software_cache() -> None:
 
 @cache
 def first_software_digest() -> bytes:
-    """Return the first digest that this process computed. It runs that code even after an upgrade on the disk."""
+    """Return the first digest that this process computed: an upgrade on the disk does not change loaded code."""
     return _digest_of(_sources())
 
 

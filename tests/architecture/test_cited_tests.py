@@ -17,7 +17,9 @@ CITATION = re.compile(r"(?:\[`(?P<name>test_\w+)`\]\([./]*)?(?:tests/)?(?P<file>
 
 
 def marker_in(marks: list[ast.expr], otherwise: str) -> str:
-    names = (ast.unparse(mark).removeprefix("pytest.mark.") for mark in marks)
+    names = [ast.unparse(mark).removeprefix("pytest.mark.") for mark in marks]
+    if "exhaustive" in names:
+        return "exhaustive"
     return next((name for name in names if name in MARKERS), otherwise)
 
 

@@ -115,7 +115,7 @@ def test_witness_serve_without_uvicorn_suggests_installing_it(tmp_path) -> None:
     assert "Traceback" not in done.stderr
 
 
-@pytest.mark.exhaustive
+@pytest.mark.resilience
 def test_a39_killed_witness_never_cosigns_two_histories(tmp_path) -> None:
     """Two clients push two histories of one log; the witness is killed with -9 while they do, ten times, and started again."""
     folder = tmp_path / "w"

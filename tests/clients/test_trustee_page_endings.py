@@ -165,7 +165,6 @@ def test_vote_closed_early_is_counted_only_after_its_checking_period(
     assert not second_report(real.office.record).findings
 
 
-@pytest.mark.exhaustive
 def test_dropped_ballot_is_found_by_its_receipt_and_the_vote_cancelled_without_a_share(
     real: HostedElection, visitor: Visitor, axe: Path, tmp_path: Path
 ) -> None:

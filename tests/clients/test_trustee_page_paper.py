@@ -99,7 +99,6 @@ def test_sheets_name_holders_and_are_refused_if_a_used_proxy_is_hidden(
     alice.reads("PRX-4")
 
 
-@pytest.mark.exhaustive
 def test_one_press_signs_and_decrypts_and_a_correction_shows_what_changed(
     paper_at, serve, visitor: Visitor, axe: Path
 ) -> None:

@@ -19,6 +19,7 @@ import pytest
 import requests
 from playwright.sync_api import Browser, Route, expect
 
+from evote import verify_record
 from evote.board.record_folder import RecordFolder
 from evote.record.attendance import AttendanceNote
 from support import site_tour
@@ -122,13 +123,7 @@ def test_three_voters_complete_voter_guide_and_record_verifies(
     expect(lina.page.locator("#verdict")).to_contain_text("CSPM, collège 1")
     for reference in references:
         check(lina, reference, "The ballot was found in the box.", "In the closed box of a test")
-    verified = subprocess.run(
-        [sys.executable, "-m", "evote", "verify", site.folder / "election" / "record"],
-        capture_output=True,
-        text=True,
-        check=False,
-    )
-    assert verified.returncode == 0, verified.stdout
+    verify_record(site.folder / "election" / "record")
     election = RecordFolder(site.folder / "election" / "record").election().id.hex()
     subprocess.run([sys.executable, "-m", "voting_site.served", site.url, election], check=True)
 

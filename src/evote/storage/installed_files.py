@@ -54,14 +54,14 @@ def list_installed(folder: str, prefix: str, is_wanted: Callable[[str], bool]) -
         if entry.is_dir(follow_symlinks=False):
             yield from list_installed(entry.path, f"{prefix}{entry.name}/", is_wanted)
         else:
-            yield InstalledFile(prefix + entry.name, entry.path, _stamp(entry))
+            yield InstalledFile(prefix + entry.name, entry.path, _stamp(entry.path))
 
 
-def _stamp(entry: os.DirEntry[str]) -> tuple[int, int, int, int]:
+def _stamp(path: str) -> tuple[int, int, int, int]:
     try:
-        status = entry.stat()
+        status = os.stat(path)  # noqa: PTH116 - on Windows, a listing's own `stat` lacks the inode
     except OSError as error:
-        raise _read_error(entry.path, error) from None
+        raise _read_error(path, error) from None
     return status.st_ino, status.st_size, status.st_mtime_ns, status.st_ctime_ns
 
 

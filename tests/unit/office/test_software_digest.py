@@ -80,7 +80,7 @@ def test_file_that_cannot_be_read_gives_no_digest(package, make):
         software_digest()
 
 
-def test_certificates_name_the_software_that_the_process_started_with(package):
+def test_certificates_keep_the_first_digest_after_an_upgrade_on_the_disk(package):
     assert VerificationCache.of_user().software == first_software_digest() != software_digest()
 
 

@@ -28,6 +28,7 @@ from evote.office.remote.status import ExchangeStatus
 from evote.office.spare_erasure import detach_spare
 from evote.phrases import Phrase
 from evote.record import paths
+from evote.software import first_software_digest
 from evote.storage.files import hold_lock, is_file, is_folder, make_folder, move, remove_tree
 from evote.web._hosting.screens.theme_colour_contrast import DEFAULT
 from evote.web.elections import adapters
@@ -89,6 +90,7 @@ class Elections:
             zone=zone_by_name(zone) if zone else display_zone(),
             clock=clock,
         )
+        first_software_digest()  # now, since the host may be upgraded on the disk long before its first count
         self._sealed = SealedVotes(self._settings)
         self._router = Router(self._settings, self._sealed)
         self._clock = VoteClock(self._settings, self._sealed, on_change)
