@@ -9,7 +9,7 @@ import pytest
 from benchmarks.browser import chromium, measure_browser
 
 
-@pytest.mark.e2e
+@pytest.mark.exhaustive
 def test_browser_benchmark_times_client_and_naive_method() -> None:
     if chromium() is None:
         missing = (

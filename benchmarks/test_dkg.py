@@ -7,7 +7,7 @@ import pytest
 from benchmarks.dkg import row, run
 
 
-@pytest.mark.e2e
+@pytest.mark.exhaustive
 def test_dkg_benchmark_times_every_participant() -> None:
     found = run("toy-512", 3)
     assert all(0 < search < whole for search, whole in zip(found.searching, found.seconds, strict=True))

@@ -216,7 +216,7 @@ def test_wrong_professional_numbers_at_sign_in_send_no_sms_and_do_not_lock_voter
     assert len(colleague.code_of(HUGO)) == 8
 
 
-@pytest.mark.resilience
+@pytest.mark.exhaustive
 def test_sign_in_rate_limits_span_processes_without_locking_voter_out(tmp_path: Path) -> None:
     open_election()  # before the clock is read
     alike = {"SECRET": "shared", "clock": time.time()}  # their hour does not end

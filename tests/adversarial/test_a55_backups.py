@@ -28,7 +28,7 @@ VOTERS = [f"voter-{7 * place % MIN_CASTS:03}" for place in range(MIN_CASTS)]
 KEY, *BALLOTS = (random.Random(seed).randbytes(200 if seed else 32) for seed in range(MIN_CASTS + 1))
 
 
-@pytest.mark.e2e
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("engine", ["sqlite", "postgresql"])
 def test_no_byte_holds_a_slot_key_or_a_link_after_the_count(tmp_path: Path, engine: str, request) -> None:
     server = request.getfixturevalue("servers").new("primary", archive=True) if engine != "sqlite" else None

@@ -24,16 +24,6 @@ ROOT = Path(__file__).parents[2]
 SOURCES = sorted((ROOT / "src" / "evote").rglob("*.py"))
 
 
-@pytest.mark.e2e  # `test.sh --full` calls lint-imports itself
-def test_package_imports_respect_layer_contracts() -> None:
-    script = "from importlinter.cli import lint_imports; raise SystemExit(lint_imports())"
-    run = subprocess.run(
-        [sys.executable, "-c", script], cwd=ROOT, capture_output=True, text=True, check=False
-    )
-    assert run.returncode == 0, run.stdout
-    assert "0 broken" in run.stdout
-
-
 @pytest.mark.smoke
 def test_verifier_imports_no_encryption_decryption_or_voting_module() -> None:
     script = "import sys, evote.verify; print(*sorted(sys.modules))"

@@ -214,7 +214,10 @@ def tied_plan(draft: Draft, *_: object) -> VotingPlan:
 @pytest.mark.usefixtures("without_typst", "shared_key")
 @pytest.mark.parametrize(
     "template",
-    [pytest.param(name, marks=() if name == "ranking" else pytest.mark.e2e) for name in QUESTION_TEMPLATES],
+    [
+        pytest.param(name, marks=() if name == "ranking" else pytest.mark.exhaustive)
+        for name in QUESTION_TEMPLATES
+    ],
 )
 def test_demo_settles_a_tie_in_every_template(monkeypatch, template) -> None:
     monkeypatch.setattr(demo, "plan_answers", tied_plan)

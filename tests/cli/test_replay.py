@@ -122,7 +122,7 @@ def test_election_simulation_seed_changes_individual_choices_but_not_counts() ->
         assert one.counts(contest) == other.counts(contest)
 
 
-@pytest.mark.e2e
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("start", range(60, 80))
 def test_scaled_down_2024_simulation_has_requested_voter_count_and_official_seats(start: int) -> None:
     for voters in (*range(start, 1_200, 20), *range(1_200 + start, VOTERS, 997)):

@@ -265,11 +265,8 @@ def test_server_commands_on_windows_are_refused_and_leave_election_unchanged(
     assert tree(tmp_path / "election") == before
 
 
-@pytest.mark.e2e
-@pytest.mark.parametrize(
-    "command",
-    [pytest.param(one, marks=pytest.mark.exhaustive if one == "selftest" else ()) for one in READING],
-)
+@pytest.mark.exhaustive
+@pytest.mark.parametrize("command", READING)
 def test_read_only_commands_print_expected_output_on_windows(
     windows: WindowsMachine, at, tmp_path: Path, command: str
 ) -> None:
@@ -391,7 +388,7 @@ def run_election(office: Path, tmp_path: Path, on_windows) -> None:
     assert list(tmp_path.glob("state/served/*-moreau.json"))
 
 
-@pytest.mark.e2e
+@pytest.mark.exhaustive
 def test_trustee_commands_work_on_windows_from_key_drill_to_key_share_destruction(
     windows: WindowsMachine, at, tmp_path: Path
 ) -> None:

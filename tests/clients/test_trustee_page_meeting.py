@@ -136,6 +136,7 @@ def test_share_that_the_server_does_not_store_is_downloaded_and_chosen_again(
     elsewhere.until(lambda: not hosted.play("bruno", "chloe") and hosted.stage == "ready")
 
 
+@pytest.mark.exhaustive
 def test_observer_takes_part_in_the_key_meeting_without_a_code(
     stack: ExitStack, hosted: HostedElection, serve: Callable, visitor: Visitor
 ) -> None:

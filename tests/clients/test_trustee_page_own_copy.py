@@ -98,6 +98,7 @@ def test_whole_election_runs_from_the_files_that_the_links_offer(
     assert {trustee.tab.run("return location.protocol") for trustee in committee} == {"file:"}
 
 
+@pytest.mark.exhaustive
 def test_instructions_are_styled_and_accessible_in_both_languages_on_a_phone(
     hosted: HostedElection, serve: Callable, visitor: Visitor, axe: Path
 ) -> None:

@@ -73,7 +73,7 @@ def hold(at: Laptop, *ballots: list[str]) -> bytes:
     return at.step().follow("Prepare the Cerfa forms").download("See the sheets")
 
 
-@pytest.mark.e2e
+@pytest.mark.exhaustive
 def test_personnel_export_leads_to_the_sheets_of_both_rounds(at: Laptop) -> None:
     at.begin("works-council", "CSE 2027").read(CANDIDATES.encode()).save({"b3-0-nobody": True})
     at.save(general_meeting.hours_from_now())

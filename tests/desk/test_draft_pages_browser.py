@@ -50,6 +50,7 @@ def test_preview_shuffles_the_names(browser: Browser, tmp_path: Path) -> None:
         expect(page.locator(".ranked strong")).to_have_text([f"Option {number}" for number in (2, 3, 4, 1)])
 
 
+@pytest.mark.exhaustive
 def test_copy_roll_and_revocation_are_accessible(browser: Browser, axe: Path, tmp_path: Path) -> None:  # noqa: F811
     with browser_site(browser, tmp_path) as site:
         page = site.organiser.page

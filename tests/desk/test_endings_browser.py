@@ -86,6 +86,7 @@ def wait_for_mail(address: str, words: str) -> None:
     wait_until(lambda: any(words in body for body in mails_to(address)))
 
 
+@pytest.mark.exhaustive
 def test_restored_vote_is_continued_from_the_overview(site: BrowserSite, axe: Path, tmp_path: Path) -> None:
     page = site.organiser.page
     site.prepare(real=True).general_meeting(with_trustees=False)

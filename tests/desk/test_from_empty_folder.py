@@ -163,7 +163,7 @@ def votes_in(record: Path) -> list[list[int]]:
     return [question["votes"][:2] for outcome in outcomes for question in outcome["questions"]]
 
 
-@pytest.mark.e2e
+@pytest.mark.exhaustive
 def test_general_meeting_with_server_held_key_takes_at_most_12_screens(
     stack: ExitStack, browser: Browser, tmp_path: Path
 ) -> None:

@@ -48,6 +48,7 @@ def test_overview_follows_works_council_to_minutes_and_keeps_what_is_being_typed
     caplog.clear()
 
 
+@pytest.mark.exhaustive
 def test_server_held_key_needs_no_trustees_and_is_sealed_while_the_page_waits(
     browser: Browser, tmp_path: Path
 ) -> None:

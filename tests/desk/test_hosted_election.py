@@ -380,7 +380,7 @@ def test_resealing_keeps_address_and_voter_ids_and_invites_again_only_for_new_ho
     assert "Voter: M5" in voter.text
 
 
-@pytest.mark.e2e
+@pytest.mark.exhaustive
 def test_trustees_who_made_the_key_earlier_are_asked_to_sign_seal_and_opening(
     site: Site, tmp_path: Path
 ) -> None:

@@ -253,6 +253,7 @@ def test_worked_example_elects_a2_a3_b1_c1_with_few_extra_screens(
     assert all(ours - theirs <= 2 for ours, theirs in zip(seen, of_trustees, strict=True))
 
 
+@pytest.mark.exhaustive
 def test_server_held_key_takes_three_screens_from_the_closing_to_the_minutes(
     browser: Browser, tmp_path: Path, axe: Path
 ) -> None:

@@ -220,7 +220,7 @@ def test_change_that_a_quorum_overtakes_becomes_a_correction(site: Site, tmp_pat
     assert len(desk.office.paper_status().acts) == 2
 
 
-@pytest.mark.e2e
+@pytest.mark.exhaustive
 def test_real_postal_figures_wait_as_a_draft_until_voting_ends(
     site: Site, monkeypatch: pytest.MonkeyPatch
 ) -> None:
@@ -272,7 +272,7 @@ def test_laptop_takes_one_screen_for_each_contest_and_two_more(at: Laptop) -> No
     assert at.office.verify().paper_ballots == 1
 
 
-@pytest.mark.e2e
+@pytest.mark.exhaustive
 def test_count_sheet_of_a_thousand_names_is_taken_in_one_form(site: Site, tmp_path: Path) -> None:
     desk = site.desk.begin("lists", "Conseil").save(TWO_LISTS).save(HOURS | PAPER)
     people = [{"name": f"Name {rank}", "age_rank": rank} for rank in range(1, 1001)]

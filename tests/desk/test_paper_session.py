@@ -12,7 +12,7 @@ from desk.test_paper_count import CORRECT, ENTER, PAPER
 from support.desk_client import Laptop
 
 
-@pytest.mark.e2e
+@pytest.mark.exhaustive
 def test_laptop_session_takes_a_correction_and_ends_with_a_qualified_verdict(at: Laptop, monkeypatch) -> None:
     hours = general_meeting.hours_from_now()
     day = str(date.fromisoformat(hours["closes_day"]) + timedelta(days=1))

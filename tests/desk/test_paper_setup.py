@@ -147,7 +147,7 @@ def test_changed_paper_hours_renew_the_invitations_and_reach_letters_and_reminde
                 assert missing_notices(text) == list(NOTICES[2:])
 
 
-@pytest.mark.e2e
+@pytest.mark.exhaustive
 def test_postal_deadline_follows_an_extension_that_trustees_sign(site: Site, tmp_path: Path) -> None:
     desk = prepare_meeting(site.desk, BUREAU | {"key_holder": "laptop"})
     desk.step("hours/").save(PAPER | {"paper_station": False, "paper_opens_day": ""})
@@ -164,7 +164,7 @@ def test_postal_deadline_follows_an_extension_that_trustees_sign(site: Site, tmp
     assert not any(words in pages for words in ("Polling station", "stays secret"))
 
 
-@pytest.mark.e2e
+@pytest.mark.exhaustive
 def test_copy_asks_for_new_paper_days_and_rehearsal_is_online_only(site: Site) -> None:
     desk = prepare_meeting(site.desk).step("hours/").save(PAPER)
     old = desk.office.draft.paper
@@ -189,7 +189,7 @@ def test_review_refuses_weights_beside_paper_until_the_roll_is_mended(site: Site
     assert desk.office.election.manifest.paper
 
 
-@pytest.mark.e2e
+@pytest.mark.exhaustive
 def test_paper_fields_show_only_on_yes_and_pages_are_accessible(
     browser: Browser, tmp_path: Path, axe: Path, caplog: pytest.LogCaptureFixture
 ) -> None:
@@ -238,7 +238,7 @@ def test_later_ballots_follow_paper_and_a_ranking_is_refused(site: Site) -> None
     assert "cannot be counted on paper" not in desk.save({"paper": ""}).step("review/").text
 
 
-@pytest.mark.e2e
+@pytest.mark.exhaustive
 def test_second_round_offers_the_same_channels_two_weeks_later(site: Site) -> None:
     desk = prepare_meeting(site.desk).step("hours/").save(PAPER).press(SUBMIT)
     for moment in (OPENS - HOUR, OPENS, CLOSES + HOUR):

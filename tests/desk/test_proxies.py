@@ -97,7 +97,7 @@ def test_giver_does_not_inherit_the_holders_grace_period(tmp_path: Path) -> None
         assert "You had signed in before" in in_time.visit(in_time.path).text
 
 
-@pytest.mark.e2e
+@pytest.mark.exhaustive
 def test_holder_casts_own_and_proxy_ballots_in_a_browser(browser: Browser, tmp_path: Path) -> None:
     with ExitStack() as stack:
         # The notice expires at the closing, by Django's clock, which is not moved: so that must lie ahead.

@@ -14,6 +14,7 @@ from support.hosted_browser import browser_site
 pytestmark = pytest.mark.e2e
 
 
+@pytest.mark.exhaustive
 def test_pages_of_both_kinds_are_accessible(browser: Browser, axe: Path, tmp_path: Path) -> None:  # noqa: F811
     with browser_site(browser, tmp_path) as site:
         page, press = site.organiser.page, site.organiser.press

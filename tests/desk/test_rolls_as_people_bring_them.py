@@ -98,7 +98,10 @@ def on_desk(at: Laptop, name: str, data: bytes, *answers: tuple[str, dict[str, o
 
 @pytest.mark.parametrize(
     "file",
-    [file if file in OF_THE_DEFAULT_TIER else pytest.param(file, marks=pytest.mark.e2e) for file in CASES],
+    [
+        file if file in OF_THE_DEFAULT_TIER else pytest.param(file, marks=pytest.mark.exhaustive)
+        for file in CASES
+    ],
 )
 def test_desk_and_command_get_the_right_electors(at: Laptop, file: str) -> None:
     case = CASES[file]

@@ -51,7 +51,7 @@ def test_second_round_keeps_kind_and_organisation_and_ranks_a_newcomer_by_date(s
         assert "Proxies" not in at.text
 
 
-@pytest.mark.e2e
+@pytest.mark.exhaustive
 def test_withheld_motion_is_asked_again_and_dates_go_with_the_second_seal(tmp_path: Path) -> None:
     with hosting(tmp_path) as site:
         hold_meeting(site, "withhold", BALLOT)

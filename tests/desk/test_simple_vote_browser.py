@@ -47,9 +47,8 @@ def size_of(page: Page) -> tuple[int, int]:
     return page.locator(CONTROLS).count(), len(words) - len(" ".join(unseen).split())
 
 
-@pytest.mark.parametrize(
-    "language", [pytest.param("en", marks=pytest.mark.exhaustive), "fr"]
-)  # French is longer
+@pytest.mark.exhaustive
+@pytest.mark.parametrize("language", ["en", "fr"])
 def test_three_screens_lead_to_a_submitted_meeting(
     browser: Browser, axe: Path, tmp_path: Path, language: str
 ) -> None:

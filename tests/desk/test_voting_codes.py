@@ -132,7 +132,7 @@ def test_election_with_lost_letter_and_proxy_is_checked_by_the_bureau(site: Site
     assert desk.office.voters() == sealed  # keys.csv still has the key of the lost letter
 
 
-@pytest.mark.e2e
+@pytest.mark.exhaustive
 def test_paper_ballots_need_no_code_and_do_not_disturb_the_check(site: Site) -> None:
     desk, issuer = site.desk, issuer_of(site.desk)
     desk.step("hours/").save(HOURS | PAPER).step("review/").press(SUBMIT)

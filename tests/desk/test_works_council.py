@@ -33,7 +33,7 @@ def test_wizard_shows_contest_titles_instead_of_ids(stage) -> None:
     assert "full-members" not in heard
 
 
-@pytest.mark.e2e
+@pytest.mark.exhaustive
 def test_second_round_inherits_voter_emails_and_candidate_lists(stage) -> None:
     with laptop(stage("council")) as at:
         assert "2 seats are vacant." in at.go(works_council.PAGE).text

@@ -156,7 +156,7 @@ def fields(size: int, every: int) -> Iterator[tuple[str, int, int, int]]:
     ("size", "every"),
     [
         (3, 150),
-        *(pytest.param(*one, marks=pytest.mark.e2e) for one in ((3, 40), (4, 80))),
+        *(pytest.param(*one, marks=pytest.mark.exhaustive) for one in ((3, 40), (4, 80))),
         *(pytest.param(size, 1, marks=pytest.mark.exhaustive) for size in range(3, 8)),
     ],
 )

@@ -82,6 +82,7 @@ def wait_for_site(url: str, server: subprocess.Popen[bytes], said: Path) -> None
         wait_until(answers, said.read_text)
 
 
+@pytest.mark.exhaustive
 def test_demonstration_takes_ballots_from_python_and_node(python, tmp_path, monkeypatch) -> None:
     monkeypatch.setenv("TMPDIR", str(tmp_path))
     port, said = reserved_port(), tmp_path / "said"

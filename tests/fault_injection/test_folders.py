@@ -87,7 +87,7 @@ def test_election_completes_despite_os_junk_files_and_fat_or_zip_copies(before) 
     assert MARK not in Path("bundle.tar").read_bytes()
 
 
-@pytest.mark.e2e
+@pytest.mark.exhaustive
 def test_verification_ignores_os_junk_files_but_reports_unknown_record_file(before) -> None:
     before("archive verify")
     shutil.unpack_archive("bundle.tar", **DATA_ONLY)

@@ -23,7 +23,7 @@ WHOLE_RUNS = ("records", "circle_messages")
 
 
 @pytest.mark.parametrize("name", TARGETS)
-@pytest.mark.parametrize("share", [0.15, pytest.param(1, marks=pytest.mark.e2e)])
+@pytest.mark.parametrize("share", [0.15, pytest.param(1, marks=pytest.mark.exhaustive)])
 def test_parsers_accept_seeds_and_do_not_crash_on_mutated_input(name: str, share: float) -> None:
     target, source = TARGETS[name], Random(name)
     seeds = list(target.seeds())

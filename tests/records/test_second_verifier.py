@@ -138,7 +138,11 @@ def second_seats(second: ModuleType, one: Outcome) -> tuple[bytes, str]:
 
 @pytest.mark.parametrize(
     "number",
-    [200, pytest.param(500, marks=pytest.mark.e2e), pytest.param(10_000, marks=pytest.mark.exhaustive)],
+    [
+        200,
+        pytest.param(500, marks=pytest.mark.exhaustive),
+        pytest.param(10_000, marks=pytest.mark.exhaustive),
+    ],
 )
 def test_both_verifiers_agree_on_random_seat_allocations_with_ties_and_lots(second, number) -> None:
     drawn = 0
@@ -159,7 +163,11 @@ def first_rule(manifest: object) -> str:
 
 @pytest.mark.parametrize(
     "number",
-    [150, pytest.param(400, marks=pytest.mark.e2e), pytest.param(10_000, marks=pytest.mark.exhaustive)],
+    [
+        150,
+        pytest.param(400, marks=pytest.mark.exhaustive),
+        pytest.param(10_000, marks=pytest.mark.exhaustive),
+    ],
 )
 def test_both_verifiers_agree_on_randomly_edited_manifests(number) -> None:
     """Which of several broken rules is named does not matter."""
@@ -265,9 +273,8 @@ def with_questions(tmp_path_factory) -> Election:
     return made
 
 
-@pytest.mark.parametrize(
-    "number", [pytest.param(3, marks=pytest.mark.e2e), pytest.param(2000, marks=pytest.mark.exhaustive)]
-)
+@pytest.mark.exhaustive
+@pytest.mark.parametrize("number", [3, 2000])
 @pytest.mark.parametrize("kind", ["world", "with_questions", "with_paper"])
 def test_both_verifiers_agree_on_records_with_one_field_changed(
     second, request, kind, tmp_path, number

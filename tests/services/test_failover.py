@@ -32,7 +32,7 @@ KILLED_AFTER = VOTERS // 4
 BEFORE_THE_KILL = VOTERS // 2  # are sent; the others afterwards, however late the kill comes
 
 
-@pytest.mark.resilience
+@pytest.mark.exhaustive
 def test_failover_after_primary_kill_loses_no_acknowledged_ballot(tmp_path, servers) -> None:
     primary = servers.new("primary")
     databases = [make_url(url) for url in primary.fresh_urls()]

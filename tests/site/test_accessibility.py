@@ -234,6 +234,7 @@ def test_csp_allows_own_inline_style_and_blocks_injected_style(served: LocalSite
     assert "unsafe" not in httpx.get(served.url).headers["Content-Security-Policy"]
 
 
+@pytest.mark.exhaustive
 def test_small_targets_are_reported_but_not_one_scrolled_under_a_bar(browser: Browser, axe: Path) -> None:
     small = '<button style="display: block; width: 10px; height: 10px; padding: 0">x</button>'
     with browser.new_page(viewport={"width": 400, "height": 400}) as page:

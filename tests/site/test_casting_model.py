@@ -229,11 +229,8 @@ def play(sites: Sites, steps: list[Step], minutes_left: int = 50) -> Casting:
     return machine
 
 
-@pytest.mark.e2e
-@pytest.mark.parametrize(
-    ("runs", "number"),
-    [(3, 1), (40, 2), pytest.param(1000, 3, marks=pytest.mark.exhaustive)],
-)
+@pytest.mark.exhaustive
+@pytest.mark.parametrize(("runs", "number"), [(3, 1), (40, 2), (1000, 3)])
 def test_page_status_matches_ballot_box_in_random_casting_scenarios(
     start: Callable[..., Sites], runs: int, number: int
 ) -> None:

@@ -256,6 +256,7 @@ def test_doctors_with_one_ordre_number_or_none_recover_and_sign_in_both_ways(
         assert doctor.ballots() == expected_ballots(row)
 
 
+@pytest.mark.exhaustive
 def test_every_status_of_the_annex_gets_its_ballots_or_no_way_in(
     hospital: LocalSite, provider: ProSanteConnect, browser: Browser
 ) -> None:

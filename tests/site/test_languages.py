@@ -158,7 +158,7 @@ def untranslated(site: LocalSite, said: dict[str, str]) -> dict[str, set[str]]:
     return {place: left for place, text in said.items() if (left := latin_words(text) - known)}
 
 
-@pytest.mark.e2e
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("stage", ["published", "letters", "questions", "preferences", "verdicts-counted"])
 def test_made_up_catalogue_alone_translates_every_page_and_message(
     start_site, dropped_in, stage: str

@@ -53,7 +53,8 @@ def faults_of(page: Page, axe: Path | None, name: str, widths: Sequence[int] = (
     return faults
 
 
-@pytest.mark.parametrize("every", [9, pytest.param(1, marks=pytest.mark.exhaustive)])
+@pytest.mark.exhaustive
+@pytest.mark.parametrize("every", [9, 1])
 def test_voter_votes_in_german(browser: Browser, axe: Path, serve_site, every: int) -> None:
     """Every page must fit; axe-core examines every n-th."""
     site = serve_site(VOTER_LANGUAGES="de,es,it,nl,pt")
@@ -100,6 +101,7 @@ def test_checker_speaks_the_offered_languages(browser: Browser, axe: Path, site,
         expect(page.locator("h1")).to_have_text("Test uw stembiljet")
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("ending", ["cancel", "abandon"])
 def test_link_and_ending_in_german(
     browser: Browser, axe: Path, tmp_path: Path, caplog: pytest.LogCaptureFixture, ending: str

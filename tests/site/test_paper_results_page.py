@@ -60,7 +60,7 @@ def test_provisional_result_is_hidden_while_a_correction_awaits_its_count(paper_
     assert not shows_provisional_result(folder)
 
 
-@pytest.mark.e2e
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("width", [390, 1440])
 def test_page_passes_accessibility_checks(serve_site, browser, axe, width) -> None:
     site = serve_site("counted")

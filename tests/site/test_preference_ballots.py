@@ -151,7 +151,7 @@ def test_keyboard_alone_casts_what_is_counted(serve_site: Start, browser: Browse
     assert counted(site) == [(0, ["01101", "00001", "00001", "11101", "00000"]), (0, ["010", "001", "100"])]
 
 
-@pytest.mark.e2e
+@pytest.mark.exhaustive
 @on_both_hosts
 def test_touch_with_voting_code_audit_language_change_and_proxy(serve_site: Start, browser: Browser) -> None:
     site = serve_site("preferences-letters")
@@ -208,7 +208,7 @@ def test_touch_with_voting_code_audit_language_change_and_proxy(serve_site: Star
     assert counted(site) == [(1, ["01101", "00001", "01001", "11101", "00000"]), (1, ["001", "010", "001"])]
 
 
-@pytest.mark.e2e
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("device", DEVICES)
 @on_both_hosts_if_exhaustive
 def test_dragging_reorders_ties_and_unranks(serve_site: Start, browser: Browser, device: str) -> None:
@@ -286,16 +286,13 @@ def long_ballots(person: Person) -> Iterator[str]:
     yield "candidates"
 
 
-@pytest.mark.e2e
+@pytest.mark.exhaustive
 @pytest.mark.parametrize(
     ("serve_site", "view"),
     [
         ("site", ALWAYS),
-        pytest.param("embedded", ALWAYS, marks=pytest.mark.exhaustive),
-        *(
-            pytest.param("site", one, marks=pytest.mark.exhaustive)
-            for one in (("fr", "phone", "1"), ("en", "large", "1"))
-        ),
+        ("embedded", ALWAYS),
+        *(("site", one) for one in (("fr", "phone", "1"), ("en", "large", "1"))),
     ],
     ids=lambda one: one if isinstance(one, str) else "-".join(one),
     indirect=["serve_site"],

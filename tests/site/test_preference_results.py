@@ -80,7 +80,7 @@ def test_page_has_no_order_without_valid_votes(people) -> None:
     assert ("seat" in text) == people
 
 
-@pytest.mark.e2e
+@pytest.mark.exhaustive
 @pytest.mark.parametrize(("width", "language"), [(390, "fr"), (1440, "en")])
 def test_page_and_minutes_pass_accessibility_checks(serve_site, browser, axe, width, language) -> None:
     site, readings = serve_site("counted"), (preferences(), largest_preferences())

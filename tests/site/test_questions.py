@@ -293,7 +293,7 @@ def test_ballot_page_shows_inputs_and_instruction_for_each_question_kind(
     assert MARKUP in anna.visit(f"/scrutins/{site.place}/delegues/").text
 
 
-@pytest.mark.e2e
+@pytest.mark.exhaustive
 def test_question_results_name_winners_and_withhold_small_counts(
     start_site: Callable[..., LocalSite],
 ) -> None:

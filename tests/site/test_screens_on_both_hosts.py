@@ -113,6 +113,7 @@ def test_voter_votes_in_the_language_of_the_browser(
     expect(lina.page.locator("html")).to_have_attribute("lang", language)
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("serve_site", ["embedded"], indirect=True)
 def test_own_screens_of_elections_are_accessible_with_a_long_title(
     serve_site: Callable[..., EmbeddedSite], browser: Browser, axe: Path, caplog: pytest.LogCaptureFixture

@@ -34,7 +34,7 @@ def cases(kind: str) -> list[Any]:
             name,
             case,
             id=f"{name}: {case.get('from', '')} {case.get('name', case.get('change'))}",
-            marks=[pytest.mark.e2e]
+            marks=[pytest.mark.exhaustive]
             * (len(case.get("given", {}).get("participants", ())) > 5),  # seconds each
         )
         for name, file in FILES.items()

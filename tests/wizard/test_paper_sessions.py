@@ -261,7 +261,7 @@ def test_station_prints_signs_both_acts_in_one_turn_and_takes_a_correction(paper
     assert_corrected_and_ended(hosted)
 
 
-@pytest.mark.e2e
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("session", ["alice", "station", "office"])
 def test_checking_period_overlaps_the_paper_vote(session: str, tmp_path) -> None:
     hosted = HostedElection.create(tmp_path / "server", paper_draft(checking_minutes=15), voters=40)

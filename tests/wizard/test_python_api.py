@@ -63,7 +63,7 @@ def test_python_tutorial_runs_and_imports_only_documented_names(
         assert all(f"### {name}\n" in reference for name in names.split(", "))
 
 
-@pytest.mark.e2e
+@pytest.mark.exhaustive
 def test_python_tutorial_passes_type_checkers_and_runs_as_script(tutorial, tmp_path) -> None:
     assert subprocess.check_output([sys.executable, tutorial], cwd=tmp_path, text=True) == SAID
     subprocess.run([sys.executable, "-m", "mypy", "--strict", tutorial], cwd=ROOT, check=True)

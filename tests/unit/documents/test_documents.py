@@ -142,7 +142,10 @@ def verify_margins(pdf: bytes) -> None:
 
 @pytest.mark.parametrize(
     "name",
-    [*HOSTILE[:2], *(pytest.param(name, marks=pytest.mark.e2e) for name in HOSTILE[2:])],  # many more pages
+    [
+        *HOSTILE[:2],
+        *(pytest.param(name, marks=pytest.mark.exhaustive) for name in HOSTILE[2:]),
+    ],  # many more pages
     ids=["markup", "html", "endless", "long", "scripts"],
 )
 def test_hostile_names_render_as_plain_text_in_minutes(reading, name) -> None:

@@ -62,6 +62,7 @@ def test_real_election_waits_for_the_end_of_paper_voting_and_for_each_quorum(tmp
     assert_verified(hosted.run_until("ended"), 3)
 
 
+@pytest.mark.exhaustive
 def test_figures_are_signed_while_a_witness_is_down_and_decryption_waits_for_it(tmp_path):
     (port,) = reserved_ports(1)
     witnesses = name_witnesses(tmp_path, [f"http://127.0.0.1:{port}"])
@@ -98,6 +99,7 @@ def test_paper_alone_decides_if_nobody_voted_online(tmp_path):
     assert sum(len(one.elected) for one in outcome.lists) == 4
 
 
+@pytest.mark.exhaustive
 def test_correction_replaces_one_tie_by_another_and_then_takes_it_off_a_usb_drive(tmp_path):
     hosted = HostedElection.create(tmp_path, lists_draft("ABC")).run_until("paper", votes=["a"])
     hosted.exchange.enter_paper(sheet(0, 1, 0))
@@ -177,6 +179,7 @@ def test_trustee_who_has_decrypted_is_warned_of_another_first_count(tmp_path):
     assert "already decrypted" in summary()
 
 
+@pytest.mark.exhaustive
 def test_correction_reaches_the_substitutes_beside_a_contest_without_candidates(tmp_path):
     full = paper_draft().contests[0]
     empty = full.replace(id="empty", title="Managers", questions=[full.questions[0].replace(options=[])])

@@ -22,7 +22,7 @@ from evote.seats import (
     schulze_order,
 )
 
-ELECTIONS = pytest.mark.parametrize("elections", [500, pytest.param(10_000, marks=pytest.mark.e2e)])
+ELECTIONS = pytest.mark.parametrize("elections", [500, pytest.param(10_000, marks=pytest.mark.exhaustive)])
 
 
 @pytest.mark.parametrize(

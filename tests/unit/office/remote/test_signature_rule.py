@@ -55,7 +55,7 @@ def test_real_election_needs_signatures_without_a_server_too(name: str) -> None:
     assert ActsFolder(StoragePath(MemoryStorage())).needs_signatures(name, "REAL", requested=False)
 
 
-@pytest.mark.parametrize("mode", ["TEST", pytest.param("REAL", marks=pytest.mark.e2e)])
+@pytest.mark.parametrize("mode", ["TEST", pytest.param("REAL", marks=pytest.mark.exhaustive)])
 def test_amend_command_applies_hosted_amendment_only_with_quorum(
     mode, hosted_at, tmp_path, monkeypatch
 ) -> None:
