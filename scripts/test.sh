@@ -110,7 +110,8 @@ if [ -n "$coverage" ]; then
 fi
 times >>"$VENV/times.log" # its second line gives the children's user and system time, as 1m2.5s
 awk -F '[ms ]+' 'NR % 2 == 0 { used = 60 * ($1 + $3) + $2 + $4 - used } END { printf "This run used %d core-seconds.\n", used }' "$VENV/times.log"
+[ $status = 0 ] || echo "FAILED: see above."
 if [ -n "$quick" ]; then
-    echo "Not run: types, imports, and most tests of the office, commands and site (./scripts/test.sh --full); browsers, failures and Coq (.ci/run)."
+    echo "Not run: types, imports, and most tests of the office, commands and site (./scripts/test.sh --full); browsers, crash recovery and Coq (.ci/run)."
 fi
 exit $status

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Verifiable elections.
 
-The ten packages that do no I/O are the core:
+Of these packages, the ten that do no I/O are the core:
 
     Start here     keys, ballot, tally, verify
     No I/O         the first three, and protocol, seats, record, manifest, proofs, crypto, encoding

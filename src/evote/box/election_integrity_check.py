@@ -27,7 +27,7 @@ from evote.box.service_keys import KEY_FILES
 from evote.box.shared_box_resources import BoxContext
 from evote.box.store_consistency import BallotScan, count_during_casts, logged_ballots
 from evote.errors import REFUSALS, CouldNotCheck, StateError, StorageError
-from evote.manifest.later_version import LaterFormat
+from evote.manifest.model import LaterFormat
 from evote.manifest.roll_commitment import total_weight
 from evote.notices import notice
 from evote.phrases import Phrase, utc

@@ -8,18 +8,18 @@ Spec: MAN-1
 
 from __future__ import annotations
 
+import re
 from collections.abc import Mapping, Sequence
 from datetime import datetime
-from typing import TYPE_CHECKING, Annotated, Any, ClassVar, Literal, Self, TypedDict, Unpack, get_args
+from typing import TYPE_CHECKING, Annotated, Any, ClassVar, Final, Literal, Self, TypedDict, Unpack, get_args
 
 from evote.crypto.cosignatures import WitnessKey
 from evote.encoding import Count, Digest, Document, Field, Identifier, Part, Remark, Text, Time
 from evote.encoding.canonical_document_base import discriminated_by, tagged
-from evote.errors import EncodingError, ParameterError
+from evote.errors import CouldNotCheck, EncodingError, ParameterError
 from evote.manifest.ballot_encoding_plan import BallotPlan, plan_ballot
 from evote.manifest.ballot_options import Option, Positive, Profession
 from evote.manifest.contests import AnyContest, Contest, QuestionContest
-from evote.manifest.later_version import refuse_later_version
 from evote.manifest.lot_drawing_model import Drawing, Origin
 from evote.manifest.questions import Question
 from evote.manifest.regime import RegimeId, regime_of
@@ -444,6 +444,31 @@ class Draft(Election):
         }
 
 
+# The bytes are searched and not parsed, since JSON of an unknown shape can take fifty times its size in memory.
+# No text can match: its quotation marks are escaped.
+_VERSION: Final = re.compile(rb'"type": ?"evote/manifest",\s*"version": ?([1-9][0-9]{0,14})\s*[,}]')
+
+
+class LaterFormat(CouldNotCheck):
+    """The manifest claims a later version. Whoever knows its digest can still tell that it was replaced.
+
+    Spec: ANS-1
+    """
+
+
+def _refuse_later_version(data: bytes, newest: int) -> None:
+    """Raise `LaterFormat` if these untrusted bytes claim to be a manifest of a version above `newest`."""
+    found = _VERSION.search(data)
+    if found and int(found[1]) > newest:
+        raise LaterFormat(
+            "The manifest has format version {version}, and this release reads versions up to {newest}: upgrade evote.",
+            version=int(found[1]),
+            newest=newest,
+            check="ANS-1",
+            subject="manifest.json",
+        ) from None
+
+
 class Manifest(Election):
     """An election's sealed definition: its draft, plus commitments to the voter roll and the software's digest."""
 
@@ -461,7 +486,7 @@ class Manifest(Election):
         try:
             return super()._from_canonical(data)
         except EncodingError:
-            refuse_later_version(data, max(get_args(cls.model_fields["version"].annotation)))
+            _refuse_later_version(data, max(get_args(cls.model_fields["version"].annotation)))
             raise
 
     def fits_version(self) -> bool:

@@ -16,7 +16,7 @@ from evote.board.log_reader import LogReader
 from evote.board.record_folder import RecordFolder, UnverifiedRecord
 from evote.errors import CouldNotCheck, EvoteError, ParameterError, TooEarly, VerificationError, reason_of
 from evote.manifest import verify_manifest
-from evote.manifest.later_version import LaterFormat
+from evote.manifest.model import LaterFormat
 from evote.notices import collect_notices
 from evote.protocol.drill_verification import verify_drill
 from evote.protocol.encrypted_unit_totals import empty_tallies, verify_ballots_fit_roll
