@@ -221,7 +221,7 @@ EXPECTED = {
 
 @pytest.mark.parametrize(
     "number",
-    [20, pytest.param(100, marks=pytest.mark.exhaustive), pytest.param(5000, marks=pytest.mark.exhaustive)],
+    [20, pytest.param(5000, marks=pytest.mark.exhaustive)],
 )
 def test_both_verifiers_match_independent_count_on_random_works_councils(number: int) -> None:
     """Each situation occurs in at least 1 % of the councils; `-s` prints how often."""

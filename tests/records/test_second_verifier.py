@@ -140,7 +140,6 @@ def second_seats(second: ModuleType, one: Outcome) -> tuple[bytes, str]:
     "number",
     [
         200,
-        pytest.param(500, marks=pytest.mark.exhaustive),
         pytest.param(10_000, marks=pytest.mark.exhaustive),
     ],
 )
@@ -165,7 +164,6 @@ def first_rule(manifest: object) -> str:
     "number",
     [
         150,
-        pytest.param(400, marks=pytest.mark.exhaustive),
         pytest.param(10_000, marks=pytest.mark.exhaustive),
     ],
 )

@@ -253,6 +253,7 @@ class SignedElection:
         ]
         assert (outcome.ended, office.agenda().step) == (True, "verify")
         assert office.stage() is ElectionStage.ENDED
+        assert office.key_notice() is None
         verify_record(read_files(office.record))
 
     def finish(self) -> None:
