@@ -11,8 +11,7 @@ import os
 from collections.abc import Callable, Iterator
 from typing import Final, NamedTuple
 
-from evote.errors import StorageError, storage_error
-from evote.phrases import printable
+from evote.storage.files import unreadable
 from evote.storage.folder import FolderStorage
 
 _BLOCK_BYTES: Final = 1 << 16
@@ -34,7 +33,7 @@ class InstalledFile(NamedTuple):
                 while block := file.read(_BLOCK_BYTES):
                     digest.update(block)
         except OSError as error:
-            raise _read_error(self.path, error) from None
+            raise unreadable(self.path, error) from None
         return digest.digest()
 
 
@@ -44,26 +43,22 @@ def list_installed(folder: str, prefix: str, is_wanted: Callable[[str], bool]) -
     Files and subfolders whose name is not wanted are skipped.
     """
     try:
-        with os.scandir(folder) as entries:
-            wanted = [entry for entry in entries if is_wanted(prefix + entry.name)]
+        entries = [(name, kind) for name, kind in _DISK.list(folder) if is_wanted(prefix + name)]
     except (FileNotFoundError, NotADirectoryError):
         return
     except OSError as error:
-        raise _read_error(folder, error) from None
-    for entry in wanted:
-        if entry.is_dir(follow_symlinks=False):
-            yield from list_installed(entry.path, f"{prefix}{entry.name}/", is_wanted)
+        raise unreadable(folder, error) from None
+    for name, kind in entries:
+        path = folder + os.sep + name
+        if kind == "folder":
+            yield from list_installed(path, f"{prefix}{name}/", is_wanted)
         else:
-            yield InstalledFile(prefix + entry.name, entry.path, _stamp(entry.path))
+            yield InstalledFile(prefix + name, path, _stamp(path))
 
 
 def _stamp(path: str) -> tuple[int, int, int, int]:
     try:
-        status = os.stat(path)  # noqa: PTH116 - on Windows, a listing's own `stat` lacks the inode
+        status = os.stat(path)  # noqa: PTH116 - see the module's docstring
     except OSError as error:
-        raise _read_error(path, error) from None
+        raise unreadable(path, error) from None
     return status.st_ino, status.st_size, status.st_mtime_ns, status.st_ctime_ns
-
-
-def _read_error(path: str, error: OSError) -> StorageError:
-    return storage_error(error, "{path}: cannot be read ({reason}).", path=printable(path), subject=path)
