@@ -265,19 +265,20 @@ evote/manifest:2  roll:2*0-1000 roll
 evote/manifest:3  3-3 version
 evote/manifest:4  4-4 version
 evote/manifest:5  5-5 version
+evote/manifest:6  6-6 version
 timetable  time opens closes grace_ends
 channels  =station|post*1-2 channels; time opens ends
 publication  time*0-1000 times; =bureau|public audience; 0-86400 delay
 contest  id id; text title body college; =list ballot; list*1-255 lists; evote/drawing*0-1 drawing; 1-1000
     seats; =highest-average|largest-remainder method; tie*1-4 tie_rule; =vacant|second incomplete;
-    section*1-1000 sections; bool accept_small; id substitutes_of
+    section*1-1000 sections; bool accept_small; id substitutes_of; 1-10 substitutes_per_seat
 contest:questions  id id; text title body college; =questions ballot; question*1-50 questions; section*1-1000
     sections; bool accept_small; id substitutes_of; ratio quorum; =people quorum_of
 question  id id; text title; option*0-255 options; evote/drawing*0-1 drawing; 0-255 least; 1-255 most; bool
     blank strike; decision result; text*1-100 details; profession attachment
 decision:seats  =seats rule; 1-1000 seats; =highest-average|largest-remainder method; tie*1-4 tie_rule;
     =vacant|second incomplete; ratio quorum; =behind|by-votes? struck; reserve*1-20 reserved;
-    =oldest-candidate|most-votes reserved_to
+    =oldest-candidate|most-votes reserved_to; 1-10 substitutes_per_seat
 reserve  text category; 1-1000 seats
 decision:most-votes  =most-votes rule; 1-1000 seats; ratio majority; =valid|voters|registered of;
     =oldest-candidate|lot|run-off*1-1 tie_rule; id none_of_the_above
@@ -372,7 +373,7 @@ evote/seats:2  - blank votes_cast seats vacant method lists steps unions lots dr
 decided  id question; count blank votes_cast vacant; count*0-255 votes; struck*0-255 struck; bool quorum;
     filled*0-255 lists; step*0-1000 steps; votes*0-5100 unions; id*0-255 winners tied lots; id*0-1 median;
     digest*0-1 drawing; row*2-255 table; tier*1-255 order
-filled  id list; count votes by_quotient won seats; text*0-1000 elected
+filled  id list; count votes by_quotient won seats; text*0-1000 elected substitutes
 step  count seat; claim*1-255 claims; id winner; text decided_by; id*0-255 tied
 claim  id list; count numerator denominator
 votes  text union; count numerator denominator
@@ -421,6 +422,7 @@ OPTIONAL = {
 OPTIONAL_4 = {"reserved_to", "quorum_of", "none_of_the_above"}  # only from version 4
 OPTIONAL_4 |= {"checking_minutes", "early_closing", "sign_in", "ballot_audit", "paper"}
 OPTIONAL_5 = {"regime", "round", "shuffled_names"}  # only from version 5
+OPTIONAL_6 = {"substitutes_per_seat"}  # only from version 6
 LIMITS = {
     "manifest": 2**22,
     "drill": 2**26,
@@ -459,7 +461,8 @@ def optional(kind: str) -> set[str]:
     """ENC-5, RNK-9: the fields that an object of this kind may lack."""
     own = {"decided": {"table", "order"}, "evote/minutes:4": {"quotient", "shares"}}
     own["contest:questions"] = {"substitutes_of", "quorum", "quorum_of"}
-    return own.get(kind, OPTIONAL | OPTIONAL_4 | OPTIONAL_5)
+    own["filled"] = {"substitutes"}
+    return own.get(kind, OPTIONAL | OPTIONAL_4 | OPTIONAL_5 | OPTIONAL_6)
 
 
 def typed(kind: str, value: Any, bits: int, at: str) -> Any:
@@ -962,7 +965,7 @@ def reserve(rule: Object, lists: list[Object], means: list[Fraction], elected: l
 
 
 def seats(q: Object, found: Object, version: int, full: set[str]) -> list[str]:
-    """SEA-8, SEA-13 to SEA-15, SEA-19: add lists, steps and unions to what was found; who drew lots.
+    """SEA-8, SEA-13 to SEA-15, SEA-19, SEA-27: add lists, steps and unions to what was found; who drew lots.
 
     `full` has the names of the full members, if these are the seats of their substitutes."""
     rule, lists, means = q.result, [], []
@@ -991,6 +994,10 @@ def seats(q: Object, found: Object, version: int, full: set[str]) -> list[str]:
         )
         for i, item in enumerate(lists)
     ]
+    if "substitutes_per_seat" in rule:
+        for item, filled in zip(q.options, found.lists):
+            others = [x.name for x in item.candidates[filled.seats :]]
+            filled.substitutes = others[: rule.substitutes_per_seat * filled.seats]
     found.unions = [
         {"union": name, "numerator": x.numerator, "denominator": x.denominator}
         for name, x in union_votes(q, found.votes, version).items()
@@ -1321,6 +1328,7 @@ class Verifier:
             check(m.version >= 3 or not later, "ENC-5 manifest.json (needs version 3)")
             later = OPTIONAL_4 & item.keys() or item.get("tie_rule") == ["run-off"]
             check(m.version >= 4 or not later, "ENC-5 manifest.json (needs version 4)")
+            check(m.version >= 6 or not OPTIONAL_6 & item.keys(), "ENC-5 manifest.json (needs version 6)")
         check(m.version >= 5 or not OPTIONAL_5 & m.keys(), "ENC-5 manifest.json (needs version 5)")
         check((m.eligibility == "letters") == ("issuer" in m), "ELG-4 eligibility")
         if "issuer" in m:
@@ -1411,6 +1419,7 @@ class Verifier:
                 Counter(p.name for x in one.questions[0].options for p in x.candidates) for one in (c, full)
             )
             check(all(here[name] == there[name] == 1 for name in here & there), f"MAN-17 {c.id}")
+            check(all("substitutes_per_seat" not in x.questions[0].result for x in (c, full)), f"MAN-24 {c.id}")
 
     def question_rules(self, c: Object, q: Object, room: int) -> None:
         """QST-1 to QST-5, QST-7, QST-9 to QST-12 and RNK-1, which a contest of lists keeps by itself."""
@@ -1440,6 +1449,7 @@ class Verifier:
             f"QST-11 {q.name}",
         )
         check(reserved or "reserved_to" not in rule, f"QST-11 {q.name}")
+        check(not q.strike or "substitutes_per_seat" not in rule, f"MAN-24 {q.name}")
         nobody, texts = rule.get("none_of_the_above"), {x.id for x in q.options if not x.candidates}
         check(not nobody or nobody in texts and size > 1, f"QST-12 {q.name}")
         check(q.least or not q.blank, f"QST-2 {q.name}")

@@ -70,6 +70,7 @@ const SEATS = {
   incomplete: oneOf("vacant", "second"),
 }; // prettier-ignore
 const THRESHOLD = object({ numerator: integer(0, 1000), denominator: integer(1, 1000) });
+const SUBSTITUTES = { substitutes_per_seat: integer(1, 10) };
 
 /** @param {number} version Of the manifest. */
 function question(version) {
@@ -87,7 +88,7 @@ function question(version) {
     id: identifier, title: words, options: list(object({ ...OPTION, candidates }), third ? 0 : 1, 255), drawing: DRAWN,
     least: integer(0, 255), most: integer(1, 255), blank: flag, strike: flag,
     result: either(
-      object({ rule: oneOf("seats"), ...SEATS, quorum: THRESHOLD, struck: oneOf("behind", "by-votes", "") }, third ? { reserved, ...(fourth && { reserved_to: oneOf("oldest-candidate", "most-votes") }) } : {}),
+      object({ rule: oneOf("seats"), ...SEATS, quorum: THRESHOLD, struck: oneOf("behind", "by-votes", "") }, third ? { reserved, ...(fourth && { reserved_to: oneOf("oldest-candidate", "most-votes") }), ...(version >= 6 && SUBSTITUTES) } : {}),
       object({ rule: oneOf("most-votes"), seats: SEATS.seats, ...majority, ...tie }, none),
       object({ rule: oneOf("answer"), ...majority, quorum: THRESHOLD }, third ? { abstentions: list(identifier, 1, 254), ...(fourth && { quorum_of: oneOf("people") }) } : {}),
       object({ rule: oneOf("counts"), grades: flag }),
@@ -107,7 +108,8 @@ function contests(version) {
   const paired = version >= 3 ? { substitutes_of: identifier } : undefined;
   const ofQuestions = { ...CONTEST, ballot: oneOf("questions"), questions: list(question(version), 1, 50) };
   const optional = version >= 5 ? { ...paired, quorum: THRESHOLD, quorum_of: oneOf("people") } : paired;
-  return list(either(object(OF_LISTS, paired), object(ofQuestions, optional)), 1, 1000);
+  const ofLists = object(OF_LISTS, version >= 6 ? { ...paired, ...SUBSTITUTES } : paired);
+  return list(either(ofLists, object(ofQuestions, optional)), 1, 1000);
 }
 
 const GROUP = object({
@@ -141,7 +143,7 @@ const UNIT = object({
  * How a question is decided. Under `ranking` and `judgment`, voters rank or grade the options instead of marking them.
  *
  * @typedef {{ rule: "seats", seats: number, method: string, tie_rule: string[], incomplete: "vacant" | "second",
- *     quorum: Threshold, struck: "behind" | "by-votes" | "",
+ *     quorum: Threshold, struck: "behind" | "by-votes" | "", substitutes_per_seat?: number,
  *     reserved?: { category: string, seats: number }[], reserved_to?: "oldest-candidate" | "most-votes" }
  *   | { rule: "most-votes", seats: number, majority: Threshold, of: Base, none_of_the_above?: string }
  *   | { rule: "answer", majority: Threshold, of: Base, quorum: Threshold, abstentions?: string[], quorum_of?: "people" }
@@ -179,6 +181,7 @@ const UNIT = object({
  * @property {string} method In a contest of lists only.
  * @property {string[]} tie_rule In a contest of lists only.
  * @property {"vacant" | "second"} incomplete In a contest of lists only.
+ * @property {number} [substitutes_per_seat] In a contest of lists only: how many of a list's next names are substitutes, for each seat.
  * @property {Question[]} [questions] In a contest of questions only.
  * @property {{ id: string, name: string }[]} sections
  * @property {string} [substitutes_of] In a contest of substitutes, the id of the full members' contest.
@@ -192,7 +195,7 @@ const UNIT = object({
 
 /**
  * @typedef {object} Manifest
- * @property {1 | 2 | 3 | 4 | 5} version
+ * @property {1 | 2 | 3 | 4 | 5 | 6} version
  * @property {"own-rules" | "fr-works-council" | "fr-civil-service"} [regime] The rules under which the election is held.
  * @property {number} [round] From 1.
  * @property {number} [checking_minutes] How long electors may check the closed box before it is decrypted.
@@ -247,6 +250,7 @@ const VOTING_OPTIONS = {
 };
 const SHUFFLING = { shuffled_names: (/** @type {unknown} */ value) => value === true };
 const DECLARED = { regime: oneOf("own-rules", "fr-works-council", "fr-civil-service"), round: integer(1, 100) };
+const OPTIONAL_FROM_5 = { ...OPTIONAL, ...VOTING_OPTIONS, ...DECLARED, ...SHUFFLING };
 
 /** @type {Kind<Manifest>} */
 export const MANIFEST = new Kind(
@@ -258,8 +262,9 @@ export const MANIFEST = new Kind(
     3: { ...ELECTION, contests: contests(3), roll: WEIGHED_ROLL, eligibility: oneOf("register", "letters") },
     4: { ...ELECTION, contests: contests(4), roll: WEIGHED_ROLL, eligibility: oneOf("register", "letters") },
     5: { ...ELECTION, contests: contests(5), roll: WEIGHED_ROLL, eligibility: oneOf("register", "letters") },
+    6: { ...ELECTION, contests: contests(6), roll: WEIGHED_ROLL, eligibility: oneOf("register", "letters") },
   },
-  { 3: OPTIONAL, 4: { ...OPTIONAL, ...VOTING_OPTIONS }, 5: { ...OPTIONAL, ...VOTING_OPTIONS, ...DECLARED, ...SHUFFLING } },
+  { 3: OPTIONAL, 4: { ...OPTIONAL, ...VOTING_OPTIONS }, 5: OPTIONAL_FROM_5, 6: OPTIONAL_FROM_5 },
 );
 
 /** @typedef {{ index: number, id: string, name: string, role: string, key: string }} Trustee */

@@ -25,7 +25,17 @@ from evote.encoding import Field, Identifier, Part, Text
 from evote.errors import ParameterError
 from evote.manifest.ballot_options import CandidateList, Option
 from evote.manifest.lot_drawing_model import Drawing, DrawingSubject
-from evote.manifest.questions import Method, Question, Seats, SeatsRule, Threshold, TieRule, id_of, option_ids
+from evote.manifest.questions import (
+    Method,
+    Question,
+    Seats,
+    SeatsRule,
+    SubstitutesPerSeat,
+    Threshold,
+    TieRule,
+    id_of,
+    option_ids,
+)
 from evote.params import MAX_OPTIONS
 
 LONGEST_NAME: Final = 95
@@ -81,6 +91,7 @@ class _ContestFields(_SharedFields, total=False):
     method: Method
     tie_rule: Sequence[TieRule]
     incomplete: Literal["vacant", "second"]
+    substitutes_per_seat: int | None
 
 
 class Contest(Part):
@@ -89,9 +100,10 @@ class Contest(Part):
     Lists are in the order of `drawing`.
 
     `substitutes_of` says that it elects substitutes, and names the contest of the same college's full members.
+    With `substitutes_per_seat` there is no such second contest: the next names of each list are its substitutes.
     """
 
-    optional: ClassVar[frozenset[str]] = frozenset({"substitutes_of"})
+    optional: ClassVar[frozenset[str]] = frozenset({"substitutes_of", "substitutes_per_seat"})
 
     id: Identifier
     title: Text
@@ -107,6 +119,7 @@ class Contest(Part):
     sections: Annotated[tuple[Section, ...], Field(min_length=1, max_length=1000)]
     accept_small: bool
     substitutes_of: Identifier | None = None
+    substitutes_per_seat: SubstitutesPerSeat | None = None
 
     if TYPE_CHECKING:
 
@@ -167,6 +180,8 @@ class Contest(Part):
     def questions(self) -> tuple[Question, ...]:
         """The contest expressed as a single `Question`, so that callers can treat both kinds of contest alike."""
         rules = {name: getattr(self, name) for name in ("seats", "method", "tie_rule", "incomplete")}
+        if self.substitutes_per_seat:
+            rules["substitutes_per_seat"] = self.substitutes_per_seat
         result = SeatsRule(**SeatsRule.usual({}), **rules)
         fields: dict[str, Any] = {"options": self.lists, "drawing": self.drawing}
         return (Question(id=self.id, title=self.title, result=result, **Question.usual({}) | fields),)

@@ -89,6 +89,8 @@ def format_version(election: Election) -> int:
 
     Spec: MAN-18
     """
+    if election.needs_version_6:
+        return 6
     if election.needs_version_5:
         return 5
     if election.needs_version_4:

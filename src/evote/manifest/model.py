@@ -164,7 +164,7 @@ class Election(Document):
         {"issuer", "proxy_limit", "regime", "round", *VOTING_OPTIONS}
     )
 
-    version: Literal[1, 2, 3, 4, 5] = 1
+    version: Literal[1, 2, 3, 4, 5, 6] = 1
     mode: Mode
     parameters: str
     origin: Origin
@@ -254,6 +254,11 @@ class Election(Document):
         if any(contest.quorum or contest.quorum_of for contest in self.contests):
             return True
         return bool(self.regime or self.round or self.shuffled_names)
+
+    @property
+    def needs_version_6(self) -> bool:
+        """Whether the election uses a field that was introduced in format version 6."""
+        return any(question.substitutes_per_seat for question in self.questions.values())
 
     @property
     def _has_version_4_defaults(self) -> bool:
@@ -477,7 +482,7 @@ class Manifest(Election):
     later: ClassVar[bool] = True
 
     type: Literal["evote/manifest"] = "evote/manifest"
-    version: Literal[1, 2, 3, 4, 5] = 1
+    version: Literal[1, 2, 3, 4, 5, 6] = 1
     roll: Annotated[tuple[RollCommitment, ...], Field(max_length=1000)]
     software: Software
 
@@ -493,7 +498,7 @@ class Manifest(Election):
         """Tell whether the manifest's format version allows its contents; version 1 has no questions."""
         if (self.version < 3 and self.needs_version_3) or (self.version < 4 and self.needs_version_4):
             return False
-        if self.version < 5 and self.needs_version_5:
+        if (self.version < 5 and self.needs_version_5) or (self.version < 6 and self.needs_version_6):
             return False
         return self.version > 1 or all(isinstance(contest, Contest) for contest in self.contests)
 
@@ -507,8 +512,11 @@ class Manifest(Election):
         """Whether a released function that skips a check only issues a notice, instead of refusing.
 
         Programs written for the releases of versions 1 to 3 rely on that. They meet version 4 only through its
-        default rules, for reserved seats and for "None of the above".
+        default rules, for reserved seats and for "None of the above", and version 6 only through the substitutes
+        of the doctors' template.
         """
+        if self.version == 6:
+            return self.needs_version_6 and not (self.needs_version_5 or self._opts_into_version_4)
         if self.version == 4:
             return self._has_version_4_defaults and not self._opts_into_version_4
         return self.version <= 3

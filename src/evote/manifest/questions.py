@@ -25,6 +25,7 @@ from evote.params import MAX_OPTIONS
 Method = Literal["highest-average", "largest-remainder"]
 TieRule = Literal["most-votes", "most-candidates", "oldest-candidate", "lot"]
 Seats = Annotated[Count, Field(ge=1, le=1000)]
+SubstitutesPerSeat = Annotated[Count, Field(ge=1, le=10)]
 Base = Literal["valid", "voters", "registered"]
 """What a majority is a fraction of: the valid votes, all who voted, or the whole roll."""
 
@@ -97,9 +98,10 @@ class SeatsRule(Part):
 
     `reserved_to` says who takes a reserved seat that several lists could fill. Where a draft leaves it out, the
     sealing writes `oldest-candidate`; a manifest without it is counted by `most-votes` (SEA-23).
+    With `substitutes_per_seat`, the next names of a list become the substitutes for its seats (SEA-27).
     """
 
-    optional: ClassVar[frozenset[str]] = frozenset({"reserved", "reserved_to"})
+    optional: ClassVar[frozenset[str]] = frozenset({"reserved", "reserved_to", "substitutes_per_seat"})
 
     rule: Literal["seats"]
     seats: Seats
@@ -110,6 +112,7 @@ class SeatsRule(Part):
     struck: Literal["", "behind", "by-votes"]
     reserved: Annotated[tuple[ReservedSeats, ...], Field(min_length=1, max_length=20)] | None = None
     reserved_to: Literal["oldest-candidate", "most-votes"] | None = None
+    substitutes_per_seat: SubstitutesPerSeat | None = None
 
     @classmethod
     def usual(cls, _fields: Mapping[str, Any], /) -> dict[str, Any]:
@@ -379,6 +382,11 @@ class Question(Part):
     def reserved_to(self) -> str | None:
         """Who takes a reserved seat that several lists could fill, if the result rule says so."""
         return self.result.reserved_to if isinstance(self.result, SeatsRule) else None
+
+    @property
+    def substitutes_per_seat(self) -> int | None:
+        """How many substitutes a list gets from its own names for each seat, if the result rule says so."""
+        return self.result.substitutes_per_seat if isinstance(self.result, SeatsRule) else None
 
     @property
     def ids(self) -> tuple[str, ...]:

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Pairing a college's contests of full members and of substitutes, and finding candidates who stand in both.
 
-Spec: MAN-17
+Spec: MAN-17, MAN-24
 """
 
 from __future__ import annotations
@@ -124,4 +124,20 @@ def verify_pairs(contests: Sequence[AnyContest]) -> None:
                     "both seats; tell them apart, for example by a second first name.",
                     full=full.id,
                     name=name,
+                )
+
+
+def verify_list_substitutes(contests: Sequence[AnyContest]) -> None:
+    """Raise `ParameterError` if substitutes come from the same list where another rule picks its names (MAN-24)."""
+    with_second_ballot = {contest.substitutes_of for contest in contests}
+    for contest in contests:
+        is_paired = bool(contest.substitutes_of) or contest.id in with_second_ballot
+        for name, question in contest.by_name.items():
+            # Reserved seats need strike-outs (QST-11), so this excludes them too.
+            if question.substitutes_per_seat and (is_paired or question.strike):
+                raise refuse_contest(
+                    "MAN-24",
+                    name,
+                    "{contest}: substitutes cannot come from the same list where names can be struck out, or where "
+                    "substitutes have a ballot of their own.",
                 )

@@ -21,7 +21,7 @@ from evote.manifest.model import MAX_GRACE, Election, Manifest, PaperVoting, Tim
 from evote.manifest.question_validation import verify_questions, verify_size, verify_unweighted
 from evote.manifest.questions import Question
 from evote.manifest.reserved_seats import verify_reserved_seats
-from evote.manifest.substitute_contest_pairing import verify_pairs
+from evote.manifest.substitute_contest_pairing import verify_list_substitutes, verify_pairs
 from evote.manifest.trustee_threshold_policy import refuse, verify_policy
 from evote.manifest.voter_anonymity_check import verify_anonymity_sets
 from evote.phrases import Phrase
@@ -81,6 +81,7 @@ def verify_election(election: Election) -> None:
             verify_questions(election, contest)
         check_capacity(election, contest, 1)
     verify_pairs(election.contests)
+    verify_list_substitutes(election.contests)
     known = {contest.id for contest in election.contests}
     for unit in election.counting.units:
         if unit.id in _RESERVED_UNIT_IDS or unit.id.startswith("sign-"):

@@ -17,7 +17,6 @@ from evote.manifest import (
     DrawingSubject,
     JudgmentRule,
     MostVotesRule,
-    Option,
     Question,
     RankingRule,
     SeatsRule,
@@ -47,7 +46,7 @@ from evote.seats import (
     schulze_order,
     votes_of_unions,
 )
-from evote.seats.elected_candidates import elected_names, order_names
+from evote.seats.elected_candidates import elected_names, list_substitutes, order_names
 from evote.seats.majority_and_motion_results import (
     abstention_votes,
     majority_under,
@@ -214,7 +213,7 @@ def derive_outcome(
         TallyMismatch: Lots were drawn without a tie (SEA-8).
         VerificationError: A drawing is invalid or has another subject (LOT).
 
-    Spec: SEA-1 to SEA-19, SEA-23 to SEA-26, RNK-9
+    Spec: SEA-1 to SEA-19, SEA-23 to SEA-27, RNK-9
     """
     ties = _ties_of(election, counted, earlier)
     for name in counted.contest.by_name:
@@ -374,7 +373,7 @@ def _allocate_to_lists(
     if rule.reserved and quorum:
         able = contenders(question, count.votes, count.struck, context.full_members)
         elected, _ = fill_reserved_seats(question, able, allocation.won)
-    outcomes = tuple(_list_outcomes(lists, count.votes, elected, allocation))
+    outcomes = tuple(_list_outcomes(question, count.votes, elected, allocation))
     return {
         "quorum": quorum,
         "lists": outcomes,
@@ -391,10 +390,11 @@ def _union_votes(parts: Sequence[Mapping[str, int]], votes: Sequence[int]) -> It
 
 
 def _list_outcomes(
-    lists: Sequence[Option], votes: Sequence[int], names: Sequence[Sequence[str]], allocation: Allocation
+    question: Question, votes: Sequence[int], names: Sequence[Sequence[str]], allocation: Allocation
 ) -> Iterable[ListOutcome]:
     """Yield each list's votes, seats and elected candidates in published form."""
-    for index, option in enumerate(lists):
+    per_seat = question.substitutes_per_seat
+    for index, option in enumerate(question.options):
         elected = tuple(names[index])
         yield ListOutcome.make(
             list=option.id,
@@ -403,6 +403,7 @@ def _list_outcomes(
             won=allocation.won[index],
             seats=len(elected),
             elected=elected,
+            substitutes=list_substitutes(option, len(elected), per_seat) if per_seat else None,
         )
 
 

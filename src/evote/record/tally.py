@@ -123,8 +123,11 @@ class SeatStep(Part):
 class ListOutcome(Part):
     """A candidate list's result: its votes, seats by quotient, seats won, seats filled and candidates elected.
 
-    The elected candidates are in list order.
+    The elected candidates are in list order. `substitutes` are the names that follow them, and None unless the rule
+    has `substitutes_per_seat` (SEA-27).
     """
+
+    optional: ClassVar[frozenset[str]] = frozenset({"substitutes"})
 
     list: Identifier
     votes: Count
@@ -132,6 +135,7 @@ class ListOutcome(Part):
     won: Count
     seats: Count
     elected: tuple[Text, ...]
+    substitutes: tuple[Text, ...] | None = None
 
 
 class UnionVotes(Part):

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Which candidates fill a list's seats, given strike-outs and the rule that a full member takes no substitute's seat.
 
-Spec: SEA-14, SEA-19
+Spec: SEA-14, SEA-19, SEA-27
 """
 
 from __future__ import annotations
@@ -10,7 +10,7 @@ from collections import defaultdict
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from typing import NamedTuple
 
-from evote.manifest import Election, Question, SeatsRule, is_proportional
+from evote.manifest import Election, Option, Question, SeatsRule, is_proportional
 from evote.record.tally import AnyOutcome, QuestionOutcome
 
 
@@ -27,6 +27,11 @@ class DoubleMandate(NamedTuple):
 def elected_names(outcome: AnyOutcome) -> list[str]:
     """Return the names of the candidates who are elected from a contest's lists."""
     return [name for question in outcome.questions for result in question.lists for name in result.elected]
+
+
+def list_substitutes(option: Option, filled: int, per_seat: int) -> tuple[str, ...]:
+    """Return the substitutes of a list that fills `filled` seats; fewer than are due if it is too short (SEA-27)."""
+    return tuple(candidate.name for candidate in option.candidates[filled : filled * (1 + per_seat)])
 
 
 def elected_places(question: Question, outcome: QuestionOutcome, index: int) -> tuple[int, ...]:

@@ -252,7 +252,7 @@ const atLeast = ({ numerator, denominator }) =>
 const majorityOf = (threshold) => (2 * threshold.numerator === threshold.denominator ? t("more than half") : atLeast(threshold));
 
 /** @param {any} result A question's `result`, or a contest of lists. @param {import("../../src/kinds.js").BallotList[]} options @param {boolean} weighted */
-function describeRule({ rule, seats, method, tie_rule: ties, majority, of, quorum, struck, incomplete, abstentions, reserved = [], reserved_to: reservedTo, quorum_of: quorumOf, none_of_the_above: noneId }, options, weighted) {
+function describeRule({ rule, seats, method, tie_rule: ties, majority, of, quorum, struck, incomplete, substitutes_per_seat: substitutes, abstentions, reserved = [], reserved_to: reservedTo, quorum_of: quorumOf, none_of_the_above: noneId }, options, weighted) {
   const [bases, people] = [weighted ? WEIGHTED_BASES : RULES, arePeople(options)];
   const none = options.find(({ id }) => id === noneId);
   return [
@@ -279,6 +279,7 @@ function describeRule({ rule, seats, method, tie_rule: ties, majority, of, quoru
     quorum?.numerator > 0 && quorumOf && t("The quorum counts people, whatever their number of votes."),
     struck === "behind" && t("Names struck out by 10% or more go behind the others."),
     struck === "by-votes" && t("If a name is struck out by 10% or more, its list is ranked by votes."),
+    substitutes && t("Substitutes for each seat: {substitutes}. They are the next names of the same list.", { substitutes }),
     incomplete === "vacant" && t("Seats that a list cannot fill stay vacant."),
     incomplete === "second" && t("Seats that a list cannot fill go to the other lists."),
     ties && t("A tie is settled by {ties}.", { ties: ties.map((/** @type {string} */ tie) => RULES[tie]).reduce((/** @type {Phrase} */ first, /** @type {Phrase} */ next) => t("{first}, then {next}", { first, next })) }),
@@ -441,14 +442,17 @@ function describeTable(question, cells, blank) {
 /** @param {Contest} contest @param {import("../../src/kinds.js").Question} question @param {any} outcome A seats record, or one of its questions. */
 function describeOutcome(contest, { options, result }, { lists, winners = [], tied = [], median = [], order, votes_cast: valid, vacant, quorum }) {
   const nameOf = (/** @type {string} */ id) => options.find((option) => option.id === id)?.name ?? id;
-  const filled = /** @type {{ list: string, elected: string[] }[]} */ (lists).filter(({ elected }) => elected.length > 0);
+  const filled = /** @type {{ list: string, elected: string[], substitutes?: string[] }[]} */ (lists).filter(({ elected }) => elected.length > 0);
   const names = listed(winners.map(nameOf));
   const whoIsElected = t("Elected: {names}", { names });
   const describeTier = (/** @type {string[]} */ ids) => sentences(listed(ids.map(nameOf)), ids.length > 1 && t("(equal)"));
   const isRunOff = tied.length > 0 && /** @type {any} */ (result).tie_rule?.includes("run-off");
   const lines = [
     options.length === 0 ? NOBODY_STOOD : quorum === false && t("The quorum is not reached."),
-    ...filled.map(({ list, elected }) => t("Elected from {list}: {names}", { list: nameOf(list), names: listed(elected) })),
+    ...filled.flatMap(({ list, elected, substitutes = [] }) => [
+      t("Elected from {list}: {names}", { list: nameOf(list), names: listed(elected) }),
+      substitutes.length > 0 && t("Substitutes from {list}: {names}", { list: nameOf(list), names: listed(substitutes) }),
+    ]),
     result.rule === "most-votes" && winners.length > 0 && whoIsElected,
     order && winners.length > 0 &&
       (options.every(({ id, candidates }) => candidates.length || !winners.includes(id)) ? whoIsElected : t("Chosen: {names}", { names })),

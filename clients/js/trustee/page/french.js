@@ -169,6 +169,8 @@ export default {
   "Each trustee sends this by the committee's own e-mail or chat, and not through the voting site. Voters can then tell that the published minutes are those that you signed.": "Chaque détenteur envoie ce texte par la messagerie du bureau, et non par le site de vote. Les électeurs peuvent ainsi s'assurer que le procès-verbal publié est celui que vous avez signé.",
   "Each voter sees individual candidates in a random order, unless their order was drawn by lot.": "Chaque électeur voit les candidatures individuelles dans un ordre aléatoire, sauf si leur ordre a été tiré au sort.",
   "Elapsed: {elapsed}. Usually about {usual}, by chance up to three times as long.": "Temps écoulé : {elapsed}. En général environ {usual}, parfois trois fois plus, selon le hasard.",
+  "Substitutes for each seat: {substitutes}. They are the next names of the same list.": "Suppléants par siège : {substitutes}. Ce sont les candidats suivants de la même liste.",
+  "Substitutes from {list}: {names}": "Suppléants de la liste {list} : {names}",
   "Elected from {list}: {names}": "Élus de la liste {list} : {names}",
   "Elected: {names}": "Élus : {names}",
   "Election id": "Identifiant de l'élection",
