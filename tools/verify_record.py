@@ -2490,7 +2490,9 @@ def main() -> int:
     for line in (*(f"Note: {note}" for note in verifier.notes), f"Election {found}, up to: {options.until}"):
         tell(line)
     minutes = verifier.minutes_digest if verified else ""
-    if minutes:
+    if minutes and [(x.id, x.role) for x in verifier.members] == [("server", "technician")]:
+        tell(f"Digest of the minutes, which no trustee confirms, as the server alone held the key: {minutes}")
+    elif minutes:
         tell(f"Digest of the minutes, to compare with the trustees' announcements: {minutes}")
     unchecked = f"COULD NOT BE CHECKED, which says nothing of the record: {verifier.unchecked}"
     if verified and verifier.cancelled:

@@ -237,6 +237,7 @@ def _run_steps(
     _audit_stage(report)
     add_notes(report, state)
     add_paper_verdict(report, state)
+    report.is_server_held = state.election.manifest.policy.is_server_held
     if state.minutes and report.verified:
         report.minutes = state.minutes.signed_bytes().hex()
     return state

@@ -21,7 +21,6 @@ from evote.verify.paper_text import EXCEPT_PAPER
 Stage = Literal["nothing", "sealed", "open", "closed", "end"]
 _MAX_FINDINGS_SHOWN: Final = 10
 STAGES: tuple[Stage, ...] = ("nothing", "sealed", "open", "closed", "end")
-MINUTES_DIGEST: Final = Phrase("Digest of the minutes, to compare with the trustees' announcements: {digest}")
 _NOT_YET: Final[dict[Stage, Phrase]] = {
     "nothing": Phrase("Nothing was verified."),
     "sealed": Phrase("According to the record, the election is not sealed yet."),
@@ -131,6 +130,7 @@ class Report:
         paper: Sentences on what is proved and what rests on signatures, with the committee's notes and corrections.
         minutes: The digest that trustees signed for the adopted minutes, in hexadecimal, to compare with the one that
             they announce; "" unless the record is verified to its end, with a result.
+        is_server_held: Whether the server alone held the key, so that no trustee announces anything.
     """
 
     until: Stage
@@ -144,6 +144,7 @@ class Report:
     paper_ballots: int | None = None
     paper: list[Phrase] = field(default_factory=list)
     minutes: str = ""
+    is_server_held: bool = False
 
     def __bool__(self) -> bool:
         return self.verified
@@ -156,7 +157,7 @@ class Report:
         if self.cancelled:
             lines.append(str(CANCELLED))
         if self.minutes:
-            lines.append(str(MINUTES_DIGEST.filled(digest=self.minutes)))
+            lines.append(str(describe_minutes_digest(self)))
         for shown in (finding for step in self.steps for finding in step.shortened):
             where = "" if shown.subject in shown.detail else f"{shown.subject}: "
             lines.append(f"FAILED {shown.check}  {where}{shown.detail}")
@@ -226,3 +227,15 @@ def raise_first_finding(report: Report) -> None:
         )
     if not report.verified:
         raise TooEarly(CANCELLED if report.cancelled else _NOT_YET[report.until], check="END-1")
+
+
+def describe_minutes_digest(report: Report) -> Phrase:
+    """Return the line that gives the digest of the minutes, and says who can confirm it."""
+    if report.is_server_held:
+        return Phrase(
+            "Digest of the minutes, which no trustee confirms, as the server alone held the key: {digest}",
+            digest=report.minutes,
+        )
+    return Phrase(
+        "Digest of the minutes, to compare with the trustees' announcements: {digest}", digest=report.minutes
+    )

@@ -103,6 +103,29 @@ def test_past_closing_blocks_only_a_real_election():
     assert "past-closing" in kinds(office_of(PLAIN.replace(mode="REAL"), now=late), blocks=True)
 
 
+@pytest.mark.parametrize(
+    ("regime", "round_number", "quorum", "affiliation", "expected"),
+    [
+        ("fr-works-council", 1, (2, 4), "CGT", []),
+        ("fr-works-council", 1, (0, 1), "CGT", ["council-quorum"]),
+        ("fr-works-council", 1, (2, 3), "Sans étiquette", ["council-quorum", "no-union"]),
+        ("fr-works-council", 2, (1, 2), "CGT", ["council-quorum"]),
+        ("fr-works-council", 2, (0, 1), "Sans étiquette", []),
+        ("own-rules", 1, (2, 3), "Sans étiquette", []),
+    ],
+)
+def test_works_council_is_warned_of_its_quorum_and_of_a_list_without_union(
+    regime, round_number, quorum, affiliation, expected
+):
+    draft = COUNCIL.replace(regime=regime, round=round_number)
+    for name, question in draft.questions.items():
+        first, *others = question.options
+        rule = question.result.replace(quorum={"numerator": quorum[0], "denominator": quorum[1]})
+        options = [first.replace(affiliation=affiliation), *others]
+        draft = draft.with_question(name, question.replace(result=rule, options=options))
+    assert sorted({"council-quorum", "no-union"}.intersection(kinds(office_of(draft)))) == expected
+
+
 def test_two_spellings_of_a_candidate_block():
     ((substitutes, full),) = COUNCIL.pairs.items()
     name, question = next(iter(COUNCIL.contest(substitutes).by_name.items()))

@@ -58,7 +58,7 @@ def verify_possible(findings: Iterable[ReviewFinding]) -> None:
     for finding in findings:
         if finding.kind in FINDINGS:
             # The manifest's name for the choice only helps those who edit that file.
-            raise FormError(translated(finding.text).replace(" (accept_small)", ""), FIELD)
+            raise FormError(translated(finding.text), FIELD)
 
 
 def note_answer(desk_election: DeskElection, draft: Draft, form: Mapping[str, Any]) -> None:

@@ -10,7 +10,7 @@ from evote.cli.terminal.i18n import escape_controls, translated
 from evote.cli.terminal.prompts import tell
 from evote.phrases import Phrase
 from evote.verify import Finding, Report, Stage
-from evote.verify.report import MINUTES_DIGEST
+from evote.verify.report import describe_minutes_digest
 
 _STATES: dict[Stage, Phrase] = {
     "nothing": Phrase("Election {election}, state: nothing."),
@@ -55,7 +55,7 @@ def print_steps(report: Report) -> None:
         tell("Note: {note}", note=remark)
     tell(_STATES[report.stage].filled(election=report.election or Phrase("unknown")))
     if report.minutes:
-        tell(MINUTES_DIGEST.filled(digest=report.minutes))
+        tell(describe_minutes_digest(report))
 
 
 def print_finding(finding: Finding) -> None:

@@ -11,6 +11,7 @@ from __future__ import annotations
 from collections import Counter, defaultdict
 from collections.abc import Callable, Iterable, Iterator
 from dataclasses import dataclass
+from fractions import Fraction
 from functools import cached_property
 from itertools import chain
 from typing import Final, Literal
@@ -18,6 +19,7 @@ from typing import Final, Literal
 from evote.board.manifest_draft_file import odd_hours
 from evote.documents.missing_font_check import missing_fonts
 from evote.documents.question_text import contest_name, with_contest_names
+from evote.documents.works_council_details import is_free_list
 from evote.errors import ParameterError
 from evote.manifest import (
     PLACEHOLDER_OPTION_ID,
@@ -39,7 +41,13 @@ from evote.manifest.candidate_checks import (
     none_of_the_above_warnings,
     overlong_lists,
 )
-from evote.manifest.regime import REGIMES, guessed_regimes, looks_like_works_council, regime_of
+from evote.manifest.regime import (
+    REGIMES,
+    elects_council,
+    guessed_regimes,
+    looks_like_works_council,
+    regime_of,
+)
 from evote.manifest.templates import invented_trustees
 from evote.manifest.voting_options import verify_voting_options
 from evote.office.election_facts import ElectionFacts
@@ -273,6 +281,44 @@ def _unrecognised_answers(set_up: SetUp) -> Iterator[Phrase]:
             )
 
 
+def _council_quorum(set_up: SetUp) -> Iterator[Phrase]:
+    is_second = _is_later_round(set_up)
+    for title, question in set_up.questions.items():
+        if not (elects_council(set_up.draft, question) and isinstance(question.result, SeatsRule)):
+            continue
+        quorum = question.result.quorum.fraction
+        if is_second and quorum:
+            yield Phrase(
+                "“{title}” has a quorum, but the law sets none for a works council’s second round. Remove it",
+                title=title,
+            )
+        elif not is_second and quorum != Fraction(1, 2):
+            yield Phrase(
+                "“{title}” does not have the quorum that the law sets for a works council’s first round. Set it to "
+                "one half of the electors",
+                title=title,
+            )
+
+
+def _lists_without_union(set_up: SetUp) -> Iterator[Phrase]:
+    if _is_later_round(set_up):
+        return
+    for title, question in set_up.questions.items():
+        if elects_council(set_up.draft, question):
+            for option in filter(is_free_list, question.contenders):
+                yield Phrase(
+                    "In “{title}”, the list “{list}” has no union, but only unions may present lists in a works "
+                    "council’s first round. Name its union, or keep it for a second round",
+                    title=title,
+                    list=option.name,
+                )
+
+
+def _is_later_round(set_up: SetUp) -> bool:
+    """Ask the folder too: a quorum makes a draft that declares no round look like a first one (MAN-22)."""
+    return is_second_round(set_up.draft) or follows_first_round(set_up.directory, set_up.draft)
+
+
 def _list_balance(set_up: SetUp) -> Iterator[Phrase]:
     for balance in WorksCouncil(set_up.directory).balance(set_up.draft):
         if not balance:
@@ -328,7 +374,7 @@ def _rare_weights(set_up: SetUp) -> Iterator[Phrase]:
         if rare_weights(set_up.weights[contest.id], minimum):
             yield Phrase(
                 "In “{title}”, fewer than {minimum} electors share some weights, so their votes cannot be kept "
-                "secret. Change the weights, or choose to publish the result anyway (accept_small) and tell the voters",
+                "secret. Change the weights, or choose to publish the result anyway and tell the voters",
                 title=set_up.title(contest),
                 minimum=minimum,
             )
@@ -340,7 +386,7 @@ def _small_roll(set_up: SetUp) -> Iterator[Phrase]:
         if 0 < set_up.weights[contest.id].total() < minimum:
             yield Phrase(
                 "“{title}” has fewer than {minimum} electors, so it could never have a result. Choose to publish "
-                "the result anyway (accept_small), which may reveal how people voted",
+                "the result anyway, which may reveal how people voted",
                 title=set_up.title(contest),
                 minimum=minimum,
             )
@@ -428,6 +474,8 @@ CHECKS: Final = (
     Check("reserved-seats", "ballots", lambda set_up: reserved_seat_warnings(set_up.questions)),
     Check("none-of-the-above", "ballots", lambda set_up: none_of_the_above_warnings(set_up.questions)),
     Check("not-an-elector", "ballots", lambda set_up: ineligibility_warnings(set_up.draft, set_up.voters)),
+    Check("council-quorum", "ballots", _council_quorum),
+    Check("no-union", "ballots", _lists_without_union),
     Check("list-balance", "ballots", _list_balance),
     Check("fonts", "ballots", lambda set_up: missing_fonts(set_up.draft)),
     Check("wrong-round", "ballots", lambda set_up: round_errors(set_up.directory, set_up.draft), blocks=True),

@@ -68,8 +68,16 @@ def test_submit_notes_a_roll_too_small_for_a_result(voters, accept_small, is_tol
     hosted = HostedElection.create(draft=draft, voters=voters)
     with collect_notices() as notices:
         hosted.exchange.submit()
-    assert ["accept_small" in sentence for sentence in notices.sentences] == [True] * is_told
+    assert ["publish the result anyway, which" in sentence for sentence in notices.sentences] == [
+        True
+    ] * is_told
     assert hosted.exchange.status().frozen
+
+
+def test_report_names_no_announcement_when_the_server_held_the_key(tmp_path):
+    report = audit_record(server_held(tmp_path, "ended").exchange.office.folder / "record")
+    assert f"as the server alone held the key: {report.minutes}" in str(report)
+    assert "announcement" not in str(report)
 
 
 def test_upgrade_is_noticed_at_once_and_the_record_says_who_closed_and_counted(tmp_path, monkeypatch):
