@@ -441,6 +441,18 @@ def declared(folder: Path) -> Election:
     return world
 
 
+def list_substitutes(folder: Path) -> Election:
+    """Two seats with a substitute each: a and b win one, and c none."""
+    world = sealed(
+        folder,
+        {"one-all": Counter({1: 6})},
+        (contest("one", seats=4).replace(seats=2, substitutes_per_seat=1),),
+    )
+    world.open()
+    world.vote({"one-all": "aaabb"})
+    return world
+
+
 def run_off(folder: Path) -> Election:
     """Two seats: o1 wins one, and o2 and o3 are tied for the other."""
     asked = ranking(3, seats=2)
@@ -700,6 +712,7 @@ RIGHT: Mapping[str, Callable[[Path], Election]] = {
     "quorum-of-people": quorum_of_people,
     "run-off": run_off,
     "declared": declared,
+    "list-substitutes": list_substitutes,
     "none-of-the-above": none_of_the_above,
     "borda": borda,
     "attachment": attachment,

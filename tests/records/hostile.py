@@ -62,6 +62,7 @@ from records.honest import (
     circle_unbound,
     declared,
     letters,
+    list_substitutes,
     may_close_early,
     merged,
     none_of_the_above,
@@ -284,6 +285,14 @@ def elect_from_the_first_list(*places: int) -> Callable[[Election], Twist]:
         first, second = outcome.lists
         first = first.replace(elected=[f"Name 1.{place}" for place in places], seats=len(places))
         return seats.replace(questions=(outcome.replace(lists=(first, second), vacant=0),))
+
+    return lambda _: changed(paths.seats_path("one"), change)
+
+
+def substitutes_of_the_first_list(names: tuple[str, ...] | None) -> Callable[[Election], Twist]:
+    def change(seats: SeatsRecord) -> SeatsRecord:
+        first, *others = seats.lists
+        return seats.replace(lists=(first.replace(substitutes=names), *others))
 
     return lambda _: changed(paths.seats_path("one"), change)
 
@@ -1020,6 +1029,7 @@ LIES: tuple[Lie, ...] = (
     Lie("reserved-seats-ignored", VALUE, "SEA-9", elect_from_the_first_list(1, 2, 3), reserved),
     Lie("reserved-seat-filled", VALUE, "SEA-9", elect_from_the_first_list(1, 2, 4), reserved),
     Lie("reserved-seat-by-votes", VALUE, "SEA-9", reserve_by_votes, reserved_by_age),
+    Lie("false-substitute", VALUE, "SEA-9", substitutes_of_the_first_list(("A 2",)), list_substitutes),
     Lie("quorum-by-votes", VALUE, "SEA-9", outcome_with("one", 0, quorum=True, winners=("o1",)), quorum_of_people),
     Lie("elected-without-run-off", VALUE, "SEA-9", outcome_with("one", 0, winners=("o1", "o2"), vacant=0), run_off),
     Lie("none-of-the-above-wins", VALUE, "SEA-9", outcome_with("one", 0, winners=("o1", "o3"), vacant=0), none_of_the_above),

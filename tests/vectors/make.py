@@ -33,6 +33,7 @@ def main(*arguments: str) -> int:
         format_version_3,
         format_version_4,
         format_version_5,
+        format_version_6,
         keys,
         log,
         paper,
@@ -63,6 +64,7 @@ def main(*arguments: str) -> int:
         for module in (counts, trustee_memory):  # last, since their batches draw from the source
             files |= {one.name: one for one in module.files()}
     format_version_5.extend(files)
+    format_version_6.extend(files)
     made = {FOLDER / f"{name}.json": one.to_text().encode() for name, one in files.items()}
     before = {path: path.read_bytes() for path in FOLDER.glob("*.json")}
     if "--check" not in arguments:

@@ -28,7 +28,6 @@ from voting_site.desk.election_folders import DeskElection, find_election
 from voting_site.desk.ids_to_titles_in_messages import with_names
 from voting_site.desk.rehearsal import server_rehearsal_of
 from voting_site.desk.second_round import complete_if_needed, discard_spent_birth_dates
-from voting_site.desk.tie_rule_text import ties_in_words
 from voting_site.form_validation import FormError, as_form_error, translated
 
 View = Callable[..., HttpResponseBase]
@@ -39,7 +38,6 @@ get_or_post = require_http_methods(["GET", "POST"])
 register = template.Library()
 register.filter(translated)
 register.filter(council_contests)
-register.filter(ties_in_words)
 register.filter(with_names)
 register.filter(period_in_words)
 register.filter(server_rehearsal_of)

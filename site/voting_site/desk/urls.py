@@ -9,6 +9,7 @@ from voting_site.desk import rendering, transfer_views, views
 from voting_site.desk.paper import views as paper_views
 from voting_site.desk.prepare import (
     ballot_editor_page,
+    body_rules_page,
     copy_page,
     council_page,
     draft_views,
@@ -27,6 +28,7 @@ COMMON_ROUTES: list[tuple[str, Any, str]] = [
     ("elections/<slug:name>/name/", draft_views.rename, "rename"),
     ("elections/<slug:name>/copy/", copy_page.copy_page, "copy"),
     ("elections/<slug:name>/ballots/", ballot_editor_page.ballots_page, "ballots"),
+    ("elections/<slug:name>/rules/", body_rules_page.rules_page, "rules"),
     ("elections/<slug:name>/hours/", draft_views.hours_page, "hours"),
     ("elections/<slug:name>/electors/", electors_page.electors_page, "electors"),
     ("elections/<slug:name>/electors/progress/", electors_page.progress, "electors-progress"),

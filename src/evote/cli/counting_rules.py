@@ -3,23 +3,38 @@
 
 from __future__ import annotations
 
+from collections.abc import Collection
 from pathlib import Path
 
 import click
 
-from evote.cli.terminal.console import say_each
+from evote.board.record_folder import ElectionFolder
+from evote.cli.terminal.console import say, say_each
+from evote.cli.terminal.i18n import usage_error
 from evote.cli.terminal.options import folder_argument
-from evote.documents.question_text import describe_contest_quorum, describe_winning_rule
+from evote.documents.question_text import (
+    describe_contest_quorum,
+    describe_tie_rule,
+    describe_winning_rule,
+)
 from evote.errors import ParameterError
-from evote.manifest import AnswerRule, Question
+from evote.manifest import AnswerRule, Draft, Question
 from evote.office.organiser_api import Office
+from evote.office.setup.body_rules import body_rules, contests_of_body, describe_body_rules, with_body_rules
+from evote.office.setup.list_composition import list_length_warnings
 from evote.office.setup.validation import completed_draft
 from evote.record.roll import weighted_contests
 
 
-@click.command(short_help="Show or set a question's counting rules.")
+@click.command(short_help="Show or set the counting rules of a body or a question.")
 @folder_argument
-@click.argument("question")
+@click.argument("question", required=False)
+@click.option("--seats", type=int, help="The seats in each contest of lists.")
+@click.option("--substitutes", type=int, help="Substitutes from the same list, for each seat; 0 for none.")
+@click.option(
+    "--ties",
+    help="What breaks a tie between lists, in order and with commas: most-votes, most-candidates, oldest-candidate, lot.",
+)
 @click.option(
     "--reserved-to",
     type=click.Choice(["oldest-candidate", "most-votes"]),
@@ -31,35 +46,85 @@ from evote.record.roll import weighted_contests
 )
 def rules(
     directory: Path,
-    question: str,
+    question: str | None,
+    seats: int | None,
+    substitutes: int | None,
+    ties: str | None,
     reserved_to: str | None,
     quorum_of: str | None,
     none_of_the_above: str | None,
 ) -> None:
     """Show how a question is decided, after making the changes that the options ask for.
 
-    Name the question as contest.question, or by its contest if it is the only one there.
+    Name the question as contest.question, or by its contest if it is the only one there. In a civil service election,
+    you can name a whole body instead. Without a name, all the rules are shown.
 
-    Example: evote lists rules election assemblee.statuts --quorum-of people
+    Example: evote lists rules election CSN --substitutes 1 --ties most-votes,lot
     """
     office = Office(directory)
-    draft = office.draft
-    name, before = draft.question(question)
-    changed = before
-    if reserved_to:
-        changed = _with_reserved_to(name, changed, reserved_to)
-    if quorum_of:
-        changed = _with_quorum_of(name, changed, quorum_of)
-    if none_of_the_above is not None:
-        changed = changed.with_none_of_the_above(none_of_the_above or None)
-    contest = draft.contest(name.partition(".")[0])
-    weighted = contest.id in weighted_contests(office.voters())
-    draft = draft.with_question(name, changed)
-    as_sealed = completed_draft(office.folder, draft).questions[name]
-    if changed != before:
+    before = draft = office.draft
+    changes_seats = (seats, substitutes, ties) != (None, None, None)
+    changes_question = (reserved_to, quorum_of, none_of_the_above) != (None, None, None)
+    if question is None and (changes_seats or changes_question):
+        raise usage_error("Name the body or the question whose rules are to change.")
+    names = _named_questions(draft, question)
+    if changes_seats:
+        contests = [name.partition(".")[0] for name in names]
+        steps = None if ties is None else ties.replace(",", " ").split()
+        draft = with_body_rules(
+            office.folder, draft, contests, seats=seats, substitutes=substitutes, ties=steps
+        )
+    if changes_question:
+        for name in names:
+            changed = draft.questions[name]
+            if reserved_to:
+                changed = _with_reserved_to(name, changed, reserved_to)
+            if quorum_of:
+                changed = _with_quorum_of(name, changed, quorum_of)
+            if none_of_the_above is not None:
+                changed = changed.with_none_of_the_above(none_of_the_above or None)
+            draft = draft.with_question(name, changed)
+    as_sealed = completed_draft(office.folder, draft)
+    if draft != before:
         office.revise(draft)
-    say_each(describe_winning_rule(as_sealed, weighted=weighted))
-    say_each(describe_contest_quorum(contest, weighted=weighted))
+    _show(office, as_sealed, names)
+    if changes_seats:
+        for warning in list_length_warnings(draft):
+            say("{doubt}.", doubt=warning)
+    if draft != before and ElectionFolder(directory).is_sealed:
+        say("The election was sealed before: any change needs a new seal.")
+
+
+def _named_questions(draft: Draft, text: str | None) -> list[str]:
+    """Return the names of one question, of those of a body, or of all."""
+    if text is None:
+        return list(draft.questions)
+    try:
+        return [draft.question(text)[0]]
+    except ParameterError:
+        if not (contests := contests_of_body(draft, text)):
+            raise
+        return [draft.question(contest)[0] for contest in contests]
+
+
+def _show(office: Office[Path], draft: Draft, names: Collection[str]) -> None:
+    contests = {name.partition(".")[0] for name in names}
+    table = [body for body in body_rules(draft) if not contests.isdisjoint(body.contests)]
+    for line in describe_body_rules(table):
+        say(line)
+    in_table, weighted = (
+        {each for body in table for each in body.contests},
+        weighted_contests(office.voters()),
+    )
+    for name in names:
+        contest, (_, question) = draft.contest(name.partition(".")[0]), draft.question(name)
+        if contest.id in in_table:
+            continue
+        if len(names) > 1:
+            say("{text}", text=name)
+        say_each(describe_winning_rule(question, weighted=contest.id in weighted))
+        say_each(describe_tie_rule(question))
+        say_each(describe_contest_quorum(contest, weighted=contest.id in weighted))
 
 
 def _with_reserved_to(name: str, question: Question, reserved_to: str) -> Question:

@@ -270,6 +270,16 @@ def describe_reservations(question: Question) -> Iterator[Phrase]:
         yield _RESERVED_SEAT_RULES[question.reserved_to]
 
 
+def describe_substitutes_rule(question: Question) -> Iterator[Phrase]:
+    """Yield a sentence on the substitutes that come from the same list, if the question has them (SEA-27)."""
+    if question.substitutes_per_seat:
+        yield Phrase(
+            "For each seat, a list also gets {number} substitute, from its next names.",
+            "For each seat, a list also gets {number} substitutes, from its next names.",
+            question.substitutes_per_seat,
+        )
+
+
 def describe_none_of_the_above(question: Question) -> Iterator[Phrase]:
     """Yield a sentence on what "None of the above" does, if the question has it (SEA-24)."""
     for option in question.options:
@@ -296,6 +306,7 @@ def describe_winning_rule(question: Question, *, weighted: bool = False) -> Iter
     yield from describe_reservations(question)
     if not question.options:
         return
+    yield from describe_substitutes_rule(question)
     if isinstance(rule, MostVotesRule) and rule.majority.numerator:
         yield Phrase("Among those who reach the required majority, those with the most votes are elected.")
     elif isinstance(rule, MostVotesRule):

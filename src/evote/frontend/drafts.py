@@ -42,6 +42,8 @@ if TYPE_CHECKING:
     from evote.office.setup.candidates_on_roll import ineligibility_warnings
     from evote.office.setup.ballot_box_size import large_box_warnings
     from evote.office.setup.first_round_winners import FIRST_ROUND_FILE, with_regime
+    from evote.office.setup.body_rules import BodyRules, body_rules, with_body_rules
+    from evote.office.setup.list_details import carry_list_details
     from evote.office.setup.origins import unique_origin
 
 __all__ = [
@@ -56,6 +58,7 @@ __all__ = [
     "QUESTION_TEMPLATES",
     "REGIMES",
     "SECOND_ROUND_SUFFIX",
+    "BodyRules",
     "CountGroup",
     "CountRow",
     "PaperProblem",
@@ -63,8 +66,10 @@ __all__ = [
     "abstention_options",
     "advises_stored_shares",
     "awaiting_candidates",
+    "body_rules",
     "candidate_errors",
     "candidates_in_both",
+    "carry_list_details",
     "check_capacity",
     "civil_service_policy",
     "council_question",
@@ -106,6 +111,7 @@ __all__ = [
     "spelling_variants",
     "unique_origin",
     "weighted_contests",
+    "with_body_rules",
     "with_regime",
     "with_reserved_seats",
     "without_candidates",

@@ -3,11 +3,13 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
-from typing import Final
+from collections.abc import Iterator, Mapping, Sequence
+from typing import Final, NamedTuple
 
 from evote.manifest.candidate_checks import placeholder_option, with_options
+from evote.manifest.contests import Contest
 from evote.manifest.model import Draft
+from evote.manifest.questions import TieRule
 from evote.manifest.templates import Outline, invent_lists, list_contest, sample_key_policy, template_draft
 from evote.params import DEFAULT_PARAMETERS
 
@@ -74,18 +76,57 @@ HOSPITAL_TERMS: Final = {
 """Other ways in which tables write a body, a college or a section of this election."""
 
 
+class SeatRules(NamedTuple):
+    """The rules of a vote for lists that differ from body to body. `substitutes` are those for each seat."""
+
+    seats: int
+    substitutes: int
+    ties: tuple[TieRule, ...]
+
+    @property
+    def names(self) -> int:
+        """The length of a complete list."""
+        return self.seats * (1 + self.substitutes)
+
+
+class KnownBody(NamedTuple):
+    """A body's rules, and the article of the code de la santé publique for each that was found there."""
+
+    rules: SeatRules
+    articles: Mapping[str, str]
+
+
+# A rule without an article is shown as unconfirmed. docs/how-to/hospital.md says where those come from.
+HOSPITAL_RULES: Final = {
+    _CSPM: KnownBody(SeatRules(5, 2, ("most-votes", "lot")), {}),
+    _CSN: KnownBody(SeatRules(6, 1, ("most-votes", "lot")), {"seats": "R6156-43", "names": "R6156-48"}),
+    _CD: KnownBody(
+        SeatRules(6, 1, ("most-votes", "lot")),
+        {"seats": "R6152-318", "substitutes": "R6152-322-8", "ties": "R6152-322-8"},
+    ),
+}
+
+
+def known_body(body: str) -> KnownBody | None:
+    """Return the rules for a contest's `body`, which may end with its section; None unless it is the doctors'."""
+    return HOSPITAL_RULES.get(body.partition(" – ")[0])
+
+
 def _outlines_of_2024() -> Iterator[Outline]:
     """Yield outlines of the contests of the June 2024 election, for its three bodies (CSPM, CSN and CD).
 
     The CSPM is elected by college, and the CSN by college and discipline.
     """
+    seats = {body: known.rules.seats for body, known in HOSPITAL_RULES.items()}
     for number, college in enumerate(_CSPM_COLLEGES, 1):
-        yield Outline(f"cspm-{number}", f"CSPM, collège {number}", _CSPM, college, 5)
+        yield Outline(f"cspm-{number}", f"CSPM, collège {number}", _CSPM, college, seats[_CSPM])
     for college_id, college in _CSN_COLLEGES:
         for discipline, name in _DISCIPLINES:
-            yield Outline(f"csn-{college_id}-{discipline}", f"CSN, {name}", f"{_CSN} – {name}", college, 6)
+            yield Outline(
+                f"csn-{college_id}-{discipline}", f"CSN, {name}", f"{_CSN} – {name}", college, seats[_CSN]
+            )
     for discipline, name in _DISCIPLINES:
-        yield Outline(f"cd-{discipline}", f"CD, {name}", f"{_CD} – {name}", _CSN_COLLEGES[1][1], 6)
+        yield Outline(f"cd-{discipline}", f"CD, {name}", f"{_CD} – {name}", _CSN_COLLEGES[1][1], seats[_CD])
 
 
 def cspm_2024(opens: int) -> Draft:
@@ -118,11 +159,17 @@ def replay_2024(opens: int, parameters: str) -> Draft:
 
 def _draft_of_2024(parameters: str, opens: int, hours: int, *, accept_small: bool) -> Draft:
     """Return a draft election with all the contests of the June 2024 election, and the same five lists in each."""
-    lists = invent_lists(_LISTS_OF_2024, 6)
-    contests = tuple(
-        list_contest(outline, lists, accept_small=accept_small) for outline in _outlines_of_2024()
-    )
-    return template_draft("CSPM, CSN et CD", parameters, opens, hours, contests, sample_key_policy())
+    contests: list[Contest] = []
+    for body, (rules, _) in HOSPITAL_RULES.items():
+        lists = invent_lists(_LISTS_OF_2024, rules.names)
+        contests += (
+            list_contest(
+                outline, lists, accept_small=accept_small, ties=rules.ties, substitutes=rules.substitutes
+            )
+            for outline in _outlines_of_2024()
+            if outline.body.startswith(body)
+        )
+    return template_draft("CSPM, CSN et CD", parameters, opens, hours, tuple(contests), sample_key_policy())
 
 
 def demonstration_draft(opens: int, parameters: str, lists: int) -> Draft:

@@ -26,6 +26,7 @@ from evote.manifest.questions import (
     Question,
     SeatsRule,
     Threshold,
+    TieRule,
 )
 from evote.manifest.trustee_threshold_policy import Group, KeyPolicy, Member
 from evote.params import DEFAULT_PARAMETERS
@@ -87,13 +88,21 @@ def _equal_parts(name: str) -> tuple[Partner, ...]:
     return tuple(Partner.make(name=union, parts=1) for union in unions) if len(unions) > 1 else ()
 
 
-def list_contest(outline: Outline, lists: tuple[CandidateList, ...], *, accept_small: bool) -> Contest:
+def list_contest(
+    outline: Outline,
+    lists: tuple[CandidateList, ...],
+    *,
+    accept_small: bool,
+    ties: tuple[TieRule, ...] = ("most-votes", "most-candidates", "oldest-candidate"),
+    substitutes: int | None = None,
+) -> Contest:
     """Build a list contest with a single section, whose seats go by the highest average."""
     return Contest.make(
         **outline._asdict(),
         lists=lists,
         method="highest-average",
-        tie_rule=("most-votes", "most-candidates", "oldest-candidate"),
+        tie_rule=ties,
+        substitutes_per_seat=substitutes,
         incomplete="vacant",
         sections=(Section.make(id="france", name="France entière"),),
         accept_small=accept_small,

@@ -13,6 +13,7 @@ from evote.languages import hour_in_words
 from evote.manifest import Contest, Draft, QuestionContest
 from evote.manifest.contests import title_with_college
 from evote.manifest.voting_options import describe_regime, describe_round
+from evote.office.setup.body_rules import body_rules, describe_body_rules
 from evote.phrases import Phrase
 from evote.record.roll import RegisteredVoter, weighted_contests
 from evote.wizard.prompts import tell, tell_each
@@ -40,6 +41,8 @@ def show_draft(draft: Draft, voters: Sequence[RegisteredVoter] = ()) -> None:
     if not is_long:
         _show_lists(draft)
     _show_questions(draft, voters)
+    for line in describe_body_rules(body_rules(draft)):
+        tell(line)
     tell("Trustees:")
     tell_each(describe_member(member) for _, member in draft.policy.members)
     tell("Opening the box requires: {quorum}.", quorum=describe_quorum(draft.policy))

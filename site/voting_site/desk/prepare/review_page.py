@@ -13,6 +13,7 @@ from evote import Office
 from evote.frontend.drafts import (
     REGIMES,
     WorksCouncil,
+    body_rules,
     candidates_in_both,
     weighted_contests,
     with_regime,
@@ -35,8 +36,8 @@ from voting_site.form_validation import FormError
 
 _SHOWN_ELSEWHERE: Final = (*small_counts.FINDINGS, "list-balance")
 """Findings that have their own place on the page."""
-_WITHOUT_PAGE: Final = ("no-witnesses",)
-"""Findings that no page of the desk can correct."""
+_WITHOUT_PAGE: Final = ("no-witnesses", "departing-rules", "unconfirmed-rules")
+"""Findings that their step's page cannot correct."""
 _CORRECT_FIRST: Final = {
     "ballots": gettext_lazy("Correct the candidates first."),
     "hours": gettext_lazy("Change the hours first."),
@@ -126,13 +127,11 @@ def _summary(status: ElectionStatus, draft: Draft, left: list[str]) -> dict[str,
     if "ballots" not in left:
         summary |= {
             "balance": WorksCouncil(desk_election.folder).balance(draft),
+            "body_rules": body_rules(draft),
             "both": _double_candidates(draft),
         }
         if contest_summary.is_summarised(status):
             summary["summary"] = contest_summary.summary_of(draft)
-            summary["tie_rules"] = list(
-                dict.fromkeys(question.tie_rule for question in draft.questions.values())
-            )
         else:
             summary["ballots"] = ballot_summary.summarise(draft, weighted_contests(voters))
     return summary

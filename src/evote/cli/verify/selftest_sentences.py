@@ -37,6 +37,7 @@ SENTENCES: Final[Mapping[str, Phrase]] = {
     "quorum-of-people": Phrase("A single voter reached a quorum of votes, but not one of people."),
     "run-off": Phrase("Two options are tied for the last seat, which is left to a run-off."),
     "declared": Phrase("A works council declares its regime and its round, in format version 5."),
+    "list-substitutes": Phrase("Substitutes come from the same list, in format version 6."),
     "none-of-the-above": Phrase(
         "A seat stayed vacant, as only one candidate came ahead of 'None of the above'."
     ),
@@ -160,6 +161,7 @@ SENTENCES: Final[Mapping[str, Phrase]] = {
     "other-median": Phrase("A better median grade is stated than the votes give."),
     "two-mandates": Phrase("The same people are elected as full members and as substitutes."),
     "seats-without-candidates": Phrase("The seats of a contest without candidates are not declared vacant."),
+    "false-substitute": Phrase("A candidate who is not next on the list is declared a substitute."),
     "abstention-wins": Phrase("Abstention is declared the winning answer to a motion."),
     "other-base": Phrase(
         "A motion is adopted by two thirds of the valid votes, where those of all voters are needed."

@@ -73,6 +73,16 @@ class AgeColumn:
         """Return the candidates' age ranks (1 is the oldest) written on these lines, skipping dates of birth."""
         return {line: age for line in lines if isinstance(age := self._ages[line], int)}
 
+    def orders(self, lines: Sequence[int]) -> bool:
+        """Tell whether the ages on these lines say of every two people who is the older."""
+        equals = defaultdict[Age, list[int]](list)
+        for line in lines:
+            equals[self._ages[line]].append(line)
+        return all(age and (len(same) == 1 or self._have_tie_ranks(same)) for age, same in equals.items())
+
+    def _have_tie_ranks(self, lines: Sequence[int]) -> bool:
+        return len({self._tie_ranks.get(line, 0) for line in lines} - {0}) == len(lines)
+
     def ranks(self, name: str, question: Question, lines: Sequence[int], others: int = 0) -> dict[int, int]:
         """Rank one question's imported candidates by age, 1 being the oldest, and return the ranks by line number.
 
@@ -127,7 +137,7 @@ class AgeColumn:
 
     def _check_equals(self, lines: Sequence[int], *, are_dates: bool) -> None:
         """Add a fault for people of the same age, unless each has a date and a different rank beside it."""
-        if are_dates and len({self._tie_ranks.get(line, 0) for line in lines} - {0}) == len(lines):
+        if are_dates and self._have_tie_ranks(lines):
             return
         for line in lines[1:]:
             fault = BadLine(

@@ -53,6 +53,7 @@ from evote.manifest.voting_options import verify_voting_options
 from evote.office.election_facts import ElectionFacts
 from evote.office.key_notice import read_key_notice
 from evote.office.setup.ballot_box_size import large_box_warnings
+from evote.office.setup.body_rules import departing_rule_warnings, unconfirmed_rule_warnings
 from evote.office.setup.candidates_on_roll import ineligibility_warnings
 from evote.office.setup.first_round_winners import (
     follows_first_round,
@@ -60,6 +61,7 @@ from evote.office.setup.first_round_winners import (
     reelection_warnings,
     round_errors,
 )
+from evote.office.setup.list_composition import list_length_warnings, list_parity_warnings
 from evote.office.setup.paper_checks import paper_ballot_errors, paper_hours_errors, short_station_warnings
 from evote.office.setup.roll_details import read_doubtful_lines
 from evote.office.setup.small_electorates import (
@@ -477,6 +479,10 @@ CHECKS: Final = (
     Check("council-quorum", "ballots", _council_quorum),
     Check("no-union", "ballots", _lists_without_union),
     Check("list-balance", "ballots", _list_balance),
+    Check("list-length", "ballots", lambda set_up: list_length_warnings(set_up.draft)),
+    Check("list-parity", "ballots", lambda set_up: list_parity_warnings(set_up.directory, set_up.draft)),
+    Check("departing-rules", "ballots", lambda set_up: departing_rule_warnings(set_up.draft)),
+    Check("unconfirmed-rules", "ballots", lambda set_up: unconfirmed_rule_warnings(set_up.draft)),
     Check("fonts", "ballots", lambda set_up: missing_fonts(set_up.draft)),
     Check("wrong-round", "ballots", lambda set_up: round_errors(set_up.directory, set_up.draft), blocks=True),
     Check("guessed-regime", "ballots", _guessed_regime),

@@ -1,0 +1,99 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""What a table of candidates told that the draft cannot hold: whether its ages were real, and each list's women.
+
+Each fact is stored under a digest of the candidates that it describes. So it lapses when they are changed, by whatever
+means, and the file holds no name.
+
+Spec: MAN-25
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Mapping
+from typing import ClassVar, Final, Literal
+
+from evote.board.record_folder import ElectionFolder
+from evote.crypto.fiat_shamir_transcript import framed_digest
+from evote.encoding import Count, Digest, Document, Part
+from evote.manifest import Option, Question
+from evote.storage.file_location_type import Location
+from evote.storage.files import is_file, read_document, write_durably
+
+LIST_DETAILS_FILE: Final = "list-details.json"
+
+
+class _Women(Part):
+    names: Digest
+    women: Count
+
+
+class _Stored(Document):
+    max_bytes: ClassVar[int] = 16 << 20
+
+    type: Literal["evote/list-details"] = "evote/list-details"
+    version: Literal[1] = 1
+    age_orders: tuple[Digest, ...]
+    lists: tuple[_Women, ...]
+
+
+def _digest(names: Iterable[str]) -> bytes:
+    return framed_digest("evote/v1/list-details", [name.encode() for name in names])
+
+
+def _names(option: Option) -> bytes:
+    return _digest(sorted(candidate.name for candidate in option.candidates))
+
+
+def _age_order(question: Question) -> bytes:
+    people = [candidate for option in question.options for candidate in option.candidates]
+    return _digest(candidate.name for candidate in sorted(people, key=lambda candidate: candidate.age_rank))
+
+
+class ListDetails:
+    """The details of one election's lists. Additions last only once they are saved."""
+
+    def __init__(self, directory: Location) -> None:
+        self._file = ElectionFolder(directory).private / LIST_DETAILS_FILE
+        self._age_orders: set[bytes] = set()
+        self._women: dict[bytes, int] = {}
+        if is_file(self._file):
+            stored = read_document(self._file, _Stored)
+            self._age_orders = set(stored.age_orders)
+            self._women = {entry.names: entry.women for entry in stored.lists}
+
+    def has_ages(self, question: Question) -> bool:
+        """Tell whether a question's age ranks come from ages. Without any, an import only numbers the candidates."""
+        return _age_order(question) in self._age_orders
+
+    def add_ages(self, question: Question) -> None:
+        """Note that a question's age ranks come from ages."""
+        self._age_orders.add(_age_order(question))
+
+    def women_on(self, option: Option) -> int | None:
+        """Return the number of women on a list; None unless everybody's sex was given."""
+        return self._women.get(_names(option))
+
+    def add_sexes(self, option: Option, sexes: Mapping[str, str]) -> None:
+        """Note the number of women on a list, if `sexes` has "F" or "M" for each of its names."""
+        given = [sexes.get(candidate.name) for candidate in option.candidates]
+        if all(given):
+            self._women[_names(option)] = given.count("F")
+
+    def update(self, other: ListDetails) -> None:
+        """Add the details of another election."""
+        self._age_orders |= other._age_orders
+        self._women |= other._women
+
+    def save(self) -> None:
+        """Store the details, if there are any."""
+        if self._age_orders or self._women:
+            lists = [_Women.make(names=names, women=women) for names, women in self._women.items()]
+            stored = _Stored.make(age_orders=sorted(self._age_orders), lists=lists)
+            write_durably(self._file, stored.to_bytes(), mode=0o600)
+
+
+def carry_list_details(source: Location, target: Location) -> None:
+    """Give an election what an import into a copy of its draft has learnt of the candidates' ages and sexes."""
+    details = ListDetails(target)
+    details.update(ListDetails(source))
+    details.save()
