@@ -48,11 +48,11 @@ def test_options_set_change_and_remove_paper_voting() -> None:
     assert "may show your choice" in said("options", "e", "--paper", "both", *opens, *ends)
     assert office.draft.paper == PAPER
     assert "evote paper e --enter count.csv; evote tally start" in said("tally", "e")
-    assert "is now false" not in succeed("new", "real", "--from", "e")
+    assert "will now be withheld" not in succeed("new", "real", "--from", "e")
     assert Office("real").draft.contests[0].accept_small
     succeed("options", "e", "--paper", "post")
     assert office.draft.paper == PAPER.replace(channels=["post"], opens=PAPER.ends)
-    assert "is now false" in said("options", "e", "--paper", "none")
+    assert "will now be withheld" in said("options", "e", "--paper", "none")
     assert "evote close e; evote tally start" in said("tally", "e")
     assert office.draft == before
 

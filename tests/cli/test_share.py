@@ -149,6 +149,19 @@ def test_share_destroy_is_rejected_before_tally_finishes(at, stage: str) -> None
     assert contents(folder) == before
 
 
+def test_damaged_share_is_declared_destroyed_as_the_organisers_word_only(at) -> None:
+    folder = at("ended")
+    (folder / "shares" / "moreau.share").write_bytes(b"damaged")
+    refused = run("share", "destroy", folder, *share_options(folder, "moreau"), "--by-hand")
+    assert refused.exit_code != 0
+    assert "--done share:TRUSTEE" in refused.output
+    assert "share:moreau" in run("purge", folder, "--done", "share:TRUSTEE").stderr
+    words = "declared destroyed by Ada Roy, without its trustee's signature"
+    assert f"moreau: {words}" in succeed("purge", folder, "--done", "share:moreau", "--actor", "Ada Roy")
+    assert f"Moreau (delegate): {words}" in succeed("share", "status", folder)
+    assert json.loads(succeed("share", "status", folder, "--json"))["destroyed"] == []
+
+
 def test_share_destroy_is_rejected_during_a_hold(at) -> None:
     folder = at("ended")
     assert "tell the trustees to keep their shares" in succeed("purge", folder, "--hold", "Case 12")

@@ -46,7 +46,7 @@ def test_real_election_created_from_rehearsal_inherits_no_key_or_record(at, tmp_
     rehearsal, real = at("ended"), tmp_path / "real"
     said = succeed("new", real, "--from", rehearsal)
     assert "REAL mode" in said
-    assert '"accept_small" is now false' in said
+    assert "will now be withheld" in said
     assert read_draft(real).mode == "REAL"
     assert not (real / "ceremony").exists()
     assert not (real / "record").exists()

@@ -60,7 +60,7 @@ from voting_site.form_validation import FormError, translated
 MAGIC: Final = TRANSFER_MAGIC
 _NAME: Final = re.compile(r"(?:[A-Za-z0-9_][A-Za-z0-9_.-]{0,200}/){0,12}[A-Za-z0-9_][A-Za-z0-9_.-]{0,200}")
 _EXCLUDED: Final = re.compile(
-    rf"shares/.*|.*(\.share|\.lock|-wal|-shm|-journal)|ceremony/shares-(folders|locations)"
+    rf"shares/.*|.*(\.share|\.lock|-wal|-shm|-journal)|ceremony/shares-(folders|locations|unsaved)"
     rf"|private/({STORES_FILE}|handed-over)"
 )
 _EXCLUDED_FROM_DRAFT: Final = re.compile(

@@ -19,6 +19,7 @@ from evote.cli.terminal.secret_input import ask_code, ask_without_echo, read_cod
 from evote.errors import ParameterError
 from evote.keys.activation_codes import verify_new_code
 from evote.office.archive.ballot_copy_search import find_ballots
+from evote.office.archive.declared_shares import SHARE_ITEM, describe_declared_shares
 from evote.office.archive.purge import (
     ITEMS,
     delete_due,
@@ -234,7 +235,11 @@ def _say_purge_status(folder: Path, found: Purge) -> None:
     if found.hold:
         say("Everything is on hold: {reason}", reason=found.hold)
         say("A trustee's own machine does not know of the hold: tell the trustees to keep their shares.")
+    for trustee, declared in describe_declared_shares(folder).items():
+        say("  share of {name}: {declared}", name=trustee, declared=declared)
     for destroyed in found.done:
+        if destroyed.item == SHARE_ITEM:
+            continue
         say(
             "  destroyed {day} by {by}: {item}",
             day=_iso_date(destroyed.time),

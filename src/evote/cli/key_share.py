@@ -16,7 +16,10 @@ from evote.cli.terminal.console import format_time, say, say_digest, say_json
 from evote.cli.terminal.prompts import ask_new_code
 from evote.cli.terminal.secret_input import ask_code, ask_without_echo
 from evote.crypto.password_encryption import TOY_COST
+from evote.errors import EvoteError
 from evote.keys.activation_codes import verify_new_code
+from evote.notices import notice
+from evote.office.archive.declared_shares import HOW_TO_DECLARE, describe_declared_shares
 from evote.office.archive.hold import verify_no_hold
 from evote.office.ceremony.share_files import (
     destroy_share_file,
@@ -140,7 +143,12 @@ def destroy(
     election = ElectionFolder(directory).election()
     verify_no_hold(directory)
     warn_before_destroying(election)  # before the code is asked for, so that the trustee can still stop
-    unlocked = unlock_share(directory, share_file, code_file, election.keys, out)
+    try:
+        unlocked = unlock_share(directory, share_file, code_file, election.keys, out)
+    except EvoteError as error:
+        if error.check == "KEY-9":
+            notice("{text}", text=HOW_TO_DECLARE)
+        raise
     destroy_share(unlocked, workers, by_hand=by_hand, abandoned=abandoned)
 
 
@@ -166,12 +174,14 @@ def status(directory: Path, *, as_json: bool) -> None:
         }
         say_json(state)
     else:
+        declared = describe_declared_shares(directory)
         for trustee in keys.trustees:
             when = Phrase("in the drill before sealing")
             if trustee.role == "substitute":
                 when = Phrase("not yet since sealing")
             if trustee.id in found.checked:
                 when = Phrase("{time}", time=format_time(found.checked[trustee.id]))
+            when = declared.get(trustee.id, when)
             if trustee.id in found.destroyed:
                 when = Phrase("destroyed")
             say("{name} ({role}): {when}", name=trustee.name, role=role_name(trustee.role), when=when)

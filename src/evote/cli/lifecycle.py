@@ -79,7 +79,7 @@ def new(
             rehearsal=rehearsal,
         )
         if not real.paper and any(contest.accept_small for contest in read_draft(rehearsal).contests):
-            say('"accept_small" is now false: no result of fewer ballots than the minimum is opened.')
+            say("A result of fewer ballots than the minimum will now be withheld.")
         say("Next: evote ceremony {directory}", directory=directory)
         return
     opens = (int(time.time()) // _HOUR + 24) * _HOUR

@@ -113,6 +113,8 @@ def setup(directory: Path, **options: Any) -> None:
         )
     findings = office.review()
     show_review(findings)
+    if any(finding.kind in ("small-roll", "rare-weights") for finding in findings):
+        say("To publish the result anyway: evote setup {directory} --accept-small", directory=directory)
     if any(finding.blocks for finding in findings):
         _show_commands_for_empty_contests(office)
         raise Refusal("The election cannot be sealed until what is marked above is corrected.")

@@ -96,9 +96,9 @@ def options(
         say_paper_hours(draft.paper)
     if draft.contests != before.contests:
         say(
-            '"accept_small" is now true: with paper votes, a result is opened however few its ballots.'
+            "With paper votes, the result will be published however few people vote."
             if draft.paper
-            else '"accept_small" is now false: no result of fewer ballots than the minimum is opened.'
+            else "A result of fewer ballots than the minimum will now be withheld."
         )
     if needs_new_seal:
         say('Next: evote seal {directory} --reason "why"', directory=directory)

@@ -180,7 +180,7 @@ def verify_policy(policy: KeyPolicy) -> None:
             "MAN-9",
             "policy",
             "The policy allows two quorums with no member in common; raise a threshold above half of its "
-            "group, or accept that explicitly (accept_disjoint_quorums).",
+            'group, or accept that by writing "accept_disjoint_quorums": true in manifest.json.',
         )
 
 

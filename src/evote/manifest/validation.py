@@ -156,7 +156,8 @@ def verify_paper_voting(election: Election) -> None:
             raise refuse_contest(
                 "PAP-1",
                 contest.id,
-                '{contest}: with paper votes every ballot is counted; set "accept_small": true.',
+                "{contest}: with paper votes every ballot is counted; choose to publish the result however few "
+                "people vote.",
             )
 
 

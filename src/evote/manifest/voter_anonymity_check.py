@@ -38,8 +38,8 @@ def verify_anonymity_sets(manifest: Manifest) -> None:
             raise refuse_contest(
                 "WGT-8",
                 unit.contest,
-                "{contest}: a minimum of {minimum} in 'counting' can show how individuals vote; set {few} "
-                'or more, or "accept_small": true in the contest.',
+                "{contest}: a minimum of {minimum} ballots can show how individuals vote; set {few} "
+                "or more, or choose to publish the result however few people vote.",
                 minimum=minimum,
                 few=FEW,
             )
@@ -61,7 +61,7 @@ def verify_anonymity_sets(manifest: Manifest) -> None:
                 unit.id,
                 "Unit {unit}: {voters} on the roll with weight {weight}, fewer than the minimum of "
                 "{minimum}: the weight would show whose ballot it is. Import a roll in which others have it "
-                'too, or set "accept_small": true for the contest in manifest.json.',
+                "too, or choose to publish the result however few people vote.",
                 unit=unit.id,
                 voters=weights[rare],
                 weight=rare,

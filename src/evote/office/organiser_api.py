@@ -37,6 +37,7 @@ from evote.office.ceremony.dealer_key_generation import (
     read_verified_keys,
     save_deal,
 )
+from evote.office.ceremony.interrupted_deal import UnsavedShares
 from evote.office.ceremony.quorum_decryption_drill import complete_drill
 from evote.office.ceremony.share_handover import ShareWriter, common_folder_writer, unclaimed_share_files
 from evote.office.count.paper_acts import PaperStatus, propose_paper, read_paper_status, secrecy_warnings
@@ -491,10 +492,14 @@ class Office(Generic[LocationT_co]):
         writer = (
             nullcontext(out) if callable(out) else common_folder_writer(self.folder, draft, as_location(out))
         )
-        with dealing_lock(self.folder, again=again), writer as write:
-            keys, files = generate_share_files(draft, codes() if callable(codes) else codes)
-            share_paths = {file.header.trustee: write(file) for file in files}
-            save_deal(self.folder, keys, actor=self.actor, clock=self.clock)
+        with dealing_lock(self.folder, again=again):
+            unsaved = UnsavedShares(self.folder)
+            unsaved.remove_void_files()
+            with writer as write:
+                keys, files = generate_share_files(draft, codes() if callable(codes) else codes)
+                share_paths = {file.header.trustee: unsaved.write(write, file) for file in files}
+                save_deal(self.folder, keys, actor=self.actor, clock=self.clock)
+            unsaved.forget()
         return share_paths
 
     def unclaimed_shares(self) -> list[str]:

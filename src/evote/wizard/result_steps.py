@@ -15,6 +15,7 @@ from evote.documents.bureau_members_text import describe_members
 from evote.errors import StateError
 from evote.languages import translate
 from evote.manifest.regime import regime_of
+from evote.office.archive.declared_shares import HOW_TO_DECLARE, describe_declared_shares
 from evote.office.archive.hold import read_hold
 from evote.office.ceremony.quorum_decryption_drill import position_of
 from evote.office.ceremony.share_check_and_destruction import read_destructions
@@ -50,7 +51,11 @@ DESTRUCTION_DESCRIPTION: Final = Phrase(
     "and signs a statement for the record. Any share not destroyed is kept under seal by its trustee."
 )
 _DESTROYS_NEXT: Final = Phrase("Next to destroy their share: {who}.")
-_HELP_DESTROY: Final = Phrase("A read-only stick must be destroyed by hand: evote share destroy --help")
+_HELP_DESTROY: Final = Phrase(
+    "{first}\n{second}",
+    first=Phrase("A read-only stick must be destroyed by hand: evote share destroy --help"),
+    second=HOW_TO_DECLARE,
+)
 
 
 def undestroyed(directory: Path, keys: KeyRecord) -> list[TrusteeRecord]:
@@ -311,8 +316,12 @@ class ResultSteps:
         self.share_prompt.call_everybody_again()
 
     def _agree_to_end(self, left: Sequence[TrusteeRecord], *, ended: bool) -> None:
-        if left:
-            tell("Shares not yet destroyed: {who}.", who=describe_members(left))
+        declared = describe_declared_shares(self.office.folder)
+        for trustee in left:
+            if trustee.id in declared:
+                tell("  share of {name}: {declared}", name=trustee.name, declared=declared[trustee.id])
+        if kept := [trustee for trustee in left if trustee.id not in declared]:
+            tell("Shares not yet destroyed: {who}.", who=describe_members(kept))
         self.destroyed = ended or not left or confirm("The public log will now be ended for good. Continue?")
 
     def _end_step(self, *, ended: bool) -> GuidedStep:

@@ -3,20 +3,31 @@
 
 from __future__ import annotations
 
+import re
+import unicodedata
 from datetime import datetime
+from typing import Final
 
 from evote.errors import ParameterError
-from evote.languages import display_zone, utc_offset_warning
+from evote.languages import MONTHS, display_zone, translate, utc_offset_warning
 from evote.notices import notice
+
+_HOUR: Final = (
+    r",? (?:a |at )?(?P<hour>\d{1,2})(?: ?h| heures?|(?::| ?h ?)(?P<minute>\d\d)(?::(?P<second>\d\d))?)"
+)
+_YEAR_FIRST: Final = re.compile(r"(?P<year>\d{4})[-/.](?P<month>\d{1,2})[-/.](?P<day>\d{1,2})" + _HOUR)
+_DAY_FIRST: Final = re.compile(
+    r"(?:le )?(?P<day>\d{1,2})(?:er)?[-/. ](?P<month>\d{1,2}|[a-z]+)[-/. ](?P<year>\d{4})" + _HOUR
+)
 
 
 def parse_time(text: str) -> int:
-    """Return POSIX seconds, refusing a local time that daylight saving repeats or skips."""
-    try:
-        found = datetime.fromisoformat(text.strip())
-    except ValueError:
-        found = None
-    if found is None or ":" not in text:
+    """Return POSIX seconds for ISO 8601, `18/06/2024 18h00` or `18 June 2024 18:00`.
+
+    A time with two readings is refused: a day that could be the month, or an hour at which the clocks change.
+    """
+    found = _read_iso(text) or _read_everyday(_folded(text))
+    if found is None:
         raise ParameterError("Write the date and time as in 2024-06-18 18:00.")
     if found.tzinfo is not None:
         if 1 < found.year < 9999 and (doubt := utc_offset_warning(found)):
@@ -26,3 +37,46 @@ def parse_time(text: str) -> int:
     if len({found.replace(fold=fold).timestamp() for fold in (0, 1)}) > 1:
         raise ParameterError("The clocks change at that time; add the offset, as in 2024-10-27T02:30+01:00.")
     return int(found.timestamp())
+
+
+def _read_iso(text: str) -> datetime | None:
+    try:
+        return datetime.fromisoformat(text.strip()) if ":" in text else None
+    except ValueError:
+        return None
+
+
+def _read_everyday(text: str) -> datetime | None:
+    parts = _YEAR_FIRST.fullmatch(text) or _DAY_FIRST.fullmatch(text)
+    if parts is None:
+        return None
+    fields = parts.groupdict("0") | {"month": _month_number(parts["month"])}
+    found = _read_iso("{year}-{month:0>2}-{day:0>2} {hour:0>2}:{minute:0>2}:{second:0>2}".format_map(fields))
+    can_swap = parts.re is _DAY_FIRST and parts["month"].isdigit()
+    # A notice would come too late: some commands act at once, and an extension cannot be undone.
+    if found and can_swap and found.day <= len(MONTHS) and found.day != found.month:
+        raise ParameterError(
+            "This date can be read in two ways. Write {one} for {day} {month}, or {other} for {other_day} "
+            "{other_month}.",
+            one=f"{found:%Y-%m-%d %H:%M}",
+            day=found.day,
+            month=MONTHS[found.month - 1],
+            other=f"{found:%Y-%d-%m %H:%M}",
+            other_day=found.month,
+            other_month=MONTHS[found.day - 1],
+        )
+    return found
+
+
+def _month_number(typed: str) -> str:
+    """Return the number of a month that is named in English or French, and any other text unchanged."""
+    for number, month in enumerate(MONTHS, 1):
+        if typed in (_folded(str(month)), _folded(translate("fr", month))):
+            return str(number)
+    return typed
+
+
+def _folded(text: str) -> str:
+    """Return text in lower case, without accents, and with single plain spaces."""
+    letters = unicodedata.normalize("NFKD", text.casefold())
+    return " ".join("".join(letter for letter in letters if not unicodedata.combining(letter)).split())

@@ -32,6 +32,7 @@ from evote.box.stores.database_locations import STORES_FILE
 from evote.box.stores.schema_removal import drop_shared_stores
 from evote.errors import ParameterError, StateError
 from evote.manifest.regime import regime_of
+from evote.office.archive.declared_shares import SHARE_ITEM
 from evote.office.archive.hold import verify_no_hold
 from evote.office.archive.reader import PURGE_FILE, open_bundle, read_contents
 from evote.office.endings import (
@@ -222,7 +223,7 @@ def unknown_files(folder: Location, purge: Purge) -> list[str]:
 
 
 def record_destruction(folder: Location, item: str, *, by: str, now: float, remark: str = "") -> Purge:
-    """Record that a category of data kept outside this folder was destroyed.
+    """Record that a category of data kept outside this folder, or the share `share:<trustee id>`, was destroyed.
 
     Raises:
         ParameterError: The item is unknown.
@@ -231,11 +232,15 @@ def record_destruction(folder: Location, item: str, *, by: str, now: float, rema
     Spec: ARC-5
     """
     purge = _read_for_update(folder)
-    if item not in ITEMS:
+    kind, _, trustee = item.partition(":")
+    if kind == SHARE_ITEM:
+        _verify_share_item(folder, item)
+        item, remark = SHARE_ITEM, f"{trustee} {remark}".strip()
+    elif item not in ITEMS:
         raise ParameterError(
             "There is no item {item}; choose from {items}.", item=item, items=", ".join(ITEMS), check="ARC-5"
         )
-    if any(_item_files(folder, ITEMS[item], purge)):
+    elif any(_item_files(folder, ITEMS[item], purge)):
         raise StateError(
             "{item} is still in {folder}; destroy it with --delete.",
             item=item,
@@ -244,6 +249,15 @@ def record_destruction(folder: Location, item: str, *, by: str, now: float, rema
         )
     entry = PurgeEntry.make(item=item, time=int(now), by=by, how="by-hand", remark=remark)
     return _save(folder, purge.replace(done=(*purge.done, entry)))
+
+
+def _verify_share_item(folder: Location, item: str) -> None:
+    verify_no_hold(folder)
+    known = [f"{SHARE_ITEM}:{trustee.id}" for trustee in ElectionFolder(folder).election().keys.trustees]
+    if item not in known:
+        raise ParameterError(
+            "There is no item {item}; choose from {items}.", item=item, items=", ".join(known), check="ARC-5"
+        )
 
 
 def hold_purge(folder: Location, reason: str) -> Purge:

@@ -1,0 +1,46 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Dates and times as people type them."""
+
+from __future__ import annotations
+
+import pytest
+
+from evote.errors import ParameterError
+from evote.notices import collect_notices
+from evote.wizard.typed_time import parse_time
+
+
+@pytest.mark.parametrize(
+    ("typed", "meant"),
+    [
+        ("01/01/2027 22h05", "2027-01-01 22:05"),
+        ("le 15/6/2027 à 9\u00a0h", "2027-06-15 09:00"),
+        ("15.06.2027, 9:30:10", "2027-06-15 09:30:10"),
+        ("2027-06-08 9H30", "2027-06-08 09:30"),
+        ("1er aout 2027 à 17 h 30", "2027-08-01 17:30"),
+        ("8 June 2027 at 9:00", "2027-06-08 09:00"),
+    ],
+)
+def test_time_with_one_reading_is_read_without_a_word(typed, meant):
+    with collect_notices() as notices:
+        assert parse_time(typed) == parse_time(meant)
+    assert not notices.sentences
+
+
+@pytest.mark.parametrize(
+    ("typed", "advice"),
+    [
+        ("08/06/2027 9h", "2027-06-08 09:00 for 8 June, or 2027-08-06 09:00 for 6 August"),
+        ("31/10/2027 2h30", "The clocks change"),
+        ("31/06/2027 9h", "as in"),
+        ("06/15/2027 9:00", "as in"),
+        ("15/06/27 9h", "as in"),
+        ("15/06/2027", "as in"),
+        ("15/06/2027 9h5", "as in"),
+        ("15/06/2027 9:00 pm", "as in"),
+        ("15 jui 2027 9h", "as in"),
+    ],
+)
+def test_doubtful_time_is_refused_with_what_to_write(typed, advice):
+    with pytest.raises(ParameterError, match=advice):
+        parse_time(typed)
