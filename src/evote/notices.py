@@ -50,10 +50,15 @@ def leave_alone(paths: Iterable[str]) -> None:
             collector.left_alone.add(path)
 
 
+def unlogged_notice(phrase: Phrase) -> None:
+    """Pass a message that no log should hold, such as voters' names, to the active `collect_notices` blocks."""
+    for collector in _collectors.get():
+        collector.sentences[str(phrase)] = phrase
+
+
 def notice(sentence: LiteralString, /, **values: object) -> None:
     """Pass a message for the user to the active `collect_notices` blocks, or log a warning if there is none."""
     phrase = Phrase(sentence, **values)
-    for collector in _collectors.get():
-        collector.sentences[str(phrase)] = phrase
+    unlogged_notice(phrase)
     if not _collectors.get():
         logging.getLogger("evote").warning("%s", phrase)

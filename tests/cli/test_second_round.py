@@ -138,7 +138,10 @@ def test_second_round_flags_already_elected_candidates(rounds: Path, tmp_path: P
     assert "Dan was elected substitute" in run("new", folder, "--second-round", first).output
     (tmp_path / "new.csv").write_text(HEAD + "suppleants-a,Libre,Bea,1\n")
     said = run("lists", "import", folder, tmp_path / "new.csv").output
-    assert ("Bea won a seat in the first round" in said, "and kept: Nord." in said) == (True, True)
+    assert ("Bea won a seat in the first round" in said, "still on the ballot: Nord (" in said) == (
+        True,
+        True,
+    )
     office = Office(folder)
     for contest in ("suppleants-b", "suppleants-c"):
         office.declare_no_candidates(contest)

@@ -60,6 +60,18 @@ def setup(options: str, typed: str = "", status: int = 0) -> Result:
     return result
 
 
+def test_second_setup_says_what_each_file_changed() -> None:
+    assert " added, " not in setup(ANSWERED).output
+    Path("bureau.csv").write_text(BUREAU.replace("Six;Flo", "Sept;Gus"))
+    Path("lists.csv").write_text(LISTS.partition("CAP;")[0])
+    said = " ".join(setup(FILES).output.split())
+    assert "Committee: 1 added, 1 removed, 0 changed, 5 unchanged." in said
+    assert "Removed: Flo Six" in said
+    assert "Not in the file, and still on the ballot: Nord (CAP)." in said
+    assert "evote lists none DIRECTORY cap" in said
+    assert "Electoral roll: nothing has changed." in said
+
+
 def test_setup_makes_real_draft_from_files_and_two_answers() -> None:
     said = setup(WHOLE, "no\nyes\n").stdout
     office = Office("e")

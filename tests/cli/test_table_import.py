@@ -265,7 +265,7 @@ def test_roll_import_reads_cells_as_spreadsheet_displays_them(at) -> None:
 def test_table_import_rejects_ambiguous_weight_age_or_list(at) -> None:
     folder, head = at("ready"), [*ROLL[0], "poids"]
     for what, table, cause in (
-        ("roll", [head, ["1", "A", "one", "?"]], "weight is empty"),
+        ("roll", [head, ["1", "A", "one", "?"]], "poids is empty"),
         ("roll", as_xlsx([head, ["1", "A", "one", "=5*10"]]), "weight is empty"),
         ("roll", as_xlsx([ROLL[0], ["1", "=D2", "one"]]), "never computed"),
         ("roll", [head, ["1", "A", "one::3", "50"]], "disagrees with the weight"),

@@ -44,6 +44,19 @@ STAFF = """Matricule;Nom;Courriel;Scrutins;Section
 """
 
 
+def test_candidates_page_refuses_roles_and_names_omitted_lists(at: Laptop) -> None:
+    roles = "Instance;Section;Liste;Qualité;Nom\nCD;Médecine;A;Titulaire;Ada Roy\nCD;Médecine;A;Suppléant;Bo Duc\n"
+    assert "marks substitutes" in read_candidates(at.begin("hospital"), roles.encode()).alert
+    read_candidates(at, MEDICINE.encode(), statements=False)
+    read_candidates(at, MEDICINE.partition("CSN;Hospitalo")[0].encode(), statements=False)
+    assert (
+        "Not in the file, and still on the ballot: Chêne (CSN, Médecine, Hospitalo-universitaires)."
+        in at.text
+    )
+    assert "tick “Nobody stands”" in at.text
+    assert "evote lists" not in at.text
+
+
 def test_hospital_candidates_are_imported_and_corrected_one_ballot_at_a_time(at: Laptop) -> None:
     at.begin("hospital")
     assert "CSN, Médecine Hospitalo-universitaires – 6 seats" in at.text
@@ -104,7 +117,7 @@ def test_table_of_candidates_is_answered_in_the_desks_words_and_summed_up_withou
     read_candidates(at.begin("hospital"), wrong.encode())
     faults = [fault.text for fault in at.page.select("[role=alert] p")]
     assert [fault[:26] for fault in faults if fault.startswith("Line")] == [
-        "Line 3: Last name is empty",
+        "Line 3: Nom is empty; fill",
         "Line 4: '31/02/1980' is ne",
     ]
     assert "evote lists" not in read_candidates(at, MEDICINE.encode()).text

@@ -67,9 +67,9 @@ def test_candidate_import_keeps_lists_absent_from_file(at: Laptop) -> None:
     at.step("ballots/").read(b"Liste;Nom\nLibres;Cy Lys\n")
     assert [one.name for one in at.save().office.draft.options] == ["Avenir", "Libres"]
     at.step("ballots/").read(b"Liste;Nom\nAvenir;Ada Roy\n")
-    assert (
-        "Not in the file, and kept: Libres. Not in the file, and no longer on this page: Bo Duc." in at.text
-    )
+    assert "Candidacies: 0 added, 0 removed, 1 changed, 1 unchanged. Changed: Avenir" in at.text
+    assert "Not in the file, and kept: Libres. Remove below" in at.text
+    assert "Not in the file, and no longer on this page: Bo Duc." in at.text
     assert "Bo Duc (Avenir)" in at.save().alert
 
 

@@ -163,8 +163,6 @@ def import_(
                 say("  {text}", text=candidate_label(person))
             for split in describe_joint_list(option):
                 say("{list} – {split}", list=option.name, split=split)
-        if contest in found.kept:
-            say("Not in the file, and kept: {lists}.", lists=", ".join(found.kept[contest]))
         if questions[contest].drawing:
             say(
                 "They keep the order that was drawn before: {order}.",

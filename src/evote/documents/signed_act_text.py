@@ -27,6 +27,7 @@ from evote.documents.question_text import (
     unit_name,
 )
 from evote.documents.record_reader import ContestResult, read_contest_result
+from evote.documents.seal_differences import describe_differences
 from evote.documents.works_council_results_text import describe_mandates
 from evote.languages import hour_in_words
 from evote.manifest import (
@@ -67,6 +68,7 @@ from evote.verify.lot_drawing_summary import describe_drawings
 
 Lines = Iterator[Phrase | bytes]
 """Sentences, and digests to compare aloud."""
+_SCREEN_LINES: Final = 40
 _FEW_BALLOTS: Final = 5
 """Below this, a count is worth a warning even if the sealed minimum allows it."""
 
@@ -86,7 +88,10 @@ def describe_act(
     A paper act needs its `closing`, unless that is in the record.
     """
     if isinstance(act, Seal):
-        yield from _describe_seal(act, election, circle)
+        changes, whole = _changes_of_seal(act, election, record), list(_describe_seal(act, election, circle))
+        yield from (*changes, *whole)
+        if len(whole) > _SCREEN_LINES:  # by the time of signing, the top has scrolled away
+            yield from changes
     else:
         yield from describe_election_id(election)
     if isinstance(act, Opening):
@@ -121,6 +126,18 @@ def describe_election_id(election: PublicElection) -> Lines:
 
 def _election_name(manifest: Manifest) -> str:
     return ", ".join(dict.fromkeys((manifest.event, manifest.title)))
+
+
+def _changes_of_seal(act: Seal, election: PublicElection, record: RecordFolder) -> list[Phrase]:
+    if not act.supersedes:
+        return []
+    if not record.has(paths.SEAL) or (former := record.election()).id not in act.supersedes:
+        return [
+            Phrase("This copy lacks the former seal, so the changes cannot be shown. Read everything again.")
+        ]
+    return describe_differences(former, election.manifest, act.keys) or [
+        Phrase("The lists, roll, hours, rules and key are those of the former seal.")
+    ]
 
 
 def _describe_seal(act: Seal, election: PublicElection, circle: CircleRecord | None) -> Lines:

@@ -13,6 +13,7 @@ if TYPE_CHECKING:
         parse_reserved_seats, read_candidates, read_roll, seat_kind,
     )  # fmt: skip
     from evote.office.setup.body_names import ContestName
+    from evote.office.setup.import_changes import report_changes
     from evote.office.setup.profession_files import ProfessionFiles
     from evote.office.setup.proxy_table import read_proxy_table
     from evote.tables import (
@@ -98,6 +99,7 @@ __all__ = [
     "read_roll",
     "read_rows",
     "read_sex",
+    "report_changes",
     "seat_kind",
     "tidy_postal_cell",
     "verify_not_rounded",

@@ -15,6 +15,7 @@ from typing import Final
 from evote.notices import notice
 from evote.phrases import Joined, Phrase, printable
 from evote.tables.cell_shapes import cell_at
+from evote.tables.column_names import ColumnName, documented_name, names_in_file
 from evote.tables.formats.delimited_text import read_csv
 from evote.tables.formats.detection import read_workbook
 from evote.tables.formats.merged_cells import Covered
@@ -118,6 +119,7 @@ class TableReader:
             )
         except Unreadable as error:
             raise faults.error(error.phrase) from None
+        faults.column_names = names_in_file(columns, self.header)
         self._note_start()
         rows = self._rows(sheet, faults)
         first = list(islice(rows, _PREVIEW_ROWS))
@@ -153,7 +155,7 @@ class TableReader:
         names |= {heading_key(column.name): column.name for column in self.columns}
         for name in self.choices:
             if heading_key(name) not in names:
-                known = ", ".join(column.name for column in self.columns)
+                known = Joined(", ", map(ColumnName, self.columns))
                 raise faults.error(
                     Phrase("{name!r} is none of the columns that are read ({known})", name=name, known=known)
                 )
@@ -282,8 +284,9 @@ class TableReader:
             raise faults.error(
                 Phrase("several sheets hold such a table; choose one of {sheets}", sheets=sheets)
             )
-        absent = {
-            column.name: " / ".join([column.name, *column.also[-1:]])
+        faults.column_names = names_in_file(self.columns, header)
+        absent: dict[str, Phrase | str] = {
+            column.name: ColumnName(column, " / ".join([column.name, *column.also[-1:]]))
             for column in self.columns
             if column.name in header.missing
         }
@@ -292,7 +295,7 @@ class TableReader:
             for name, choice in self._choices_by_name(faults).items()
             if choice != "" and name not in header.positions
         }
-        if missing := ", ".join(words for name, words in absent.items() if name not in header.twice):
+        if missing := Joined(", ", (words for name, words in absent.items() if name not in header.twice)):
             found = self.list_headings(range(len(header.headings))) or "–"
             if not header.has_headings:
                 raise faults.error(
@@ -306,7 +309,7 @@ class TableReader:
                 header.line,
                 BadLine("the header has no column {columns} (found: {found})", columns=missing, found=found),
             )
-        if twice := ", ".join(header.twice):
+        if twice := Joined(", ", (documented_name(self.columns, name) for name in header.twice)):
             faults.add(header.line, BadLine("the header has the column {columns} twice", columns=twice))
         faults.refuse_if_any()
         if len(self.sheets) > 1:
@@ -318,7 +321,7 @@ class TableReader:
         for name, places in header.doubts.items():
             notice(
                 "No column was read as {column}; it may be among: {found}.",
-                column=name,
+                column=documented_name(self.columns, name),
                 found=self.list_headings(places),
             )
 
@@ -355,7 +358,11 @@ class TableReader:
         """Say which heading was read as which column."""
         names = sorted(self.header.positions, key=self.header.positions.__getitem__)
         read = (
-            Phrase("{heading!r} as {column}", heading=self.header.heading_of(name), column=name)
+            Phrase(
+                "{heading!r} as {column}",
+                heading=self.header.heading_of(name),
+                column=documented_name(self.columns, name),
+            )
             for name in names
             if self.header.positions[name] not in self.header.added_places
         )

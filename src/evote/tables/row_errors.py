@@ -119,6 +119,7 @@ class Faults:
         subject: What was to be imported.
         found: The first 1,000 errors, with their line numbers.
         count: The number of errors on all lines.
+        column_names: What the message calls each column; the table's reader fills it in.
     """
 
     refusal: LiteralString
@@ -126,6 +127,7 @@ class Faults:
     subject: str
     found: list[tuple[int, BadLine]] = field(default_factory=list)
     count: int = 0
+    column_names: dict[str, Phrase | str] = field(default_factory=dict, init=False, repr=False)
     _causes: dict[Hashable, tuple[BadLine, MutableSequence[int]]] = field(
         default_factory=dict, init=False, repr=False
     )
@@ -183,6 +185,10 @@ class Faults:
         """Return the error that rejects a whole imported table for this reason."""
         return ParameterError(self.refusal, reason=reason, check=self.check, subject=self.subject)
 
+    def _with_heading(self, fault: Phrase) -> Phrase:
+        heading = self.column_names.get(str(fault.values.get("column")))
+        return fault.filled(**fault.values | {"column": heading}) if heading else fault
+
     def refuse_if_any(self) -> None:
         """Reject an imported table if an error was recorded for any of its lines.
 
@@ -195,7 +201,7 @@ class Faults:
         causes.sort(key=lambda cause: cause[0][0].start)
         is_too_long = sum(len(ranges) for ranges, _ in causes) > _MOST_RANGES
         most = _MOST_RANGES // len(causes) if is_too_long else _MOST_RANGES
-        named = [_describe(ranges, fault.phrase, most) for ranges, fault in causes]
+        named = [_describe(ranges, self._with_heading(fault.phrase), most) for ranges, fault in causes]
         if self._is_full:
             named.append(Phrase("and so on, in {number} lines or more", number=len(self.bad_lines)))
         raise self.error(Joined("; ", named))

@@ -14,6 +14,7 @@ from evote.documents.signed_act_text import describe_warnings
 from evote.languages import hour_in_words
 from evote.manifest import Draft
 from evote.office.organiser_api import Office
+from evote.office.setup.changes_since_seal import changes_since_seal
 from evote.office.setup.pre_sealing_checklist import CheckItem
 from evote.office.setup.review import ReviewFinding
 from evote.office.status_and_next_step import Agenda
@@ -80,6 +81,7 @@ class SealingSteps:
 
     def _check_list_step(self, draft: Draft, *, done: bool) -> GuidedStep:
         def go_through() -> None:
+            show_lines(changes_since_seal(self.office.folder))
             items = self.office.check_list()
             show_check_list(items)
             if not all(item.right for item in items):
@@ -109,6 +111,7 @@ class SealingSteps:
                 tell(
                     "The manifest, roll, key or software has changed since sealing. A new seal gives a new election id."
                 )
+                show_lines(changes_since_seal(self.office.folder))
                 reason = ask("Reason for sealing again (published):")
             with_signatures(self.share_prompt, partial(self._seal_signed, reason), self.changes(draft))
 

@@ -7,6 +7,7 @@ from collections.abc import Sequence
 
 from evote.phrases import Phrase, printable
 from evote.tables import NotedLine, TableReader
+from evote.tables.column_names import documented_name
 from evote.tables.line_report import group_by_reason, listed
 from evote.wizard.prompts import choose, confirm, tell
 
@@ -38,7 +39,9 @@ def ask_about_columns(reader: TableReader) -> bool:
 
 def _choose_column(reader: TableReader, name: str, labels: dict[int, str]) -> None:
     entries = [*_entries(list(labels.values())), Phrase("None of them")]
-    chosen = choose(Phrase("Which column is {column}?", column=name), entries)
+    chosen = choose(
+        Phrase("Which column is {column}?", column=documented_name(reader.columns, name)), entries
+    )
     reader.choices = {**reader.choices, name: list(labels)[chosen] if chosen < len(labels) else ""}
 
 

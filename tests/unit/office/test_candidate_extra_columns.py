@@ -40,7 +40,7 @@ def imported(data: str | TableReader, *, is_council: bool = True):
         ("DDN", "01/02/1980", "01/02/1980", True),
         ("Sexe;Sexe", "F;F", "H;H", True),
         ("Collège", "Nord", "Sud", False),
-        ("T/S", "T", "S", False),
+        ("T/S", "T", "T", False),
         ("Sièges", "12", "12", False),
         ("Syndicat", "CGT", "", False),
     ],

@@ -61,6 +61,9 @@ def test_non_interactive_list_import_reports_removed_candidates() -> None:
         found = office.import_lists(NEWCOMER + "titulaires,Libre,CYD,1970-01-01\n", independents="together")
     assert list(told.sentences) == [
         "Taken off the ballot: Ada, Bea (titulaires.listes).",
+        "Candidacies: 1 added, 2 removed, 0 changed, 0 unchanged.",
+        "Added: Libre (Membres titulaires).",
+        "Removed: Nord (Membres titulaires); Sud (Membres titulaires).",
         "The file has nobody for suppleants; import its lists, or record that nobody stands (evote lists none).",
     ]
     assert (found.removed, found.kept) == ({"titulaires.listes": ("Ada", "Bea")}, {})

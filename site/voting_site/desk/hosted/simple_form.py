@@ -13,6 +13,7 @@ from django.shortcuts import redirect
 from django.utils.translation import gettext as _
 
 from evote.frontend.files import hold_lock
+from evote.frontend.text import collect_notices
 from voting_site.desk.backend import backend
 from voting_site.desk.election_folders import STEPS, DeskElection
 from voting_site.desk.hosted import contact_form, key_holder_form, simple_vote
@@ -26,7 +27,7 @@ from voting_site.desk.roll import pasted_voters, voter_import, voter_upload
 from voting_site.desk.roll.import_obstacles import obstacles
 from voting_site.desk.roll.voter_table import MAX_TABLE_BYTES, VoterTable
 from voting_site.desk.status import ElectionStatus
-from voting_site.form_validation import FormError, as_form_error, collect_errors, read_upload
+from voting_site.form_validation import FormError, as_form_error, collect_errors, read_upload, translated
 
 MORE_OPTIONS: Final = "more"
 _KEY_FIELDS: Final = ("key_holder", "name-", "role-", "email-", "rule", "stores_shares")
@@ -132,7 +133,12 @@ class SimpleVoteForm:
 
     def _import(self, table: VoterTable, *, agreed: bool) -> None:
         """Import a table. If it raises any question, the step stays open, and the page of electors asks it."""
-        if voter_import.import_table(self.desk_election, table, agreed=agreed):
+        is_first = voter_import.imported_table(self.desk_election) is None
+        with collect_notices() as noticed:
+            is_imported = voter_import.import_table(self.desk_election, table, agreed=agreed)
+        if is_imported:
+            if noticed.sentences and not is_first:
+                backend().announce(self.request, " ".join(map(translated, noticed.sentences.values())))
             if passes_without_check(self.request, self.desk_election):
                 voter_upload.discard(self.desk_election)
             else:

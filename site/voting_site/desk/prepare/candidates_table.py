@@ -15,6 +15,7 @@ from evote.frontend.tables import (
     TableList,
     TableReader,
     read_candidates,
+    report_changes,
     seat_kind,
     write_table,
 )
@@ -98,7 +99,7 @@ def fill_from_table(
         independents=independents,
     )
     faults.refuse_if_any()
-    summary = ImportSummary()
+    summary, before = ImportSummary(), _candidacies(ballots, invented)
     if _is_untouched(ballots, invented) and all(
         target.is_new and target.college != ballots[0].college for target in table
     ):
@@ -126,7 +127,39 @@ def fill_from_table(
         for ballot in ballots
         if ballot.role and not any(part.nobody or _people_on(part) for part in ballot.parts)
     ]
+    filled = [forms[target] for target, contest in table.items() if contest.lists]
+    summary.kept += _candidacies(ballots, invented, without=filled)
+    report_changes(_("Candidacies"), before, _candidacies(ballots, invented))
     return summary
+
+
+def _candidacies(
+    ballots: list[BallotForm], invented: Collection[str], without: Collection[QuestionForm] = ()
+) -> dict[str, object]:
+    """Return what the form says of each list, person or proposal, under its name and its ballot's."""
+    found: dict[str, object] = {}
+    for ballot in ballots:
+        for form in ballot.parts:
+            if not form.has_seats or form.nobody or any(form is other for other in without):
+                continue
+            title = form.title if len(ballot.parts) > 1 else ballot.title
+            where = ", ".join(filter(None, (title, ballot.college)))
+            if form.kind == "lists":
+                for entry in form.parts:
+                    # Ages are left out: the form holds ranks where a file has dates.
+                    if people := [
+                        name for name, _age in form.people_in(entry.people) if name not in invented
+                    ]:
+                        found[f"{entry.name} ({where})"] = (
+                            people,
+                            entry.affiliation or entry.name,
+                            entry.unions.split(),
+                        )
+            else:
+                lines = form.lines.splitlines()
+                names = _names(lines) if form.has_people else map(clean_line, lines)
+                found |= {f"{name} ({where})": name for name in names if name and name not in invented}
+    return found
 
 
 def _target(ballot: BallotForm, question_form: QuestionForm) -> CandidateTarget:

@@ -30,7 +30,6 @@ from voting_site.desk.prepare.candidates_table import sample_names
 from voting_site.desk.prepare.candidates_upload import CandidatesUpload, earlier_menus
 from voting_site.desk.prepare.draft_pdf_attachments import is_stored, save_pdf
 from voting_site.desk.prepare.optimistic_locking import digest_of, revision_of, verify_current
-from voting_site.desk.spreadsheet_headings import CANDIDATE_HEADINGS
 from voting_site.desk.status import ElectionStatus
 from voting_site.form_validation import FormError, as_sentence, read_upload, translated
 
@@ -127,14 +126,15 @@ def _read_table(request: HttpRequest, status: ElectionStatus, context: dict[str,
     desk_election.mark_step("ballots", done=True)
     context |= {
         "is_imported": True,
+        "has_omitted": any(text.startswith("Not in the file") for text in noticed.sentences),
         "remarks": with_names([one for one in noticed.sentences.values() if _is_news(one)], changed),
         "revision": revision_of(desk_election, "ballots"),
     }
 
 
 def _is_news(remark: Phrase) -> bool:
-    """The summary marks the contests that await candidates, and the library's remark on them names a command."""
-    return "evote lists none" not in str(remark)
+    """Leave out the remarks that name a command: the page marks empty contests, and says how to remove a list."""
+    return not any(command in str(remark) for command in ("evote lists none", "evote lists import"))
 
 
 def _imported_copy(desk_election: DeskElection, reader: TableReader) -> Office[Location] | None:
@@ -161,12 +161,8 @@ def _imported_copy(desk_election: DeskElection, reader: TableReader) -> Office[L
 
 
 def _refusal(error: ParameterError, draft: Draft) -> FormError:
-    """Return why a table was refused: each cause in a paragraph of its own, with the desk's names for the columns."""
-
-    def heading(key: str, text: str) -> str:
-        return str(CANDIDATE_HEADINGS.get(text, text)) if key == "column" else text
-
-    phrase = with_names(error, draft).reworded(heading)
+    """Return why a table was refused: each cause in a paragraph of its own."""
+    phrase = with_names(error, draft)
     causes = getattr(phrase.values.get("reason"), "parts", ())
     if len(causes) < 2:
         return FormError(translated(phrase))

@@ -182,7 +182,16 @@ def _choose_bodies(
         found = (tuple(cell_at(cells, positions.get(column)) for column in columns) for cells in rows())
         return set(filter(any, found))
 
-    if "seat" in positions or any(target.kind != FULL for target in targets):
+    are_all_full = all(target.kind == FULL for target in targets)
+    if (
+        "seat" in positions
+        and are_all_full
+        and (any(name.section for name in names) or len(values("body")) > 1)
+    ):
+        # Only colleges get a second contest for their substitutes, so here the roles select nothing.
+        reader.choices = {**reader.choices, "seat": ""}
+        del positions["seat"]
+    if "seat" in positions or not are_all_full:
         by_body = False
     elif "contest" in positions:
         # «Scrutin» may hold the bodies, or repeat what the other columns say.

@@ -36,6 +36,7 @@ from evote.office.setup.candidate_columns import (
     is_headed_as_options,
     proposal_targets,
 )
+from evote.office.setup.candidate_roles import verify_no_ignored_roles
 from evote.office.setup.candidate_targets import CandidateTarget, TargetFinder
 from evote.office.setup.contest_names import id_from_cell
 from evote.office.setup.independent_candidates import separate_independents
@@ -171,6 +172,7 @@ def read_all_lines(
         fill_down(rows, people.header)
     found = defaultdict[CandidateTarget, TableContest](TableContest)
     known, unknown = _rows_by_target(rows, finder, faults)
+    verify_no_ignored_roles(people.header, dict(cells), known, faults)
     for target, own in known.items():
         contest = found[target]
         if target not in of_proposals:

@@ -61,6 +61,11 @@ def has_civil_service_bureau(draft: Draft) -> bool:
     return draft.regime == "fr-civil-service" or "delegates-two-thirds" in draft.policy.shape_rules
 
 
+def has_sample_bureau(draft: Draft) -> bool:
+    """Tell whether a draft still has a template's invented committee."""
+    return draft.policy in (sample_key_policy(), hospital_draft(draft.timetable.opens).policy)
+
+
 def is_hospital(draft: Draft) -> bool:
     """Tell whether a draft has the doctors' contests."""
     return {contest.id for contest in draft.contests} >= {

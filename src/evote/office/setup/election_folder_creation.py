@@ -27,6 +27,7 @@ from evote.notices import notice
 from evote.office.setup.candidate_list_editing import profession_files
 from evote.office.setup.candidates_on_roll import ineligibility_warnings
 from evote.office.setup.eligibility_rules import MAX_RULES_BYTES, RULES_FILE
+from evote.office.setup.import_changes import report_roll_changes
 from evote.office.setup.prepared_roll import PreparedRoll
 from evote.office.setup.roll_details import forget_details, save_details
 from evote.office.setup.roll_import import read_roll, roll_faults
@@ -153,10 +154,12 @@ def import_roll(
         doubts = list(ineligibility_warnings(read_draft(directory), lambda: roll.entries))
         detail = f"{roll.voters} voters, {roll.entitlements} ballots to cast."
         context.record_operation("roll-imported", actor=actor, detail=detail)
+        before = list(context.register.voters())
         forget_details(directory)
         kept = context.register.roll_salt() if keep_salt else b""
         store_roll(context, roll, kept or secrets.token_bytes(_SALT_BYTES), keys)
         save_details(directory, prepared)
+    report_roll_changes(before, roll.entries)
     for doubt in doubts:
         notice("{doubt}.", doubt=doubt)
     if prepared is not data and (weights := prepared.describe_weights()):

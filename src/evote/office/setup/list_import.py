@@ -45,6 +45,7 @@ from evote.office.setup.candidate_targets import CandidateTarget
 from evote.office.setup.candidates_on_roll import ineligibility_warnings
 from evote.office.setup.contests_from_table import set_seats, targets_of, with_contests
 from evote.office.setup.first_round_winners import follows_first_round, reelection_warnings
+from evote.office.setup.import_changes import report_list_changes
 from evote.office.setup.list_balance import ListBalance
 from evote.office.setup.list_merging import merge_lists
 from evote.office.setup.profession_files import ProfessionFiles
@@ -173,6 +174,7 @@ def import_lists(
     doubts += ineligibility_warnings(changed, voters)
     removed = _save_draft(directory, draft, changed, contests, removing, professions)
     _save_sexes(directory, changed, entered)
+    report_list_changes(draft, changed, contests, kept, second_round=second_round)
     doubts += [*_contest_changes(draft, changed), *_left_waiting(changed, contests)]
     doubts += none_of_the_above_warnings(contests)
     for reading in _none_of_the_above_readings(contests):

@@ -54,16 +54,25 @@ PROXY_COLUMNS: Final = (
         similar=(_of(_NAME, _GIVER), _GIVER, _NAME, _MEMBER),
         holds="name",
     ),
-    Column("giver_first_name", optional=True, similar=(_of(_FIRST_NAME, _GIVER), _FIRST_NAME)),
-    Column("giver_number", optional=True, similar=(_of(_NUMBER, _GIVER),), holds="id"),
+    Column(
+        "giver_first_name",
+        ("prénom du mandant",),
+        optional=True,
+        similar=(_of(_FIRST_NAME, _GIVER), _FIRST_NAME),
+    ),
+    Column(
+        "giver_number", ("numéro du mandant",), optional=True, similar=(_of(_NUMBER, _GIVER),), holds="id"
+    ),
     Column(
         "holder",
         ("proxy", "proxy holder", "représenté par", "mandataire"),
         similar=(_of(_NAME, _HOLDER), _HOLDER),
         holds="name",
     ),
-    Column("holder_first_name", optional=True, similar=(_of(_FIRST_NAME, _HOLDER),)),
-    Column("holder_number", optional=True, similar=(_of(_NUMBER, _HOLDER),)),
+    Column(
+        "holder_first_name", ("prénom du mandataire",), optional=True, similar=(_of(_FIRST_NAME, _HOLDER),)
+    ),
+    Column("holder_number", ("numéro du mandataire",), optional=True, similar=(_of(_NUMBER, _HOLDER),)),
     Column("received_from", optional=True, tidy=_tidy_givers),
 )
 """`giver` and `holder` hold a name or a number. In a list of members, `received_from` has whom each represents."""

@@ -15,6 +15,7 @@ from evote.box.election_phase import Phase
 from evote.box.proxies import Proxy, ProxyChecker, read_proxies, write_proxies
 from evote.box.shared_box_resources import BoxContext
 from evote.errors import ParameterError, StateError
+from evote.office.setup.import_changes import report_proxy_changes
 from evote.office.setup.proxy_table import MAX_PROXIES_BYTES, read_proxy_table
 from evote.office.setup.table_input import Table, table_reader
 from evote.office.setup.voter_index import VoterIndex
@@ -69,10 +70,12 @@ def import_proxies(context: BoxContext, table: Table, actor: str) -> list[Proxy]
     faults = Faults("The proxies were not imported: {reason}.", "PRX-2", "proxies")
     reader.verify_size(faults, MAX_PROXIES_BYTES)
     with _registering(context, actor) as checker:
+        before = list(checker.accepted.values())
         for line, giver, holder in read_proxy_table(reader, checker.voters.values(), faults):
             try:
                 added.append(_add(checker, giver, holder))
             except BadLine as fault:
                 faults.add(line, fault)
         faults.refuse_if_any()
+    report_proxy_changes(before, added)
     return added
