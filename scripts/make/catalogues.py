@@ -29,10 +29,15 @@ from babel.messages.pofile import read_po, write_po
 
 ROOT = Path(__file__).parents[2]
 SOURCES = ROOT / "src" / "evote"
+SITE = ROOT / "site" / "voting_site"
 LOCALE = SOURCES / "locale"
 TRANSLATED = {"fr": (2, "(n > 1)")}
 """Language -> how many forms a word has, and the rule that chooses one: ours, since Babel's differ by version."""
 _HELP = ("help", "short_help", "metavar")
+_COMMAND_LINES = ("src/evote/cli", "site/voting_site/command")
+_SITE_TAKERS = ("translated", "notice", "Phrase", "BadLine", "Faults", "ParameterError")
+_SITE_PHRASES = ("accounts/contact_validation.py", "office/account_import.py", "office/roll_index.py")
+"""Modules of the site whose errors `evote-site` translates."""
 _HEADERS = ("Language", "Plural-Forms", "MIME-Version", "Content-Type", "Content-Transfer-Encoding")
 _KEYWORD_ONLY = 99
 _SPOKEN = re.compile(r"[^\W\d_]|[:;!?'%]")
@@ -167,16 +172,29 @@ def extract() -> Texts:
     for path, nodes in modules.items():
         own = {node.name for node in nodes if isinstance(node, ast.FunctionDef | ast.ClassDef)}
         takers = {name: taker for name, taker in public.items() if name not in own} | local[path]
-        bare = _bare_texts(nodes)
         _subclasses({path: nodes}, takers)
-        for node in nodes:
-            if isinstance(node, ast.Call):
-                _read_call(texts, path, node, takers, bare)
-            elif isinstance(node, ast.FunctionDef) and _is_command(node):
-                texts.add(inspect.cleandoc(ast.get_docstring(node, clean=False) or ""), path, node.lineno)
+        _read_module(texts, path, nodes, takers)
+    _read_site_commands(texts, {name: public[name] for name in _SITE_TAKERS})
     for message in BUILT_IN:
         texts.places.setdefault(message, []).append(("scripts/make/catalogues.py", 0))
     return texts
+
+
+def _read_site_commands(texts: Texts, takers: Mapping[str, Taker]) -> None:
+    """Note what `evote-site` says. It speaks before Django is set up, so it cannot use the site's catalogue."""
+    for path in sorted(SITE.rglob("*.py")):
+        source = path.read_text(encoding="utf-8")
+        if "evote.frontend.commands" in source or path.relative_to(SITE).as_posix() in _SITE_PHRASES:
+            _read_module(texts, path.relative_to(ROOT).as_posix(), list(ast.walk(ast.parse(source))), takers)
+
+
+def _read_module(texts: Texts, path: str, nodes: list[ast.AST], takers: Mapping[str, Taker]) -> None:
+    bare = _bare_texts(nodes)
+    for node in nodes:
+        if isinstance(node, ast.Call):
+            _read_call(texts, path, node, takers, bare)
+        elif isinstance(node, ast.FunctionDef) and _is_command(node):
+            texts.add(inspect.cleandoc(ast.get_docstring(node, clean=False) or ""), path, node.lineno)
 
 
 def _is_command(function: ast.FunctionDef) -> bool:
@@ -237,7 +255,7 @@ def _holds_text(value: ast.expr) -> bool:
 def _read_call(texts: Texts, path: str, call: ast.Call, takers: Mapping[str, Taker], bare: set[str]) -> None:
     for keyword in call.keywords:
         value = keyword.value.value if isinstance(keyword.value, ast.Constant) else None
-        if keyword.arg in _HELP and isinstance(value, str) and path.startswith("src/evote/cli"):
+        if keyword.arg in _HELP and isinstance(value, str) and path.startswith(_COMMAND_LINES):
             texts.add(inspect.cleandoc(value), path, call.lineno)
     name = _name(call)
     if name == "argument" and not any(keyword.arg == "metavar" for keyword in call.keywords):

@@ -18,6 +18,7 @@ from pathlib import Path
 from babel.messages.extract import extract_from_file
 from catalogues import (
     LOCALE,
+    SITE,
     SOURCES,
     Message,
     Texts,
@@ -33,7 +34,6 @@ from jinja2 import Environment
 from jinja2.ext import extract_from_ast
 
 ROOT = Path(__file__).parents[2]
-SITE = ROOT / "site" / "voting_site"
 SCREENS = SOURCES / "web"
 CATALOGUES = {SITE: SITE / "locale/fr/LC_MESSAGES/django.po", SCREENS: LOCALE / "fr/LC_MESSAGES/screens.po"}
 KEYWORDS = {"_": None, "gettext": None, "gettext_lazy": None, "ngettext": (1, 2), "ngettext_lazy": (1, 2)}
@@ -59,6 +59,19 @@ def messages_of(path: Path) -> Iterator[Message]:
         yield (ast.literal_eval(one), ast.literal_eval(more)) if more else ast.literal_eval(one)
 
 
+def calls_in_f_strings(source: str) -> list[int]:
+    """Return the lines that call gettext inside an f-string, where the extraction does not see it."""
+    if "gettext" not in source:
+        return []
+    return [
+        call.lineno
+        for field in ast.walk(ast.parse(source))
+        if isinstance(field, ast.FormattedValue)
+        for call in ast.walk(field)
+        if isinstance(call, ast.Call) and ast.unparse(call.func).rpartition(".")[2] in KEYWORDS
+    ]
+
+
 def source_files(package: Path) -> list[Path]:
     """Return the modules and templates of the site, or of the library's screens."""
     return sorted([*package.rglob("*.py"), *package.glob("**/templates/**/*.*")])
@@ -68,6 +81,9 @@ def extract(package: Path = SITE) -> Texts:
     """Return every text of the site, or of the library's screens."""
     texts = Texts()
     for path in source_files(package):
+        if path.suffix == ".py":
+            for line in calls_in_f_strings(path.read_text(encoding="utf-8")):
+                texts.faults.append(f"{path.relative_to(ROOT)}:{line}: call gettext outside the f-string")
         for message in messages_of(path):
             texts.places.setdefault(message, []).append((path.relative_to(ROOT).as_posix(), 0))
     return texts
@@ -80,6 +96,8 @@ def update(package: Path, *, check: bool) -> bool:
     lacking = missing(catalogue, texts)
     for message in lacking:
         print(f"without a translation in {source.name}: {message!r}", file=sys.stderr)
+    for fault in texts.faults:
+        print(fault, file=sys.stderr)
     stale = False
     for path, data in ((source, po_bytes(catalogue)), (source.with_suffix(".mo"), mo_bytes(catalogue))):
         if path.is_file() and path.read_bytes() == data:
@@ -90,7 +108,7 @@ def update(package: Path, *, check: bool) -> bool:
         else:
             path.parent.mkdir(parents=True, exist_ok=True)
             path.write_bytes(data)
-    return not (lacking or stale)
+    return not (lacking or stale or texts.faults)
 
 
 def main(arguments: list[str]) -> int:

@@ -4,12 +4,13 @@
 from __future__ import annotations
 
 import os
-import tomllib
 from difflib import get_close_matches
 from pathlib import Path
 from typing import Any, Final
 
+from evote.frontend.commands import translated
 from evote.frontend.text import decode_text
+from voting_site.settings_file import parse_settings
 
 FOLDER: Final = "EVOTE_SITE"
 """The environment variable that names the site's folder."""
@@ -61,7 +62,9 @@ class Configuration:
         """Return a setting as text, or `default` if it is missing or empty."""
         value = self._values.get(name, "")
         if isinstance(value, bool) or not isinstance(value, str | int):
-            raise SettingError(f"The setting {name} must be text between quotation marks.")
+            raise SettingError(
+                translated("The setting {name} must be text between quotation marks.", name=name)
+            )
         return str(value) or default
 
     def required(self, name: str) -> str:
@@ -69,20 +72,34 @@ class Configuration:
         if value := self.text(name):
             return value
         guide = "providers" if name.startswith(("EMAIL_", "BOUNCE_", "TEXT_")) else "voting-site"
-        raise SettingError(f"The setting {name} is missing: docs/how-to/{guide}.md describes it.")
+        raise SettingError(
+            translated(
+                "The setting {name} is missing: docs/how-to/{guide}.md describes it.", name=name, guide=guide
+            )
+        )
 
     def number(self, name: str, default: int, least: int = 1) -> int:
         """Return an integer setting, or `default` if it is missing; raise SettingError if invalid or below `least`."""
         value = str(self._values.get(name, "")).strip() or str(default)
         if not value.isdecimal() or len(value) > 9 or int(value) < least:
-            raise SettingError(f"The setting {name} must be a whole number, {least} or more.")
+            raise SettingError(
+                translated(
+                    "The setting {name} must be a whole number, {least} or more.", name=name, least=least
+                )
+            )
         return int(value)
 
     def choice(self, name: str, *allowed: str) -> str:
         """Return a setting that must be one of `allowed`; the first is the default."""
         value = self.text(name, allowed[0])
         if value not in allowed:
-            raise SettingError(f"The setting {name} must be one of: {', '.join(filter(None, allowed))}.")
+            raise SettingError(
+                translated(
+                    "The setting {name} must be one of: {choices}.",
+                    name=name,
+                    choices=", ".join(filter(None, allowed)),
+                )
+            )
         return value
 
     def switch(self, name: str) -> bool:
@@ -104,22 +121,40 @@ def _read_settings(folder: Path) -> dict[str, Any]:
     """Read and validate the settings file and the secret file of a site's folder."""
     file, secret = folder / FILE, folder / SECRET_FILE
     try:
-        values = tomllib.loads(decode_text(file.read_bytes()))
+        values = parse_settings(decode_text(file.read_bytes()))
         secrets = {"SECRET": secret.read_text(encoding="utf-8").strip()} if secret.exists() else {}
     except FileNotFoundError:
         raise SettingError(
-            f"{folder} is not a site: it has no {FILE}. See: evote-site setup --help"
+            translated(
+                "{folder} is not a site: it has no {settings}. See: evote-site setup --help",
+                folder=folder,
+                settings=FILE,
+            )
         ) from None
     except OSError as error:
-        raise SettingError(f"{error.filename} cannot be read: {error.strerror}.") from None
+        raise SettingError(
+            translated("{filename} cannot be read: {reason}.", filename=error.filename, reason=error.strerror)
+        ) from None
     except ValueError as error:
-        raise SettingError(f"{file}: {error}.") from None
+        raise SettingError(translated("{path}: {reason}.", path=file, reason=error)) from None
     for name, value in values.items():
         if name not in NAMES:
             suggestion = "".join(
-                f" Did you mean {close_name}?" for close_name in get_close_matches(name.upper(), NAMES, 1)
+                translated(" Did you mean {close_name}?", close_name=close_name)
+                for close_name in get_close_matches(name.upper(), NAMES, 1)
             )
-            raise SettingError(f"{file}: there is no setting {name}.{suggestion}")
+            raise SettingError(
+                translated(
+                    "{file}: there is no setting {name}.{suggestion}",
+                    file=file,
+                    name=name,
+                    suggestion=suggestion,
+                )
+            )
         if name in ("KIOSK", "WITHOUT_TLS") and not isinstance(value, bool):
-            raise SettingError(f"{file}: {name} must be true or false, without quotation marks.")
+            raise SettingError(
+                translated(
+                    "{file}: {name} must be true or false, without quotation marks.", file=file, name=name
+                )
+            )
     return secrets | {name: value for name, value in values.items() if value != ""}

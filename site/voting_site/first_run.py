@@ -13,6 +13,7 @@ from django.conf import settings
 from django.contrib.auth.models import User
 from django.urls import reverse
 
+from evote.frontend.commands import translated
 from evote.frontend.files import remove_file, write_durably
 
 
@@ -33,11 +34,16 @@ def announce(folder: Path, *, needs_set_up: bool) -> None:
     """Print where organisers begin."""
     if needs_set_up:
         click.echo(
-            f"To set up the site in {folder}, open this address. It works once, so keep it to yourself:"
+            translated(
+                "To set up the site in {folder}, open this address. It works once, so keep it to yourself:",
+                folder=folder,
+            )
         )
         click.echo(f"\n  {new_address()}\n")
     elif settings.DESK:
-        click.echo(f"Organisers sign in at {settings.SITE_ADDRESS}/office/")
+        click.echo(
+            translated("Organisers sign in at {site_address}/office/", site_address=settings.SITE_ADDRESS)
+        )
 
 
 def is_valid(token: str) -> bool:

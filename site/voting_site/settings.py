@@ -8,6 +8,7 @@ import sys
 from pathlib import Path
 
 from evote.errors import ParameterError
+from evote.frontend.commands import translated
 from evote.frontend.text import zone_by_name
 from evote.standby import SharedFolder
 from evote.web._hosting.screens import theme_colour_contrast
@@ -41,7 +42,7 @@ SITE_ADDRESS = f"{'http' if WITHOUT_TLS else 'https'}://{HOST}"
 try:
     SUPPORT_EMAIL = config.text("SUPPORT_EMAIL") and reply_address(config.text("SUPPORT_EMAIL"))
 except ValueError:
-    raise SettingError("The setting SUPPORT_EMAIL must be one email address.") from None
+    raise SettingError(translated("The setting SUPPORT_EMAIL must be one email address.")) from None
 SUPPORT_PHONE = config.text("SUPPORT_PHONE")
 SUPPORT_HOURS = config.text("SUPPORT_HOURS")
 PROOFS_AT_ONCE = config.number("PROOFS_AT_ONCE", 2)
@@ -58,11 +59,15 @@ PAGES = config.path(config.text("PAGES")) if config.text("PAGES") else None
 ACCESSIBILITY = config.choice("ACCESSIBILITY", "none", "partial", "full")
 EMBLEM = config.path(config.text("EMBLEM")) if config.text("EMBLEM") else None
 if EMBLEM and not (EMBLEM.is_file() and EMBLEM.suffix.lower() in (".svg", ".png", ".jpg", ".jpeg")):
-    raise SettingError(f"The setting EMBLEM must name an SVG, PNG or JPEG file, and {EMBLEM} is not one.")
+    raise SettingError(
+        translated(
+            "The setting EMBLEM must name an SVG, PNG or JPEG file, and {emblem} is not one.", emblem=EMBLEM
+        )
+    )
 try:
     ACCENT = theme_colour_contrast.parse_accent(config.text("ACCENT", theme_colour_contrast.DEFAULT))
 except ValueError as error:
-    raise SettingError(f"The setting ACCENT: {error}.") from None
+    raise SettingError(translated("The setting ACCENT: {error}.", error=error)) from None
 
 # Signing in
 KIOSK = config.switch("KIOSK")  # a shared machine at the workplace: nothing stays between two voters
@@ -135,7 +140,11 @@ else:
         file.touch(mode=0o600)  # if it is new; other users must not read the accounts
     except OSError as error:
         raise SettingError(
-            f"The setting SITE_DATABASE: {file} cannot be written ({error.strerror})."
+            translated(
+                "The setting SITE_DATABASE: {file} cannot be written ({reason}).",
+                file=file,
+                reason=error.strerror,
+            )
         ) from None
     database = {
         "ENGINE": "django.db.backends.sqlite3",
@@ -177,10 +186,14 @@ LOCALE_PATHS = [HERE / "locale"]
 VOTER_LANGUAGES = [code.lower() for code in config.texts("VOTER_LANGUAGES", ",")]
 installed = {"en", *(path.name for path in LOCALE_PATHS[0].iterdir())}
 if not installed.issuperset(VOTER_LANGUAGES):
-    raise SettingError(f"The setting VOTER_LANGUAGES takes any of: {', '.join(sorted(installed))}.")
+    raise SettingError(
+        translated(
+            "The setting VOTER_LANGUAGES takes any of: {choices}.", choices=", ".join(sorted(installed))
+        )
+    )
 try:
     TIME_ZONE = zone_by_name(config.text("TIME_ZONE", "Europe/Paris")).key
 except ParameterError as error:
-    raise SettingError(f"The setting TIME_ZONE: {error}") from None
+    raise SettingError(translated("The setting TIME_ZONE: {error}", error=error)) from None
 USE_TZ = True
 set_default_locale(DjangoLocale())

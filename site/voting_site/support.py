@@ -49,4 +49,5 @@ def help_line() -> str:
     if not (support := support_for()):
         return _("Need help? Contact the organiser.")
     hours = f" ({support.hours})" if support.phone and support.hours else ""
-    return f"{_('Need help?')} {support}{hours}"
+    question = _("Need help?")
+    return f"{question} {support}{hours}"

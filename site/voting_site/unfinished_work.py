@@ -18,11 +18,11 @@ def unfinished_work(vote: Vote | None = None) -> UnfinishedWork | None:
     return UnfinishedWork.objects.filter(vote=(vote or current_vote()).key).first()
 
 
-def unfinished_notice(vote: Vote | None = None, *, in_english: bool = False) -> str:
+def unfinished_notice(vote: Vote | None = None, *, language: str = "") -> str:
     """Return how far such work has come, what waits for it, and who resumes it; "" if there is none."""
     if not (work := unfinished_work(vote)):
         return ""
-    with override("en") if in_english else nullcontext():
+    with override(language) if language else nullcontext():
         return _describe(work)
 
 

@@ -25,14 +25,18 @@ from evote.web._hosting.screens import theme_colour_contrast
 from evote.web._hosting.screens.number_formatting import grouped_hex
 from support.django_in_process import configured, site_application
 from support.form_client import Tab
+from support.french import english_words
+from support.guide_blocks import DOCS, blocks
 from support.ports import reserved_port
 from support.postgres import PASSWORDS, Cluster
 from support.site_commands import MAILS_STAY_HERE, environment, evote_site
 from support.site_stages import NOW, WITHOUT_ACCOUNT, stage
 from support.waiting import DEADLINE, wait_until
+from voting_site.backup.unpacking import with_settings
 from voting_site.configuration import FOLDER, Configuration, SettingError
 from voting_site.demo import VOTERS
 from voting_site.serving.asset_digests import site_digest
+from voting_site.settings_file import parse_settings
 
 ROOT = Path(__file__).parents[2]
 PROGRAM = (sys.executable, "-m", "voting_site")
@@ -484,3 +488,52 @@ def test_version_option_prints_site_digest() -> None:
 
 def test_site_demo_tally_option_without_folder_is_a_usage_error() -> None:
     assert "--count needs the folder" in evote_site("demo", "--count", status=2)
+
+
+@pytest.mark.parametrize("page", ["how-to/hospital.md", "fr/praticiens.md", "how-to/monitoring.md"])
+def test_lines_of_a_guide_can_be_added_to_the_settings(site: Path, page: str) -> None:
+    written, added = (site / "settings.toml").read_text(encoding="utf-8"), blocks(DOCS / page, "toml")[0]
+    for text in (written + added, added + written):
+        assert parse_settings(text) == tomllib.loads(written) | tomllib.loads(added)
+
+
+@pytest.mark.parametrize("wanted", ["", "/new"])
+def test_restore_changes_a_setting_that_was_added_below_its_empty_line(wanted: str) -> None:
+    changed = with_settings(b'SPARE = ""\r\nSPARE = "/old"\r\n', {"SPARE": wanted})
+    assert parse_settings(changed.decode()) == {"SPARE": wanted}
+
+
+def test_setting_with_two_values_is_refused_with_both_lines(tmp_path: Path) -> None:
+    (tmp_path / "settings.toml").write_text('EMAIL_PORT = 25\nALERTS_TO = [\n"a"]\nEMAIL_PORT = 587\n')
+    assert "EMAIL_PORT is set twice, on lines 1 and 4." in evote_site("check", tmp_path, status=1)
+
+
+@pytest.mark.parametrize(
+    "command", ["setup", "make-officer", "check", "serve", "invite", "publish-results", "load-accounts"]
+)
+def test_help_follows_the_option_and_then_the_locale(command: str) -> None:
+    french = evote_site(command, "--help", LANGUAGE="fr")
+    assert english_words(french.partition("\n")[2]) == set()  # the first line repeats the command
+    assert evote_site("--lang", "fr", command, "--help") == french
+    assert "Show this message" in evote_site(command, "--help", "--lang", "en", LANGUAGE="fr")
+
+
+def test_answers_and_refusals_are_in_french(copy: Path, election: Path, tmp_path: Path) -> None:
+    (tmp_path / "voters.csv").write_text(VOTERS, encoding="utf-8")
+    (tmp_path / "bad.csv").write_text("Matricule;Nom;Courriel\n77;Anne Roy;a@example.org\n")
+    (tmp_path / "settings.toml").write_text("HOST = «vote»\n", encoding="utf-8")
+    for status, *words in (
+        (1, *setup(copy, election)),
+        (1, *setup(tmp_path / "new", election), "--accent", "#eee"),
+        (1, "load-accounts", copy, tmp_path / "bad.csv"),
+        (0, "load-accounts", copy, tmp_path / "voters.csv"),
+        (1, "make-officer", copy, "valette", "--role", "bureau", "--vote", "autre"),
+        (1, "check", copy),
+        (1, "check", tmp_path),
+        (1, "serve", copy, "--host", "autre.example.org"),
+        (1, "invite", copy, "--at", "demain"),
+        (1, "publish-results", copy),
+    ):
+        said = evote_site(*words, status=status, LANGUAGE="fr")
+        assert said
+        assert not english_words(said), said

@@ -13,6 +13,7 @@ from django.utils.translation import override
 
 from evote.errors import StateError
 from evote.manifest.hospital_election_drafts import cspm_2024
+from support.french import english_on_page
 from support.site_browser import PEOPLE
 from support.site_client import Stranger, officer, signed_in, words
 from voting_site.demo import VOTERS
@@ -30,6 +31,18 @@ TABLE = (
 def load(site, table=TABLE):
     (file := site.folder / "doctors.csv").write_text(table, encoding="utf-8")
     return site.manage("load_accounts", file)
+
+
+def test_french_doctor_reads_no_english_on_the_way_to_the_ballot(site):
+    load(site)
+    doctor = Stranger(site, language="fr")
+    pages = [doctor.http.get(path) for path in ("/", "/sign-in/", "/recover/")]
+    pages += [doctor.ask("", ""), doctor.ask(ANNA["identifier"], ANNA["rpps"])]
+    anna = signed_in(site, ANNA | {"number": "20001"})
+    pages += [anna.visit("/scrutins/?lang=fr").response, anna.follow("Voter").response]
+    assert "saisissez votre numéro RPPS." in pages[1].text
+    for page in pages:
+        assert not english_on_page(page.text), page.url
 
 
 def test_sign_in_asks_for_ordre_number_and_says_when_rpps_does_not_do(site):

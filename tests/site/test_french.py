@@ -3,15 +3,18 @@
 
 from __future__ import annotations
 
+import importlib
 import io
 import re
 import runpy
 from functools import cache
+from pathlib import Path
 
 import pytest
 from babel.messages.pofile import read_po
 
 from support.django_in_process import start_django
+from support.french import english_words
 from support.screens import catalogue_files
 from voting_site.serving.asset_digests import PACKAGE
 
@@ -33,6 +36,21 @@ def test_every_site_message_has_french_translation(monkeypatch: pytest.MonkeyPat
     start_django()  # or the script would give this process its own settings
     check = runpy.run_path(str(scripts / "site_catalogue.py"))["main"]
     assert check(["--check"]) == 0, "Run scripts/make/site_catalogue.py, and translate what it names."
+
+
+def test_gettext_inside_an_f_string_is_a_fault(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> None:
+    monkeypatch.syspath_prepend(PACKAGE.parents[1] / "scripts" / "make")
+    script = importlib.import_module("site_catalogue")
+    monkeypatch.setattr(script, "ROOT", tmp_path)
+    lines = ["""f"{_('a')}" """, """_("b") + f"{b}" """, """f"{module.ngettext('c', 'd', 2).upper()}" """]
+    (tmp_path / "page.py").write_text("\n".join(lines))
+    assert [fault.split()[0] for fault in script.extract(tmp_path).faults] == ["page.py:1:", "page.py:3:"]
+
+
+def test_english_is_found_in_a_french_text() -> None:
+    for english in ("If you have none, enter your RPPS number.", "de 1 and 2", "241 accounts."):
+        assert english_words(f"Saisissez votre numéro. {english}")
+    assert not english_words("Voyez : evote-site load-accounts --help")
 
 
 def test_french_messages_keep_placeholders_and_correct_spacing() -> None:

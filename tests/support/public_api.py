@@ -16,7 +16,10 @@ PUBLIC_MODULES = (
         for module in iter_modules(evote.__path__, "evote.")
         if module.ispkg and "._" not in module.name
     ),
-    *(f"evote.frontend.{name}" for name in ("databases", "drafts", "files", "tables", "text", "wizards")),
+    *(
+        f"evote.frontend.{name}"
+        for name in ("commands", "databases", "drafts", "files", "tables", "text", "wizards")
+    ),
     *("evote.box.stores", "evote.keys.dkg", "evote.params", "evote.record.paths"),
     *("evote.errors", "evote.languages", "evote.notices", "evote.phrases", "evote.software"),
 )

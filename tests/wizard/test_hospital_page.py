@@ -2,6 +2,7 @@
 """The commissioner's page, typed as printed: from the example files to published minutes, in mode REAL at 3072 bits.
 
 The dealer's primes are known and the activation codes are cheap to stretch. The site is a real server.
+Its commands and pages are read in French, and an English word in them fails the test.
 """
 
 from __future__ import annotations
@@ -31,6 +32,7 @@ from evote.record import paths
 from evote.record.signed_acts import MinutesAct
 from evote.record.tally import SeatsRecord
 from support.bureau_at_terminal import DESTROY_SHARES, KEEP_SHARES, BureauAtTerminal
+from support.french import english_on_page, english_words
 from support.guide_blocks import DOCS, blocks
 from support.known_primes import known_primes
 from support.message_providers import providers
@@ -44,6 +46,13 @@ ENGLISH, FRENCH = DOCS / "how-to" / "hospital.md", DOCS / "fr" / "praticiens.md"
 EXAMPLES = DOCS.parent / "examples" / "hospital"
 # The page's dates are moved, so that the steps before the opening run on the real clock, as Django's does.
 DAYS = {"2027-06-08": date.today() + timedelta(20), "2027-06-15": date.today() + timedelta(27)}
+SERVER = {
+    "LANGUAGE": "fr",
+    "OPENID": ISSUER,
+    "OPENID_DISCOVERY": f"{ISSUER}/.well-known/openid-configuration",
+    "WORKERS": "1",
+}
+"""The server's environment. It names the stand-in for Pro Santé Connect, so the file has only what the page says."""
 VOTES = ["liste-chene"] * 7 + ["liste-erable"] * 4 + ["blank"]
 
 
@@ -64,7 +73,7 @@ class Commissioner:
     """Types the page's commands in their order, and moves the clock of this process and of the server."""
 
     def __init__(self, clock: time_machine.Traveller) -> None:
-        self.commands, self.other_prompts = iter(commands_of(ENGLISH)), 0
+        self.commands, self.other_prompts = iter(commands_of(FRENCH)), 0
         self._clock = clock
         Path("clock").write_text("0")
 
@@ -83,7 +92,9 @@ class Commissioner:
         return closing(ScriptedTerminal(Path.cwd(), *self.next("evote", command), environment=state))
 
     def site(self, command: str) -> str:
-        return evote_site(*self.next("evote-site", command))
+        said = evote_site(*self.next("evote-site", command), **SERVER)
+        assert not english_words(said), said
+        return said
 
     def answer(self, terminal: ScriptedTerminal, *dialogue: tuple[str, str]) -> None:
         for prompt, line in dialogue:
@@ -97,18 +108,15 @@ def complete_site(mail_port: str) -> None:
     """Edit the legal texts and the settings, as step 3 says."""
     for page in Path("site/pages").iterdir():
         page.write_text(re.sub(r"\[[^]]*\](?!\()", "Filled in", page.read_text()))
-    wanted = blocks(ENGLISH, "toml")[0] + (
-        f'OPENID = "{ISSUER}"\nOPENID_DISCOVERY = "{ISSUER}/.well-known/openid-configuration"\n'
-        f'EMAIL_HOST = "localhost"\nEMAIL_PORT = {mail_port}\n'
-        f"PORT = {reserved_port()}\nWORKERS = 1\n"
-    )
     settings = Path("site/settings.toml")
-    names = "|".join(re.findall(r"(?m)^\w+", wanted))
-    settings.write_text(wanted + re.sub(rf"(?m)^({names}) =.*\n", "", settings.read_text()))
+    text = settings.read_text(encoding="utf-8").replace('EMAIL_HOST = ""', 'EMAIL_HOST = "localhost"')
+    text = text.replace("EMAIL_PORT = 25", f"EMAIL_PORT = {mail_port}")
+    settings.write_text(text + blocks(FRENCH, "toml")[0], encoding="utf-8")
 
 
 @contextmanager
 def serving(words: list[str]) -> Iterator[httpx.Client]:
+    port = reserved_port()
     clock = {
         "PYTHONPATH": str(Path(__file__).parents[1] / "support" / "controlled_server"),
         "CLOCK_FILE": str(Path("clock").absolute()),
@@ -116,10 +124,13 @@ def serving(words: list[str]) -> Iterator[httpx.Client]:
     with Path("site.log").open("wb") as log:
         command = [sys.executable, "-m", "voting_site", *words]
         process = subprocess.Popen(
-            command, env=environment(**clock), stdout=log, stderr=log, start_new_session=True
+            command,
+            env=environment(**clock, **SERVER, PORT=str(port)),
+            stdout=log,
+            stderr=log,
+            start_new_session=True,
         )
-    port = re.search(r"(?m)^PORT = (\d+)", Path("site/settings.toml").read_text())[1]
-    headers = {"Host": "vote.example.org", "X-Forwarded-Proto": "https", "Accept-Language": "en"}
+    headers = {"Host": "vote.example.org", "X-Forwarded-Proto": "https", "Accept-Language": "fr"}
     try:
         wait_until(lambda: "startup complete" in Path("site.log").read_text(), Path("site.log").read_text)
         with httpx.Client(base_url=f"http://127.0.0.1:{port}", headers=headers, timeout=60) as client:
@@ -160,11 +171,11 @@ def test_page_leads_from_example_files_to_published_minutes(commissioner, tmp_pa
         bureau.sit(terminal)
     assert (office.election.manifest.mode, len(bureau.names)) == ("REAL", 6)
 
-    assert "241 accounts" in commissioner.site("setup")
+    assert "Comptes\xa0: 241." in commissioner.site("setup")
     commissioner.site("make-officer")
     with providers() as (_, mails, settings):
         complete_site(settings["EMAIL_PORT"])
-        assert "Nothing is missing." in commissioner.site("check")
+        assert "Il ne manque rien." in commissioner.site("check")
         with serving(commissioner.next("evote-site", "serve")) as site:
             commissioner.site("invite")
             wait_until(lambda: len(mails.delivered) == 241, lambda: str(len(mails.delivered)))
@@ -172,6 +183,8 @@ def test_page_leads_from_example_files_to_published_minutes(commissioner, tmp_pa
             commissioner.move_to(office.election.timetable.opens)
             with commissioner.evote("ceremony") as terminal:
                 bureau.sit(terminal)
+            for path in ("/", "/sign-in/"):
+                assert not english_on_page(site.get(path).raise_for_status().text), path
             vote(office)
 
             commissioner.move_to(office.election.timetable.grace_ends)
@@ -181,6 +194,7 @@ def test_page_leads_from_example_files_to_published_minutes(commissioner, tmp_pa
             results = site.get("/results/").raise_for_status().text
             minutes = re.search(r'href="([^"]*minutes-fr\.pdf)"', results)
             assert "Liste Chêne (3)" in results
+            assert not english_on_page(results)
             assert site.get(minutes[1]).content.startswith(b"%PDF")
 
     with commissioner.evote("tally") as terminal:

@@ -7,6 +7,7 @@ import os
 from collections.abc import Sequence
 from pathlib import Path
 
+from evote.frontend.commands import translated
 from evote.standby import SharedFolder
 from voting_site.configuration import PAGE_SETTINGS_FILE, Configuration, SettingError
 
@@ -21,16 +22,23 @@ def backup_folders(
     if shared := SharedFolder.find(config.folder):
         _verify_shareable(config, shared.root, elections)
     if backups and not config.folder:
-        raise SettingError("The setting BACKUP_TO needs a site with a folder: see evote-site setup --help.")
+        raise SettingError(
+            translated("The setting BACKUP_TO needs a site with a folder: see evote-site setup --help.")
+        )
     if spare and backups and _overlap(spare, backups):
         raise SettingError(
-            "The settings SPARE and BACKUP_TO must name separate folders, neither inside the other: "
-            "together they link voters to their ballots."
+            translated(
+                "The settings SPARE and BACKUP_TO must name separate folders, neither inside the other: "
+                "together they link voters to their ballots."
+            )
         )
     for folder in (config.folder, *elections):
         if spare and folder and _overlap(spare, _real(folder)):
             raise SettingError(
-                f"The setting SPARE must name a folder apart from {folder}, which it has to outlive."
+                translated(
+                    "The setting SPARE must name a folder apart from {folder}, which it has to outlive.",
+                    folder=folder,
+                )
             )
     return spare, backups
 
@@ -42,15 +50,19 @@ def _verify_shareable(config: Configuration, root: Path, elections: Sequence[Pat
     """
     if config.has("SPARE"):
         raise SettingError(
-            "The setting SPARE must be empty on a shared site: the other server takes its place."
+            translated("The setting SPARE must be empty on a shared site: the other server takes its place.")
         )
     # Without a settings page, the site never writes the legal pages, and the operator may keep them anywhere.
     pages = config.path(config.text("PAGES")) if config.path(PAGE_SETTINGS_FILE).exists() else None
     for folder in filter(None, (*elections, pages)):
         if not _real(folder).is_relative_to(root):
             raise SettingError(
-                f"{folder} would not reach the other server: the settings ELECTIONS, DESK and PAGES of a shared "
-                f"site must name folders inside {root}."
+                translated(
+                    "{folder} would not reach the other server: the settings ELECTIONS, DESK and PAGES of a "
+                    "shared site must name folders inside {root}.",
+                    folder=folder,
+                    root=root,
+                )
             )
 
 

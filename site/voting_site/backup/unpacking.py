@@ -8,9 +8,8 @@ from __future__ import annotations
 
 import json
 import os
-import tomllib
 from collections.abc import Iterator, Mapping
-from contextlib import contextmanager, suppress
+from contextlib import contextmanager
 from itertools import groupby
 from pathlib import Path
 from typing import IO, Final
@@ -34,6 +33,7 @@ from evote.frontend.text import decode_text
 from voting_site.backup.file import DAMAGED, BackupError, read_backup, read_header
 from voting_site.backup.index import INDEX_FILE, ROWS_FILE, WORK_FOLDER, Index
 from voting_site.configuration import FILE
+from voting_site.settings_file import statements
 
 _UNPACKED: Final = f"{WORK_FOLDER}/unpacked"  # holds the backup's header, once every file is on the disk
 _MAX_TEXT_BYTES: Final = 16 << 20
@@ -164,17 +164,13 @@ def change_settings(site: Path, changes: Mapping[str, str | list[str]]) -> None:
 
 def with_settings(file: bytes, changes: Mapping[str, str | list[str]]) -> bytes:
     """Return the content of a `settings.toml` with some values changed."""
-    text = decode_text(file)
-    rest, lines, statement = dict(changes), [], ""
-    for line in text.removesuffix("\n").split("\n"):
-        statement += f"{line}\n"
-        with suppress(tomllib.TOMLDecodeError):  # a value that continues on the next line
-            for name, value in tomllib.loads(statement).items():
-                if (wanted := rest.pop(name, value)) != value:
-                    statement = _assignment(name, wanted)
-            lines.append(statement)
-            statement = ""
-    lines += [statement, *(_assignment(name, value) for name, value in rest.items() if value)]
+    rest, lines = dict(changes), []
+    for statement, values in statements(decode_text(file)):
+        lines.append(statement)
+        for name, value in (values or {}).items():
+            if name in changes and (wanted := rest.pop(name, "")) != value:  # a second line is emptied
+                lines[-1] = _assignment(name, wanted)
+    lines += [_assignment(name, value) for name, value in rest.items() if value]
     return "".join(lines).encode()
 
 

@@ -4,7 +4,8 @@
 from __future__ import annotations
 
 import shlex
-from collections.abc import Callable
+import sys
+from collections.abc import Callable, Sequence
 from contextlib import nullcontext
 from functools import partial
 from pathlib import Path
@@ -13,6 +14,7 @@ from typing import Any
 import click
 
 from evote.errors import EvoteError
+from evote.frontend.commands import command_language, localised, translated
 from evote.frontend.drafts import QUESTION_TEMPLATES
 from evote.frontend.files import require_posix
 from voting_site.command.django_setup import as_click_errors, django_for, manage
@@ -45,7 +47,15 @@ def show_version(context: click.Context, _: click.Parameter, requested: bool) ->
         context.exit()
 
 
-@click.group(context_settings={"help_option_names": ["-h", "--help"]})
+class _TranslatedCommands(click.Group):
+    def main(self, args: Sequence[str] | None = None, *rest: Any, **options: Any) -> Any:
+        """Run the command line in the language of `--lang`, or else of the locale (LNG-2)."""
+        arguments = sys.argv[1:] if args is None else list(args)
+        with command_language(arguments):
+            return click.Group.main(localised(self), arguments, *rest, **options)
+
+
+@click.group(cls=_TranslatedCommands, context_settings={"help_option_names": ["-h", "--help"]})
 @click.option(
     "--version", is_flag=True, expose_value=False, is_eager=True, callback=show_version,
     help="Show the version and its digests.",
@@ -55,12 +65,14 @@ def main() -> None:
     try:
         require_posix()
     except EvoteError as error:
-        click.echo(f"Error: {error}", err=True)
+        click.echo(translated("Error: {message}", message=error), err=True)
         raise SystemExit(3) from None
 
 
 @main.command()
-@click.argument("folder", required=False, type=click.Path(file_okay=False, path_type=Path))
+@click.argument(
+    "folder", metavar="[FOLDER]", required=False, type=click.Path(file_okay=False, path_type=Path)
+)
 @click.option("--count", is_flag=True, help="Close the vote in FOLDER, count it and publish the results.")
 @click.option(
     "--template", type=click.Choice(list(QUESTION_TEMPLATES)), help="Show another kind of election."
@@ -74,12 +86,16 @@ def demo(folder: Path | None, count: bool, template: str | None, credentials: bo
     from voting_site import demo
 
     if count and folder is None:
-        raise click.UsageError("--count needs the folder that the demonstration named when it started.")
+        raise click.UsageError(
+            translated("--count needs the folder that the demonstration named when it started.")
+        )
     demo.run(folder, counting=count, template=template, credentials=credentials)
 
 
 @main.command()
-@click.argument("folder", required=False, type=click.Path(file_okay=False, path_type=Path))
+@click.argument(
+    "folder", metavar="[FOLDER]", required=False, type=click.Path(file_okay=False, path_type=Path)
+)
 @click.option("--no-browser", is_flag=True, help="Only print the address.")
 @click.option(
     "--sticks", type=click.Path(file_okay=False, path_type=Path),
@@ -127,21 +143,27 @@ def setup(folder: Path, accounts: Path | None, **options: Any) -> None:
     from voting_site.command.site_folder_creation import SetupOptions, new_site
 
     if not (options["elections"] or options["desk"]):
-        raise click.UsageError("Name a sealed election with --election, or add --desk.")
+        raise click.UsageError(translated("Name a sealed election with --election, or add --desk."))
     with new_site(folder, SetupOptions(**options)), django_for(folder):
         if accounts:
             try:
                 call_command("load_accounts", str(accounts))
             except CommandError as error:
                 raise CommandError(
-                    f"{error} For options and settings, set the site up without --accounts, and then run "
-                    "evote-site load-accounts."
+                    translated(
+                        "{error} For options and settings, set the site up without --accounts, and then run "
+                        "evote-site load-accounts.",
+                        error=error,
+                    )
                 ) from error
     with as_click_errors():  # the site stays, whatever becomes of this report
         from voting_site.command.production_readiness_check import report
 
         start = shlex.join(["evote-site", "serve", str(folder)])
-        click.echo(f"The site is set up in {folder}. Start it with: {start}\n")
+        click.echo(
+            translated("The site is set up in {folder}. Start it with: {start}", folder=folder, start=start)
+            + "\n"
+        )
         report()
 
 
@@ -183,8 +205,12 @@ def serve(folder: Path, host: str, force: bool, postgresql: str, join: Path | No
 
         if host and (wanted.host, wanted.without_tls) != (settings.HOST, settings.WITHOUT_TLS):
             raise click.ClickException(
-                f"The site in {folder} is at {settings.SITE_ADDRESS}. To move it, change HOST and WITHOUT_TLS in "
-                f"its settings.toml."
+                translated(
+                    "The site in {folder} is at {site_address}. To move it, change HOST and WITHOUT_TLS in its "
+                    "settings.toml.",
+                    folder=folder,
+                    site_address=settings.SITE_ADDRESS,
+                )
             )
         if settings.SHARED:
             from voting_site.standby.serving import supervise
@@ -192,7 +218,7 @@ def serve(folder: Path, host: str, force: bool, postgresql: str, join: Path | No
             supervise(settings.SHARED, force=force)
             return
         if force:
-            raise click.UsageError("--force is only for a site with a standby.")
+            raise click.UsageError(translated("--force is only for a site with a standby."))
         needs_set_up = first_run.is_pending()
         for election in settings.ELECTIONS:
             verify_sealed(election)
@@ -440,9 +466,12 @@ def share(folder: Path, file: Path) -> None:
         write_join_file(folder, file)
     join = shlex.join(["evote-site", "serve", str(folder), "--join", file.name])
     click.echo(
-        f"Wrote {file}, which holds the site's keys. Copy it to the other server over SSH, and run there:"
+        translated(
+            "Wrote {file}, which holds the site's keys. Copy it to the other server over SSH, and run there:",
+            file=file,
+        )
     )
-    click.echo(f"\n  {join}\n\nThen delete both copies.")
+    click.echo(f"\n  {join}\n\n" + translated("Then delete both copies."))
 
 
 @main.command()
@@ -454,12 +483,12 @@ def forget_server(folder: Path, server: str) -> None:
 
     with as_click_errors():
         readiness.forget_server(creation.require_shared_site(folder), server)
-    click.echo(f"The server {server} is no longer listed.")
+    click.echo(translated("The server {server} is no longer listed.", server=server))
 
 
 @main.command()
 @click.argument("address")
-@click.argument("election_id", nargs=-1, required=True)
+@click.argument("election_id", metavar="ELECTION_ID...", nargs=-1, required=True)
 @click.option(
     "--session", is_flag=True, help="Ask for a voter's session cookie, to check their ballot pages too."
 )

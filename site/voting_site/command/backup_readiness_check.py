@@ -8,6 +8,7 @@ from contextlib import suppress
 
 from django.conf import settings
 
+from evote.frontend.commands import translated
 from evote.standby import SharedFolder
 from voting_site.backup.key import dry_run_passed
 from voting_site.backup.spare import attach_spares, leftover_key_warnings
@@ -23,19 +24,27 @@ def backup_problems() -> Iterator[str]:
     yield from attach_spares()
     if not dry_run_passed(site):
         yield (
-            "No backup has been tested with your copy of the key. Save what evote-site backup-key prints, "
-            "then run: evote-site restore FILE SITE --dry-run"
+            translated(
+                "No backup has been tested with your copy of the key. Save what evote-site backup-key prints, "
+                "then run: evote-site restore FILE SITE --dry-run"
+            )
         )
 
 
 def backup_advice() -> Iterator[str]:
     """Yield warnings that do not fail the check."""
     if not settings.BACKUP_TO and SharedFolder.find(site_folder()):
-        yield "If the databases are lost, so are the votes. Set BACKUP_TO: see docs/how-to/standby.md."
+        yield translated(
+            "If the databases are lost, so are the votes. Set BACKUP_TO: see docs/how-to/standby.md."
+        )
     elif not (settings.SPARE or settings.BACKUP_TO):
-        yield "If this machine is lost, so are its votes. Set BACKUP_TO and SPARE: see docs/how-to/backup.md."
+        yield translated(
+            "If this machine is lost, so are its votes. Set BACKUP_TO and SPARE: see docs/how-to/backup.md."
+        )
     yield from leftover_key_warnings()
     for name, folder in (("BACKUP_TO", settings.BACKUP_TO), ("SPARE", settings.SPARE)):
         with suppress(OSError):
             if folder and (site := site_folder()) and folder.stat().st_dev == site.stat().st_dev:
-                yield f"{name} is on the same disk as the site, and would be lost with it."
+                yield translated(
+                    "{name} is on the same disk as the site, and would be lost with it.", name=name
+                )

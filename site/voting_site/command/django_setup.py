@@ -11,6 +11,8 @@ from pathlib import Path
 import click
 
 from evote.errors import EvoteError
+from evote.frontend.commands import language_in_use, translated
+from evote.frontend.text import describe_error
 from voting_site.configuration import FOLDER
 
 
@@ -29,7 +31,11 @@ def django_for(folder: Path, *, restoring: bool = False, serving: bool = False) 
     os.environ |= {FOLDER: str(folder.absolute()), "DJANGO_SETTINGS_MODULE": "voting_site.settings"}
     with as_click_errors():
         if not restoring and is_unfinished(folder):
-            raise click.ClickException(f"The restore into {folder} is unfinished: repeat evote-site restore.")
+            raise click.ClickException(
+                translated(
+                    "The restore into {folder} is unfinished: repeat evote-site restore.", folder=folder
+                )
+            )
         django.setup()
         if not (serving and settings.SHARED):
             _reach_postgresql()
@@ -47,13 +53,21 @@ def as_click_errors() -> Iterator[None]:
     try:
         yield
     except DatabaseError as error:
-        raise click.ClickException(f"The site's database: {' '.join(str(error).split())}") from None
-    except (CommandError, EvoteError, OSError) as error:
-        raise click.ClickException(str(error)) from None
+        raise click.ClickException(
+            translated("The site's database: {error}", error=" ".join(str(error).split()))
+        ) from None
+    except (CommandError, EvoteError) as error:
+        raise click.ClickException(translated(error)) from None
+    except OSError as error:
+        # In English, the system's own words, with the error's number.
+        reason = describe_error(error) if error.filename and language_in_use() != "en" else error
+        raise click.ClickException(translated(reason)) from None
     except ModuleNotFoundError as error:
         if not (error.name or "").startswith("psycopg"):
             raise
-        raise click.ClickException('PostgreSQL needs a driver: pip install "psycopg[binary,pool]"') from None
+        raise click.ClickException(
+            translated('PostgreSQL needs a driver: pip install "psycopg[binary,pool]"')
+        ) from None
 
 
 def _reach_postgresql() -> None:

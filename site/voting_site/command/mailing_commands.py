@@ -10,6 +10,7 @@ import click
 from django.conf import settings
 from django.utils.translation import override
 
+from evote.frontend.commands import language_in_use, translated
 from evote.frontend.files import read_bounded, write_durably
 from evote.frontend.text import decode_text
 from evote.web._hosting.screens.time_formatting import time_with_zone
@@ -30,7 +31,7 @@ def order_mailing(
     kind: str, *, vote: str, text: Path | None, preview: bool, **fields: str | bool | None
 ) -> None:
     """Schedule a mailing, or only print it. `fields` are those of `MailingForm`; None keeps what is stored."""
-    with using_vote(_online_vote(vote)) as chosen, override("en"):
+    with using_vote(_online_vote(vote)) as chosen, override(language_in_use()):
         mailing = control.draft(kind)
         stored = {
             "subject": mailing.subject,
@@ -41,8 +42,12 @@ def order_mailing(
             stored | {name: value for name, value in fields.items() if value is not None}, mailing
         )
         for name, errors in form.errors.items():
-            option, example = ("at", " For example: 2027-03-17 09:00") if name == "start" else (name, "")
-            raise click.ClickException(f"--{option}: {errors[0]}{example}")
+            option, example = (
+                ("at", translated(" For example: 2027-03-17 09:00")) if name == "start" else (name, "")
+            )
+            raise click.ClickException(
+                translated("--{option}: {error}{example}", option=option, error=errors[0], example=example)
+            )
         if preview:
             email = wording.routes_for(mailing, wording.example_account())[0]
             click.echo(f"{email.subject}\n\n{email.body}")
@@ -50,40 +55,56 @@ def order_mailing(
         try:
             scheduling.order(mailing)
         except control.MailingRefused as error:
-            raise click.ClickException(str(error)) from None
+            raise click.ClickException(translated(error)) from None
         if kind == Mailing.Kind.INVITATION:
-            click.echo(f"Voters who have yet to be invited: {reach.totals()['uninvited']}.")
+            click.echo(
+                translated("Voters who have yet to be invited: {count}.", count=reach.totals()["uninvited"])
+            )
         condition = (
-            "" if scheduling.when_allowed(kind) == "now" else ", or as soon after as the election allows"
+            ""
+            if scheduling.when_allowed(kind) == "now"
+            else translated(", or as soon after as the election allows")
         )
-        click.echo(f"Scheduled for {time_with_zone(mailing.start)}{condition}.")
-        click.echo(f"The running site sends it, and shows totals at {chosen.url}bureau/messages/")
-        for sentence in filter(None, [unfinished_notice(in_english=True), *outbox.problems()]):
-            click.echo(f"Note: {sentence}", err=True)
+        click.echo(
+            translated(
+                "Scheduled for {time}{condition}.", time=time_with_zone(mailing.start), condition=condition
+            )
+        )
+        click.echo(
+            translated("The running site sends it, and shows totals at {url}bureau/messages/", url=chosen.url)
+        )
+        for sentence in filter(None, [unfinished_notice(language=language_in_use()), *outbox.problems()]):
+            click.echo(translated("Note: {sentence}", sentence=sentence), err=True)
 
 
 def write_letters(file: Path, *, vote: str, everybody: bool) -> None:
     """Write voters' letters to a PDF that only its owner can read."""
     with using_vote(_online_vote(vote)) as chosen:
-        if notice := unfinished_notice(in_english=True):
+        if notice := unfinished_notice(language=language_in_use()):
             raise click.ClickException(notice)
         if not (accounts := list(individual.letter_accounts(everybody=everybody))):
             advice = (
-                "No voter has an account."
+                translated("No voter has an account.")
                 if everybody
-                else "No voter needs a letter. For everybody, add --all."
+                else translated("No voter needs a letter. For everybody, add --all.")
             )
             raise click.ClickException(advice)
-        with showing_progress("Making the letters"):
+        with showing_progress(translated("Making the letters")):
             write_durably(file, individual.letters_of(accounts), mode=0o600)
         HelpDeskAction.objects.create(
             vote=chosen.key, deed=HelpDeskAction.Kind.LETTERS, detail=str(len(accounts))
         )
         individual.mark_letters_made(accounts)
-    click.echo(f"Letters in {file}: {len(accounts)}. The file is secret; delete it once it is printed.")
+    click.echo(
+        translated(
+            "Letters in {file}: {count}. The file is secret; delete it once it is printed.",
+            file=file,
+            count=len(accounts),
+        )
+    )
 
 
 def _online_vote(name: str) -> Vote:
     if not (vote := chosen_vote(name)).folders:
-        raise click.ClickException("No vote is online on this site.")
+        raise click.ClickException(translated("No vote is online on this site."))
     return vote

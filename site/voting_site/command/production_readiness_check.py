@@ -14,6 +14,7 @@ from django.core.mail import EmailMessage
 from django.utils.translation import override
 
 from evote import Office, RecordFolder
+from evote.frontend.commands import language_in_use, translated
 from evote.frontend.databases import ProbeReport, probe_own_databases, probe_shared_databases
 from evote.software import software
 from evote.web._hosting.screens.time_formatting import duration
@@ -46,7 +47,6 @@ from voting_site.unfinished_work import unfinished_notice, unfinished_work
 from voting_site.votes import Vote, all_votes, current_vote, using_vote
 
 MAX_EMBLEM_BYTES = 15_000  # bytes; with more, a first visit weighs over 80 kB
-TEST_MESSAGE = "This is a test message from your voting site."
 
 
 def report(email: str = "", phone: str = "", vote: str = "") -> bool:
@@ -58,7 +58,7 @@ def report(email: str = "", phone: str = "", vote: str = "") -> bool:
     online = [chosen_vote(vote)] if vote else [one for one in all_votes() if not one.rehearsal]
     votes = [one for one in online if not _has_ended(one)]
     probe = _probe_postgresql(votes)
-    with showing_progress("Comparing the accounts with the roll"):
+    with showing_progress(translated("Comparing the accounts with the roll")):
         vote_problems = [sentence for one in votes for sentence in _vote_problems(one)]
     missing = [
         *_unfinished_problems(online),
@@ -72,11 +72,11 @@ def report(email: str = "", phone: str = "", vote: str = "") -> bool:
         *_outbox_problems(votes),
         *_messaging_problems(email, phone),
     ]
-    click.echo("Before a real election:" if missing else "Nothing is missing.")
+    click.echo(translated("Before a real election:") if missing else translated("Nothing is missing."))
     for sentence in missing:
         click.echo(f"- {sentence}")
     if vote and not votes:
-        click.echo(f"The vote at {online[0].path} has ended, and was not checked.")
+        click.echo(translated("The vote at {path} has ended, and was not checked.", path=online[0].path))
     for sentence in (
         *_key_notices(online, with_desk=not vote),
         *(
@@ -94,7 +94,10 @@ def report(email: str = "", phone: str = "", vote: str = "") -> bool:
         click.echo(sentence)
     if not email:
         click.echo(
-            f"Email goes through {_mail_server()}. Try it with: evote-site check FOLDER --email ADDRESS"
+            translated(
+                "Email goes through {server}. Try it with: evote-site check FOLDER --email ADDRESS",
+                server=_mail_server(),
+            )
         )
     return not missing
 
@@ -104,7 +107,7 @@ def _key_notices(votes: list[Vote], *, with_desk: bool) -> Iterator[str]:
     folders = [folder for vote in votes for folder in vote.folders]
     if with_desk and settings.DESK:
         folders += [desk_election.folder for desk_election in list_elections()]
-    with override("en"):
+    with override(language_in_use()):
         for folder in dict.fromkeys(folder.resolve() for folder in folders):
             if notice := key_notice_of(folder):
                 yield f"{folder}: {notice}"
@@ -137,16 +140,27 @@ def _unfinished_problems(votes: list[Vote]) -> Iterator[str]:
     for vote in votes:
         if not (work := unfinished_work(vote)):
             continue
-        where, count = f"{vote.path}: " if vote.name else "", f"{work.done} of {work.total}"
+        where, count = (
+            f"{vote.path}: " if vote.name else "",
+            translated("{done} of {total}", done=work.done, total=work.total),
+        )
         if work.kind == work.Kind.IMPORT:
             yield (
-                f"{where}The loading of accounts is unfinished ({count}), so do not open the vote. "
-                "If that command has stopped, run it again: evote-site load-accounts"
+                translated(
+                    "{where}The loading of accounts is unfinished ({count}), so do not open the vote. If that "
+                    "command has stopped, run it again: evote-site load-accounts",
+                    where=where,
+                    count=count,
+                )
             )
         elif work.kind == work.Kind.ERASURE and not vote.desk_id:
-            yield f"{where}The erasure of accounts is unfinished ({count}). Run it again: evote-site forget-voters"
+            yield translated(
+                "{where}The erasure of accounts is unfinished ({count}). Run it again: evote-site forget-voters",
+                where=where,
+                count=count,
+            )
         else:
-            yield f"{where}{unfinished_notice(vote, in_english=True)}"
+            yield f"{where}{unfinished_notice(vote, language=language_in_use())}"
 
 
 def _vote_problems(vote: Vote) -> list[str]:
@@ -157,7 +171,7 @@ def _vote_problems(vote: Vote) -> list[str]:
         except ELECTION_FAILURES as error:
             if not vote.name:
                 raise
-            found = [f"It cannot be read: {error}"]
+            found = [translated("It cannot be read: {error}", error=error)]
     return [f"{vote.path}: {sentence}" if vote.name else sentence for sentence in found]
 
 
@@ -165,27 +179,46 @@ def _election_problems() -> Iterator[str]:
     for folder in current_vote().folders:
         election = RecordFolder(folder / "record").election()
         if election.manifest.mode == "TEST":
-            yield f"{folder} is a test election, and every page says so."
+            yield translated("{folder} is a test election, and every page says so.", folder=folder)
         if election.software != software():
-            yield f"{folder} was sealed with another version of evote than this one."
+            yield translated(
+                "{folder} was sealed with another version of evote than this one.", folder=folder
+            )
 
 
 def _account_problems() -> Iterator[str]:
     vote = current_vote()
     roll = {voter.id for folder in vote.folders for voter in Office(folder).voters()}
     if without := len(roll - voters_with_accounts()):
-        yield f"Voters without an account: {without} of {len(roll)}. See: evote-site load-accounts --help"
+        yield translated(
+            "Voters without an account: {without} of {total}. See: evote-site load-accounts --help",
+            without=without,
+            total=len(roll),
+        )
     if (count := unmatched_accounts()) and count == active_accounts().count():
         yield _describe_unmatched(count)
     totals = reach.totals()
     if count := totals["needs-letter"]:
-        yield f"Voters whom no message can reach, and who have no letter yet: {count}. See: evote-site letters --help"
+        yield translated(
+            "Voters whom no message can reach, and who have no letter yet: {count}. See: evote-site "
+            "letters --help",
+            count=count,
+        )
     if count := totals.to_fix - totals["needs-letter"]:
-        yield f"Invitations that bounced or were not confirmed: {count}. See {vote.url}help-desk/identifiers/"
+        yield translated(
+            "Invitations that bounced or were not confirmed: {count}. See {url}help-desk/identifiers/",
+            count=count,
+            url=vote.url,
+        )
     if 0 < (per_day := limits_of(EMAIL).per_day) < (count := reach.channel_counts().email_only) * 2:
-        yield f"{count} voters get their sign-in code by email, and the mail server takes only {per_day} emails a day."
+        yield translated(
+            "{count} voters get their sign-in code by email, and the mail server takes only {per_day} "
+            "emails a day.",
+            count=count,
+            per_day=per_day,
+        )
     if not vote.desk_id and _lacks_bureau_account(vote):
-        yield "The committee has no account. See: evote-site make-officer --help"
+        yield translated("The committee has no account. See: evote-site make-officer --help")
 
 
 def _matching_advice(vote: Vote) -> Iterator[str]:
@@ -196,12 +229,19 @@ def _matching_advice(vote: Vote) -> Iterator[str]:
 
 
 def _describe_unmatched(count: int) -> str:
-    needs = "an RPPS number" if settings.PRO_SANTE_CONNECT else "an email address of its own"
+    needs = (
+        translated("an RPPS number")
+        if settings.PRO_SANTE_CONNECT
+        else translated("an email address of its own")
+    )
     if not settings.PRO_SANTE_CONNECT and active_accounts().filter(openid_subject__gt="").exists():
-        needs = "a value in the column openid"
-    return (
-        f"Accounts that the identity provider cannot match: {count} of {active_accounts().count()}. Each needs "
-        f"{needs}. See: evote-site load-accounts --help"
+        needs = translated("a value in the column openid")
+    return translated(
+        "Accounts that the identity provider cannot match: {count} of {total}. Each needs {needs}. "
+        "See: evote-site load-accounts --help",
+        count=count,
+        total=active_accounts().count(),
+        needs=needs,
     )
 
 
@@ -217,36 +257,49 @@ def _bureau_advice(vote: Vote) -> Iterator[str]:
     with suppress(*ELECTION_FAILURES):  # `_vote_problems` reports those
         if vote.desk_id and _lacks_bureau_account(vote):
             yield (
-                f"{vote.path}: The committee needs an account to see its dashboard. "
-                "See: evote-site make-officer --help"
+                translated(
+                    "{path}: The committee needs an account to see its dashboard. See: evote-site make-officer --help",
+                    path=vote.path,
+                )
             )
 
 
 def _setting_problems() -> Iterator[str]:
     if settings.WITHOUT_TLS:
-        yield "WITHOUT_TLS is on. Browsers encrypt ballots only over TLS, or on localhost."
+        yield translated("WITHOUT_TLS is on. Browsers encrypt ballots only over TLS, or on localhost.")
     if not site_settings.current().alert_addresses:
-        yield "ALERTS_TO is empty, so nobody is emailed about the site's checks, disks and backups."
+        yield translated(
+            "ALERTS_TO is empty, so nobody is emailed about the site's checks, disks and backups."
+        )
 
 
 def _alert_advice() -> Iterator[str]:
     if not settings.ALERTS_TO and (addresses := site_settings.current().alert_addresses):
-        yield f"Alerts about disks and backups go only to {', '.join(addresses)}. To get them too, set ALERTS_TO."
+        yield translated(
+            "Alerts about disks and backups go only to {addresses}. To get them too, set ALERTS_TO.",
+            addresses=", ".join(addresses),
+        )
 
 
 def _appearance_problems(votes: list[Vote]) -> Iterator[str]:
     if not site_settings.current().organiser:
-        yield "ORGANISER is empty."
+        yield translated("ORGANISER is empty.")
     if not all(map(support_for, votes)):
-        yield "SUPPORT_PHONE is empty. So is SUPPORT_EMAIL, so voters cannot contact anybody."
+        yield translated("SUPPORT_PHONE is empty. So is SUPPORT_EMAIL, so voters cannot contact anybody.")
     if settings.OPENID and not settings.OPENID_NAME:
-        yield "OPENID_NAME is empty, so the sign-in page calls the provider by its host name."
+        yield translated("OPENID_NAME is empty, so the sign-in page calls the provider by its host name.")
     if len(site_settings.current().organiser) > MAX_ORGANISER_LENGTH:
-        yield f"ORGANISER is cut short on phones. Keep it within {MAX_ORGANISER_LENGTH} characters."
+        yield translated(
+            "ORGANISER is cut short on phones. Keep it within {limit} characters.", limit=MAX_ORGANISER_LENGTH
+        )
     if settings.EMBLEM and (size := settings.EMBLEM.stat().st_size) > MAX_EMBLEM_BYTES:
-        yield f"The emblem weighs {size // 1000} kB, which slows every first visit. Aim for 15 kB."
+        yield translated(
+            "The emblem weighs {size} kB, which slows every first visit. Aim for 15 kB.", size=size // 1000
+        )
     where = (
-        "at /office/settings/" if settings.SHARED and settings.SITE_SETTINGS_FILE else "in the folder pages"
+        translated("at /office/settings/")
+        if settings.SHARED and settings.SITE_SETTINGS_FILE
+        else translated("in the folder pages")
     )
     for page in TITLES:
         unfinished = {
@@ -255,50 +308,72 @@ def _appearance_problems(votes: list[Vote]) -> Iterator[str]:
             if (text := page_text(page, code)).has_placeholders
         }
         if unfinished:
-            yield f"Replace the text in square brackets in {' and '.join(sorted(unfinished))}, {where}."
+            files = translated(" and ").join(sorted(unfinished))
+            yield translated(
+                "Replace the text in square brackets in {files}, {where}.", files=files, where=where
+            )
 
 
 def _volume(vote: Vote) -> Iterator[str]:
     """Say how many messages a vote needs if everybody is invited and signs in once, and how long they take."""
-    with using_vote(vote), override("en"):
+    with using_vote(vote), override(language_in_use()):
         counts, where = reach.channel_counts(), f"{vote.path}: " if vote.name else ""
         emails, texts = 2 * counts.both + 3 * counts.email_only, counts.both + 3 * counts.text_only
         if emails or texts:
-            yield f"{where}Invitations, sign-in codes and notices need {emails} emails and {texts} text messages."
+            yield translated(
+                "{where}Invitations, sign-in codes and notices need {emails} emails and {texts} text messages.",
+                where=where,
+                emails=emails,
+                texts=texts,
+            )
         if counts.single:
-            yield f"{where}Voters who get their voter ID and their sign-in code by one channel: {counts.single}."
+            yield translated(
+                "{where}Voters who get their voter ID and their sign-in code by one channel: {single}.",
+                where=where,
+                single=counts.single,
+            )
         if emails and (seconds := interval(limits_of(EMAIL))):
             inviting = duration(outbox.minutes_for(counts.both + counts.email_only))
-            yield f"{where}Emailing the invitations takes {inviting}, and {3600 / seconds:.0f} codes take an hour."
+            yield translated(
+                "{where}Emailing the invitations takes {inviting}, and {codes:.0f} codes take an hour.",
+                where=where,
+                inviting=inviting,
+                codes=3600 / seconds,
+            )
 
 
 def _outbox_problems(votes: list[Vote]) -> list[str]:
     """Return why messages do not leave. The outbox also describes the invitations of the vote at the root."""
-    with override("en"):
+    with override(language_in_use()):
         return list(outbox.problems(invitations=any(not vote.name for vote in votes)))
 
 
 def _messaging_problems(email: str, phone: str) -> Iterator[str]:
     """Try the providers directly, since the site need not be running."""
     yield from provider_problems()
+    message = translated("This is a test message from your voting site.")
     try:
         if settings.SEND_TEXT and phone:
             with closing(TextConnection()) as texts:
-                texts.send(phone, TEST_MESSAGE, "")
-            click.echo(f"A text message was sent to {phone}.")
+                texts.send(phone, message, "")
+            click.echo(translated("A text message was sent to {phone}.", phone=phone))
         elif phone:
-            yield "No text message was sent: SEND_TEXT names no provider."
+            yield translated("No text message was sent: SEND_TEXT names no provider.")
     except DeliveryError as error:
-        yield f"Text messages cannot be sent: {error}"
+        yield translated("Text messages cannot be sent: {error}", error=error)
     try:
         email = email and mail_address(email)
     except (ValueError, ValidationError):
-        yield f"No email was sent: {email} is not an email address."
+        yield translated("No email was sent: {email} is not an email address.", email=email)
         return
     try:
         if email:
             with closing(MailConnection()) as mails:
-                mails.send(EmailMessage("Test", TEST_MESSAGE, to=[email]), new_reference(), wants_report=True)
-            click.echo(f"An email was {'printed for' if prints_mail() else 'sent to'} {email}.")
+                mails.send(EmailMessage("Test", message, to=[email]), new_reference(), wants_report=True)
+            click.echo(
+                translated("An email was printed for {email}.", email=email)
+                if prints_mail()
+                else translated("An email was sent to {email}.", email=email)
+            )
     except DeliveryError as error:
-        yield f"Email cannot be sent through {_mail_server()}: {error}"
+        yield translated("Email cannot be sent through {server}: {error}", server=_mail_server(), error=error)

@@ -20,9 +20,10 @@ import click
 
 from evote import RecordFolder
 from evote.ballot import verify_site_host
-from evote.errors import EvoteError
+from evote.frontend.commands import translated
 from evote.frontend.files import write_durably
 from evote.record import paths
+from voting_site.command.django_setup import as_click_errors
 from voting_site.configuration import FILE, PAGE_SETTINGS_FILE, SECRET_FILE
 
 PACKAGE = Path(__file__).parents[1]
@@ -53,7 +54,7 @@ class SetupOptions:
         is_local = host.partition(":")[0] in ("localhost", "127.0.0.1") and not address.startswith("https://")
         if address.startswith("http://") and not is_local:
             raise click.ClickException(
-                "Browsers encrypt ballots only over TLS, or on localhost. Use https://."
+                translated("Browsers encrypt ballots only over TLS, or on localhost. Use https://.")
             )
         return cls(f"{host}:8000" if is_local and ":" not in host else host, is_local, settings_page=True)
 
@@ -75,23 +76,31 @@ def _entries(folder: Path) -> list[Path]:
 def verify_sealed(election: Path) -> None:
     """Raise ClickException unless the folder holds an election that is sealed, that is, frozen before voting."""
     if not (election / "private").is_dir():
-        raise click.ClickException(f"{election} is not an election folder. Make one with: evote new")
+        raise click.ClickException(
+            translated("{election} is not an election folder. Make one with: evote new", election=election)
+        )
     if not RecordFolder(election / "record").has(paths.SEAL):
-        raise click.ClickException(f"{election} is not sealed yet. See what is due: evote status {election}")
+        raise click.ClickException(
+            translated(
+                "{election} is not sealed yet. See what is due: evote status {election}", election=election
+            )
+        )
 
 
 @contextmanager
 def new_site(folder: Path, options: SetupOptions) -> Iterator[None]:
     """Write a new site's folder; empty it again if the `with` block fails, so that the command can be repeated."""
-    try:
+    with as_click_errors():
         files = _site_files(folder.absolute(), options)
         folder.mkdir(mode=0o700, parents=True, exist_ok=True)
         if not is_empty(folder):
             raise click.ClickException(
-                f"{folder} is not empty. Name a new folder, or edit the {FILE} of an existing site."
+                translated(
+                    "{folder} is not empty. Name a new folder, or edit the {settings} of an existing site.",
+                    folder=folder,
+                    settings=FILE,
+                )
             )
-    except (EvoteError, OSError) as error:
-        raise click.ClickException(str(error)) from None
     try:
         for name, data in files.items():
             is_private = name in (FILE, SECRET_FILE, PAGE_SETTINGS_FILE)

@@ -18,6 +18,7 @@ from http import HTTPStatus
 from threading import Thread
 from typing import Final
 
+from evote.frontend.commands import translated
 from voting_site.configuration import Configuration, SettingError
 from voting_site.health.metrics import CONTENT_TYPE, Gauge, gauges_of, render
 
@@ -105,13 +106,15 @@ def health_port(config: Configuration, *, always: bool = False) -> Iterator[Heal
 def _listen(config: Configuration) -> socket.socket:
     address, port = config.text("HEALTH_ADDRESS", "127.0.0.1"), config.number("HEALTH_PORT", 0)
     if port > 65_535 or port == config.number("PORT", 8000):
-        raise SettingError("The setting HEALTH_PORT must be at most 65535, and differ from PORT.")
+        raise SettingError(translated("The setting HEALTH_PORT must be at most 65535, and differ from PORT."))
     try:
         return socket.create_server(
             (address, port), family=socket.AF_INET6 if ":" in address else socket.AF_INET
         )
     except OSError as error:
-        raise SettingError(f"The settings HEALTH_ADDRESS and HEALTH_PORT: {error.strerror}.") from None
+        raise SettingError(
+            translated("The settings HEALTH_ADDRESS and HEALTH_PORT: {reason}.", reason=error.strerror)
+        ) from None
 
 
 async def _serve(handlers: dict[socket.socket, _Handler], stop: Future[None]) -> None:

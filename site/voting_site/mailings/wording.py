@@ -171,7 +171,8 @@ def _early_closing(event: str) -> _Wording:
 def _after_restore(event: str, account: Account, link: str) -> _Wording:
     if not continued_phases():
         notice = restore_notice("stopped", is_open=False)
-        return _Wording(f"{event} – {_('Voting is interrupted')}", [notice], notice)
+        subject = _("Voting is interrupted")
+        return _Wording(f"{event} – {subject}", [notice], notice)
     is_open = "open" in continued_phases()
     if signs_in_by_link() and link != current_vote().url:
         link = _lines(link, link_warning())

@@ -7,6 +7,7 @@ from argparse import ArgumentParser
 
 from django.core.management.base import BaseCommand, CommandError
 
+from evote.frontend.commands import translated
 from voting_site.votes import Vote, all_votes, find_vote, root_vote
 
 
@@ -29,9 +30,14 @@ def chosen_vote(name: str) -> Vote:
     if name:
         if found := find_vote(name):
             return found
-        raise CommandError(f"No vote is online at /e/{name}/." + (names and f" These are: {names}."))
+        raise CommandError(
+            translated("No vote is online at /e/{name}/.", name=name)
+            + (names and translated(" These are: {names}.", names=names))
+        )
     if root_vote().folders or not votes:
         return root_vote()
     if len(votes) > 1:
-        raise CommandError(f"This site has several votes. Name one with --vote: {names}.")
+        raise CommandError(
+            translated("This site has several votes. Name one with --vote: {names}.", names=names)
+        )
     return votes[0]

@@ -11,6 +11,7 @@ from typing import Any
 from django.contrib.auth.models import User
 from django.db import transaction
 
+from evote.frontend.text import Phrase
 from voting_site.accounts.models import Account, revoke_link, sign_out_everywhere
 from voting_site.accounts.voter_usernames import username_of, voter_id, voter_users
 from voting_site.backup_state import request_backup
@@ -49,6 +50,10 @@ Fields = Mapping[str, str | None]
 class ImportRefused(Exception):
     """An imported spreadsheet of voter accounts was refused as a whole; the message says why."""
 
+    def __init__(self, phrase: Phrase) -> None:
+        super().__init__(phrase)
+        self.phrase = phrase
+
 
 def sync_accounts(
     table: Mapping[str, Fields],
@@ -81,7 +86,10 @@ def sync_accounts(
     voters = hashlib.sha256("\n".join(sorted(table)).encode()).hexdigest()
     if partial and mark and mark.voters != voters:
         raise ImportRefused(
-            "An earlier loading or erasure of these accounts is unfinished. Run it again, or load the whole table."
+            Phrase(
+                "An earlier loading or erasure of these accounts is unfinished. Run it again, or load the "
+                "whole table."
+            )
         )
     planned = _plan(table, partial=partial, complete=complete)
     kind = UnfinishedWork.Kind.DESK_IMPORT if by_desk else UnfinishedWork.Kind.IMPORT
@@ -114,7 +122,7 @@ def _plan(table: Mapping[str, Fields], *, partial: bool, complete: bool) -> list
     known, up_to_date = _read_accounts(table, partial=partial)
     staff = set(User.objects.filter(is_staff=True).values_list("username", flat=True))
     if officers := [voter for voter in table if username_of(voter, vote) in staff]:
-        raise ImportRefused(f"{officers[0]} is an officer, and needs another name there.")
+        raise ImportRefused(Phrase("{name} is an officer, and needs another name there.", name=officers[0]))
     old = {voter: user for voter, user in known.items() if account_of(user).identifier}
     if partial:
         _refuse_taken(
@@ -124,8 +132,12 @@ def _plan(table: Mapping[str, Fields], *, partial: bool, complete: bool) -> list
     changes, existing = _Changes.of(rest, known, partial=partial), len(old) + len(up_to_date)
     if len(changes.removed) > existing / 2 and not complete:
         raise ImportRefused(
-            f"The table lacks {len(changes.removed)} of {existing} voters who have accounts. "
-            "Say --add if they keep them, or --all if they shall not vote."
+            Phrase(
+                "The table lacks {count} of {existing} voters who have accounts. Say --add if they keep them, "
+                "or --all if they shall not vote.",
+                count=len(changes.removed),
+                existing=existing,
+            )
         )
     claims: dict[str, set[tuple[str, str]]] = {}
     for voter in (*changes.removed, *changes.changed, *changes.imported, *changes.new):
@@ -251,7 +263,14 @@ def _refuse_taken(table: Mapping[str, Fields], others: dict[str, Fields]) -> Non
         owners = {fields[name]: voter for voter, fields in others.items() if fields[name]}
         for voter, fields in table.items():
             if owner := owners.get(fields[name]):
-                raise ImportRefused(f"Voter {voter} has the same {column} as the account of voter {owner}.")
+                raise ImportRefused(
+                    Phrase(
+                        "Voter {voter} has the same {column} as the account of voter {owner}.",
+                        voter=voter,
+                        column=column,
+                        owner=owner,
+                    )
+                )
 
 
 def account_of(user: User) -> Account:

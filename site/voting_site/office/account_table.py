@@ -9,6 +9,7 @@ from itertools import islice
 from typing import Final
 
 from evote.errors import ParameterError
+from evote.frontend.commands import translated
 from evote.frontend.tables import (
     EMAIL,
     FIRST_NAME,
@@ -30,7 +31,7 @@ from evote.frontend.tables import (
     tidy_postal_cell,
     whole_name,
 )
-from evote.frontend.text import notice
+from evote.frontend.text import Phrase, notice
 from voting_site.accounts.account_numbers import ORDRE_HEADING, RPPS_HEADING, doctor_numbers
 from voting_site.accounts.contact_validation import mail_address, read_cell
 from voting_site.accounts.countries import country_in
@@ -68,10 +69,6 @@ COLUMNS: Final = (
 )
 MAX_BYTES: Final = 256 << 20
 _NAMED: Final = 10
-_NOT_THE_EXPORT: Final = (
-    "It is not the file that gave the roll: it lacks voters, or has other names. If its ids are right, "
-    "leave out those who are on no roll with: --electors-only."
-)
 _Row = dict[str, str]
 
 
@@ -123,15 +120,15 @@ def read_table(reader: TableReader, roll: RollIndex, *, electors_only: bool = Fa
             first=str(FIRST_VOTER_NUMBER),
         )
     if others:
-        first_lines = "; ".join(
-            f"line {line}: {cell[:40]!r}" for line, cell in islice(others.items(), _NAMED)
+        first_lines = translated("; ").join(
+            translated("line {line}: {cell!r}", line=line, cell=cell[:40])
+            for line, cell in islice(others.items(), _NAMED)
         )
-        named = first_lines + "; …" * (len(others) > _NAMED)
-        notice("{remark}", remark=f"People who are on no roll were left out: {len(others)} ({named}).")
+        named = first_lines + translated("; …") * (len(others) > _NAMED)
+        notice("People who are on no roll were left out: {count} ({named}).", count=len(others), named=named)
     if "number" not in reader.header.positions and _have_only_rpps(found):
         notice(
-            "{remark}",
-            remark="No column was read as Ordre numbers, so every doctor signs in with their RPPS number, which is "
+            "No column was read as Ordre numbers, so every doctor signs in with their RPPS number, which is "
             "public. If the table has Ordre numbers, head their column «N° ordinal» and load it again.",
         )
     for sentence in (*describe_phones(phones), *_describe_shared_numbers(found)):
@@ -152,7 +149,11 @@ def _refuse_strangers(
         people.finish()
         faults.refuse_if_any()
     except ParameterError as error:
-        raise ParameterError("{remark}", remark=f"{error} {_NOT_THE_EXPORT}") from error
+        raise ParameterError(
+            "{error} It is not the file that gave the roll: it lacks voters, or has other names. If its ids are "
+            "right, leave out those who are on no roll with: --electors-only.",
+            error=error,
+        ) from error
 
 
 def _open(reader: TableReader, roll: RollIndex, faults: Faults) -> PeopleReader:
@@ -220,8 +221,11 @@ def _completed(row: _Row, voter: str) -> _Row:
             read_number(voter)
         except ValueError:
             raise ImportRefused(
-                f"Voters sign in with a doctor's number on this site, and {voter} is none. For other ids, name them "
-                'in the setting NUMBER_NAME, such as "Numéro d’adhérent | Member number".'
+                Phrase(
+                    "Voters sign in with a doctor's number on this site, and {voter} is none. For other ids, name them "
+                    'in the setting NUMBER_NAME, such as "Numéro d’adhérent | Member number".',
+                    voter=voter,
+                )
             ) from None
     return row
 
@@ -243,15 +247,16 @@ def _describe_shared_numbers(accounts: Mapping[str, Fields]) -> Iterator[str]:
     """Name the voters who sign in with one number. Doctors of different departments often do."""
     firsts: dict[str | None, str] = {}
     pairs = [
-        f"{first} and {voter}"
+        translated("{first} and {voter}", first=first, voter=voter)
         for voter, fields in accounts.items()
         if (first := firsts.setdefault(fields["professional_number"], voter)) != voter
     ]
     if pairs and current_vote().number_name:
         named = ", ".join(pairs[:_NAMED]) + f" (+{len(pairs) - _NAMED})" * (len(pairs) > _NAMED)
-        yield (
+        yield translated(
             "These voters sign in with the same number, since capitals, spaces, hyphens and leading zeros do not "
-            f"count: {named}."
+            "count: {named}.",
+            named=named,
         )
 
 

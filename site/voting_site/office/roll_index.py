@@ -4,17 +4,11 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Mapping
-from typing import Final
 
 from evote.box.stores import RegisteredVoter
 from evote.frontend.tables import BadLine, clean_cell, read_id
 from evote.frontend.text import name_key
 from evote.record import MAX_VOTER_ID_LENGTH
-
-_OTHER_NAME: Final = (
-    "without ids, {name} would be voter {voter}, who is {other} on the roll; "
-    "load the file that gave the roll with the same options, or add the ids"
-)
 
 
 class RollIndex:
@@ -65,7 +59,11 @@ class RollIndex:
         """Raise `BadLine` unless the roll gives this name to an id that was only counted, not read."""
         if name_key(name) != name_key(self._names[voter]):
             raise BadLine(
-                "{remark}", remark=_OTHER_NAME.format(name=name, voter=voter, other=self._names[voter])
+                "without ids, {name} would be voter {voter}, who is {other} on the roll; "
+                "load the file that gave the roll with the same options, or add the ids",
+                name=name,
+                voter=voter,
+                other=self._names[voter],
             )
 
     @staticmethod

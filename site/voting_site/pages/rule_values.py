@@ -60,7 +60,7 @@ def _value_in_words(value: str) -> str:
     if not _COMPARISON.match(value):
         return value
     pieces = _COMPARISON.split(value.replace("≤", "<=").replace("≥", ">="))[1:]
-    return f" {_('and')} ".join(map(_bound_in_words, pieces[::2], pieces[1::2]))
+    return (" " + _("and") + " ").join(map(_bound_in_words, pieces[::2], pieces[1::2]))
 
 
 def _bound_in_words(sign: str, limit: str) -> str:

@@ -10,6 +10,7 @@ from urllib.parse import quote, urlsplit
 
 import phonenumbers
 
+from evote.frontend.commands import translated
 from voting_site.configuration import Configuration, SettingError
 from voting_site.providers.presets import PRESETS
 
@@ -90,12 +91,16 @@ def _texts(config: Configuration) -> dict[str, Any]:
     sender, key = url and config.required("TEXT_FROM"), url and config.required("TEXT_KEY")
     if send == "brevo" and not re.fullmatch("[A-Za-z0-9]{1,11}|[0-9]{12,15}", sender):
         raise SettingError(
-            "The setting TEXT_FROM must be at most 11 letters and digits, without accents or spaces."
+            translated(
+                "The setting TEXT_FROM must be at most 11 letters and digits, without accents or spaces."
+            )
         )
     if not re.fullmatch("[!-~]*", key):
-        raise SettingError("The setting TEXT_KEY cannot contain accents or spaces.")
+        raise SettingError(translated("The setting TEXT_KEY cannot contain accents or spaces."))
     if (region := config.text("PHONE_REGION", "FR").upper()) not in phonenumbers.SUPPORTED_REGIONS:
-        raise SettingError("The setting PHONE_REGION must be the two letters of a country, such as FR.")
+        raise SettingError(
+            translated("The setting PHONE_REGION must be the two letters of a country, such as FR.")
+        )
     return {
         "SEND_TEXT": _CONSOLE if send in _FORMER_CONSOLES else "" if send == "none" else send,
         "TEXT_URL": url and _url(config, "TEXT_URL", url).rstrip("/"),
@@ -123,4 +128,6 @@ def _url(config: Configuration, name: str, default: str) -> str:
         parts.scheme == "https" or (parts.scheme == "http" and is_loopback(parts.hostname))
     ):
         return url
-    raise SettingError(f"The setting {name} must be an address that begins with https://.")
+    raise SettingError(
+        translated("The setting {name} must be an address that begins with https://.", name=name)
+    )

@@ -63,7 +63,8 @@ class NumberForm(forms.Form):
         self.kinds = known_kinds()
         field.label, field.help_text = number_label(self.kinds), HELP_TEXTS[self.kinds[-1]]
         if len(self.kinds) > 1:
-            field.help_text = f"{field.help_text} {gettext('If you have none, enter your RPPS number.')}"
+            otherwise = gettext("If you have none, enter your RPPS number.")
+            field.help_text = f"{field.help_text} {otherwise}"
 
     def may_need_ordre_number(self) -> bool:
         """Tell whether an RPPS number was typed, although some voters sign in with an Ordre number."""

@@ -10,6 +10,7 @@ from typing import Any
 from django.conf import settings
 from joserfc.jwk import KeySet
 
+from evote.frontend.commands import translated
 from voting_site.sign_in.openid_client import (
     OPTIONAL_URLS,
     REQUIRED_URLS,
@@ -39,16 +40,20 @@ def openid_problems() -> Iterator[str]:
         url = document["jwks_uri"]
         KeySet.import_key_set(service.call(client.fetch_jwk_set))
     except IdentityNotConfirmed as error:
-        yield f"The identity provider cannot be used: {error} ({url})."
+        yield translated("The identity provider cannot be used: {error} ({url}).", error=error, url=url)
     except Exception as error:  # noqa: BLE001 - a provider's response can cause any error
-        yield f"The identity provider could not be checked: reading {url} failed with {failure_reason(error)}."
+        yield translated(
+            "The identity provider could not be checked: reading {url} failed with {reason}.",
+            url=url,
+            reason=failure_reason(error),
+        )
 
 
 def _setting_problems() -> Iterator[str]:
     if not settings.OPENID_SECRET and settings.OPENID_AUTH != "none":
-        yield "OPENID_SECRET is empty."
+        yield translated("OPENID_SECRET is empty.")
     if "openid" not in settings.OPENID_SCOPE.split():
-        yield "OPENID_SCOPE must include openid."
+        yield translated("OPENID_SCOPE must include openid.")
 
 
 def openid_advice() -> Iterator[str]:
@@ -58,23 +63,29 @@ def openid_advice() -> Iterator[str]:
     client = RelyingParty()
     if not client.profile.reauthenticates:
         yield (
-            f"{client.profile.name} does not ask for the password again, so whoever finds a voter's session open "
-            "there needs only their number to vote."
+            translated(
+                "{name} does not ask for the password again, so whoever finds a voter's session open there "
+                "needs only their number to vote.",
+                name=client.profile.name,
+            )
         )
     if client.profile.may_reuse_session:
         yield (
-            f"{client.profile.name} may reuse an earlier sign-in and not ask for the password again. On a shared "
-            "computer the previous person may be admitted, or a voter refused: see docs/how-to/openid.md."
+            translated(
+                "{name} may reuse an earlier sign-in and not ask for the password again. On a shared computer "
+                "the previous person may be admitted, or a voter refused: see docs/how-to/openid.md.",
+                name=client.profile.name,
+            )
         )
 
 
 def _document_problems(document: dict[str, Any], *, pkce: bool) -> Iterator[str]:
     urls = [settings.OPENID_DISCOVERY, *filter(None, map(document.get, REQUIRED_URLS + OPTIONAL_URLS))]
     if exposed := [url for url in urls if not _TLS_OR_LOOPBACK.match(url)]:
-        yield f"The identity provider is reached without TLS at {exposed[0]}."
+        yield translated("The identity provider is reached without TLS at {url}.", url=exposed[0])
     # Scopes, claims and levels are not compared: providers list only some of those that they support.
     needs = [
-        ("response_types_supported", "code", "the authorization code flow"),
+        ("response_types_supported", "code", translated("the authorization code flow")),
         (
             "token_endpoint_auth_methods_supported",
             settings.OPENID_AUTH,
@@ -82,7 +93,7 @@ def _document_problems(document: dict[str, Any], *, pkce: bool) -> Iterator[str]
         ),
     ]
     if pkce:
-        needs.append(("code_challenge_methods_supported", "S256", "PKCE with S256"))
+        needs.append(("code_challenge_methods_supported", "S256", translated("PKCE with S256")))
     for name, value, feature in needs:
         if isinstance(offered := document.get(name), list) and value not in offered:
-            yield f"The identity provider does not offer {feature}."
+            yield translated("The identity provider does not offer {feature}.", feature=feature)

@@ -7,6 +7,7 @@ from collections.abc import Callable, Mapping
 from dataclasses import dataclass, field
 from typing import Any, Final
 
+from evote.frontend.commands import translated
 from voting_site.configuration import Configuration, SettingError
 
 Claims = Mapping[str, Any]
@@ -107,7 +108,11 @@ def openid_settings(config: Configuration) -> dict[str, Any]:
     profile = PROFILES[chosen]
     issuer = config.text("OPENID", profile.issuer)
     if chosen and not issuer:
-        raise SettingError(f"The profile {chosen} needs the setting OPENID: see docs/how-to/openid.md.")
+        raise SettingError(
+            translated(
+                "The profile {chosen} needs the setting OPENID: see docs/how-to/openid.md.", chosen=chosen
+            )
+        )
     defaults = {
         "OPENID_CLIENT": "voting-site",
         "OPENID_SECRET": "",

@@ -16,6 +16,7 @@ import click
 from django.conf import settings
 
 from evote.box import log_for_operator
+from evote.frontend.commands import translated
 from evote.standby import SharedFolder
 from voting_site.backup_state import delete_outdated_backups
 from voting_site.configuration import Configuration
@@ -48,7 +49,7 @@ def supervise(folder: SharedFolder, *, force: bool) -> None:
         }
         for task, pause in tasks.items():  # any of them may hang, and none may delay the lease
             Thread(target=_repeat, args=(task, pause, min(pause, seconds), stopping), daemon=True).start()
-        click.echo("This server starts as a standby, and takes over if no other is active.")
+        click.echo(translated("This server starts as a standby, and takes over if no other is active."))
         try:
             _run(server, supervisor, signals)
             stopping.set()
@@ -66,7 +67,7 @@ def _run(server: ThisServer, supervisor: Supervisor, signals: SimpleQueue[int]) 
         supervisor.step()
         if supervisor.role is Role.ACTIVE and before is not Role.ACTIVE:
             with suppress(OSError):  # the log's disk may be full
-                click.echo(f"This server is active, in term {server.latest_term}.")
+                click.echo(translated("This server is active, in term {term}.", term=server.latest_term))
         with suppress(Empty):
             if signals.get(timeout=supervisor.pause) != signal.SIGHUP:
                 return

@@ -10,6 +10,7 @@ from typing import Final
 
 import click
 
+from evote.frontend.commands import translated
 from evote.standby import SharedFolder
 
 _LOCK: Final = "supervisor.lock"
@@ -22,7 +23,9 @@ def only_supervisor(folder: SharedFolder) -> Iterator[None]:
         try:
             fcntl.flock(lock, fcntl.LOCK_EX | fcntl.LOCK_NB)
         except BlockingIOError:
-            raise click.ClickException(f"The site in {folder.root} is being served already.") from None
+            raise click.ClickException(
+                translated("The site in {root} is being served already.", root=folder.root)
+            ) from None
         yield
 
 

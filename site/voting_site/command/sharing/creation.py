@@ -17,6 +17,7 @@ from typing import Final
 from click import ClickException
 
 from evote.errors import EvoteError
+from evote.frontend.commands import translated
 from evote.frontend.files import is_file, make_folder, remove_file, write_durably
 from evote.standby import Lease, Mirror, SharedFolder
 from voting_site.backup.key import backup_key
@@ -32,14 +33,22 @@ def shared_site(site: Path) -> SharedFolder | None:
     """Return a site's folder if it is shared. Refuse one inside another, whose databases it would write to."""
     found = SharedFolder.find(site)
     if found and found != SharedFolder(site):
-        raise ClickException(f"{site} lies inside the shared site {found.root}: name a folder outside it.")
+        raise ClickException(
+            translated(
+                "{site} lies inside the shared site {root}: name a folder outside it.",
+                site=site,
+                root=found.root,
+            )
+        )
     return found
 
 
 def require_shared_site(site: Path) -> SharedFolder:
     """Return a site's folder, which must be shared."""
     if not (shared := shared_site(site)):
-        raise ClickException(f"{site} is not a shared site: see docs/how-to/standby.md.")
+        raise ClickException(
+            translated("{site} is not a shared site: see docs/how-to/standby.md.", site=site)
+        )
     return shared
 
 
@@ -47,11 +56,16 @@ def create_shared_site(site: Path, options: SetupOptions, service: str) -> None:
     """Make a shared site of an empty folder and four empty databases. Safe to repeat."""
     if shared := shared_site(site):
         if shared.conninfo("site") != f"service={service}_site":
-            raise ClickException(f"The site in {site} has other databases: leave out --postgresql.")
+            raise ClickException(
+                translated("The site in {site} has other databases: leave out --postgresql.", site=site)
+            )
     elif not is_empty(site):
         raise ClickException(
-            f"{site} is not empty. To give a site a standby, back it up and run: evote-site restore FILE NEW_SITE "
-            "--postgresql SERVICE"
+            translated(
+                "{site} is not empty. To give a site a standby, back it up and run: evote-site restore FILE "
+                "NEW_SITE --postgresql SERVICE",
+                site=site,
+            )
         )
     else:
         verify_empty_databases(service)
@@ -94,7 +108,9 @@ def as_first_server(site: Path, service: str) -> Iterator[None]:
         deadline = time.monotonic() + 2 * _LEASE_SECONDS  # a killed restore has left its lease
         while not (term := lease.acquire(force=True)):
             if time.monotonic() > deadline:
-                raise ClickException("Another server is using these databases, so the restore has stopped.")
+                raise ClickException(
+                    translated("Another server is using these databases, so the restore has stopped.")
+                )
             time.sleep(0.5)
         try:
             lease.fence(term)

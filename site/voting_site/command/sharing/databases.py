@@ -12,6 +12,7 @@ from typing import Final
 
 from click import ClickException
 
+from evote.frontend.commands import translated
 from evote.frontend.databases import probe_shared_databases
 
 _DATABASES: Final = ("site", "register", "box", "files")
@@ -31,8 +32,10 @@ def verify_empty_databases(prefix: str) -> None:
 
     if not re.fullmatch(r"[A-Za-z0-9_.-]{1,50}", prefix):
         raise ClickException(
-            "--postgresql takes what the names of four services in ~/.pg_service.conf begin with: evote for "
-            "evote_site, evote_register, evote_box and evote_files."
+            translated(
+                "--postgresql takes what the names of four services in ~/.pg_service.conf begin with: evote "
+                "for evote_site, evote_register, evote_box and evote_files."
+            )
         )
     seen: dict[tuple[object, ...], str] = {}
     for service in (f"{prefix}_{name}" for name in _DATABASES):
@@ -40,18 +43,34 @@ def verify_empty_databases(prefix: str) -> None:
             with psycopg.connect(service=service, connect_timeout=10) as connection:
                 ((has_tables, is_writable, *identity),) = connection.execute(_QUERY)
         except psycopg.Error as error:
-            raise ClickException(f"The service {service}: {' '.join(str(error).split())}") from None
+            raise ClickException(
+                translated(
+                    "The service {service}: {error}", service=service, error=" ".join(str(error).split())
+                )
+            ) from None
         if has_tables:
             raise ClickException(
-                f"The database of the service {service} is not empty, and was left alone. Name four empty ones "
-                "or, to add a server to their site, use: evote-site serve SITE --join FILE"
+                translated(
+                    "The database of the service {service} is not empty, and was left alone. Name four empty ones "
+                    "or, to add a server to their site, use: evote-site serve SITE --join FILE",
+                    service=service,
+                )
             )
         if not is_writable:
             raise ClickException(
-                f"The service {service} must connect to the primary, as the database's owner."
+                translated(
+                    "The service {service} must connect to the primary, as the database's owner.",
+                    service=service,
+                )
             )
         if (other := seen.setdefault(tuple(identity), service)) != service:
-            raise ClickException(f"The services {other} and {service} must name different databases.")
+            raise ClickException(
+                translated(
+                    "The services {other} and {service} must name different databases.",
+                    other=other,
+                    service=service,
+                )
+            )
     verify_requirements({name: f"service={prefix}_{name}" for name in _DATABASES})
 
 
@@ -60,5 +79,8 @@ def verify_requirements(databases: Mapping[str, str]) -> None:
     if problems := probe_shared_databases(databases).problems:
         listed = "".join(f"\n- {sentence}" for sentence in problems)
         raise ClickException(
-            f"Correct this, then repeat the command (see docs/how-to/postgresql.md):{listed}"
+            translated(
+                "Correct this, then repeat the command (see docs/how-to/postgresql.md):{listed}",
+                listed=listed,
+            )
         )

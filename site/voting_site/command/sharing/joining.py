@@ -16,6 +16,7 @@ from click import ClickException, UsageError
 from pydantic import AfterValidator, BaseModel, ConfigDict, Field
 
 from evote.errors import REFUSALS
+from evote.frontend.commands import translated
 from evote.frontend.files import exists, is_file, make_folder, read_bounded, remove_file, write_durably
 from evote.frontend.text import decode_text
 from evote.standby import Mirror, SharedFolder
@@ -63,7 +64,9 @@ class _JoinFile(BaseModel):
 def prepare_folder(site: Path, options: SetupOptions, service: str, join_file: Path | None) -> None:
     """Do what `serve --postgresql` or `serve --join` asks for, and refuse to serve an unfinished folder."""
     if service and join_file:
-        raise UsageError("--postgresql is for the first server, and --join for the second: give only one.")
+        raise UsageError(
+            translated("--postgresql is for the first server, and --join for the second: give only one.")
+        )
     if join_file:
         join_site(site, join_file)
     verify_finished(site)
@@ -78,9 +81,13 @@ def write_join_file(site: Path, file: Path) -> None:
     shared = require_shared_site(site)
     verify_finished(site)
     if SharedFolder.find(file):
-        raise ClickException(f"Name a file outside {site}, whose files go into the database and the backups.")
+        raise ClickException(
+            translated(
+                "Name a file outside {site}, whose files go into the database and the backups.", site=site
+            )
+        )
     if exists(file) and not _read(file):
-        raise ClickException(f"{file} exists and is not a join file: name a new file.")
+        raise ClickException(translated("{file} exists and is not a join file: name a new file.", file=file))
     finish_creation(site)
     backup_key(site)  # or each server would make its own
     names = (path.name for path in site.iterdir() if is_file(path))
@@ -96,7 +103,7 @@ def write_join_file(site: Path, file: Path) -> None:
     ).model_dump_json()
     if len(content) > _MAX_BYTES:
         raise ClickException(
-            "The emblem and the settings are too large for a join file: keep them under 8 MB."
+            translated("The emblem and the settings are too large for a join file: keep them under 8 MB.")
         )
     write_durably(file, content.encode(), mode=0o600)
 
@@ -104,9 +111,13 @@ def write_join_file(site: Path, file: Path) -> None:
 def verify_finished(site: Path) -> None:
     """Refuse a folder whose restore or joining was interrupted."""
     if is_unfinished(site):
-        raise ClickException(f"The restore into {site} is unfinished: repeat evote-site restore.")
+        raise ClickException(
+            translated("The restore into {site} is unfinished: repeat evote-site restore.", site=site)
+        )
     if is_file(site / _JOINING):
-        raise ClickException(f"{site} has not finished joining: repeat evote-site serve with --join.")
+        raise ClickException(
+            translated("{site} has not finished joining: repeat evote-site serve with --join.", site=site)
+        )
 
 
 def _read(file: Path) -> _JoinFile | None:
@@ -123,20 +134,32 @@ def join_site(site: Path, file: Path) -> None:
         if shared and not is_interrupted:
             return
         raise ClickException(
-            f"{file} does not exist. Write it on the other server: evote-site share SITE FILE"
+            translated(
+                "{file} does not exist. Write it on the other server: evote-site share SITE FILE", file=file
+            )
         )
     if not (joined := _read(file)):
         raise ClickException(
-            f"{file} is not a join file of this release: write it again with evote-site share."
+            translated(
+                "{file} is not a join file of this release: write it again with evote-site share.", file=file
+            )
         )
     if file.stat().st_mode & 0o077:
-        raise ClickException(f"{file} holds the site's keys, and is open to other users: chmod 600 {file}")
+        raise ClickException(
+            translated(
+                "{file} holds the site's keys, and is open to other users: chmod 600 {file}", file=file
+            )
+        )
     if shared and not hmac.compare_digest(shared.site_key(), joined.site_key):
-        raise ClickException(f"{site} belongs to another site than {file}: name a new folder.")
+        raise ClickException(
+            translated("{site} belongs to another site than {file}: name a new folder.", site=site, file=file)
+        )
     if shared and not is_interrupted:
         return
     if not (is_interrupted or is_empty(site)):
-        raise ClickException(f"{site} is not empty, and joining overwrites nothing: name a new folder.")
+        raise ClickException(
+            translated("{site} is not empty, and joining overwrites nothing: name a new folder.", site=site)
+        )
     verify_requirements(joined.databases)  # this server has a pg_service.conf of its own
     make_folder(site, mode=0o700)
     make_folder(SharedFolder(site).server, mode=0o700)

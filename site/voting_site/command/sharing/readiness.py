@@ -16,6 +16,7 @@ import django
 from django.conf import settings
 
 from evote.errors import EvoteError
+from evote.frontend.commands import translated
 from evote.frontend.databases import probe_shared_databases
 from evote.standby import DatabaseWatch, Lease, Mirror, NotActive, ServerStatus, SharedFolder
 from voting_site.configuration import FOLDER
@@ -40,16 +41,22 @@ def server_problems(shared: SharedFolder) -> Iterator[str]:
         with closing(Lease(shared)) as lease, closing(Mirror(shared.root)) as mirror:
             status, servers, changed = lease.status(), mirror.servers(), mirror.differences()
     except EvoteError as error:
-        yield str(error)
+        yield translated(error)
         return
     if status.seconds_left <= 0:
-        yield "No server is active. Start evote-site serve, or read what it has logged."
+        yield translated("No server is active. Start evote-site serve, or read what it has logged.")
     if abs(status.clock_offset) >= _CLOCK_SECONDS:
-        yield f"This server's clock is {abs(status.clock_offset):.0f} seconds off the database's: it cannot take over."
+        yield translated(
+            "This server's clock is {seconds:.0f} seconds off the database's: it cannot take over.",
+            seconds=abs(status.clock_offset),
+        )
     yield from _standby_problems(servers)
     if changed:
         names = ", ".join(changed[:_NAMES_SHOWN])
-        yield f"Changes made by hand do not reach the other server, and a restart may undo them: {names}."
+        yield translated(
+            "Changes made by hand do not reach the other server, and a restart may undo them: {names}.",
+            names=names,
+        )
 
 
 def server_advice(shared: SharedFolder) -> Iterator[str]:
@@ -58,29 +65,40 @@ def server_advice(shared: SharedFolder) -> Iterator[str]:
         statuses = watch.statuses().values()
     if any(one.is_reachable and not one.is_synchronous for one in statuses):
         yield (
-            "Warning: PostgreSQL reports no synchronous standby. Unless your host copies each commit by other "
-            "means, losing the database's machine loses ballots."
+            translated(
+                "Warning: PostgreSQL reports no synchronous standby. Unless your host copies each commit by "
+                "other means, losing the database's machine loses ballots."
+            )
         )
 
 
 def _standby_problems(servers: list[ServerStatus]) -> Iterator[str]:
     running = [server for server in servers if server.silent_seconds < _SILENT_SECONDS]
     if len(running) < 2:
-        yield "No standby is running. Start it, or add one: see evote-site share --help"
+        yield translated("No standby is running. Start it, or add one: see evote-site share --help")
     elif all(server.is_complete for server in running) and not any(
         server.can_take_over and server.silent_seconds < settings.LEASE_SECONDS for server in running
     ):
-        yield "No standby could take over now. If it has just started, try again in a minute; otherwise read its log."
+        yield translated(
+            "No standby could take over now. If it has just started, try again in a minute; otherwise "
+            "read its log."
+        )
     if len({server.software for server in running}) > 1:
-        yield "The servers run different versions of evote."
+        yield translated("The servers run different versions of evote.")
     for server in servers:
         name = server.label or server.id
         if server in running and not server.is_complete:
-            yield f"The server {name} has not received every key yet, so it cannot take over."
+            yield translated(
+                "The server {name} has not received every key yet, so it cannot take over.", name=name
+            )
         if server not in running and server.holds_erased_secret:
             yield (
-                f"The server {name} still holds a key that the site has erased. Start it, or destroy its disk and "
-                f"run: evote-site forget-server SITE {server.id}"
+                translated(
+                    "The server {name} still holds a key that the site has erased. Start it, or destroy its disk "
+                    "and run: evote-site forget-server SITE {id}",
+                    name=name,
+                    id=server.id,
+                )
             )
 
 
@@ -91,8 +109,10 @@ def forget_server(shared: SharedFolder, name: str) -> None:
             one for one in mirror.servers() if not one.is_self and one.silent_seconds >= _SILENT_SECONDS
         ]
         if len(named := [one for one in stopped if name in (one.id, one.label)]) != 1:
-            known = ", ".join(f"{one.id} ({one.label})" for one in stopped) or "there is none"
-            raise click.ClickException(f"Name one other server that has been silent for a minute: {known}.")
+            known = ", ".join(f"{one.id} ({one.label})" for one in stopped) or translated("there is none")
+            raise click.ClickException(
+                translated("Name one other server that has been silent for a minute: {known}.", known=known)
+            )
         mirror.forget_server(named[0].id)
 
 
@@ -103,11 +123,19 @@ def report_on_standby(shared: SharedFolder) -> bool:
     probe = probe_shared_databases(shared.databases())
     missing = [*probe.problems, *server_problems(shared)]
     if settings.BACKUP_TO and not os.access(f"{settings.BACKUP_TO}/.", os.W_OK):
-        missing.append(f"BACKUP_TO: {settings.BACKUP_TO} is not a folder that this user can write to.")
-    click.echo("Before a real election:" if missing else "Nothing is missing on this standby.")
+        missing.append(
+            translated(
+                "BACKUP_TO: {folder} is not a folder that this user can write to.", folder=settings.BACKUP_TO
+            )
+        )
+    click.echo(
+        translated("Before a real election:")
+        if missing
+        else translated("Nothing is missing on this standby.")
+    )
     for sentence in missing:
         click.echo(f"- {sentence}")
     for sentence in (*probe.advice, *server_advice(shared)):
         click.echo(sentence)
-    click.echo("This server is not the active one. Check the votes and send test messages there.")
+    click.echo(translated("This server is not the active one. Check the votes and send test messages there."))
     return not missing

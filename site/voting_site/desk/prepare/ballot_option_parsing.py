@@ -129,7 +129,7 @@ def _parse_line(
     }
     was = known.get(typed)
     name = parse_text(
-        was.name if was else f" {_('and')} ".join(typed), field_id, missing=_("A line has no name.")
+        was.name if was else (" " + _("and") + " ").join(typed), field_id, missing=_("A line has no name.")
     )
     if not question_form.has_people and " ".join(plain_words(name)) in _BLANK:
         words = _(

@@ -13,6 +13,7 @@ from django.utils.translation import override
 
 from evote import Office
 from evote.errors import EvoteError
+from evote.frontend.commands import language_in_use, translated
 from evote.frontend.files import read_bounded
 from evote.frontend.tables import TableReader, flag_hints, parse_lines
 from evote.frontend.text import collect_notices
@@ -64,7 +65,7 @@ class Command(VoteCommand):
 
     def handle(self, *, file: Path, add: bool, all: bool, vote: str, **options: Any) -> None:
         """Import a vote's accounts, and report voters on the roll who have none."""
-        with using_vote(chosen_vote(vote)), override("en"):
+        with using_vote(chosen_vote(vote)), override(language_in_use()):
             self._load(file, options, partial=add, complete=all)
 
     def _load(self, file: Path, options: dict[str, Any], *, partial: bool, complete: bool) -> None:
@@ -72,41 +73,64 @@ class Command(VoteCommand):
             roll = RollIndex(voter for folder in current_vote().folders for voter in Office(folder).voters())
             reader = _reader_of(file, options)
         except EvoteError as error:
-            raise CommandError(f"{error} Nothing was loaded.") from error
+            raise CommandError(translated("{error} Nothing was loaded.", error=error)) from error
         try:
-            with showing_progress("Loading the accounts") as progress:
+            with showing_progress(translated("Loading the accounts")) as progress:
                 with collect_notices() as noticed:
                     table = read_table(reader, roll, electors_only=options["electors_only"])
                 interrupted = unfinished_work()
                 changed, gone = sync_accounts(table, partial=partial, complete=complete, progress=progress)
         except ImportOvertaken:
             raise CommandError(
-                "These accounts are also being loaded or erased elsewhere. Wait for that, then run this again."
+                translated(
+                    "These accounts are also being loaded or erased elsewhere. Wait for that, then run this again."
+                )
             ) from None
         except (ImportRefused, EvoteError) as error:
-            raise CommandError(" ".join([f"{error} Nothing was loaded.", *_hints(reader)])) from error
+            raise CommandError(
+                " ".join([translated("{error} Nothing was loaded.", error=error), *_hints(reader)])
+            ) from error
         if interrupted and interrupted.voters:
             self.stdout.write(
-                f"An earlier loading had stopped after {interrupted.done} of {interrupted.total}. It is now complete."
+                translated(
+                    "An earlier loading had stopped after {done} of {total}. It is now complete.",
+                    done=interrupted.done,
+                    total=interrupted.total,
+                )
             )
         accounts = voters_with_accounts()
-        self.stdout.write(f"{len(accounts)} accounts.")
+        self.stdout.write(translated("{count} accounts.", count=len(accounts)))
         for sentence in (
             reader.describe_columns(),
             reader.lines.describe_people(),
-            *noticed.sentences,
+            *noticed.sentences.values(),
             *_hints(reader),
         ):
-            self.stderr.write(f"Note: {sentence}")
+            self.stderr.write(translated("Note: {sentence}", sentence=sentence))
         if by_letter := sum(not fields["email"] and not fields["phone"] for fields in table.values()):
             self.stderr.write(
-                f"Note: {by_letter} without phone or email are reached by letter; see mail-merge."
+                translated(
+                    "Note: {by_letter} without phone or email are reached by letter; see mail-merge.",
+                    by_letter=by_letter,
+                )
             )
         if without := sorted(roll.voters - accounts):
             named = ", ".join(without[:10]) + ", …" * (len(without) > 10)
-            self.stderr.write(f"Note: {len(without)} on the roll have no account and cannot sign in: {named}")
+            self.stderr.write(
+                translated(
+                    "Note: {count} on the roll have no account and cannot sign in: {named}",
+                    count=len(without),
+                    named=named,
+                )
+            )
         if changed or gone:
-            self.stdout.write(f"{changed} changed and {gone} no longer in the file: they are signed out.")
+            self.stdout.write(
+                translated(
+                    "{changed} changed and {gone} no longer in the file: they are signed out.",
+                    changed=changed,
+                    gone=gone,
+                )
+            )
 
 
 def _reader_of(file: Path, options: dict[str, Any]) -> TableReader:
@@ -128,6 +152,6 @@ def _hints(reader: TableReader) -> Iterator[str]:
     """Name the options that settle what is unclear in a table."""
     yield from map(as_sentence, flag_hints(reader))
     if "email" in reader.header.missing:
-        yield "To reach everybody by letter, add: --column email="
+        yield translated("To reach everybody by letter, add: --column email=")
     if reader.hidden_rows and not reader.skip_hidden:
-        yield "To leave hidden rows out, add: --skip-hidden"
+        yield translated("To leave hidden rows out, add: --skip-hidden")

@@ -42,7 +42,7 @@ class Command(VoteCommand):
     def handle(self, *, file: Path, excel: bool, mark: bool, vote: str, **_: object) -> None:
         """Write every voter's id, name and identifier to a CSV file that only its owner can read."""
         with using_vote(chosen_vote(vote)) as chosen:
-            if notice := unfinished_notice(in_english=True):
+            if notice := unfinished_notice(language="en"):
                 raise CommandError(notice)
             accounts = by_last_name(active_accounts())
         rows = [["voter", "name", "identifier", "password"]]

@@ -13,6 +13,7 @@ from django.core.management.base import CommandError
 from django.db import transaction
 from django_otp.plugins.otp_totp.models import TOTPDevice
 
+from evote.frontend.commands import translated
 from voting_site.management.vote_option import VoteCommand, chosen_vote
 from voting_site.models import OfficerVote
 from voting_site.office.organisers.accounts import revoke_recovery
@@ -45,11 +46,13 @@ class Command(VoteCommand):
         """Create or reset the account with its role's permission, and print its password and TOTP QR code."""
         if vote and role == "organiser":
             raise CommandError(
-                "An organiser sees every election on the desk, and cannot be limited to one vote."
+                translated("An organiser sees every election on the desk, and cannot be limited to one vote.")
             )
         officer, created = User.objects.get_or_create(username=name, defaults={"is_staff": True})
         if not created and not officer.is_staff:
-            raise CommandError(f"{name} is a voter. An officer needs a name of their own.")
+            raise CommandError(
+                translated("{name} is a voter. An officer needs a name of their own.", name=name)
+            )
         password = secrets.token_urlsafe(12)
         officer.set_password(password)
         officer.last_login, officer.is_active = None, True
@@ -62,10 +65,14 @@ class Command(VoteCommand):
         elif role == "organiser":
             OfficerVote.objects.filter(officer=officer).delete()
         TOTPDevice.objects.filter(user=officer).delete()
-        self.stdout.write(f"Password of {name}, for the first sign-in: {password}")
+        self.stdout.write(
+            translated("Password of {name}, for the first sign-in: {password}", name=name, password=password)
+        )
         if not password_alone:
             address = TOTPDevice.objects.create(user=officer, name="authenticator").config_url
-            self.stdout.write(f"For their authenticator, to be scanned once: {address}")
+            self.stdout.write(
+                translated("For their authenticator, to be scanned once: {address}", address=address)
+            )
             picture = io.StringIO()
             segno.make(address).terminal(picture, compact=True)
             self.stdout.write(picture.getvalue())

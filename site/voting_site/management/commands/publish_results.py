@@ -5,6 +5,7 @@ from __future__ import annotations
 
 from django.core.management.base import CommandError
 
+from evote.frontend.commands import translated
 from evote.web._hosting.result_publishing import publish
 from voting_site.elections.registry import served_elections
 from voting_site.management.terminal_progress import showing_progress
@@ -24,12 +25,12 @@ class Command(VoteCommand):
         """Verify the record of each of a vote's elections, and write its result files."""
         with using_vote(chosen_vote(vote)) as chosen:
             if not chosen.folders or overall_phase() != "counted" or overall_status().provisional:
-                raise CommandError("The record is not ended: there are no results yet.")
+                raise CommandError(translated("The record is not ended: there are no results yet."))
             for served in served_elections():
                 if served.ending:
                     continue
-                with showing_progress("Verifying the record"):
+                with showing_progress(translated("Verifying the record")):
                     is_verified = publish(served.folder)
                 if not is_verified:
-                    raise CommandError("The record is not verified. See: evote verify")
+                    raise CommandError(translated("The record is not verified. See: evote verify"))
                 self.stdout.write(f"{served.published}")

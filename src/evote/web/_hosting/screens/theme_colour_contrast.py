@@ -6,6 +6,8 @@ from __future__ import annotations
 import re
 from typing import Final
 
+from evote.errors import ParameterError
+
 DEFAULT: Final = "#0b4a63"
 TINTS: Final = {"soft": 0.07, "pale": 0.18, "mid": 0.45}
 _MIN_CONTRAST: Final = 4.5
@@ -20,13 +22,15 @@ def parse_accent(text: str) -> str:
     """
     found = re.fullmatch("#?([0-9a-f]{3}|[0-9a-f]{6})", text.strip().lower())
     if not found:
-        raise ValueError(f"{text} is not a colour; write it like {DEFAULT}")
+        raise ParameterError("{text} is not a colour; write it like {example}", text=text, example=DEFAULT)
     colour = "#" + (found[1] if len(found[1]) == 6 else "".join(digit * 2 for digit in found[1]))
     darker = (_mix(colour, "#000000", share / 100) for share in range(100, -1, -1))
     readable = next(filter(_is_readable, darker))
     if readable != colour:
-        raise ValueError(
-            f"text in {colour} would be too pale to read; the nearest shade that works is {readable}"
+        raise ParameterError(
+            "text in {colour} would be too pale to read; the nearest shade that works is {readable}",
+            colour=colour,
+            readable=readable,
         )
     return colour
 
