@@ -164,7 +164,7 @@ def commissioner(tmp_path, monkeypatch) -> Iterator[Commissioner]:
 def test_page_leads_from_example_files_to_published_minutes(commissioner, tmp_path) -> None:
     with commissioner.evote("setup") as terminal:
         commissioner.answer(terminal, ("ballot audit? (yes/no)", "no"), ("people vote? (yes/no)", "no"))
-    assert "24 contests, 69 lists, 810 candidates; lists with a profession de foi: 69." in terminal.text
+    assert "24 contests, 69 lists, 855 candidates; lists with a profession de foi: 69." in terminal.text
     office = evote.Office("election")
     bureau = BureauAtTerminal(tmp_path / "sticks", [member.name for _, member in office.draft.policy.members])
     with commissioner.evote("ceremony") as terminal:

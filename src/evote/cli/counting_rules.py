@@ -33,7 +33,7 @@ from evote.record.roll import weighted_contests
 @click.option("--substitutes", type=int, help="Substitutes from the same list, for each seat; 0 for none.")
 @click.option(
     "--ties",
-    help="What breaks a tie between lists, in order and with commas: most-votes, most-candidates, oldest-candidate, lot.",
+    help="The tie rule's steps, with commas between them: most-votes, most-candidates, oldest-candidate, lot.",
 )
 @click.option(
     "--reserved-to",

@@ -8,7 +8,7 @@ from typing import Final, NamedTuple
 
 from evote.manifest.candidate_checks import placeholder_option, with_options
 from evote.manifest.contests import Contest
-from evote.manifest.model import Draft
+from evote.manifest.model import Draft, Election
 from evote.manifest.questions import TieRule
 from evote.manifest.templates import Outline, invent_lists, list_contest, sample_key_policy, template_draft
 from evote.params import DEFAULT_PARAMETERS
@@ -110,6 +110,11 @@ HOSPITAL_RULES: Final = {
 def known_body(body: str) -> KnownBody | None:
     """Return the rules for a contest's `body`, which may end with its section; None unless it is the doctors'."""
     return HOSPITAL_RULES.get(body.partition(" – ")[0])
+
+
+def has_known_body(election: Election) -> bool:
+    """Tell whether an election has a contest of one of the doctors' bodies."""
+    return any(known_body(contest.body) for contest in election.contests)
 
 
 def _outlines_of_2024() -> Iterator[Outline]:

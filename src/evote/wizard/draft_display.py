@@ -16,7 +16,7 @@ from evote.manifest.voting_options import describe_regime, describe_round
 from evote.office.setup.body_rules import body_rules, describe_body_rules
 from evote.phrases import Phrase
 from evote.record.roll import RegisteredVoter, weighted_contests
-from evote.wizard.prompts import tell, tell_each
+from evote.wizard.prompts import tell, tell_each, tell_in_terminal
 
 _LISTS_ON_A_SCREEN: Final = 12
 
@@ -41,11 +41,18 @@ def show_draft(draft: Draft, voters: Sequence[RegisteredVoter] = ()) -> None:
     if not is_long:
         _show_lists(draft)
     _show_questions(draft, voters)
-    for line in describe_body_rules(body_rules(draft)):
-        tell(line)
+    show_body_rules(draft)
     tell("Trustees:")
     tell_each(describe_member(member) for _, member in draft.policy.members)
     tell("Opening the box requires: {quorum}.", quorum=describe_quorum(draft.policy))
+
+
+def show_body_rules(draft: Draft) -> None:
+    """Show the table of each body's rules, if the election has one, and the command that changes it."""
+    if table := body_rules(draft):
+        for line in describe_body_rules(table):
+            tell(line)
+        tell_in_terminal("To change these rules, see: evote lists rules --help")
 
 
 def _describe_contest(contest: Contest) -> Phrase:

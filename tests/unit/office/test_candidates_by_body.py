@@ -48,7 +48,7 @@ def test_example_fills_every_contest_of_the_template():
     office = office_of(cspm_2024(OPENS))
     assert len(office.import_lists(EXAMPLE / "candidats.csv").contests) == 24
     options = office.draft.options
-    assert (len(options), sum(len(option.candidates) for option in options)) == (69, 810)
+    assert (len(options), sum(len(option.candidates) for option in options)) == (69, 855)
     assert all(option.professions for option in options)
     assert set(office.attachments().values()) == {file.read_bytes() for file in EXAMPLE.glob("professions/*")}
 

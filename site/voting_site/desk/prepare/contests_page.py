@@ -15,7 +15,7 @@ from django.utils.translation import gettext as _
 
 from evote import Office
 from evote.errors import ParameterError
-from evote.frontend.drafts import MAX_PROFESSION_BYTES, awaiting_candidates
+from evote.frontend.drafts import MAX_PROFESSION_BYTES, awaiting_candidates, carry_list_details
 from evote.frontend.files import ElectionFolder, is_file, read_bounded, write_durably
 from evote.frontend.tables import MAX_LISTS_BYTES, CandidateTarget, Faults, TableReader, read_candidates
 from evote.frontend.text import Phrase, collect_notices
@@ -122,6 +122,7 @@ def _read_table(request: HttpRequest, status: ElectionStatus, context: dict[str,
         if is_file(file := ElectionFolder(trial.folder).professions / name):
             data = read_bounded(file, MAX_PROFESSION_BYTES)
             write_durably(ElectionFolder(desk_election.folder).professions / name, data)
+    carry_list_details(trial.folder, desk_election.folder)
     save_ballots(desk_election, draft, changed)
     desk_election.mark_step("ballots", done=True)
     context |= {

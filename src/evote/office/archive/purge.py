@@ -68,7 +68,8 @@ VOTER_DATA: Final = "voter-data"
 # Listing what stays, and not what goes, also purges files that a front end adds.
 _WITHOUT_VOTER_DATA: Final = (
     "*.lock", STATE_FILE, *KEY_FILES, STORES_FILE, "frozen", "events/*", "copies/*", "exchange/*",
-    "works-council.json", "electorate.json", "distrusted-witnesses", ABANDONED_FILE, RESTORED_FILE,
+    "works-council.json", "electorate.json", "list-details.json",
+    "distrusted-witnesses", ABANDONED_FILE, RESTORED_FILE,
 )  # fmt: skip
 _CERTIFICATES: Final = "certificates"
 _KEPT: Final = (

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The table of each body's seats, substitutes, length of lists and tie rule: showing it with its sources, and changing it.
+"""The table of each body's seats, substitutes, length of lists and tie rule, with their sources.
 
 Spec: MAN-25
 """

@@ -15,6 +15,7 @@ from typing import Final
 from evote._internal.clock import Clock
 from evote.errors import ParameterError
 from evote.manifest import Draft
+from evote.manifest.hospital_election_drafts import has_known_body
 from evote.manifest.regime import council_contests
 from evote.notices import collect_notices, notice
 from evote.office.setup.ages_to_tie_break_ranks import AgeColumn
@@ -67,6 +68,8 @@ def columns_to_ignore(
         extra -= {name for target in lines for name in _telling_apart(target, lines[target], targets)}
     else:
         ignored |= extra & {*_OF_A_COUNCIL, "affiliation", "unions"}
+        if has_known_body(draft):
+            ignored.discard("sex")
 
     if nobody.found:  # a total or a head count is no fault of a column
         return ignored

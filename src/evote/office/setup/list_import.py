@@ -22,6 +22,7 @@ from evote.manifest import (
     Draft,
     Option,
     Question,
+    SeatsRule,
     verify_election,
 )
 from evote.manifest.candidate_checks import (
@@ -33,6 +34,7 @@ from evote.manifest.candidate_checks import (
     without_candidates,
 )
 from evote.manifest.contests import title_with_college
+from evote.manifest.hospital_election_drafts import known_body
 from evote.manifest.regime import council_contests
 from evote.manifest.reserved_seats import reserved_seat_warnings
 from evote.notices import notice
@@ -47,6 +49,8 @@ from evote.office.setup.contests_from_table import set_seats, targets_of, with_c
 from evote.office.setup.first_round_winners import follows_first_round, reelection_warnings
 from evote.office.setup.import_changes import report_list_changes
 from evote.office.setup.list_balance import ListBalance
+from evote.office.setup.list_composition import import_warnings
+from evote.office.setup.list_details import ListDetails
 from evote.office.setup.list_merging import merge_lists
 from evote.office.setup.profession_files import ProfessionFiles
 from evote.office.setup.works_council import WorksCouncil
@@ -162,9 +166,9 @@ def import_lists(
                     line, BadLine("{named}; if these are different people, add --namesakes", named=twice)
                 )
         faults.refuse_if_any()
-        return _Reading(changed, entered, contests, kept)
+        return _Reading(changed, entered, contests, kept, ages)
 
-    changed, entered, contests, kept = _read_with_files(read, reader, professions)
+    changed, entered, contests, kept, ages = _read_with_files(read, reader, professions)
     if not independents:
         _note_independents(entered)
     for name, question in contests.items():
@@ -174,6 +178,8 @@ def import_lists(
     doubts += ineligibility_warnings(changed, voters)
     removed = _save_draft(directory, draft, changed, contests, removing, professions)
     _save_sexes(directory, changed, entered)
+    _save_list_details(directory, changed, entered, ages)
+    doubts += import_warnings(directory, changed)
     report_list_changes(draft, changed, contests, kept, second_round=second_round)
     doubts += [*_contest_changes(draft, changed), *_left_waiting(changed, contests)]
     doubts += none_of_the_above_warnings(contests)
@@ -194,6 +200,7 @@ class _Reading(NamedTuple):
     entered: _Entered
     questions: dict[str, Question]
     kept: dict[str, tuple[str, ...]]
+    ages: AgeColumn
 
 
 def _read_with_files(
@@ -377,6 +384,23 @@ def _save_draft(
     if removed and not removing:
         notice("Taken off the ballot: {who}.", who=who)
     return removed
+
+
+def _save_list_details(directory: Location, draft: Draft, entered: _Entered, ages: AgeColumn) -> None:
+    """Keep what a later change of the tie rule and the check of women and men need to know (MAN-25)."""
+    details = ListDetails(directory)
+    for name, contest in entered.items():
+        _, question = draft.question(name)
+        if not isinstance(question.result, SeatsRule):
+            continue
+        lines = [person.line for person in contest.candidates]
+        if len(lines) == sum(len(option.candidates) for option in question.options) and ages.orders(lines):
+            details.add_ages(question)
+        if known_body(draft.contest(name.partition(".")[0]).body):
+            sexes = {person.name: person.sex for person in contest.candidates}
+            for option in question.options:
+                details.add_sexes(option, sexes)
+    details.save()
 
 
 def _save_sexes(directory: Location, draft: Draft, entered: _Entered) -> None:
