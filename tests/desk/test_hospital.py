@@ -152,6 +152,21 @@ M2;99900002809;;Bo Duc;bo@example.org;PH;Activité;Biologie
     assert "These electors have no RPPS numbers" in at.text
 
 
+def test_unknown_labels_are_asked_once_and_saved_in_the_rules(at: Laptop) -> None:
+    export = """N° RPPS;N° ordinal;Nom;Mail;Statut;Position;Discipline
+99900001613;75/20001;Ada Roy;ada@example.org;PH temps plein;Activité;Cardiologie
+99900002809;;Bo Duc;bo@example.org;PH temps plein;Retraité;Biologie
+99900000742;75-20001;Cy Fay;cy@example.org;PH;Activité;Cardiologie
+""".encode()
+    read_electors(at.begin("hospital").step("electors/"), export)
+    assert "'PH temps plein' (2 people" in at.text
+    assert "'Cardiologie' (2 people" in at.fill({"meaning-0": "=PH"}).press("Save the answers").text
+    at.fill({"meaning-0": "=Médecine"}).press("Save the answers")
+    assert sorted(voter.name for voter in at.office.voters()) == ["Ada Roy", "Cy Fay"]
+    assert "same 'N° ordinal', so one person could vote twice: 2 = 4." in read_electors(at, export).text
+    assert "Cardiologie = Médecine".encode() in at.download("Download the rules")
+
+
 def test_civil_service_election_starts_from_its_own_table(site: Site) -> None:
     desk = site.desk.begin("civil-service", trial=False)
     model = desk.follow("Several bodies, colleges or sections?").download("Download a model")

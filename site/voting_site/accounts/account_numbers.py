@@ -9,13 +9,6 @@ from typing import Final
 from voting_site.accounts.identifier_normalisation import normal_number, number_field
 
 RPPS: Final = re.compile("[0-9]{11}")
-RPPS_HEADING: Final = "((n|no|num|numero|identifiant) )?rpps( number)?"
-"""The words of a heading above RPPS numbers."""
-ORDRE_HEADING: Final = (
-    "((n|no|num|numero) (d )?)?"
-    r"((inscription )?ordinale?|cnom|ordre des medecins|inscription( \w+){0,2} ordre( des medecins)?)( number)?"
-)
-"""The words of a heading above Ordre numbers. A bare «N° d'ordre» mostly numbers the rows."""
 
 
 def doctor_numbers(voter_id: str, *cells: str) -> dict[str, str]:

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Parses and validates email addresses and phone numbers from spreadsheet cells, and masks them for display."""
+"""Parses and validates phone numbers from spreadsheet cells, and masks them for display."""
 
 from __future__ import annotations
 
@@ -8,7 +8,6 @@ import unicodedata
 from collections.abc import Callable, Mapping
 
 from django.core.exceptions import ValidationError
-from django.core.validators import validate_email
 from django.utils.translation import gettext as _
 
 from evote.frontend.tables import BadLine, verify_not_rounded
@@ -16,7 +15,6 @@ from evote.frontend.text import notice
 from voting_site.accounts.identifier_normalisation import strip_invisible
 from voting_site.providers.phones import mobile_e164, phone_country, phone_region, valid_e164
 
-_LONGEST_ADDRESS = 254
 _LONGEST_PHONE_CELL = 100
 _DECIMALS = re.compile(r"^([0-9][0-9 ]*)[.,]00?$")
 _PUNCTUATION = re.compile(r"[ ./()-]")
@@ -40,15 +38,6 @@ def read_cell(row: Mapping[str, str], column: str, normal: Callable[[str], str])
 def without_decimals(cell: str) -> str:
     """Drop the ".0" that a spreadsheet added to a number."""
     return _DECIMALS.sub(r"\1", cell)
-
-
-def mail_address(cell: str) -> str:
-    """Extract and validate an email address, dropping a display name or `mailto:` around it."""
-    address = re.sub(r"^mailto:|^[^<@]*<(.*)>$", r"\1", cell)
-    if len(address) > _LONGEST_ADDRESS:
-        raise ValueError(cell)
-    validate_email(address)
-    return address
 
 
 def phone_number(cell: str) -> str:
@@ -136,9 +125,3 @@ def _possible_number(written: str, region: str) -> str:
 def masked_phone(phone: str) -> str:
     """Return a phone number with all digits hidden but the first and last few."""
     return re.sub(r"(?<=...)\d(?=(\D*\d){2})", "•", phone)
-
-
-def masked_email(address: str) -> str:
-    """Return enough of an email address for its owner to recognise it."""
-    name, at, domain = address.rpartition("@")
-    return address and f"{name[: min(2, len(name) // 2)]}•••{at}{domain}"

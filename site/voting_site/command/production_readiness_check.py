@@ -16,11 +16,11 @@ from django.utils.translation import override
 from evote import Office, RecordFolder
 from evote.frontend.commands import language_in_use, translated
 from evote.frontend.databases import ProbeReport, probe_own_databases, probe_shared_databases
+from evote.frontend.tables import mail_address
 from evote.software import software
 from evote.web._hosting.screens.time_formatting import duration
 from evote.web._hosting.served_election import ELECTION_FAILURES
 from voting_site import site_settings
-from voting_site.accounts.contact_validation import mail_address
 from voting_site.accounts.models import active_accounts, voters_with_accounts
 from voting_site.command.backup_readiness_check import backup_advice, backup_problems
 from voting_site.command.provider_readiness_check import provider_advice, provider_problems

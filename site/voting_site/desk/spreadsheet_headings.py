@@ -16,6 +16,7 @@ VOTER_HEADINGS: Final = {
     "name": _("Last name"),
     "first_name": _("First name"),
     "email": _("Email"),
+    "rpps": _("RPPS number"),
     "ordre_number": _("Ordre registration number"),
     "phone": _("Phone"),
     "college": _("College"),

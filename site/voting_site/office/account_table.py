@@ -3,7 +3,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping
+from collections.abc import Callable, Iterator, Mapping
 from dataclasses import replace
 from itertools import islice
 from typing import Final
@@ -15,25 +15,31 @@ from evote.frontend.tables import (
     FIRST_NAME,
     FIRST_VOTER_NUMBER,
     LAST_NAME,
+    ORDRE_HEADING,
     PHONE,
     ROLL_COLUMNS,
+    RPPS_HEADING,
     VOTER_ID,
     BadLine,
     Column,
+    EligibilityRules,
     Faults,
     Header,
     PeopleReader,
+    RppsNumbers,
     TableReader,
     find_postal_columns,
+    mail_address,
     name_parts,
     postal_address,
     read_id,
+    rpps_place,
     tidy_postal_cell,
     whole_name,
 )
 from evote.frontend.text import Phrase, notice
-from voting_site.accounts.account_numbers import ORDRE_HEADING, RPPS_HEADING, doctor_numbers
-from voting_site.accounts.contact_validation import mail_address, read_cell
+from voting_site.accounts.account_numbers import RPPS, doctor_numbers
+from voting_site.accounts.contact_validation import read_cell
 from voting_site.accounts.countries import country_in
 from voting_site.accounts.identifier_normalisation import normal_identifier, normal_number, number_field
 from voting_site.accounts.models import Account, read_number
@@ -72,12 +78,18 @@ _NAMED: Final = 10
 _Row = dict[str, str]
 
 
-def read_table(reader: TableReader, roll: RollIndex, *, electors_only: bool = False) -> dict[str, Fields]:
+def read_table(
+    reader: TableReader,
+    roll: RollIndex,
+    *,
+    electors_only: bool = False,
+    rules: EligibilityRules | None = None,
+) -> dict[str, Fields]:
     """Read a spreadsheet of voter accounts and return the fields of each account, by voter id.
 
     Without a column of identifiers, voters keep theirs while their addresses stay the same, and otherwise get a new
     one. A table without ids is numbered as the roll is. Those who are on no roll are left out if the table has the
-    whole roll, or with `electors_only`.
+    whole roll, or with `electors_only`. So is an elector's further line that the roll's `rules` exclude.
 
     Raises:
         EvoteError: The file cannot be read, or has bad lines, which are named.
@@ -94,7 +106,7 @@ def read_table(reader: TableReader, roll: RollIndex, *, electors_only: bool = Fa
     lines: dict[tuple[str, str | None], int] = {}
     others: dict[int, str] = {}
     names: dict[str, str] = {}
-    for line, row in _rows(reader, people, faults, roll, others, names):
+    for line, row in _rows(reader, people, faults, roll, others, names, rules):
         try:
             voter, name = roll.find(row["voter"]), whole_name(row["first_name"], row["name"])
             if is_numbered:
@@ -162,7 +174,10 @@ def _open(reader: TableReader, roll: RollIndex, faults: Faults) -> PeopleReader:
     positions = reader.header.positions
     # Where no other column has the ids, «Identifiant» is no secret, and «Numéro» or «RPPS» is the id too.
     place = Header(0, reader.header.headings, [VOTER_ID]).positions.get(VOTER_ID.name)
-    if "voter" not in positions and place is not None and place in positions.values():
+    is_taken = "voter" not in positions and place in positions.values()
+    if _has_rpps_as_ids(reader, roll):
+        place, is_taken = rpps_place(reader.header), True
+    if is_taken and place is not None:
         choices = {name: choice for name, choice in reader.choices.items() if positions.get(name) != place}
         reader.choices = {"voter": place, **choices}
         people = PeopleReader(reader, COLUMNS, faults, MAX_BYTES, is_elector=roll.has_similar)
@@ -178,6 +193,31 @@ def _open(reader: TableReader, roll: RollIndex, faults: Faults) -> PeopleReader:
     return people
 
 
+def _has_rpps_as_ids(reader: TableReader, roll: RollIndex) -> bool:
+    """Tell whether the roll was made from a table's RPPS numbers, and not from the column that is read as its ids."""
+    place, read = rpps_place(reader.header), reader.header.positions.get("voter")
+    if place in (None, read) or (
+        read is not None and Header(0, list(reader.choices), COLUMNS).place_of("id") is not None
+    ):
+        return False
+    on_roll = {at for cells in reader.preview for at, cell in enumerate(cells) if roll.has_similar(cell)}
+    return read not in on_roll and all(map(RPPS.fullmatch, roll.voters))
+
+
+def _exclusion_test(header: Header, rules: EligibilityRules | None) -> Callable[[list[str]], bool]:
+    """Return a function that tells whether the rules exclude a row. A table of accounts may lack their columns."""
+    if rules is None or not (tested := Header(0, header.headings, rules.with_columns([]))).positions:
+        return lambda _cells: False
+
+    def is_excluded(cells: list[str]) -> bool:
+        try:
+            return rules.rule_for(tested.read(cells, least=0)).excludes
+        except BadLine:
+            return False
+
+    return is_excluded
+
+
 def _rows(
     reader: TableReader,
     people: PeopleReader,
@@ -185,6 +225,7 @@ def _rows(
     roll: RollIndex,
     others: dict[int, str],
     names: dict[str, str],
+    rules: EligibilityRules | None,
 ) -> Iterator[tuple[int, _Row]]:
     """Yield each person's line and cleaned cells.
 
@@ -192,13 +233,34 @@ def _rows(
     """
     place = reader.header.positions.get("voter")
     postal, more = find_postal_columns(reader, {}, always_country=True), dict[int, _Row]()
+    rpps, numbers, is_excluded = (
+        rpps_place(reader.header),
+        RppsNumbers(),
+        _exclusion_test(reader.header, rules),
+    )
 
-    def wanted() -> Iterator[tuple[int, list[str]]]:
+    def electors() -> Iterator[tuple[int, list[str], str]]:
+        excluded = []
         for number, (line, cells) in enumerate(people.rows(), FIRST_VOTER_NUMBER):
             voter = str(number) if place is None else cells[place] if place < len(cells) else ""
             if not roll.has_similar(voter):
                 others[line] = voter  # before its cells are cleaned: what is wrong with them does not matter
-                continue
+            elif is_excluded(cells):
+                excluded.append((line, cells, voter))
+            else:
+                yield line, cells, voter
+        # The roll decides who votes. The rules only tell an elector's former post from their present one.
+        for line, cells, voter in excluded:
+            if voter.strip() in names:
+                others[line] = voter
+            else:
+                yield line, cells, voter
+
+    def wanted() -> Iterator[tuple[int, list[str]]]:
+        for line, cells, voter in electors():
+            if rpps is not None and rpps != place and rpps < len(cells):
+                with faults.on_line(line):
+                    numbers.add(line, cells[rpps])
             more[line] = {name: tidy_postal_cell(cells[at]) for name, at in postal.items() if at < len(cells)}
             more[line]["voter"] = voter.strip()
             names.setdefault(voter.strip(), "")

@@ -8,6 +8,7 @@ from typing import Any, Final
 
 import click
 
+from evote._internal.clock import system_clock
 from evote._internal.translatable_count_phrases import ballots_in_words, voters_in_words
 from evote.board.manifest_draft_file import read_draft
 from evote.board.record_folder import ElectionFolder
@@ -15,17 +16,25 @@ from evote.board.unsealed_key_record_reader import is_key_dealt
 from evote.cli.terminal.console import progress_bar, say, say_digest, say_each, say_json, spinner
 from evote.cli.terminal.i18n import language_in_use, usage_error
 from evote.cli.terminal.options import FILE_PATH, OrderedGroup, actor_option, folder_argument, json_option
+from evote.cli.terminal.raw_keyboard_input import is_interactive
 from evote.cli.terminal.table_options import reading_table, table_options
 from evote.credentials import MAX_FILE_BYTES, VoterKeys
+from evote.documents.formatting import LocaleFormatter
+from evote.documents.posted_roll import posted_names, posted_roll_html
+from evote.languages import display_zone
 from evote.manifest import Draft, roll_digest
 from evote.manifest.voter_anonymity_check import ballots_to_cast
+from evote.notices import collect_notices, notice
 from evote.office.organiser_api import Office
 from evote.office.setup.election_folder_creation import roll_commitments
 from evote.office.setup.eligibility_rules import EligibilityRules
 from evote.office.setup.prepared_roll import PreparedRoll
 from evote.office.setup.roll_details import default_rules
 from evote.office.setup.roll_import import MAX_ROLL_BYTES, read_roll
+from evote.office.setup.unknown_labels import UnknownLabelsError
 from evote.storage.files import read_bounded, write_durably
+from evote.tables import TableReader
+from evote.wizard.label_questions import LabelQuestions
 
 _MAX_EXCLUDED_SHOWN: Final = 20
 
@@ -49,6 +58,11 @@ def roll() -> None:
     "--save", type=FILE_PATH, help="Write the resulting roll to this CSV file, for the committee's check."
 )
 @click.option(
+    "--post",
+    type=FILE_PATH,
+    help="Write the roll to print and post to this HTML file: names only, by college.",
+)
+@click.option(
     "--keys", "keys_file", type=FILE_PATH, help="The issuer's keys.csv: voters then need their voting code."
 )
 @click.option(
@@ -65,6 +79,7 @@ def import_(
     rules_file: Path | None,
     excluded: Path | None,
     save: Path | None,
+    post: Path | None,
     keys_file: Path | None,
     actor: str,
     *,
@@ -83,24 +98,27 @@ def import_(
     inputs = {path.resolve() for path in (voters, rules_file, keys_file) if path}
     if any(path and path.resolve() in inputs for path in (excluded, save)):
         raise usage_error("--excluded and --save must not name a file that is read.")
+    if post and (post.suffix.lower() != ".html" or post.resolve() in inputs):
+        raise usage_error("--post writes a page to print. Give it a name of its own that ends in .html.")
     sealed, draft = ElectionFolder(directory).is_sealed, read_draft(directory)
     keys = VoterKeys.from_csv(read_bounded(keys_file, MAX_FILE_BYTES)) if keys_file else None
-    with (
-        reading_table(voters, MAX_ROLL_BYTES, **options) as reader,
-        progress_bar("Reading the table") as progress,
-    ):
-        reader.progress = progress
+    with reading_table(voters, MAX_ROLL_BYTES, **options) as reader:
         rules = (
             EligibilityRules.read(rules_file, draft)
             if rules_file
             else default_rules(directory, reader, draft)
         )
-        prepared = read_roll(reader, draft, rules, numbering=True, month_first=month_first)
+        labels = LabelQuestions(rules, None if dry_run else directory, is_interactive())
+        prepared = _read(reader, draft, labels, month_first=month_first)
     _report(prepared, draft, names_excluded=excluded is None)
     if excluded:
         write_durably(excluded, prepared.exclusions_csv(language_in_use()), mode=0o600)
     if save:
         write_durably(save, prepared.to_csv(), mode=0o600)
+    if post:
+        names = posted_names(draft, prepared.roll.entries, prepared.last_names)
+        formatter = LocaleFormatter(draft.languages[0], display_zone())
+        write_durably(post, posted_roll_html(draft, names, formatter, int(system_clock())), mode=0o600)
     if dry_run:
         say("Nothing was imported.")
         return
@@ -127,6 +145,23 @@ def import_(
         say("Next: evote seal {directory} --check", directory=directory)
     else:
         say("Next: evote ceremony deal {directory} --out SHARES, on an offline machine", directory=directory)
+
+
+def _read(
+    reader: TableReader, draft: Draft, labels: LabelQuestions, *, month_first: bool | None
+) -> PreparedRoll:
+    """Read the table, and again after each round of answers on its unknown labels."""
+    while True:
+        try:
+            with collect_notices(alone=True) as notices, progress_bar("Reading the table") as progress:
+                reader.progress = progress
+                return read_roll(reader, draft, labels.rules, numbering=True, month_first=month_first)
+        except UnknownLabelsError as error:
+            labels.settle(error)
+            notices.sentences.clear()  # they may be about people whom the answers exclude
+        finally:
+            for remark in notices.sentences.values():
+                notice("{remark}", remark=remark)
 
 
 def _report(prepared: PreparedRoll, draft: Draft, *, names_excluded: bool) -> None:

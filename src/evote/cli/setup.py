@@ -18,6 +18,7 @@ from evote.cli.terminal.console import format_time, say, say_each, spinner
 from evote.cli.terminal.error_to_exit_status import print_notices
 from evote.cli.terminal.i18n import Refusal, usage_error
 from evote.cli.terminal.options import FILE_PATH, FOLDER_PATH, folder_argument
+from evote.cli.terminal.raw_keyboard_input import is_interactive
 from evote.documents.bureau_members_text import describe_member, describe_quorum
 from evote.errors import REFUSALS, ParameterError
 from evote.manifest import PLACEHOLDER_OPTION_ID, Draft, verify_election
@@ -286,7 +287,7 @@ def _import_rules(office: Office[Path], file: Path) -> None:
 
 
 def _import_roll(office: Office[Path], file: Path) -> None:
-    prepared = read_roll_asking(office, file)
+    prepared = read_roll_asking(office, file, asks_labels=is_interactive())
     with spinner("Saving the roll"):
         counted = office.import_roll(prepared)
     ballots = ballots_in_words(ballots_to_cast(office.draft, roll_commitments(office.folder)))

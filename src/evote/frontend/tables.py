@@ -33,6 +33,11 @@ if TYPE_CHECKING:
         parse_lines,
     )
     from evote.tables.people.doubles import person_key
+    from evote.documents.posted_roll import posted_names
+    from evote.office.setup.unknown_labels import UnknownLabel
+    from evote.tables.people.email_addresses import mail_address, masked_email
+    from evote.tables.people.personal_columns import PersonalColumns
+    from evote.tables.people.rpps import ORDRE_HEADING, RPPS_HEADING, RppsNumbers, rpps_place
     from evote.tables.people.names import name_parts, whole_name
     from evote.tables.people.reader import PeopleReader
     from evote.tables.people.stray_rows import StrayRows
@@ -47,10 +52,12 @@ __all__ = [
     "MAX_PROXIES_BYTES",
     "MAX_ROLL_BYTES",
     "MAX_RULES_BYTES",
+    "ORDRE_HEADING",
     "PHONE",
     "POSTAL_COLUMNS",
     "POSTAL_NAMES",
     "ROLL_COLUMNS",
+    "RPPS_HEADING",
     "SEX",
     "VOTER_ID",
     "AgeColumn",
@@ -67,14 +74,17 @@ __all__ = [
     "LineReport",
     "NotedLine",
     "PeopleReader",
+    "PersonalColumns",
     "PreparedRoll",
     "ProfessionFiles",
     "RollBuilder",
+    "RppsNumbers",
     "StrayRows",
     "TableCandidate",
     "TableContest",
     "TableList",
     "TableReader",
+    "UnknownLabel",
     "UnknownName",
     "Verbatim",
     "clean_cell",
@@ -86,6 +96,8 @@ __all__ = [
     "group_by_reason",
     "id_from_cell",
     "is_total_row",
+    "mail_address",
+    "masked_email",
     "name_parts",
     "option_kind",
     "parse_birth_date",
@@ -93,6 +105,7 @@ __all__ = [
     "parse_reserved_seats",
     "person_key",
     "postal_address",
+    "posted_names",
     "read_candidates",
     "read_id",
     "read_proxy_table",
@@ -100,6 +113,7 @@ __all__ = [
     "read_rows",
     "read_sex",
     "report_changes",
+    "rpps_place",
     "seat_kind",
     "tidy_postal_cell",
     "verify_not_rounded",

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from array import array
 from bisect import insort
-from collections.abc import Collection, Hashable, Iterator, MutableSequence, Sequence
+from collections.abc import Callable, Collection, Hashable, Iterator, MutableSequence, Sequence
 from contextlib import contextmanager
 from dataclasses import dataclass, field
 from difflib import get_close_matches
@@ -97,16 +97,23 @@ class UnknownName(BadLine):
 
 
 class NoneOf(UnknownName):
-    """An error for an unknown name among a few, such as a body's sections; it lists the valid ones."""
+    """An error for an unknown name among a few, such as a body's sections; it lists the valid ones.
+
+    It suggests none: «Cardiologie» is spelt like «Radiologie», but belongs to «Médecine».
+    """
+
+    @property
+    def choices(self) -> list[str]:
+        """The valid names."""
+        return list(dict.fromkeys(self._known))
 
     @property
     def phrase(self) -> Phrase:
         """The error message, with the valid names."""
-        known = list(dict.fromkeys(self._known))
+        known = self.choices
         names = ", ".join([*known[:_MOST_NAMES], *["…"] * (len(known) > _MOST_NAMES)])
-        if get_close_matches(self._name, known, 1, 0.75):
-            return Phrase("{guess} The choices are {names}", guess=super().phrase, names=names)
-        return Phrase("{unknown}; write one of {names}", unknown=super().phrase, names=names)
+        unknown = Phrase("there is no {kind} {name!r}", kind=self._kind, name=self._name)
+        return Phrase("{unknown}; write one of {names}", unknown=unknown, names=names)
 
 
 @dataclass(slots=True)
@@ -195,16 +202,19 @@ class Faults:
         Raises:
             ParameterError: One sentence that gives each cause, with all its lines (BOX-1, MAN-16).
         """
-        if not self.found:
-            return
-        causes = [(_ranges(lines), fault) for fault, lines in self._causes.values()]
+        if self.found:
+            raise self.error(Joined("; ", self.describe()))
+
+    def describe(self, but: Callable[[BadLine], object] = lambda _fault: False) -> list[Phrase]:
+        """Give each cause with its lines, except the errors for which `but` holds."""
+        causes = [(_ranges(lines), fault) for fault, lines in self._causes.values() if not but(fault)]
         causes.sort(key=lambda cause: cause[0][0].start)
         is_too_long = sum(len(ranges) for ranges, _ in causes) > _MOST_RANGES
         most = _MOST_RANGES // len(causes) if is_too_long else _MOST_RANGES
         named = [_describe(ranges, self._with_heading(fault.phrase), most) for ranges, fault in causes]
         if self._is_full:
             named.append(Phrase("and so on, in {number} lines or more", number=len(self.bad_lines)))
-        raise self.error(Joined("; ", named))
+        return named
 
 
 def _ranges(lines: Sequence[int]) -> list[range]:

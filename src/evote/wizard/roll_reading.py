@@ -6,30 +6,39 @@ from __future__ import annotations
 from pathlib import Path
 
 from evote.errors import ParameterError
-from evote.notices import collect_notices, notice
+from evote.notices import Notices, collect_notices, notice
 from evote.office.organiser_api import Office
 from evote.office.setup.prepared_roll import PreparedRoll
 from evote.office.setup.roll_details import default_rules
 from evote.office.setup.roll_import import MAX_ROLL_BYTES, read_roll
 from evote.office.setup.table_input import table_reader
+from evote.office.setup.unknown_labels import UnknownLabelsError
 from evote.phrases import Phrase
+from evote.wizard.label_questions import LabelQuestions
 from evote.wizard.prompts import choose, confirm, tell, tell_each
 from evote.wizard.table_questions import ask_about_columns, ask_about_lines
 
 
-def read_roll_asking(office: Office, file: Path) -> PreparedRoll:
+def read_roll_asking(office: Office, file: Path, *, asks_labels: bool = True) -> PreparedRoll:
     """Read a roll and show its effect. Ask about whatever is unclear, and before weighting votes."""
     reader, draft = table_reader(file, MAX_ROLL_BYTES), office.draft
-    rules = default_rules(office.folder, reader, office.draft)
+    labels = LabelQuestions(default_rules(office.folder, reader, draft), office.folder, asks_labels)
     month_first = None
     while True:
         try:
             with collect_notices(alone=True) as notices:  # those of a reading that is given up would mislead
-                prepared = read_roll(reader, draft, rules, numbering=True, month_first=month_first)
-        except ParameterError:
+                prepared = read_roll(reader, draft, labels.rules, numbering=True, month_first=month_first)
+        except ParameterError as error:
             if ask_about_columns(reader) or ask_about_lines(reader):
                 continue
-            raise
+            try:
+                if not isinstance(error, UnknownLabelsError):
+                    raise
+                labels.settle(error)
+            except ParameterError:
+                _pass_on(notices)  # so that one correction of the file is enough
+                raise
+            continue
         if ask_about_lines(reader):
             continue
         if dates := prepared.describe_dates():
@@ -47,6 +56,10 @@ def read_roll_asking(office: Office, file: Path) -> PreparedRoll:
                 reader.choices = {**reader.choices, "weight": ""}
                 continue
         tell_each([*prepared.describe_colleges(draft), *prepared.describe_exclusions()])
-        for remark in notices.sentences.values():
-            notice("{remark}", remark=remark)
+        _pass_on(notices)
         return prepared
+
+
+def _pass_on(notices: Notices) -> None:
+    for remark in notices.sentences.values():
+        notice("{remark}", remark=remark)

@@ -94,7 +94,7 @@ STUMBLES = {
     "a contest misspelt": (f"{HEAD}ada,Ada,bord\n".encode(), "line 2: .*'bord'; did you mean 'board'"),
     "a section misspelt": (
         f"{HEAD}ada,Ada,council:norht\n".encode(),
-        "line 2: .*'norht'; did you mean 'north'",
+        "line 2: .*'norht'; write one of .*north",
     ),
     "nothing near": (f"{HEAD}ada,Ada,xyz\n".encode(), "line 2: there is no contest 'xyz'[.]$"),
     "a number shortened": (f"{HEAD}1.00006E+09,Ada,board\n".encode(), "line 2: .*shortened"),

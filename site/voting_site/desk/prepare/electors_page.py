@@ -95,6 +95,8 @@ def _handle(request: HttpRequest, desk_election: DeskElection) -> bool:
         if kept := voter_import.imported_table(desk_election):
             voter_upload.set_rules(desk_election, kept.rules.encode() or None)
         return False
+    elif table and "labels" in form:
+        _save_labels(desk_election, table, form)
     elif table:
         table.asks_weights &= "weighted" not in form
         if "month-first" in form or "day-first" in form:
@@ -108,6 +110,21 @@ def _handle(request: HttpRequest, desk_election: DeskElection) -> bool:
     if table:
         voter_import.import_table(desk_election, table, agreed="agreed" in form)
     return False
+
+
+def _save_labels(desk_election: DeskElection, table: VoterTable, form: QueryDict) -> None:
+    """Write the meanings that were chosen for unknown labels into the rules of the election and of the table."""
+    if not (rules := table.eligibility_rules):
+        return
+    chosen = {
+        form.get(f"label-{number}"): form.get(f"meaning-{number}", "") for number in range(_MAX_ERRORS_SHOWN)
+    }
+    for label in check_rows(table, desk_election.election)[0].unknown_labels:
+        for answer in label.answers:
+            if chosen.get(label.key) == f"={answer}":
+                rules = label.answered(rules, answer)
+    voter_upload.set_rules(desk_election, rules.to_csv())
+    table.rules = voter_upload.rules(desk_election)
 
 
 def _colleges(election: Election) -> list[str]:
@@ -188,6 +205,9 @@ def _pending_context(desk_election: DeskElection, table: VoterTable) -> dict[str
         return {"weights": None if errors else prepared.describe_weights()}
     if dates := prepared.describe_dates():
         return {"dates": dates}
+    if prepared.unknown_labels:
+        shown = prepared.unknown_labels[:_MAX_ERRORS_SHOWN]
+        return {"unknown_labels": [(label, list(label.answers.items())) for label in shown]}
     unknown = [error for error in errors if error.unknown is not None]
     if values := Counter(
         error.unknown

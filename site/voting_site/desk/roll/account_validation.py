@@ -9,9 +9,8 @@ from typing import Final
 from django.core.exceptions import ValidationError
 from django.utils.translation import gettext as _
 
-from evote.frontend.tables import BadLine, clean_cell
+from evote.frontend.tables import BadLine, clean_cell, mail_address
 from voting_site.accounts.account_numbers import RPPS
-from voting_site.accounts.contact_validation import mail_address
 from voting_site.accounts.countries import country_in
 from voting_site.accounts.identifier_normalisation import normal_number, plain_number
 from voting_site.accounts.national_phones import verify_phone

@@ -21,10 +21,17 @@ from evote import Office
 from evote.box.stores import RegisteredVoter
 from evote.errors import ParameterError
 from evote.frontend.files import is_file, remove_file
-from evote.frontend.tables import BadLine, PreparedRoll, RollBuilder, name_parts, postal_address, read_id
+from evote.frontend.tables import (
+    BadLine,
+    PreparedRoll,
+    RollBuilder,
+    mail_address,
+    name_parts,
+    postal_address,
+    read_id,
+)
 from evote.record import MAX_VOTER_ID_LENGTH
 from voting_site.accounts.account_numbers import doctor_numbers
-from voting_site.accounts.contact_validation import mail_address
 from voting_site.accounts.countries import country_in
 from voting_site.accounts.national_phones import read_phone
 from voting_site.desk.election_folders import DeskElection, read_json, write_json

@@ -104,7 +104,7 @@ def _verify_cells(row: Row) -> None:
         raise FormError(words % {"cells": row["doubt"]}, "name")
     for column, cell in row.items():
         try:
-            if column not in CONTACTS:
+            if column not in CONTACTS and column != "rpps":
                 clean_cell(cell)
         except BadLine as fault:  # such as a formula error or garbled accents
             raise FormError(as_sentence(fault.phrase), column) from None

@@ -5,7 +5,6 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterator, Mapping, Sequence
-from dataclasses import replace
 from typing import Final
 
 from django.utils.translation import gettext as _
@@ -14,6 +13,7 @@ from evote.frontend.tables import (
     EMAIL,
     FIRST_VOTER_NUMBER,
     MAX_ROLL_BYTES,
+    ORDRE_HEADING,
     PHONE,
     POSTAL_COLUMNS,
     POSTAL_NAMES,
@@ -23,15 +23,17 @@ from evote.frontend.tables import (
     EligibilityRules,
     Header,
     PeopleReader,
+    PersonalColumns,
     RollBuilder,
     TableReader,
     find_postal_columns,
+    rpps_place,
     tidy_postal_cell,
     write_table,
 )
 from evote.frontend.text import plain_words
 from evote.manifest import Election
-from voting_site.accounts.account_numbers import ORDRE_HEADING, RPPS, RPPS_HEADING
+from voting_site.accounts.account_numbers import RPPS
 from voting_site.accounts.contact_validation import without_decimals
 from voting_site.desk.election_templates import LICENCES, MEMBERS, STAFF
 from voting_site.desk.roll.voter_row_checks import check_rows
@@ -59,13 +61,11 @@ def read_table(
     """
     faults = FaultsWithHeadings("The roll was not imported: {reason}.", "", "", headings=VOTER_HEADINGS)
     table = VoterTable(name, rules=rules, month_first=None, kept=sorted(reader.keep_lines))
-    builder = RollBuilder(election, table.eligibility_rules)
+    builder = RollBuilder(election, table.eligibility_rules, prefers_rpps=for_doctors)
     # The college is read even for a single ballot, since others may be added later.
     more = [EMAIL, PHONE, *(column for column in ROLL_COLUMNS if column.name == "college" and not rules)]
     columns = {column.name: column for column in builder.columns}
     columns |= {column.name: column for column in more if column.name not in columns}
-    if for_doctors:
-        columns["voter_id"] = _preferring_rpps(columns["voter_id"])
     postal_choices = {column: choice for column, choice in reader.choices.items() if column in POSTAL_NAMES}
     ordre_choice = reader.choices.get(_ORDRE.name)
     reader.choices = {column: choice for column, choice in reader.choices.items() if column in columns}
@@ -95,12 +95,6 @@ def read_table(
     return table
 
 
-def _preferring_rpps(column: Column) -> Column:
-    """Return the column of voters' numbers, for which a heading of RPPS numbers now wins over «Matricule»."""
-    usual = (" ".join(plain_words(heading)) for heading in (*column.also[-1:], *column.also))
-    return replace(column, also=(), similar=(RPPS_HEADING, *usual, *column.similar))
-
-
 def _ordre_places(header: Header, choice: str | int | None) -> list[int]:
     """Return the columns of doctors' Ordre numbers: the one that a menu names, or else those with such a heading."""
     if choice is not None:
@@ -124,12 +118,15 @@ def _read_rows(table: VoterTable, people: PeopleReader, postal: Mapping[str, int
     heading = plain_words(header.heading_of("voter_id"))
     table.number_name = next((_NUMBER_NAMES[word] for word in _NUMBER_NAMES if word in heading), "")
     language = language_column(header.headings)
-    for number, (line, cells) in enumerate(people.rows(), FIRST_VOTER_NUMBER):
+    personal, rpps = PersonalColumns(header), rpps_place(header)
+    for number, (line, cells) in enumerate(personal.watching(people.rows()), FIRST_VOTER_NUMBER):
         row = {
             column: tidy_cell(cells[index]) if index < len(cells) else ""
             for column, index in header.positions.items()
         }
         row |= {name: tidy_postal_cell(cells[index]) for name, index in postal.items() if index < len(cells)}
+        if rpps is not None and rpps != header.place_of("id") and rpps < len(cells):
+            row["rpps"] = tidy_cell(cells[rpps])
         if ordre and ordre[0] < len(cells):
             row["ordre_number"] = without_decimals(tidy_cell(cells[ordre[0]]))
         if language is not None and language < len(cells):
@@ -137,6 +134,8 @@ def _read_rows(table: VoterTable, people: PeopleReader, postal: Mapping[str, int
         if header.is_too_long(cells):
             row["doubt"] = " ; ".join(cells)[:300]
         table.rows[str(line)] = {"voter_id": str(number)} | row
+    # Ids and addresses can be corrected on the page, so they are compared in the rows.
+    table.repeats = personal.repeats(but=(header.place_of("id"), header.address_place))
     if (table.number_name or header.program) and "rpps" not in heading and not ordre:
         table.has_own_numbers = not all(RPPS.fullmatch(row["voter_id"]) for row in table.rows.values())
     if ordre and not table.are_doctors:  # they sign in with a staff number

@@ -43,6 +43,7 @@ class VoterTable:
         has_own_numbers: Whether its numbers are no doctors', however many of them have eleven digits.
         pasted: The text of the box that it was read from, until it is imported. Its `file` is then empty.
         box_lines: For a pasted list, the line of the box that each row comes from: one line may name many people.
+        repeats: The file's `PersonalColumns.repeats`.
     """
 
     file: str
@@ -57,6 +58,7 @@ class VoterTable:
     has_own_numbers: bool = False
     pasted: str = ""
     box_lines: dict[str, int] = field(default_factory=dict)
+    repeats: dict[str, list[list[int]]] = field(default_factory=dict)
 
     @classmethod
     def from_json(cls, stored: dict[str, Any]) -> VoterTable:

@@ -8,9 +8,11 @@ from collections.abc import Iterable, Iterator
 
 from django.utils.translation import gettext as _
 
+from evote.frontend.tables import PersonalColumns
 from voting_site.accounts.countries import country_in
 from voting_site.accounts.national_phones import describe_phones
 from voting_site.desk.roll.voter_table import Row, VoterTable, full_name
+from voting_site.form_validation import as_sentence
 from voting_site.languages import read_language
 
 
@@ -22,7 +24,12 @@ def phone_warnings(rows: Iterable[Row]) -> Iterator[str]:
 
 
 def table_warnings(table: VoterTable) -> Iterator[str]:
-    """Yield warnings about missing or shared email addresses, repaired phone numbers and unknown languages."""
+    """Yield warnings about repeats, missing or shared email addresses, repaired phone numbers and unknown languages."""
+    kept = set(table.kept)
+    repeats = PersonalColumns.describe_repeats(
+        table.repeats, lambda line: str(line) in table.rows and line not in kept
+    )
+    yield from map(as_sentence, repeats)
     yield from phone_warnings(table.rows.values())
     languages = {row.get("voter_language", "") for row in table.rows.values()}
     if unknown := sorted(cell for cell in languages if cell and not read_language(cell)):

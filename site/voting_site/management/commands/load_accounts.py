@@ -70,14 +70,16 @@ class Command(VoteCommand):
 
     def _load(self, file: Path, options: dict[str, Any], *, partial: bool, complete: bool) -> None:
         try:
-            roll = RollIndex(voter for folder in current_vote().folders for voter in Office(folder).voters())
+            offices = [Office(folder) for folder in current_vote().folders]
+            roll = RollIndex(voter for office in offices for voter in office.voters())
+            rules = next(filter(None, (office.eligibility_rules() for office in offices)), None)
             reader = _reader_of(file, options)
         except EvoteError as error:
             raise CommandError(translated("{error} Nothing was loaded.", error=error)) from error
         try:
             with showing_progress(translated("Loading the accounts")) as progress:
                 with collect_notices() as noticed:
-                    table = read_table(reader, roll, electors_only=options["electors_only"])
+                    table = read_table(reader, roll, electors_only=options["electors_only"], rules=rules)
                 interrupted = unfinished_work()
                 changed, gone = sync_accounts(table, partial=partial, complete=complete, progress=progress)
         except ImportOvertaken:

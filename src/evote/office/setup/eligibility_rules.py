@@ -29,11 +29,13 @@ from evote.office.setup.rule_conditions import ANY, Condition, value_key
 from evote.office.setup.table_input import Table, table_reader
 from evote.phrases import Joined, Phrase
 from evote.tables import EMAIL, PHONE, BadLine, Column, Faults, Header, clean_cell, write_table
+from evote.tables.cell_shapes import cell_at
 from evote.tables.header import heading_key, heading_words
 
 MAX_RULES_BYTES: Final = 4 << 20
 """The size limit of a table of eligibility rules."""
 RULES_FILE: Final = "eligibility.csv"
+_MEANS: Final = " = "
 _MAX_RULES: Final = 2000
 _OUTCOME: Final = (
     Column("ballots", ("contests", "contest", "scrutin", "collège", "collèges", "scrutins")),
@@ -58,6 +60,14 @@ _PERSONAL: Final = re.compile(
     "voter_id|(first_)?name|email|phone|nom-(marital|de-jeune-fille)"
     "|(salarie|agent|adherent|collaborateur)e?|matr.*|n|nir|login"
 )
+
+
+class Uncovered(BadLine):
+    """An error for a person whom no rule covers. `labels` has their values, by column, if a rule could list them."""
+
+    def __init__(self, values: Phrase, labels: Mapping[str, str]) -> None:
+        super().__init__("no rule covers {values}", values=values)
+        self.labels = labels
 
 
 @dataclass(frozen=True, slots=True)
@@ -114,13 +124,24 @@ class EligibilityRules:
     Attributes:
         headings: Column name -> the heading under which the rules test it.
         rules: In the table's order.
+        section_labels: An export's label, such as a speciality -> the section that it means.
+        main_columns: The names of the columns that are tested by every rule that gives a ballot.
         date_columns: The names of the columns that are compared with a date.
         own_columns: Column name -> the name of a further column, which is tested instead if the roll has both, as it
             may have «Nom de naissance» beside the «Nom d'usage» under which people are shown.
     """
 
-    def __init__(self, headings: Mapping[str, str], rules: Sequence[EligibilityRule]) -> None:
-        self.headings, self.rules = headings, rules
+    def __init__(
+        self,
+        headings: Mapping[str, str],
+        rules: Sequence[EligibilityRule],
+        section_labels: Mapping[str, str] | None = None,
+    ) -> None:
+        self.headings, self.rules, self.section_labels = headings, rules, section_labels or {}
+        self._sections = {value_key(label): section for label, section in self.section_labels.items()}
+        self.main_columns = [
+            name for name in headings if all(name in rule.conditions or rule.excludes for rule in rules)
+        ]
         self._conditions = [
             {
                 name: Condition.parse(cell, is_name=bool(_PERSONAL.fullmatch(name)))
@@ -149,6 +170,7 @@ class EligibilityRules:
             and heading_key(heading) not in map(heading_key, (name, *_OF_A_PERSON[name].also[-1:]))
         }
         self._holds = lru_cache(1 << 16)(self._test)  # a roll has few distinct values
+        self._decide = lru_cache(1 << 12)(self._first_rule)
 
     @classmethod
     def read(cls, table: Table, election: Election | None = None) -> Self:
@@ -162,10 +184,14 @@ class EligibilityRules:
         if reader.is_unclear:
             reader.verify_header(faults)
         places, rules = _condition_places(header, faults), []
+        sections: dict[str, str] = {}
         for line, cells in rows:
             with faults.on_line(line):
-                rules.append(_read_rule(line, cells, header, places, faults))
-            if len(rules) > _MAX_RULES:
+                if meaning := _read_section_label(cells, header, places):
+                    sections |= meaning
+                else:
+                    rules.append(_read_rule(line, cells, header, places, faults))
+            if len(rules) + len(sections) > _MAX_RULES:
                 raise faults.error(Phrase("it has more than {most} rules", most=_MAX_RULES))
         _find_contradictions(rules, faults)
         if election:
@@ -174,7 +200,9 @@ class EligibilityRules:
         if not rules:
             raise faults.error(Phrase("it has no rule"))
         used = {name for rule in rules for name in rule.conditions}
-        return cls({name: header.headings[place] for name, place in places.items() if name in used}, rules)
+        return cls(
+            {name: header.headings[place] for name, place in places.items() if name in used}, rules, sections
+        )
 
     @classmethod
     def of_cspm_2024(cls) -> Self:
@@ -192,7 +220,10 @@ class EligibilityRules:
             ]
             for rule in self.rules
         }
-        rows = (by_line.get(line, ()) for line in range(2, max(by_line) + 1))
+        rows = [by_line.get(line, []) for line in range(2, max(by_line) + 1)]
+        rows += (
+            [*[""] * len(self.headings), "", _MEANS.join(pair), ""] for pair in self.section_labels.items()
+        )
         return write_table(
             [[*self.headings.values(), "Scrutins", "Section", "Motif"], *rows], separator=";", mark=True
         )
@@ -237,7 +268,14 @@ class EligibilityRules:
 
     def rule_for(self, row: Mapping[str, str]) -> EligibilityRule:
         """Return the rule that decides on a person, given their cells by column name; raise `BadLine` if none does."""
-        row = self.tested_cells(row)
+        return self._decide(*map(self.tested_cells(row).get, self.headings))
+
+    def section_for(self, label: str) -> str:
+        """Return the section that a label means under `section_labels`, or ""."""
+        return self._sections.get(value_key(label), "")
+
+    def _first_rule(self, *cells: str | None) -> EligibilityRule:
+        row = {name: cell for name, cell in zip(self.headings, cells, strict=True) if cell is not None}
         for rule, conditions in zip(self.rules, self._conditions, strict=True):
             unknown = []
             for name, condition in conditions.items():
@@ -275,7 +313,7 @@ class EligibilityRules:
             if not rule.is_personal
             and not any(conditions[name].values - {ANY, ""} for name in conditions.keys() & identifying)
         ]
-        return type(self)(self.headings, rules) if rules else None
+        return type(self)(self.headings, rules, self.section_labels) if rules else None
 
     def other_unknown_values(self, row: Mapping[str, str], but: str) -> Iterator[BadLine]:
         """Yield a fault for each other column that most rules test, and whose value none of them knows."""
@@ -303,7 +341,7 @@ class EligibilityRules:
                 names[0], unknown=""
             )
         values = self.describe_values(row, names)
-        fault = BadLine("no rule covers {values}", values=values)
+        fault: BadLine = Uncovered(values, self._labels(row, names))
         conditions, cell = self._by_column[names[0]], row[names[0]]
         if (
             cell
@@ -318,6 +356,21 @@ class EligibilityRules:
                 "no rule covers {values}; write (empty) in the rules for these people", values=values
             )
         return fault.at(names[0], unknown=value_key(str(values)))
+
+    def _labels(self, row: Mapping[str, str], names: Sequence[str]) -> dict[str, str]:
+        """Return a person's unknown value, or else their main values if no rule combines those."""
+        if len(names) > 1:
+            names = [name for name in self.main_columns if name in row]
+            if len(names) < 2 or any(
+                all(name in rule and self._holds(name, rule[name], row[name]) for name in names)
+                for rule in self._conditions
+            ):
+                return {}
+        elif value_key(row[names[0]]) in self._known[names[0]]:
+            return {}
+        if any(_PERSONAL.fullmatch(name) or each.ranges for name in names for each in self._by_column[name]):
+            return {}
+        return {name: row[name] for name in names}
 
     def describe_values(self, row: Mapping[str, str], names: Sequence[str]) -> Phrase:
         """Name a person's values in these columns."""
@@ -386,6 +439,14 @@ def _condition_places(header: Header, faults: Faults) -> dict[str, int]:
         if places.setdefault(name, place) != place:
             faults.add(header.line, BadLine("the header has the column {columns} twice", columns=heading))
     return places
+
+
+def _read_section_label(cells: Sequence[str], header: Header, places: Mapping[str, int]) -> dict[str, str]:
+    """Read a line that has only «Cardiologie = Médecine», under Section; return nothing for any other."""
+    outcome = header.read(cells, least=0)
+    label, _, section = outcome["section"].rpartition(_MEANS)
+    is_rule = outcome["ballots"] or any(cell_at(cells, place) for place in places.values())
+    return {label: section} if label and not is_rule else {}
 
 
 def _read_rule(

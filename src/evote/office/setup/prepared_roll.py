@@ -12,6 +12,7 @@ from evote._internal.translatable_count_phrases import voters_in_words
 from evote.languages import Language, translate
 from evote.manifest import Election
 from evote.office.setup.eligibility_rules import EligibilityRules
+from evote.office.setup.unknown_labels import UnknownLabel
 from evote.phrases import Joined, Phrase
 from evote.record.roll import Roll
 from evote.tables import write_table
@@ -47,6 +48,7 @@ class PreparedRoll:
         date_doubts: Those whose ballots would differ if the table's dates had the month first, as they may.
         last_names: Voter id -> last name, for those whose first name was in a column of its own.
         doubtful_lines: The lines of the table of which nobody has said whether they are people.
+        unknown_labels: The questions that keep rows off the roll of a `RollBuilder`.
     """
 
     roll: Roll
@@ -56,6 +58,7 @@ class PreparedRoll:
     date_doubts: tuple[str, ...] = ()
     last_names: Mapping[str, str] = field(default_factory=dict)
     doubtful_lines: tuple[int, ...] = ()
+    unknown_labels: tuple[UnknownLabel, ...] = ()
 
     def describe_colleges(self, election: Election) -> Iterator[Phrase]:
         """Say how many electors each college has, empty ones included."""

@@ -3,6 +3,7 @@
 
 from __future__ import annotations
 
+import itertools
 from contextlib import suppress
 from dataclasses import replace
 from typing import ClassVar, Final, Literal
@@ -13,7 +14,7 @@ from evote.encoding import Count, Document, Identifier, Part
 from evote.errors import ParameterError
 from evote.manifest import Draft
 from evote.notices import notice
-from evote.office.setup.eligibility_rules import RULES_FILE, EligibilityRules
+from evote.office.setup.eligibility_rules import MAX_RULES_BYTES, RULES_FILE, EligibilityRules
 from evote.office.setup.prepared_roll import PreparedRoll
 from evote.office.setup.roll_columns import ROLL_COLUMNS
 from evote.office.setup.roll_import import MAX_ROLL_BYTES, roll_faults
@@ -90,6 +91,16 @@ def _read_rules(path: Location, draft: Draft) -> EligibilityRules:
         return EligibilityRules.read(path)
     except ParameterError:
         return EligibilityRules.read(path, draft)
+
+
+def save_rules(directory: Location, rules: EligibilityRules, before: EligibilityRules) -> None:
+    """Replace a folder's rules. A file that holds anything but the rules `before`, such as comments, is kept."""
+    path = directory / RULES_FILE
+    if is_file(path) and (former := read_bounded(path, MAX_RULES_BYTES)) != before.to_csv():
+        copies = (directory / f"eligibility-{number}.csv" for number in itertools.count(1))
+        write_durably(copy := next(itertools.filterfalse(is_file, copies)), former)
+        notice("The former rules are kept in {path}.", path=printable(copy))
+    write_durably(path, rules.to_csv())
 
 
 def default_rules(directory: Location, reader: TableReader, draft: Draft) -> EligibilityRules | None:

@@ -12,6 +12,7 @@ from dataclasses import replace
 from functools import lru_cache
 from typing import Final
 
+from evote.errors import ParameterError
 from evote.manifest import AnyContest, Election, is_second_round, regime_of
 from evote.notices import notice
 from evote.office.setup.body_names import ContestName
@@ -26,21 +27,26 @@ from evote.office.setup.contest_names import (
     unknown_contest,
 )
 from evote.office.setup.date_order import DateOrder
-from evote.office.setup.eligibility_rules import EligibilityRule, EligibilityRules
+from evote.office.setup.eligibility_rules import EligibilityRule, EligibilityRules, Uncovered
 from evote.office.setup.prepared_roll import Exclusion, PreparedRoll
 from evote.office.setup.program_rows import ProgramRows
 from evote.office.setup.roll_columns import ROLL_COLUMNS
 from evote.office.setup.table_input import Table, is_program_rows, list_rows, table_reader
-from evote.phrases import Phrase
+from evote.office.setup.unknown_labels import LabelCollector, UnknownLabel, UnknownLabelsError, says_retired
+from evote.phrases import Joined, Phrase
 from evote.record.attendance import MAX_VOTER_ID_LENGTH
 from evote.record.ballot import Slot
 from evote.record.roll import RegisteredVoter, Roll
 from evote.tables import BadLine, Column, Faults, TableReader, read_id, read_sex, whole_number
+from evote.tables.cell_shapes import cell_at
 from evote.tables.cell_text_cleaning import Verbatim
+from evote.tables.line_report import format_lines
 from evote.tables.people.names import whole_name
+from evote.tables.people.personal_columns import PersonalColumns
 from evote.tables.people.reader import PeopleReader
+from evote.tables.people.rpps import RepeatedRpps, RppsNumbers, preferring_rpps, rpps_place
 from evote.tables.people.stray_rows import is_total_row
-from evote.tables.row_errors import RepeatedId
+from evote.tables.row_errors import NoneOf, RepeatedId
 
 MAX_ROLL_BYTES: Final = 256 << 20
 """The size limit of a table of electors, also once unpacked."""
@@ -67,17 +73,27 @@ def person_id(row: Mapping[str, str], name: str) -> str:
     return voter_id
 
 
+def _is_for_doctors(election: Election) -> bool:
+    return any(ContestName.of(contest).is_hospital for contest in election.contests)
+
+
 class RollBuilder:
     """Turns rows into an electoral roll, one at a time, so that a front end can offer each bad row for correction.
 
     Raises `ParameterError` if the rules name a contest that the election lacks. `month_first` is that of `read_roll`.
+    With `prefers_rpps`, RPPS numbers are the voters' ids even in a table that has staff numbers.
 
     Attributes:
-        columns: The columns to read from the table.
+        columns: The columns to read from the table. A row may also have "rpps", the cell at `rpps_place`.
     """
 
     def __init__(
-        self, election: Election, rules: EligibilityRules | None = None, *, month_first: bool | None = None
+        self,
+        election: Election,
+        rules: EligibilityRules | None = None,
+        *,
+        month_first: bool | None = None,
+        prefers_rpps: bool = False,
     ) -> None:
         if rules:
             rules.verify_contests(election)
@@ -92,14 +108,20 @@ class RollBuilder:
             unused.add("sex")  # only works councils need it
         columns = [column for column in ROLL_COLUMNS if column.name not in unused]
         self.columns: list[Column] = rules.with_columns(columns) if rules else columns
+        if prefers_rpps:
+            self.columns = [preferring_rpps(each) if each.holds == "id" else each for each in self.columns]
+        self._for_doctors, self._rpps = _is_for_doctors(election), RppsNumbers()
+        self._labels = rules and LabelCollector(rules, election)
+        self._retired: list[int] = []
+        self._sections = Counter[str]()
         self._reads_college = any(column.name == "college" for column in self.columns)
         self._voters: list[RegisteredVoter] = []
         self._excluded: list[Exclusion] = []
         self._lines: dict[str, int] = {}
-        self._tested = {column: set[str]() for column in (rules.headings if rules else ())}
+        self._tested = {column: Counter[str]() for column in (rules.headings if rules else ())}
         self._sexes = Counter[tuple[str, str]]()
         self._last_names: dict[str, str] = {}
-        self._slots = lru_cache(1 << 14)(self._read_slots)  # most voters have the same as many others
+        self._slots = lru_cache(1 << 14)(self._slots_by_label)  # most voters have the same as many others
 
     def lacks_colleges(self, reader: TableReader) -> bool:
         """Tell whether neither the rules nor a column of an opened table say who votes where, although it matters."""
@@ -118,12 +140,37 @@ class RollBuilder:
         Ids that differ in letter case are one voter entered twice, unless `exact_id`. A total is refused, unless
         `is_person` says that the reader of people has judged the row. Raises `BadLine`.
         """
+        try:
+            return self._add(line, row, exact_id=exact_id, is_person=is_person)
+        except BadLine as fault:
+            if self._rules and self._labels:
+                self._labels.add(line, fault)
+                for other in (
+                    self._rules.other_unknown_values(row, but=fault.column)
+                    if isinstance(fault, Uncovered)
+                    else ()
+                ):
+                    self._labels.add(line, other)
+            raise
+
+    def unknown_labels(self) -> list[UnknownLabel]:
+        """Return one question for each label that kept rows from being added."""
+        return self._labels.result({"section": self._sections, **self._tested}) if self._labels else []
+
+    def is_unknown_label(self, fault: BadLine) -> bool:
+        """Tell whether an answer to one of the `unknown_labels` settles a fault."""
+        return bool(self._labels and self._labels.cells_of(fault))
+
+    def _add(
+        self, line: int, row: Mapping[str, str], *, exact_id: bool, is_person: bool
+    ) -> RegisteredVoter | None:
         if not is_person and is_total_row(row):
             raise BadLine("it looks like a total, not a person; leave it out").at("name")
         name = person_name(row)
         tested = self._rules.tested_cells(row) if self._rules else row
         for column, cells in self._tested.items():
-            cells.add(tested.get(column, ""))
+            cells[tested.get(column, "")] += 1
+        self._sections[row.get("section", "")] += 1
         rule = self._dates.rule_for(name, tested) if self._dates else None
         if self._rules and rule and rule.excludes:
             values = self._rules.describe_values(tested, list(rule.conditions))
@@ -131,6 +178,12 @@ class RollBuilder:
                 Exclusion(line, row["voter_id"], name, rule.reason or str(values), rule.line)
             )
             return None
+        if "rpps" in row:
+            self._rpps.add(line, row["rpps"])
+        elif self._for_doctors and not exact_id:
+            self._rpps.add(line, row["voter_id"], "voter_id")
+        if rule and "position" in row and "position" not in rule.conditions and says_retired(row["position"]):
+            self._retired.append(line)
         voter_id = self._new_id(line, row, exact_id=exact_id)
         self._voters.append(voter := RegisteredVoter(voter_id, name, self._slots_of(row, rule)))
         if first_name := row.get("first_name"):
@@ -161,7 +214,7 @@ class RollBuilder:
                     except BadLine as fault:
                         yield fault
                 return
-        if first.column in ("voter_id", "name"):
+        if first.column in ("voter_id", "name", "rpps"):
             try:
                 self._slots_of(row, rule)
             except BadLine as fault:
@@ -170,9 +223,16 @@ class RollBuilder:
     def result(self) -> PreparedRoll:
         """Return the roll of the rows that were added."""
         rules, people = self._rules, max(len(self._voters) + len(self._excluded), _MIN_ROWS_TO_TELL_IDS)
-        if rules and self._voters and (nobody := ", ".join(rules.unmatched_people(self._tested))):
+        if self._retired:
+            notice(
+                "These lines say that the person is retired, but a rule that ignores the position "
+                "gives them a vote: {lines}.",
+                lines=format_lines(self._retired),
+            )
+        tested = {column: cells.keys() for column, cells in self._tested.items()}
+        if rules and self._voters and (nobody := ", ".join(rules.unmatched_people(tested))):
             notice("The rules name people who are not in the table: {names}.", names=nobody)
-        if rules and (near := ", ".join(rules.near_misses(self._tested))):
+        if rules and (near := ", ".join(rules.near_misses(tested))):
             notice(
                 "No rule lists these values, although they resemble one that is listed: {values}.",
                 values=near,
@@ -186,6 +246,7 @@ class RollBuilder:
             dict(self._sexes),
             self._dates.doubts if self._dates else (),
             self._last_names,
+            unknown_labels=tuple(self.unknown_labels()),
         )
 
     def _slots_of(self, row: Mapping[str, str], rule: EligibilityRule | None) -> tuple[Slot, ...]:
@@ -193,6 +254,20 @@ class RollBuilder:
         section = (rule and rule.section) or row.get("section", "")
         college = row.get("college") if self._reads_college else None
         return self._slots(granted, row.get("contests"), college, section, row.get("weight"))
+
+    def _slots_by_label(
+        self, granted: str, contests: str | None, college: str | None, section: str, weight: str | None
+    ) -> tuple[Slot, ...]:
+        """Return `_read_slots`, with the rules' meaning of a section that the voter's contests do not have."""
+        try:
+            return self._read_slots(granted, contests, college, section, weight)
+        except NoneOf as fault:
+            if not (meant := self._rules and self._rules.section_for(section)):
+                raise
+            try:
+                return self._read_slots(granted, contests, college, meant, weight)
+            except NoneOf:
+                raise fault from None
 
     def _read_slots(
         self, granted: str, contests: str | None, college: str | None, section: str, weight: str | None
@@ -303,7 +378,28 @@ def read_roll(
         rows = ProgramRows(table, builder.columns)
         if not numbering or "voter_id" in rows.reader.header.positions:
             return _read_program_rows(rows, builder)
-    return _read_file(table_reader(table, MAX_ROLL_BYTES), builder, numbering=numbering, verbatim=verbatim)
+    reader, faults = table_reader(table, MAX_ROLL_BYTES), roll_faults()
+    try:
+        people = None if verbatim else _open(reader, builder, election, faults)
+        return _read_file(reader, people, builder, faults, numbering=numbering)
+    except ParameterError as error:
+        if not (labels := builder.unknown_labels()):
+            raise
+        refusal = UnknownLabelsError(error.phrase, check=error.check, subject=error.subject)
+        advice = Phrase("import it again in a terminal, and say what each unknown label means")
+        refusal.labels = labels
+        refusal.brief = faults.error(Joined("; ", [*faults.describe(but=builder.is_unknown_label), advice]))
+        raise refusal from None
+
+
+def _open(reader: TableReader, builder: RollBuilder, election: Election, faults: Faults) -> PeopleReader:
+    """Find a table's columns. Of several that may hold doctors' ids, that of RPPS numbers does."""
+    people = PeopleReader(reader, builder.columns, faults, MAX_ROLL_BYTES)
+    place, doubts = rpps_place(reader.header), reader.header.doubts.get("voter_id", ())
+    if place is None or place not in doubts or reader.is_sheet_unclear or not _is_for_doctors(election):
+        return people
+    reader.choices = {**reader.choices, "voter_id": place}
+    return PeopleReader(reader, builder.columns, faults, MAX_ROLL_BYTES)
 
 
 def _read_program_rows(rows: ProgramRows, builder: RollBuilder) -> PreparedRoll:
@@ -332,14 +428,16 @@ def _read_program_rows(rows: ProgramRows, builder: RollBuilder) -> PreparedRoll:
     return prepared
 
 
-def _read_file(reader: TableReader, builder: RollBuilder, *, numbering: bool, verbatim: bool) -> PreparedRoll:
-    faults, people = roll_faults(), None
-    if verbatim:
+def _read_file(
+    reader: TableReader, people: PeopleReader | None, builder: RollBuilder, faults: Faults, *, numbering: bool
+) -> PreparedRoll:
+    """Read the rows of a file; verbatim, without `people`."""
+    verbatim, personal, rpps = people is None, PersonalColumns(reader.header), dict[int, str]()
+    if people is None:
         columns = [replace(column, tidy=lambda cell: Verbatim(cell.strip())) for column in builder.columns]
         cells = reader.open(columns, faults, MAX_ROLL_BYTES)
     else:
-        people = PeopleReader(reader, builder.columns, faults, MAX_ROLL_BYTES)
-        cells = people.rows()
+        cells = _noting(personal.watching(people.rows()), rpps_place(reader.header), rpps)
     header = reader.header
     is_numbered = "voter_id" not in header.positions
     header.missing += ["voter_id"] * (is_numbered and (not numbering or "voter_id" in header.doubts))
@@ -349,17 +447,20 @@ def _read_file(reader: TableReader, builder: RollBuilder, *, numbering: bool, ve
     ):
         if is_numbered:
             row["voter_id"] = str(number)
+        if line in rpps:
+            row["rpps"] = rpps.pop(line)
         try:
             builder.add(line, row, exact_id=verbatim, is_person=True)
         except BadLine as fault:
             for each in (fault, *builder.further_faults(line, row, fault, exact_id=verbatim)):
-                if isinstance(each, RepeatedId):
+                if isinstance(each, RepeatedId | RepeatedRpps):
                     reader.lines.repeated_ids.append(line)
                 faults.add(line, each)
     prepared = builder.result()
     if people:
         people.finish([person.line for person in prepared.excluded])
         prepared = replace(prepared, doubtful_lines=tuple(noted.line for noted in reader.lines.doubts))
+        _note_personal_columns(personal, reader, prepared)
     _verify_result(prepared, faults)
     if is_numbered:
         notice(
@@ -367,6 +468,26 @@ def _read_file(reader: TableReader, builder: RollBuilder, *, numbering: bool, ve
             first=str(FIRST_VOTER_NUMBER),
         )
     return prepared
+
+
+def _noting(
+    rows: Iterator[tuple[int, list[str]]], place: int | None, noted: dict[int, str]
+) -> Iterator[tuple[int, list[str]]]:
+    """Yield rows, and keep one raw cell of each by line: a damaged cell of an unread column refuses nothing."""
+    for line, cells in rows:
+        if place is not None:
+            noted[line] = cell_at(cells, place)
+        yield line, cells
+
+
+def _note_personal_columns(personal: PersonalColumns, reader: TableReader, prepared: PreparedRoll) -> None:
+    excluded = {person.line for person in prepared.excluded}
+    named = {*excluded, *prepared.doubtful_lines, *reader.lines.repeated_ids, *reader.keep_lines}
+    for remark in (
+        *personal.describe_invalid(lambda line: line not in excluded),
+        *personal.describe_repeats(personal.repeats(), lambda line: line not in named),
+    ):
+        notice("{remark}", remark=remark)
 
 
 def _verify_result(prepared: PreparedRoll, faults: Faults) -> None:

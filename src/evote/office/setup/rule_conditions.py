@@ -31,6 +31,7 @@ _NUMBER: Final = re.compile(r"(-?[0-9]{1,15}(?:[.,][0-9]{1,20})?) ?(%?)")
 _LINKING_WORDS: Final = re.compile(
     r"^en |(?<= )(?:(?:de|du|des|en|la|pour) |[dl] (?=[aehiouy])){1,2}(?=[a-z]{3})"
 )
+_MAX_LABEL: Final = 200
 _END_OF_9999: Final = 253_402_214_400
 _TEN_YEARS: Final = 10 * 365 * 86_400
 
@@ -45,6 +46,22 @@ def value_key(text: str, *, is_name: bool = False) -> str:
     words = (word if is_name or len(word) < 5 else word.removesuffix("s") for word in plain_words(text))
     key = " ".join(words) if is_name else _LINKING_WORDS.sub("", " ".join(words))
     return key + "+" * text.count("+") or text  # «A+» is not «A»
+
+
+def listed_values(condition: str) -> dict[str, str]:
+    """Return the labels that a condition lists, by their `value_key`, each in its first spelling."""
+    values: dict[str, str] = {}
+    for item in map(str.strip, condition.split(";")):
+        if as_listed(item):
+            values.setdefault(value_key(item), item)
+    return values
+
+
+def as_listed(cell: str) -> str:
+    """Return a person's value as a condition would list it; "" if it is empty, or would be read as notation."""
+    label = cell.replace(";", ",")
+    is_notation = label.lower() in (ANY, *_EMPTY) or _COMPARISON.match(label)
+    return "" if is_notation or len(label) > _MAX_LABEL or value_key(label) != value_key(cell) else label
 
 
 def _day(text: str) -> Decimal | None:
