@@ -110,6 +110,21 @@ def test_hospital_candidates_are_imported_and_corrected_one_ballot_at_a_time(at:
     assert accounts_of(DeskElection(at.office.folder))["99900001613"]["professional_number"] == "20870"
 
 
+def test_rules_of_a_body_are_shown_and_changed(at: Laptop) -> None:
+    by_age = {"csn-hu-medecine-ties": "most-votes oldest-candidate", "cspm-1-substitutes": "1"}
+    read_candidates(at.begin("hospital"), re.sub(r"\d\d/\d\d/\d{4};\d?", ";", MEDICINE).encode())
+    before = at.follow("Check the seats, the substitutes and the tie rule").office.draft
+    assert "ages are not known" in at.fill(by_age).press("Save the rules").alert
+    assert at.office.draft == before
+
+    read_candidates(at.step("ballots/"), MEDICINE.encode())
+    assert "The rules are saved" in at.step("rules/").fill(by_age).press("Save the rules").text
+    assert at.office.draft.contest("csn-ph-medecine").tie_rule == ("most-votes", "oldest-candidate")
+    review = at.step("review/").text
+    assert "Names on a list: 10 (unconfirmed)" in review
+    assert "Tie rule: most votes, then drawing of lots (article R6152-322-8" in review
+
+
 def test_table_of_candidates_is_answered_in_the_desks_words_and_summed_up_without_candidates(
     at: Laptop,
 ) -> None:
@@ -220,7 +235,7 @@ def test_hospital_election_goes_from_the_example_files_to_destroyed_shares(
 ) -> None:
     site = site_with_provider
     desk = read_candidates(site.desk.begin("hospital", "Praticiens"))
-    assert "24 ballots, 69 lists, 810 candidates" in desk.text
+    assert "24 ballots, 69 lists, 855 candidates" in desk.text
     imported = desk.office.draft
     assert [contest.id for contest in imported.contests] == [one.id for one in hospital_draft(NOW).contests]
     assert desk.follow("Add or remove a ballot").save().office.draft == imported

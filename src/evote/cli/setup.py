@@ -31,12 +31,14 @@ from evote.office.setup.bureau_table import read_bureau
 from evote.office.setup.candidate_columns import MAX_LISTS_BYTES
 from evote.office.setup.election_folder_creation import roll_commitments
 from evote.office.setup.eligibility_rules import RULES_FILE, EligibilityRules
+from evote.office.setup.list_composition import import_warnings
 from evote.office.setup.list_import import IMPORT_ROLL_NEXT
 from evote.office.setup.profession_files import ProfessionFiles
 from evote.office.setup.table_input import table_reader
 from evote.phrases import Phrase
 from evote.record import paths
 from evote.storage.files import exists, write_durably
+from evote.wizard.draft_display import show_body_rules
 from evote.wizard.prompts import confirm, tell
 from evote.wizard.roll_reading import read_roll_asking
 from evote.wizard.sealing import show_review
@@ -112,6 +114,7 @@ def setup(directory: Path, **options: Any) -> None:
             "The set-up is not complete. Correct {files}, and run the same command again.",
             files=", ".join(map(str, refused)),
         )
+    show_body_rules(office.draft)
     findings = office.review()
     show_review(findings)
     if any(finding.kind in ("small-roll", "rare-weights") for finding in findings):
@@ -229,6 +232,8 @@ def _read_files(office: Office[Path], given: _Given) -> list[Path]:
             finally:
                 if given.roll:  # this command imports it itself
                     noticed.sentences.pop(f"{IMPORT_ROLL_NEXT}.", None)
+                for warning in import_warnings(office.folder, office.draft):  # the review follows
+                    noticed.sentences.pop(f"{warning}.", None)
                 print_notices(noticed)
         return True
 

@@ -80,7 +80,7 @@ def test_command_changes_one_body_or_one_contest(tmp_path):
         "CD --ties most-votes",
         "CAP",
     ):
-        assert "Error" in run(line).output
+        assert isinstance(run(line).exception, SystemExit)
     assert office.draft == changed
 
 

@@ -14,6 +14,7 @@ from typing import Final
 
 from evote.errors import ParameterError
 from evote.manifest import AnyContest, Election, is_second_round, regime_of
+from evote.manifest.hospital_election_drafts import has_known_body
 from evote.notices import notice
 from evote.office.setup.body_names import ContestName
 from evote.office.setup.contest_names import (
@@ -104,8 +105,8 @@ class RollBuilder:
         has_sections = (len(each.sections) > 1 or ContestName.of(each).section for each in election.contests)
         if not rules and not any(has_sections):
             unused.add("section")
-        if not regime_of(election).has_council_forms:
-            unused.add("sex")  # only works councils need it
+        if not (regime_of(election).has_council_forms or has_known_body(election)):
+            unused.add("sex")  # no other election checks the women and men on its lists
         columns = [column for column in ROLL_COLUMNS if column.name not in unused]
         self.columns: list[Column] = rules.with_columns(columns) if rules else columns
         if prefers_rpps:
@@ -120,6 +121,7 @@ class RollBuilder:
         self._lines: dict[str, int] = {}
         self._tested = {column: Counter[str]() for column in (rules.headings if rules else ())}
         self._sexes = Counter[tuple[str, str]]()
+        self._read_sex = lru_cache(maxsize=64)(read_sex)  # the column has few values
         self._last_names: dict[str, str] = {}
         self._slots = lru_cache(1 << 14)(self._slots_by_label)  # most voters have the same as many others
 
@@ -189,7 +191,9 @@ class RollBuilder:
         if first_name := row.get("first_name"):
             self._last_names[voter_id] = name.removeprefix(first_name).strip()
         if "sex" in row:
-            self._sexes.update((slot.contest, read_sex(row["sex"])) for slot in voter.slots)
+            sex = self._read_sex(row["sex"])
+            for slot in voter.slots:
+                self._sexes[slot.contest, sex] += 1
         return voter
 
     def _new_id(self, line: int, row: Mapping[str, str], *, exact_id: bool) -> str:
