@@ -18,7 +18,7 @@ from pathlib import Path
 from PIL import Image
 
 ROOT = Path(__file__).parents[2]
-PAGES = (0, 6)
+PAGES = (0, 7)
 PIXELS_PER_INCH = 92
 COLOURS = 128
 

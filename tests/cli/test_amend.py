@@ -11,6 +11,7 @@ from pathlib import Path
 import pytest
 
 from evote.board.record_folder import RecordFolder
+from evote.cli.terminal.options import _default_actor
 from evote.crypto.signed_notes import NoteSigner
 from evote.errors import StateError
 from evote.office.setup import election_folder_creation as setup
@@ -278,6 +279,12 @@ def test_actor_option_is_recorded_in_operations_log(at) -> None:
     rows = json.loads(succeed("events", folder, "--json"))["events"]
     assert [row["actor"] for row in rows] == ["service", "Paul Garnier", "Paul Garnier"]
     assert run("seal", folder, "--actor", "").exit_code == 1
+
+
+@pytest.mark.parametrize(("login", "actor"), [("root", "organiser"), ("anne", "anne")])
+def test_default_actor_is_never_a_shared_account(login, actor, monkeypatch) -> None:
+    monkeypatch.setenv("LOGNAME", login)
+    assert _default_actor() == actor
 
 
 def test_operations_log_contains_no_voter_id_or_counting_unit_id(stages) -> None:

@@ -9,6 +9,7 @@ from types import SimpleNamespace
 from evote.cli.terminal.winner_summary import winner_lines
 from evote.wizard.results_summary import show_results
 from support import sample_question_results
+from support.sample_hospital_results import four_contests
 
 from .scripted_answers import answering
 
@@ -38,3 +39,9 @@ def test_general_meeting_summary_shows_rejected_motion_and_elected_candidate_pai
         "Agnès d’Alembert et Benoît Bézier",
         "Étienne Œuvrard et Françoise Noël-Lefèbvre",
     ]
+
+
+def test_count_names_substitutes_tied_candidates_and_a_short_list() -> None:
+    count, _ = screens(four_contests())
+    assert "B1 Substitutes: B2, B3. A has too few candidates." in count
+    assert "In line for seat 6: A3 (A) / B3 (B)." in count

@@ -17,10 +17,12 @@ from evote.manifest import Question, QuestionContest
 from evote.manifest.questions import HALF
 from evote.record.tally import QuestionOutcome
 from evote.verify import audit_record
+from evote.web._hosting.screens import result_view_models
 from evote.web._hosting.screens.question_text import QuestionText
 from evote.web._hosting.screens.result_view_models import DisplayedResult, contest_context
 from records.selftest_archive import unpacked
 from support.all_question_kinds import CONTESTS, OWN
+from support.sample_hospital_results import four_contests
 from support.screens import render_part
 
 pytestmark = pytest.mark.usefixtures("django_alone")
@@ -122,3 +124,29 @@ def test_ballot_page_states_the_quorum_of_a_whole_contest_once() -> None:
     with translation.override("en"), no_vote:
         page = render_part("parts/questions.html", {"contest": meeting, "weighted": False, "kiosk": False})
     assert page.count("nothing is decided unless at least half of the electors vote") == 1
+
+
+def test_results_show_substitutes_tied_candidates_and_totals_by_body(monkeypatch) -> None:
+    reading = four_contests()
+    monkeypatch.setattr("voting_site.votes.current_vote", lambda: SimpleNamespace(folders=()))
+    monkeypatch.setattr(
+        result_view_models,
+        "read_contest_result",
+        lambda _record, _election, contest: reading.contest(contest.id),
+    )
+    with translation.override("en"):
+        totals = result_view_models.totals_context(None, reading.election)
+        page = render_part("parts/body-totals.html", {"totals": totals, "suffix": "all"})
+        for counted in reading.contests:
+            page += render_part(
+                "parts/result.html", {"result": contest_context(None, reading.election, counted.contest)}
+            )
+    text = " ".join(strip_tags(page.replace("<", " <")).split())
+    for expected in (
+        "(CD), by list List Votes Seats A 56 (65.9%) 7",
+        "Elected: A1, A2 Substitutes: A3, A4",
+        "Elected: C1 Substitute: C2",
+        "In line for seat 6: A3 (A) / B3 (B).",
+        "places filled: 6 of 8.",
+    ):
+        assert expected in text

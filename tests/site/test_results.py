@@ -22,6 +22,7 @@ from evote.ballot import Choice, encrypt_ballot
 from evote.board.record_folder import RecordFolder
 from evote.box import BallotBox
 from evote.frontend.files import read_trustee_page
+from evote.record import MinutesAct, paths
 from evote.record.attendance import AttendanceNote
 from evote.verify import audit_record
 from evote.web._hosting.screens.seat_chart import draw_seat_chart
@@ -52,7 +53,11 @@ def test_results_are_not_shown_or_published_before_tally_is_finished(
 
 @pytest.mark.e2e
 def test_results_page_shows_turnout_and_seats_after_tally(start_site: Callable[..., LocalSite]) -> None:
-    visitor = Stranger(start_site("counted")).visit("/").follow("See the results")
+    site = start_site("counted")
+    visitor = Stranger(site).visit("/").follow("See the results")
+    adopted = RecordFolder(site.election / "record").read(paths.MINUTES, MinutesAct)
+    assert adopted.signed_bytes().hex() in "".join(visitor.text.split())
+    assert "(CSPM), by list" in visitor.text
     page = visitor.response.text
     first, third = (visitor.text.split(f"CSPM, collège {college} Conseil")[1] for college in (1, 3))
     assert "Turnout 100.0% Registered 1 Ballots cast 1 Blank votes 1 Vacant seats 5 Valid votes: 0" in first

@@ -15,7 +15,7 @@ from django.views.decorators.http import require_GET
 from evote.frontend.files import DRAFT_FILE, ElectionFolder, is_file, open_plain
 from evote.web._hosting.result_publishing import is_published, results_folder
 from evote.web._hosting.screens.page_locale import language
-from evote.web._hosting.screens.result_view_models import audience_context, contest_context
+from evote.web._hosting.screens.result_view_models import audience_context, contest_context, totals_context
 from evote.web._hosting.security_headers import CSP_HEADER, PUBLISHED_POLICY
 from voting_site.desk import encrypted_election_transfer, second_round
 from voting_site.desk.backend import backend
@@ -83,6 +83,7 @@ def results_context(desk_election: DeskElection) -> dict[str, Any]:
     return {
         "documents": {name: words for name, words in _DOCUMENTS.items() if is_file(files / name)},
         "results": contest_results(desk_election),
+        "totals": totals_context(record, public),
         "audience": audience_context(record, public),
         "server_held_key": public.manifest.policy.is_server_held,
         "vacant": vacant,

@@ -227,9 +227,14 @@ class Form:
     tall: bool = False
 
 
+@dataclass(frozen=True, slots=True)
+class Contents:
+    """A table of contents: a link to each chapter, with its page in a PDF."""
+
+
 Block: TypeAlias = (
     "Table | TurnoutByDay | Paragraph | Items | BarChart | SeatChart "
-    "| ProfileChart | BlankLines | Signatures | Form"
+    "| ProfileChart | BlankLines | Signatures | Form | Contents"
 )
 
 

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The minutes of one contest: turnout, the result of each question, incidents, trustees and signatures.
+"""The minutes of one contest: turnout, the result of each question, incidents and trustees.
 
 Spec: DOC-5
 """
@@ -28,7 +28,6 @@ from evote.documents.building_blocks import (
 from evote.documents.identifier_display_names import MACHINES, ROLES, display_name
 from evote.documents.incident_minutes import incident_blocks
 from evote.documents.list_vote_minutes import list_sections
-from evote.documents.operations_minutes import closing_sections
 from evote.documents.outcome_text import describe_weighting, turnout_thresholds
 from evote.documents.paper_minutes import channel_blocks, describe_paper_hours, paper_notices
 from evote.documents.question_minutes import question_blocks
@@ -36,7 +35,11 @@ from evote.documents.question_text import contest_name, describe_second_round, f
 from evote.documents.record_reader import ContestResult, RecordContents
 from evote.documents.server_key_text import server_decryption_summary
 from evote.documents.voting_options_text import describe_options_used
-from evote.documents.works_council_results_text import describe_double_mandates, describe_seat_changes
+from evote.documents.works_council_results_text import (
+    describe_double_mandates,
+    describe_seat_changes,
+    full_members_of,
+)
 from evote.manifest import QuestionContest, SeatsRule
 from evote.manifest.voting_options import describe_regime
 from evote.phrases import Phrase
@@ -65,7 +68,6 @@ def contest_chapter(reading: RecordContents, counted: ContestResult) -> Chapter:
         Section(Phrase("Fingerprints"), (_fingerprints(counted),))
         if reading.is_server_held
         else Section(Phrase("Trustees and fingerprints"), (_trustees(counted), _fingerprints(counted))),
-        *closing_sections(reading),
     ]
     done = (
         [
@@ -124,6 +126,7 @@ def _blocks_without_candidates(counted: ContestResult) -> Iterator[Block]:
     )
     yield Table(Phrase("Result"), _FIGURES, rows)
     yield Paragraph(join_sentences(each.verdict), kind="strong")
+    yield prose("The organiser must check how vacant seats are filled under the applicable rules.")
 
 
 def _result_sections(reading: RecordContents, counted: ContestResult) -> Iterator[Section]:
@@ -137,9 +140,12 @@ def _result_sections(reading: RecordContents, counted: ContestResult) -> Iterato
         *map(Paragraph, describe_seat_changes(counted.contest, reading.outcomes)),
         *(Paragraph(sentence, kind="warning") for sentence in twice),
     ]
+    full_members = full_members_of(counted.contest, reading.outcomes)
     for result in questions:
         rule, title = result.question.result, result.question.title
-        steps = list(list_sections(result, rule, mandates)) if isinstance(rule, SeatsRule) else []
+        steps = (
+            list(list_sections(result, rule, mandates, full_members)) if isinstance(rule, SeatsRule) else []
+        )
         if isinstance(counted.contest, QuestionContest):
             inside = [block for step in steps for block in step.blocks] if len(questions) > 1 else []
             blocks = question_blocks(result, weighted=counted.is_weighted)
@@ -262,7 +268,11 @@ def _turnout_blocks(reading: RecordContents, counted: ContestResult) -> Iterator
         ]
     outcome = counted.outcome
     if isinstance(outcome, SeatsRecord) and not outcome.withheld:
-        rows += [(Phrase("Blank votes"), outcome.blank), (Phrase("Valid votes"), Strong(outcome.votes_cast))]
+        rows += [
+            (Phrase("Blank votes"), outcome.blank),
+            (Phrase("Void votes"), 0),  # the box accepts no invalid ballot
+            (Phrase("Valid votes"), Strong(outcome.votes_cast)),
+        ]
     yield Table(Phrase("Turnout and votes"), _FIGURES, rows)
     if counted.outcome.withheld:
         yield Paragraph(_why_withheld(reading, counted))

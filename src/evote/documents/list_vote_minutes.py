@@ -6,7 +6,7 @@ Spec: DOC-5
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Collection, Iterator, Sequence
 from typing import Final
 
 from evote.documents.building_blocks import (
@@ -37,9 +37,16 @@ from evote.documents.identifier_display_names import (
     comma_separated,
     display_name,
 )
-from evote.documents.outcome_text import describe_vacancies
-from evote.documents.question_text import candidate_label, describe_joint_list, join_sentences, seats_in_words
+from evote.documents.outcome_text import describe_tied_candidates, describe_vacancies
+from evote.documents.question_text import (
+    candidate_label,
+    describe_joint_list,
+    describe_tie_rule,
+    join_sentences,
+    seats_in_words,
+)
 from evote.documents.record_reader import QuestionResult
+from evote.documents.substitutes_text import describe_missing_substitutes
 from evote.documents.too_few_candidates_text import describe_short_lists, has_no_candidate_left
 from evote.manifest import Drawing, SeatsRule
 from evote.phrases import Phrase
@@ -47,17 +54,26 @@ from evote.record.tally import SeatStep
 from evote.seats.elected_candidates import is_demoted
 from evote.seats.trade_union_vote_shares import union_parts, votes_of_unions
 
+_PEOPLE: Final = (
+    Column(Phrase("Name"), width=4),
+    Column(Phrase("Place on the list")),
+    Column(Phrase("List"), width=6),
+)
 
-def list_sections(result: QuestionResult, rule: SeatsRule, mandates: Sequence[Block]) -> Iterator[Section]:
+
+def list_sections(
+    result: QuestionResult, rule: SeatsRule, mandates: Sequence[Block], full_members: Collection[str]
+) -> Iterator[Section]:
     """Yield the sections of the minutes for a vote that shares seats among candidate lists.
 
     `mandates` are notes, such as on people elected twice, to print after the table of the elected.
+    `full_members` are those elected in the contest whose substitutes this one elects.
     """
     yield Section(_title(result), tuple(_vote_blocks(result)))
     if result.question.strike:
         yield Section(Phrase("Strike-outs"), tuple(_strike_out_blocks(result, rule)))
     if result.outcome.quorum:
-        yield Section(Phrase("Allocation of the seats"), tuple(seat_blocks(result, rule)))
+        yield Section(Phrase("Allocation of the seats"), tuple(seat_blocks(result, rule, full_members)))
     yield Section(Phrase("Elected"), tuple(_elected_blocks(result, mandates)))
     if result.question.strike or any(party.unions for party, _ in result.lists):
         yield Section(Phrase("Votes by union"), tuple(_union_blocks(result)))
@@ -139,17 +155,42 @@ def _elected_blocks(result: QuestionResult, mandates: Sequence[Block]) -> Iterat
     for index, (party, outcome) in enumerate(result.lists):
         places = zip(outcome.elected, result.elected_places(index), strict=False)
         rows += [(name, str(place + 1), result.name_of(party.id)) for name, place in places]
-    columns = (
-        Column(Phrase("Name"), width=4),
-        Column(Phrase("Place on the list")),
-        Column(Phrase("List"), width=6),
-    )
-    yield Table(Phrase("Elected"), columns, rows) if rows else prose("Nobody is elected.")
+    if not rows:
+        yield prose("Nobody is elected.")
+    elif per_seat := result.question.substitutes_per_seat:
+        yield Table(Phrase("Full members"), _PEOPLE, rows)
+        yield from _substitute_blocks(result, per_seat)
+    else:
+        yield Table(Phrase("Elected"), _PEOPLE, rows)
     yield from mandates
     if rows:
         yield _seat_chart(result)
     if result.outcome.vacant:
         yield Paragraph(describe_vacancies(result.question, result.outcome.vacant))
+
+
+def _substitute_blocks(result: QuestionResult, per_seat: int) -> Iterator[Block]:
+    yield Paragraph(
+        Phrase(
+            "A list gets {number} substitute for each seat that it fills. Substitutes follow the full members in "
+            "list order.",
+            "A list gets {number} substitutes for each seat that it fills. Substitutes follow the full members in "
+            "list order.",
+            per_seat,
+        )
+    )
+    rows = [
+        (name, str(place), result.name_of(party.id))
+        for party, outcome in result.lists
+        for place, name in enumerate(outcome.substitutes or (), outcome.seats + 1)
+    ]
+    if rows:
+        yield Table(Phrase("Substitute members"), _PEOPLE, rows)
+    if missing := list(describe_missing_substitutes(result.question, result.outcome)):
+        check = Phrase(
+            "The organiser must check whether the applicable rules let such a list keep all its seats."
+        )
+        yield Paragraph(join_sentences([*missing, check]), kind="warning")
 
 
 def _seat_chart(result: QuestionResult) -> SeatChart:
@@ -193,7 +234,9 @@ _MOST_CELLS: Final = 400
 """Above this many averages, only the winning one is printed for each seat."""
 
 
-def seat_blocks(result: QuestionResult, rule: SeatsRule) -> Iterator[Block]:
+def seat_blocks(
+    result: QuestionResult, rule: SeatsRule, full_members: Collection[str] = ()
+) -> Iterator[Block]:
     """Yield the paragraphs and tables of the minutes that show how seats were allocated among candidate lists.
 
     Spec: DOC-5
@@ -212,6 +255,7 @@ def seat_blocks(result: QuestionResult, rule: SeatsRule) -> Iterator[Block]:
     if outcome.steps:
         yield from _step_tables(result, remainders=rule.method == "largest-remainder")
     yield from _tie_blocks(result)
+    yield from map(Paragraph, describe_tied_candidates(result.question, outcome, full_members))
     if result.drawing is not None:
         yield from lots_blocks(result, result.drawing)
 
@@ -316,6 +360,7 @@ def _tie_blocks(result: QuestionResult) -> Iterator[Block]:
         Column(Phrase("Goes to"), width=3),
         Column(Phrase("Decided by"), width=2),
     )
+    yield from map(Paragraph, describe_tie_rule(result.question))
     yield Table(Phrase("Ties and how they were broken"), columns, rows)
 
 

@@ -7,28 +7,36 @@ Spec: DOC-4, DOC-6
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
+from dataclasses import replace
 
+from evote.documents.body_totals import totals_tables, totals_title
 from evote.documents.building_blocks import (
     Approximation,
     Block,
     Caution,
     Cell,
+    Chapter,
     Column,
+    Contents,
     Lines,
     Paragraph,
     Printout,
+    Section,
     Strong,
     Table,
     exact_votes,
     fingerprint_table,
     mode_cautions,
     number_columns,
+    prose,
 )
 from evote.documents.contest_minutes import contest_chapter, turnout
-from evote.documents.operations_minutes import operations_chapter
+from evote.documents.contest_remarks import remarks_by_contest
+from evote.documents.operations_minutes import closing_sections, operations_chapter
 from evote.documents.outcome_text import (
     describe_candidate_tie,
     describe_list_ties,
+    describe_tied_candidates,
     describe_valid_votes,
     describe_weighting,
 )
@@ -40,15 +48,18 @@ from evote.documents.question_text import (
     describe_second_round,
     elects_pairs,
     fills_seats,
+    join_sentences,
 )
-from evote.documents.record_reader import ContestResult, RecordContents
+from evote.documents.record_reader import ContestResult, QuestionResult, RecordContents
 from evote.documents.short_minutes import annex, has_short_minutes, signature_page
+from evote.documents.substitutes_text import describe_missing_substitutes
 from evote.documents.voting_options_text import describe_ending, describe_options_used
 from evote.documents.works_council_results_text import (
     audience_title,
     describe_audience_basis,
     describe_double_mandates,
     describe_seat_changes,
+    full_members_of,
 )
 from evote.manifest import Question
 from evote.manifest.voting_options import describe_regime
@@ -71,18 +82,49 @@ def minutes_printout(
         chapters = [annex(reading, proof_chapter(reading, lists_checks=not reading.report.verified).sections)]
     else:
         chosen = reading.contests if contests is None else [reading.contest(contest) for contest in contests]
-        chapters = [contest_chapter(reading, counted) for counted in chosen]
-        if operations:
-            chapters.append(operations_chapter(reading))
-        chapters.append(proof_chapter(reading))
+        chapters = [*_signed_chapters(reading, chosen, operations=operations), proof_chapter(reading)]
+    lead = signature_page(reading) if is_short else _summary(reading, has_contents=len(chapters) > 2)
     return Printout(
         title=Phrase("Minutes of the election"),
         election=reading.election,
         cautions=tuple(cautions(reading)),
-        lead=(*_warnings(reading), *(signature_page if is_short else _first_page)(reading)),
+        lead=(*_warnings(reading), *lead),
         chapters=tuple(chapters),
         compact=is_short,
     )
+
+
+def _signed_chapters(
+    reading: RecordContents, chosen: Sequence[ContestResult], *, operations: bool
+) -> list[Chapter]:
+    """Return the chapters before the annex. However many they are, they are signed once, at their end."""
+    chapters = [contest_chapter(reading, counted) for counted in chosen]
+    if operations:
+        chapters.append(operations_chapter(reading))
+    if len(chapters) < 2:
+        return [_extended(chapter, *closing_sections(reading)) for chapter in chapters]
+    title = Phrase("Observations and signatures")
+    remarks = remarks_by_contest(reading.election.manifest, reading.remarks or "")
+    note = Phrase(
+        "These observations name this contest. All observations are in the chapter '{title}'.", title=title
+    )
+    for place, counted in enumerate(chosen):
+        if lines := remarks[counted.contest.id]:
+            blocks = (Paragraph(note, kind="note"), *map(Paragraph, lines))
+            chapters[place] = _extended(
+                chapters[place], Section(Phrase("Observations and complaints"), blocks)
+            )
+    lead: list[Block] = [_fingerprints(reading)]
+    if not reading.is_server_held:
+        lead.insert(0, prose("Each handwritten signature below covers all the chapters of this document."))
+    return [
+        *chapters,
+        Chapter(Phrase("Minutes of the election"), title, (), lead, tuple(closing_sections(reading))),
+    ]
+
+
+def _extended(chapter: Chapter, *sections: Section) -> Chapter:
+    return replace(chapter, sections=(*chapter.sections, *sections))
 
 
 def cautions(reading: RecordContents) -> Iterator[Caution]:
@@ -116,7 +158,7 @@ def _warnings(reading: RecordContents) -> Iterator[Block]:
     )
 
 
-def _first_page(reading: RecordContents) -> Iterator[Block]:
+def _summary(reading: RecordContents, *, has_contents: bool) -> Iterator[Block]:
     manifest = reading.election.manifest
     course = (
         *describe_regime(manifest),
@@ -128,19 +170,18 @@ def _first_page(reading: RecordContents) -> Iterator[Block]:
     yield from paper_notices(reading, reading.contests)
     yield _contests_table(reading)
     yield from _voters_by_channel(reading)
+    yield _fingerprints(reading)
+    if has_contents:
+        yield Contents()
+    totals = list(_totals_blocks(reading))
+    if totals:
+        yield Paragraph(totals_title(), kind="heading")
+        yield from totals
+    if totals or has_contents:
+        yield Paragraph(Phrase("Results by contest"), kind="heading")
     struck = any(question.strike for question in manifest.questions.values())
-    if elected := _elected_rows(reading):
-        yield Table(
-            Phrase("Elected, list by list"),
-            (
-                Column(Phrase("Contest"), width=4),
-                Column(Phrase("List"), width=5),
-                Column(Phrase("Ballots") if struck else Phrase("Votes"), number=True),
-                Column(Phrase("Seats"), number=True),
-                Column(Phrase("Elected"), width=5),
-            ),
-            elected,
-        )
+    elected = list(_elected_tables(reading))
+    yield from elected
     if decided := list(_decided_rows(reading)):
         subject = Phrase("Contest" if elected or struck else "Question")
         columns = (Column(subject, width=2), Column(Phrase("Result"), width=3))
@@ -155,11 +196,43 @@ def _first_page(reading: RecordContents) -> Iterator[Block]:
         ),
         kind="note",
     )
-    yield fingerprint_table(
-        Phrase("Fingerprints" if reading.is_server_held else "To compare aloud"),
+
+
+def _fingerprints(reading: RecordContents) -> Table:
+    digests = [
         (Phrase("Election"), reading.election.id),
         (Phrase("Ballot box at the closing"), reading.checkpoint.root),
+    ]
+    if reading.act is not None:
+        label = Phrase(
+            "Adopted minutes"
+            if reading.is_server_held
+            else "Adopted minutes\n(the trustees announce this one)"
+        )
+        digests.append((label, reading.act.signed_bytes()))
+    return fingerprint_table(
+        Phrase("Fingerprints" if reading.is_server_held else "To compare aloud"), *digests
     )
+
+
+def _totals_blocks(reading: RecordContents) -> Iterator[Block]:
+    figures = number_columns(Phrase("Votes"), Phrase("Percentage"), Phrase("Seats"))
+    for table in totals_tables(reading.election.manifest, reading.outcomes):
+        rows = [
+            (
+                total.name,
+                exact_votes(total.votes),
+                Approximation(total.votes.numerator, total.votes.denominator * table.valid, percent=True),
+                total.seats_text,
+            )
+            for total in table.rows
+        ]
+        caption = (
+            Phrase("{caption}. {notes}", caption=table.caption, notes=join_sentences(table.notes))
+            if table.notes
+            else table.caption
+        )
+        yield Table(caption, (Column(table.heading, width=1), *figures), rows)
 
 
 def _contests_table(reading: RecordContents) -> Table:
@@ -240,24 +313,41 @@ def _question_label(reading: RecordContents, counted: ContestResult, question: Q
     return Phrase("{name}: {detail}", name=name, detail=question.title) if alike > 1 else question.title
 
 
-def _elected_rows(reading: RecordContents) -> tuple[tuple[Cell, ...], ...]:
-    return tuple(
-        (
-            _question_label(reading, counted, result.question),
-            result.name_of(party.id),
-            outcome.votes,
-            outcome.seats,
-            ", ".join(outcome.elected),
-        )
-        for counted in reading.contests
-        for result in counted.questions
-        for party, outcome in result.lists
-        if outcome.seats
+def _elected_tables(reading: RecordContents) -> Iterator[Table]:
+    for counted in reading.contests:
+        for result in counted.questions:
+            if any(outcome.seats for outcome in result.outcome.lists):
+                yield _elected_table(_question_label(reading, counted, result.question), result)
+
+
+def _elected_table(label: Phrase | str, result: QuestionResult) -> Table:
+    has_substitutes = bool(result.question.substitutes_per_seat)
+    people = (
+        [Phrase("Full members"), Phrase("Substitute members")] if has_substitutes else [Phrase("Elected")]
     )
+    columns = (
+        Column(Phrase("List"), width=2),
+        *number_columns(Phrase("Ballots" if result.question.strike else "Votes"), Phrase("Seats")),
+        *(Column(title, width=3) for title in people),
+    )
+    rows = []
+    for party, outcome in result.lists:
+        if outcome.seats:
+            row: list[Cell] = [
+                result.name_of(party.id),
+                outcome.votes,
+                outcome.seats,
+                ", ".join(outcome.elected),
+            ]
+            if has_substitutes:
+                row.append(", ".join(outcome.substitutes or ()) or "–")
+            rows.append(row)
+    return Table(Phrase("{text}", text=label), columns, rows)
 
 
 def _decided_rows(reading: RecordContents) -> Iterator[tuple[Cell, ...]]:
     """Yield summary rows for results other than seats per list: motions, people elected, ties, undecrypted contests."""
+    outcomes = reading.outcomes
     for counted in reading.contests:
         if counted.is_withheld:
             yield (
@@ -265,11 +355,14 @@ def _decided_rows(reading: RecordContents) -> Iterator[tuple[Cell, ...]]:
                 Phrase("Too few ballots to open."),
             )
             continue
+        full_members = full_members_of(counted.contest, outcomes)
         for result in counted.questions:
             if any(outcome.won for _, outcome in result.lists):
                 said = (
                     *describe_list_ties(result.question, result.outcome),
-                    *describe_seat_changes(counted.contest, reading.outcomes),
+                    *describe_tied_candidates(result.question, result.outcome, full_members),
+                    *describe_missing_substitutes(result.question, result.outcome),
+                    *describe_seat_changes(counted.contest, outcomes),
                 )
             else:
                 said = (

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The minutes of the operations: bureau and key, sealing, opening, closing, and the log of all that was done.
 
-The sections on observations and signatures also end the minutes of each contest.
+The sections on observations and signatures end every form of the minutes.
 
 Spec: DOC-5, DOC-6
 """
@@ -59,7 +59,7 @@ def operations_chapter(reading: RecordContents) -> Chapter:
         manifest.title,
         (manifest.event,),
         (Paragraph(Phrase("All times are in {zone}.", zone=ZoneName()), kind="note"),),
-        (*operations_sections(reading), *closing_sections(reading)),
+        tuple(operations_sections(reading)),
         header=Phrase("Minutes of the operations"),
     )
 
@@ -257,7 +257,7 @@ _LINES = 3
 
 
 def closing_sections(reading: RecordContents) -> Iterator[Section]:
-    """Yield the sections that end each chapter of the minutes: observations, then signatures.
+    """Yield the sections that end the minutes: observations, then signatures.
 
     Spec: DOC-5
     """

@@ -8,7 +8,7 @@ Spec: DOC-5, SEA-20
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Collection, Iterator
 from fractions import Fraction
 from math import ceil
 
@@ -24,6 +24,7 @@ from evote.documents.question_text import (
     fraction_in_words,
     seats_in_words,
 )
+from evote.documents.substitutes_text import describe_missing_substitutes, describe_substitutes
 from evote.manifest import (
     AnswerRule,
     AnyContest,
@@ -35,7 +36,8 @@ from evote.manifest import (
 )
 from evote.manifest.contest_quorum import QuorumCount
 from evote.phrases import Joined, Phrase
-from evote.record.tally import QuestionOutcome
+from evote.record.tally import QuestionOutcome, SeatStep
+from evote.seats.elected_candidates import order_names
 from evote.seats.majority_and_motion_results import (
     MotionResult,
     abstention_votes,
@@ -172,6 +174,8 @@ def _describe_seats(question: Question, outcome: QuestionOutcome) -> Iterator[Ph
         yield from _describe_chosen(question, outcome)
     elif question.options and question.seats:
         yield from _describe_elected(question, outcome)
+        yield from describe_substitutes(outcome.lists)
+        yield from describe_missing_substitutes(question, outcome)
     if tied:
         yield _describe_run_off(question, tied)
         return
@@ -198,16 +202,47 @@ def describe_weighting() -> Phrase:
 
 def describe_list_ties(question: Question, outcome: QuestionOutcome) -> Iterator[Phrase]:
     """Yield a sentence for each seat for which candidate lists were tied, unless each of them won a seat anyway."""
+    for step in _decisive_ties(outcome):
+        yield Phrase(
+            "{tie}: {tied}. It goes to {list} ({rule}).",
+            tie=_equal_claims(question, step.seat),
+            tied=" / ".join(_option(question, option_id).name for option_id in step.tied),
+            list=_option(question, step.winner).name,
+            rule=display_name(DECISIONS, step.decided_by),
+        )
+
+
+def describe_tied_candidates(
+    question: Question, outcome: QuestionOutcome, full_members: Collection[str]
+) -> Iterator[Phrase]:
+    """Name the next candidate of each tied list, for every seat that age or lots decided.
+
+    `full_members` are passed over, in a contest for their substitutes (SEA-19).
+    """
+    rule = question.result
+    for step in _decisive_ties(outcome):
+        if not isinstance(rule, SeatsRule) or step.decided_by not in ("oldest-candidate", "lot"):
+            continue
+        people = []
+        for index in map(question.ids.index, step.tied):
+            party, won = question.options[index], outcome.lists[index]
+            struck = outcome.struck[index] if outcome.struck else [0] * len(party.candidates)
+            in_order = (party.candidates[place].name for place in order_names(struck, won.votes, rule.struck))
+            names = [name for name in in_order if name not in full_members]
+            taken = won.by_quotient + sum(
+                each.winner == party.id for each in outcome.steps if each.seat < step.seat
+            )
+            if taken < len(names):
+                people.append(f"{names[taken]} ({party.name})")
+        if people:
+            yield Phrase("In line for seat {seat}: {names}.", seat=step.seat, names=" / ".join(people))
+
+
+def _decisive_ties(outcome: QuestionOutcome) -> Iterator[SeatStep]:
     for place, step in enumerate(outcome.steps):
         served = {later.winner for later in outcome.steps[place:]}
         if step.decided_by != "no-effect" and not served.issuperset(step.tied):
-            yield Phrase(
-                "{tie}: {tied}. It goes to {list} ({rule}).",
-                tie=_equal_claims(question, step.seat),
-                tied=" / ".join(_option(question, option_id).name for option_id in step.tied),
-                list=_option(question, step.winner).name,
-                rule=display_name(DECISIONS, step.decided_by),
-            )
+            yield step
 
 
 def _equal_claims(question: Question, seat: int) -> Phrase:

@@ -111,6 +111,8 @@ def _threshold_rows(result: QuestionResult, *, weighted: bool) -> Iterator[tuple
         yield label, outcome.blank + apart + outcome.votes_cast
     if question.blank or result.has_paper:
         yield Phrase("Blank and void votes" if result.has_paper else "Blank votes"), outcome.blank
+    if result.lists and not result.has_paper:
+        yield Phrase("Void votes"), 0
     if question.abstentions:
         yield Phrase("Abstentions"), apart
     yield valid_votes_label(question), Strong(outcome.votes_cast)

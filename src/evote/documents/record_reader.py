@@ -118,6 +118,10 @@ class QuestionResult:
             candidate.name for candidate in self.question.options[index].candidates if self.seats_won(index)
         )
 
+    def substitutes(self, index: int) -> tuple[str, ...]:
+        """Return the names of the substitutes from the list at `index` (from 0), in list order; it may have none."""
+        return (self.outcome.lists[index].substitutes or ()) if self.outcome.lists else ()
+
     def is_valid_vote(self, option: str) -> bool:
         """Tell whether votes for the option with this id are valid votes, that is, not abstentions."""
         return option not in self.question.abstentions

@@ -14,6 +14,7 @@ from typing import Any, Final
 from evote.documents.outcome_text import winning_options
 from evote.documents.preference_text import standings
 from evote.documents.record_reader import ContestResult, QuestionResult, RecordContents
+from evote.documents.substitutes_text import elects_substitutes
 from evote.manifest import Contest, RankingRule
 from evote.record import PaperMinutes
 from evote.seats.majority_and_motion_results import motion_result
@@ -72,6 +73,8 @@ def results_csv(reading: RecordContents, *, excel: bool = False) -> bytes:
         columns += _OF_PAPER
     if any(counted.quorum_count for counted in reading.contests):
         columns += _OF_QUORUM
+    if elects_substitutes(reading.election.manifest):
+        columns += ("substitutes_per_seat", "substitutes")
     rows = (["" if row.get(column) is None else row[column] for column in columns] for row in _rows(reading))
     return write_table([columns, *rows], separator=";" if excel else ",", mark=excel)
 
@@ -107,7 +110,7 @@ def _rows(reading: RecordContents) -> Iterator[dict[str, Any]]:
             if not question["lists"]:  # nobody stood
                 yield {**_election_fields(reading), **contest, **question, **unknown}
             for found in question["lists"]:
-                texts = {"elected": "; ".join(found["elected"])} | {
+                texts = {name: "; ".join(found.get(name, ())) for name in ("elected", "substitutes")} | {
                     name: " ".join(map(str, found.get(name) or ()))
                     for name in ("struck", "table_row", "electronic_struck", "paper_struck")
                 }
@@ -212,13 +215,18 @@ def _preference_fields(result: QuestionResult, options: list[dict[str, Any]]) ->
 
 def _vote_fields(result: QuestionResult) -> dict[str, Any]:
     outcome = result.outcome
-    return {
+    fields: dict[str, Any] = {
         "blank": outcome.blank,
         "votes_cast": outcome.votes_cast,
         "seats": result.question.seats,
         "vacant": outcome.vacant,
         "lists": [_option_fields(result, index) for index in range(len(outcome.votes))],
     }
+    if number := result.question.substitutes_per_seat:
+        fields["substitutes_per_seat"] = number
+        for index, option in enumerate(fields["lists"]):
+            option["substitutes"] = list(result.substitutes(index))
+    return fields
 
 
 def _option_fields(result: QuestionResult, index: int) -> dict[str, Any]:

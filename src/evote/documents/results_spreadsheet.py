@@ -24,6 +24,7 @@ from evote.documents.preference_text import describe_order, describe_row, standi
 from evote.documents.question_text import describe_second_round, fills_seats, join_sentences
 from evote.documents.record_reader import ContestResult, QuestionResult, RecordContents
 from evote.documents.results_export import has_preferences
+from evote.documents.substitutes_text import elects_substitutes
 from evote.documents.works_council_results_text import (
     audience_title,
     describe_audience_basis,
@@ -56,6 +57,7 @@ _HEADINGS: Final = {
     "row": Phrase("Votes in detail"),
     "seats": Phrase("Seats"),
     "elected": Phrase("Elected"),
+    "substitutes": Phrase("Substitute members"),
     "result": Phrase("Result"),
     "warning": Phrase("Warning"),
 }
@@ -90,6 +92,8 @@ def results_table(reading: RecordContents, language: Language) -> bytes:
     rows += _audience_rows(reading)
     unused = [] if has_preferences(reading) else ["rank", "standing", "row"]
     unused += ("blank",) if reading.election.manifest.paper else _PAPER_HEADINGS
+    if not elects_substitutes(reading.election.manifest):
+        unused.append("substitutes")
     names = [name for name in _HEADINGS if name not in unused]
     lines = ([written((row | {"warning": warning}).get(name, "")) for name in names] for row in rows)
     headings = (written(_HEADINGS[name]) for name in names)
@@ -148,6 +152,7 @@ def _option_rows(result: QuestionResult) -> Iterator[_Row]:
             )
         if question.seats:
             row |= {"seats": result.seats_won(index), "elected": ", ".join(result.elected(index))}
+            row["substitutes"] = ", ".join(result.substitutes(index))
         yield row
 
 

@@ -101,6 +101,9 @@ def signature_page(reading: RecordContents) -> Iterator[Block]:
         ),
         kind="note",
     )
+    if reading.act is not None:
+        digest = Fingerprint(reading.act.signed_bytes())
+        yield Paragraph(Phrase("Fingerprint of the adopted minutes:\n{digest}", digest=digest), kind="note")
     yield from signatures.blocks
     if reading.is_server_held:  # the record names no officer, but a club's rules usually want two to sign
         by_hand = Phrase("Name and handwritten signature, if required")

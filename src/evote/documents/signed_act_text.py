@@ -28,6 +28,7 @@ from evote.documents.question_text import (
 )
 from evote.documents.record_reader import ContestResult, read_contest_result
 from evote.documents.seal_differences import describe_differences
+from evote.documents.substitutes_text import describe_missing_substitutes, describe_substitutes
 from evote.documents.works_council_results_text import describe_mandates
 from evote.languages import hour_in_words
 from evote.manifest import (
@@ -329,6 +330,12 @@ def _describe_seats(name: str, counted: ContestResult, outcome: SeatsRecord) -> 
     yield Phrase("    {lists}", lists=Joined("; ", outcomes))
     if elected := [person for party in outcome.lists for person in party.elected]:
         yield Phrase("    Elected: {names}.", names=", ".join(elected))
+    (result,) = counted.questions
+    for sentence in (
+        *describe_substitutes(outcome.lists),
+        *describe_missing_substitutes(result.question, result.outcome),
+    ):
+        yield Phrase("    {lists}", lists=sentence)
 
 
 def _describe_answers(name: str, counted: ContestResult) -> Lines:

@@ -110,6 +110,8 @@ class _Composer:
                 return self.seats(block)
             case building_blocks.ProfileChart():
                 return self.profiles(block)
+            case building_blocks.Contents():
+                return {"type": "contents", "title": self.write(Phrase("Contents"))}
             case building_blocks.BlankLines():
                 return {"type": "space", "lines": block.lines}
             case building_blocks.Signatures():

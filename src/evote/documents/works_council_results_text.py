@@ -10,7 +10,7 @@ from __future__ import annotations
 
 from collections.abc import Collection, Iterator, Mapping
 
-from evote.documents.outcome_text import describe_list_ties
+from evote.documents.outcome_text import describe_list_ties, describe_tied_candidates
 from evote.documents.question_text import contest_name, join_sentences, percent_in_words
 from evote.manifest import AnyContest, Election, Question
 from evote.phrases import Phrase
@@ -128,7 +128,8 @@ def describe_mandates(
     """
     contest, outcome = election.contest(contest_id), outcomes[contest_id]
     for question, counted in zip(contest.questions, outcome.questions, strict=True):
-        for tie in describe_list_ties(question, counted) if ties else ():
+        people = describe_tied_candidates(question, counted, full_members_of(contest, outcomes))
+        for tie in (*describe_list_ties(question, counted), *people) if ties else ():
             several = len(contest.questions) > 1
             yield Phrase("{name}: {detail}", name=question.title, detail=tie) if several else tie
     yield from describe_seat_changes(contest, outcomes)

@@ -36,7 +36,7 @@ class Regime:
         allows_early_closing: The committee may bring the closing forward.
         allows_link_sign_in: A personal link alone may sign a voter in.
         allows_server_key: The server may hold the key.
-        has_full_minutes: Every contest has its own signed minutes, whatever the kind of ballot.
+        has_full_minutes: Every contest has its own chapter of minutes, whatever the kind of ballot.
         keeps_shares: Trustees keep their shares after the count, until any dispute is settled.
         keeps_voter_data: The voters' data is kept for two years.
         has_council_forms: The Cerfa forms, the rule on women and men (L2314-30) and the unions' audience apply.

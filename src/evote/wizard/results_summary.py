@@ -9,6 +9,7 @@ from evote.board.record_folder import RecordFolder
 from evote.documents.outcome_text import describe_outcome, describe_quorum_count, describe_weighting
 from evote.documents.paper_results_text import describe_paper_basis
 from evote.documents.question_text import fills_seats, seats_in_words
+from evote.documents.substitutes_text import describe_missing_substitutes, describe_substitutes
 from evote.documents.works_council_results_text import audience_title, describe_audience, describe_mandates
 from evote.manifest import AnyContest, Manifest
 from evote.manifest.contest_quorum import QuorumCount, count_quorum
@@ -120,6 +121,8 @@ def show_contest_result(
     for party, option in zip(contest.questions[0].options, seats.lists, strict=True):
         votes = Phrase("{number} vote", "{number} votes", option.votes)
         tell("  {list}: {votes}, {seats}", list=party.name, votes=votes, seats=seats_in_words(option.seats))
-        tell_each(option.elected)
+        tell_each([*option.elected, *describe_substitutes([option])])
+    for sentence in describe_missing_substitutes(contest.questions[0], seats.questions[0]):
+        tell("  {line}", line=sentence)
     if seats.vacant:
         tell("  Vacant: {seats}", seats=seats_in_words(seats.vacant))

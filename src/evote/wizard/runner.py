@@ -75,7 +75,7 @@ def run_session(office: Office, plan: Callable[[Agenda], SessionPlan]) -> None:
             current_ui().begin_step(
                 step.title, step.description, election.mode, [step.title for step in steps]
             )
-            tell_in_terminal("Present: {who}", who=describe_bureau(election.policy))
+            tell_in_terminal("Trustees: {who}", who=describe_bureau(election.policy))
         if step.missing:
             tell("Still missing: {what}", what=step.missing)
         run_with_retry(step.perform, help_text=step.help)

@@ -207,7 +207,7 @@ def test_minutes_print_no_title_twice(reading) -> None:
     first = reading.contests[0]
     title = first.contest.title
     alike = replace(first, minutes=first.minutes.replace(body=title, college=title))
-    document = plain(replace(reading, contests=(alike,)), "en")
+    document = plain(replace(reading, contests=(alike, *reading.contests[1:])), "en")
     assert document["chapters"][0]["subtitle"] == []
     html = render_html(document | {"event": document["election"]}).decode()
     assert html.partition("<main>")[2].partition("</header>")[0].count(document["election"]) == 1
@@ -256,7 +256,7 @@ def test_minutes_options_select_chapters(reading) -> None:
         return [str(one.kind) for one in minutes_printout(reading, **options).chapters]
 
     count, operations, annex = "Minutes of the count", "Minutes of the operations", "Annex"
-    assert kinds() == [count, count, count, operations, annex]
+    assert kinds() == [count, count, count, operations, "Minutes of the election", annex]
     assert kinds(contests=["ph"], operations=False) == [count, annex]
     assert kinds(contests=()) == [operations, annex]
 

@@ -112,10 +112,7 @@ def test_minutes_have_signature_line_for_substitute_trustee_who_decrypted() -> N
     assert "Zoé Noël" not in minutes(reading)
     counted = contest.minutes.replace(key_holders=[KeyHolder.make(trustee="noel", machine="own", **who)])
     text = words(minutes_printout(replace(reading, contests=(replace(contest, minutes=counted),))))
-    assert ["Zoé Noël" in part[:700] for part in text.split("Signatures of the committee")[1:]] == [
-        True,
-        True,
-    ]
+    assert ["Zoé Noël" in part[:700] for part in text.split("Signatures of the committee")[1:]] == [True]
 
 
 def test_second_round_documents_refer_to_first_round_winners() -> None:

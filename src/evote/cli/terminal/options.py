@@ -84,16 +84,21 @@ signed_option = click.option(
 )
 
 
-def _login_name() -> str:
+_SHARED_ACCOUNTS = ("", "root", "admin", "administrator", "administrateur", "evote", "www-data")
+
+
+def _default_actor() -> str:
+    """Return the user's login name, or "organiser" if that names no person."""
     try:
-        return printable(getuser()) or "unknown"
+        name = printable(getuser())
     except (OSError, KeyError, ImportError):  # a user without a name, or no `pwd` module to look it up
-        return "unknown"
+        name = ""
+    return "organiser" if name.lower() in _SHARED_ACCOUNTS else name
 
 
 actor_option = click.option(
     "--actor",
-    default=_login_name,
+    default=_default_actor,
     metavar="NAME",
     help="Name to enter in the published log of operations; by default this machine's user.",
 )

@@ -99,10 +99,18 @@
 }
 #let width-of(column) = if column.width == 0 { auto } else { column.width * 1fr }
 
+// In a table of many columns, a long heading of figures takes two lines, which leaves room for the names.
+#let column-title(column, table) = {
+  let words = column.title.split(" ")
+  let is-stacked = table.columns.len() > 6 and not table.wide and column.number and words.len() == 2 and column.title.len() > 13
+  if is-stacked { words.join("\n") } else { column.title }
+}
+
 #let data-table(one, size: if compact { 9pt } else { 9.5pt }) = {
   set text(size: size, number-width: "tabular", number-type: "lining", hyphenate: false)
   set par(justify: false, leading: 0.5em)
   let last = one.rows.len()
+  let longest-cell = longest-whole * if one.columns.len() == 2 { 3 } else { 1 } // wide columns hold more
   block(breakable: not is-short(one), width: 100%, above: 1em, below: 1.4em, {
   if one.captioned { block(below: 0.5em, sticky: true, text(style: "italic", fill: soft, one.caption)) }
   table(
@@ -118,12 +126,12 @@
       bottom: if y == last { rule },
     ),
     table.header(..one.columns.map(column => table.cell(align: bottom + if column.number { right } else { left },
-      text(weight: "bold", hyphenate: false, column.title)))),
+      text(weight: "bold", hyphenate: false, column-title(column, one))))),
     ..one.rows.enumerate().map(((y, row)) => row.enumerate().map(((x, cell)) => {
       let body = cell-body(cell)
       if one.total and y == last - 1 { body = strong(body) }
       let fill = if one.wide and cell.strong { rgb("#e3eaed") } else { auto }
-      table.cell(fill: fill, breakable: row.any(cell => cell.text.len() >= longest-whole), body)
+      table.cell(fill: fill, breakable: row.any(cell => cell.text.len() >= longest-cell), body)
     })).flatten(),
   )
   })
@@ -257,6 +265,22 @@
   }))))
 }
 
+#let minor-heading(words) = {
+  show heading: it => block(above: 1.1em, below: 0.6em, width: 100%, inset: (bottom: 0.2em), stroke: (bottom: hair), sticky: true, text(size: 11.5pt, it.body))
+  heading(level: 1, words)
+}
+
+// Chapters are listed by their running heads, since several may have one title.
+#let contents(one) = block(width: 100%, below: 1.6em, breakable: data.chapters.len() > 30 or data.chapters.any(each => each.header.len() > 100), {
+  minor-heading(one.title)
+  set text(size: 9.5pt, number-type: "lining", hyphenate: false)
+  set par(justify: false)
+  context for chapter in query(<chapter>) {
+    let dots = box(width: 1fr, inset: (x: 1mm), repeat(gap: 0.3em, text(fill: soft, ".")))
+    block(spacing: 0.65em, link(chapter.location(), chapter.value) + dots + str(chapter.location().page()))
+  }
+})
+
 #let set-block(one) = breaking({
   if one.type == "table" { data-table(one) }
   else if one.type == "form" { form-table(one) }
@@ -269,10 +293,8 @@
     )
   }
   else if one.type == "paragraph" { block(width: 100%, below: 1.1em, sticky: one.leads, par(one.text)) }
-  else if one.type == "heading" {
-    show heading: it => block(above: 1.1em, below: 0.6em, width: 100%, inset: (bottom: 0.2em), stroke: (bottom: hair), sticky: true, text(size: 11.5pt, it.body))
-    heading(level: 1, one.text)
-  }
+  else if one.type == "heading" { minor-heading(one.text) }
+  else if one.type == "contents" { contents(one) }
   else if one.type == "strong" { block(width: 100%, above: 1.4em, below: 1.1em, par(justify: false, strong(one.text))) }
   else if one.type == "quote" { block(width: 100%, below: 1.1em, inset: (left: 4mm), outset: (y: 0.55em), stroke: (left: 2pt + rgb(data.colours.track)), par(one.text)) }
   else if one.type == "note" { block(width: 100%, below: 1.2em, sticky: true, text(size: 9.5pt, fill: soft, one.text)) }

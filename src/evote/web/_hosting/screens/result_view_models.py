@@ -31,9 +31,17 @@ from evote.documents import (
     valid_votes_label,
     winning_options,
 )
-from evote.documents.outcome_text import describe_quorum_count, describe_weighting, turnout_thresholds
+from evote.documents.body_totals import contests_by_body, totals_tables, totals_title
+from evote.documents.outcome_text import (
+    describe_quorum_count,
+    describe_tied_candidates,
+    describe_weighting,
+    turnout_thresholds,
+)
 from evote.documents.paper_results_text import channel_tables, describe_paper_basis, describe_paper_remarks
 from evote.documents.question_text import fills_seats
+from evote.documents.substitutes_text import describe_missing_substitutes
+from evote.documents.works_council_results_text import full_members_of
 from evote.manifest import AnswerRule, AnyContest, Base, Manifest, MostVotesRule, Option, is_proportional
 from evote.phrases import Phrase
 from evote.record import AnyOutcome, ListOutcome, QuestionOutcome
@@ -93,6 +101,7 @@ class DisplayedResult:
 
     text: QuestionText
     reading: QuestionResult
+    full_members: tuple[str, ...] = ()
 
     @property
     def outcome(self) -> QuestionOutcome:
@@ -175,7 +184,13 @@ class DisplayedResult:
         """The sentences that explain how ties for a seat were broken; they stand below the figures."""
         question = self.reading.question
         of_lists = describe_list_ties(question, self.outcome)
-        return _translated([*of_lists, *describe_candidate_tie(question, self.outcome)])
+        people = describe_tied_candidates(question, self.outcome, self.full_members)
+        return _translated([*of_lists, *people, *describe_candidate_tie(question, self.outcome)])
+
+    @property
+    def missing_substitutes(self) -> list[str]:
+        """The sentences that name the lists which are too short to provide all their substitutes."""
+        return _translated(describe_missing_substitutes(self.reading.question, self.outcome))
 
     @property
     def vacant(self) -> int:
@@ -260,13 +275,13 @@ def contest_context(
 ) -> dict[str, Any]:
     """Return the template context that shows a contest's result; `suffix` is appended to its HTML anchor."""
     reading = read_contest_result(record, election, contest)
-    questions = (
-        []
-        if reading.is_withheld
-        else list(map(DisplayedResult, question_texts(contest, reading.is_weighted), reading.questions))
-    )
     outcomes = _outcomes(record, election, _same_college(election.manifest, contest))
     outcomes[contest.id] = reading.outcome
+    full_members = tuple(full_members_of(contest, outcomes))
+    both = zip(question_texts(contest, reading.is_weighted), reading.questions, strict=True)
+    questions = (
+        [] if reading.is_withheld else [DisplayedResult(text, result, full_members) for text, result in both]
+    )
     quorums = turnout_thresholds(contest)
     quorum = describe_quorum_count(contest, reading.quorum_count, weighted=reading.is_weighted)
     return {
@@ -331,7 +346,7 @@ def audience_context(record: RecordFolder, election: PublicElection) -> dict[str
     unions = [
         {
             "audience": union,
-            "votes": number(int(union.votes)) if union.votes.denominator == 1 else hundredths(union.votes),
+            "votes": _votes_text(union.votes),
             "count": ceil(union.votes),  # for the plural
             "share": translated(percent_in_words(union.share)),
             "weight": translated(percent_in_words(union.weight)),
@@ -340,3 +355,30 @@ def audience_context(record: RecordFolder, election: PublicElection) -> dict[str
         if audience.valid
     ]
     return {"title": title, "basis": basis, "unions": unions}
+
+
+def totals_context(record: RecordFolder, election: PublicElection) -> dict[str, Any]:
+    """Return the template context that shows votes and seats by body; empty if there is nothing to add up."""
+    contests = (contest for body in contests_by_body(election.manifest).values() for contest in body)
+    tables = [
+        {
+            "caption": translated(table.caption),
+            "heading": translated(table.heading),
+            "notes": _translated(table.notes),
+            "rows": [
+                {
+                    "name": total.name,
+                    "votes": _votes_text(total.votes),
+                    "share": percent_of(total.votes.numerator, total.votes.denominator * table.valid),
+                    "seats": translated(total.seats_text),
+                }
+                for total in table.rows
+            ],
+        }
+        for table in totals_tables(election.manifest, _outcomes(record, election, contests))
+    ]
+    return {"title": translated(totals_title()), "tables": tables} if tables else {}
+
+
+def _votes_text(votes: Fraction) -> str:
+    return number(int(votes)) if votes.denominator == 1 else hundredths(votes)

@@ -10,7 +10,7 @@ from evote.record import MinutesAct, paths
 from evote.storage.files import is_file
 from evote.web._hosting.screens.page_locale import gettext as _
 from evote.web._hosting.screens.page_locale import language
-from evote.web._hosting.screens.result_view_models import audience_context, contest_context
+from evote.web._hosting.screens.result_view_models import audience_context, contest_context, totals_context
 from evote.web._hosting.screens.time_formatting import from_timestamp
 from evote.web._hosting.served_election import ServedElection
 
@@ -19,6 +19,11 @@ def results_context(served_elections: Sequence[ServedElection], *, is_counted: b
     """Return what `results.html` shows. There are no figures unless every election `is_counted`."""
     endings = {served: served.ending for served in served_elections}
     counted = [served for served in endings if not endings[served]] if is_counted else []
+    acts = {
+        served: served.record.read(paths.MINUTES, MinutesAct)
+        for served in counted
+        if served.record.has(paths.MINUTES)
+    }
     elections = [
         {
             "served": served,
@@ -27,16 +32,13 @@ def results_context(served_elections: Sequence[ServedElection], *, is_counted: b
                 for contest in served.public.manifest.contests
             ],
             "audience": audience_context(served.record, served.public),
+            "totals": totals_context(served.record, served.public),
+            "minutes_digest": acts[served].signed_bytes() if served in acts else b"",
             **_downloads(served),
         }
         for served in counted
     ]
-    acts = [
-        served.record.read(paths.MINUTES, MinutesAct)
-        for served in counted
-        if served.record.has(paths.MINUTES)
-    ]
-    ended = from_timestamp(max(act.time for act in acts)) if acts else None
+    ended = from_timestamp(max(act.time for act in acts.values())) if acts else None
     has_other_files = any(election["other_files"] for election in elections)
     context = {"elections": elections, "endings": endings, "ended": ended, "has_other_files": has_other_files}
     context["has_record"] = any(served.is_published for served in counted)
