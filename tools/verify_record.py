@@ -2397,6 +2397,9 @@ class Verifier:
                 told += [
                     f"{name}: {', '.join(found[name])}" for name in ("winners", "median") if found.get(name)
                 ]
+                if "substitutes_per_seat" in q.result:
+                    for role in ("elected", "substitutes"):
+                        told.append(f"{role}: {', '.join(name for x in found.lists for name in x[role]) or 'nobody'}")
                 if "table" in found:  # its `votes` are no votes
                     told = [f"{x.id} {row}" for x, row in zip(q.options, found.table)]
                     order = " > ".join(" = ".join(tier) for tier in found.order)

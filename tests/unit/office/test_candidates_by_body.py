@@ -121,6 +121,8 @@ CSM;2;;Chêne;Rua;Zoé;hier;1;../a.pdf
 CSM;2;;Chêne;Rue;Tom;01/02/1975;2;
 CSM;2;;Chêne;Rue;Léa;01/02/1975;3;
 """
+    by_age = [contest.replace(tie_rule=["oldest-candidate"]) for contest in HOSPITAL.contests]
+    office.revise(HOSPITAL.replace(contests=by_age))
     said = refusal(office, table, professions={})
     for words in (
         "lines 2, 4: there is no file 'absent.pdf'",
@@ -128,14 +130,14 @@ CSM;2;;Chêne;Rue;Léa;01/02/1975;3;
         "line 3: the same date of birth as on line 2",
         "line 5: the same date of birth as on line 4",
         "line 5: Eve Ray appears twice",
-        "line 6: list is empty",
+        "line 6: Liste is empty",
         "lines 7-9: there is no body 'CSM'",
         "line 7: 'hier' is neither",
         "line 7: '../a.pdf' leads out",
         "line 9: the same date of birth as on line 8",
     ):
         assert words in said
-    assert office.draft == HOSPITAL
+    assert office.draft == HOSPITAL.replace(contests=by_age)
 
 
 def test_overlong_lists_of_all_contests_are_named_with_the_other_faults():

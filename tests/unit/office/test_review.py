@@ -148,9 +148,12 @@ def test_two_spellings_of_a_candidate_block():
         (PLAIN.replace(regime="own-rules"), []),
         (PLAIN.replace(origin="vote.example.org/elections/2"), ["guessed-round"]),
         (PLAIN.replace(origin="vote.example.org/elections/2", round=1), []),
-        (PLAIN.replace(regime="fr-civil-service"), []),
-        (PLAIN.replace(regime="fr-civil-service", mode="REAL"), ["invented-trustees", "no-witnesses"]),
-        (cspm_2024(OPENS), ["guessed-regime"]),
+        (PLAIN.replace(regime="fr-civil-service"), ["unconfirmed-rules"]),
+        (
+            PLAIN.replace(regime="fr-civil-service", mode="REAL"),
+            ["unconfirmed-rules", "invented-trustees", "no-witnesses"],
+        ),
+        (cspm_2024(OPENS), ["unconfirmed-rules", "guessed-regime"]),
     ],
 )
 def test_review_says_what_was_guessed_and_what_the_regime_advises(draft, expected):
