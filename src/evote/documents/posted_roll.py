@@ -7,7 +7,7 @@ from collections.abc import Iterable, Mapping
 from html import escape
 from typing import Final
 
-from evote.documents.building_blocks import TimeRange
+from evote.documents.building_blocks import DateTime
 from evote.documents.formatting import LocaleFormatter
 from evote.encoding.text_decoding import plain_words
 from evote.manifest import Election
@@ -47,12 +47,13 @@ def posted_roll_html(
         return f"<{tag}>{escape(' – '.join(map(formatter.write, parts)))}</{tag}>"
 
     title = Phrase("Electoral roll"), election.event
+    opens, closes = DateTime(election.timetable.opens), DateTime(election.timetable.closes)
     lines = [
         f'<!doctype html><html lang="{formatter.language}"><meta charset="utf-8"><style>{_STYLE}</style>',
         element("title", *title),
         element("h1", *title),
-        element("p", Phrase("Voting"), TimeRange(election.timetable.opens, election.timetable.closes)),
-        element("p", Phrase("As of {day}.", day=formatter.day(now))),
+        element("p", Phrase("The vote is held from {opens} to {closes}.", opens=opens, closes=closes)),
+        element("p", Phrase("As of {day}.", day=DateTime(now))),
         element("p", Phrase("If your name is missing or wrong, tell the organiser before the vote opens.")),
     ]
     for college, names in colleges.items():

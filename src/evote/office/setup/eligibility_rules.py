@@ -65,9 +65,7 @@ _PERSONAL: Final = re.compile(
 class Uncovered(BadLine):
     """An error for a person whom no rule covers. `labels` has their values, by column, if a rule could list them."""
 
-    def __init__(self, values: Phrase, labels: Mapping[str, str]) -> None:
-        super().__init__("no rule covers {values}", values=values)
-        self.labels = labels
+    labels: Mapping[str, str]
 
 
 @dataclass(frozen=True, slots=True)
@@ -341,7 +339,9 @@ class EligibilityRules:
                 names[0], unknown=""
             )
         values = self.describe_values(row, names)
-        fault: BadLine = Uncovered(values, self._labels(row, names))
+        uncovered = Uncovered("no rule covers {values}", values=values)
+        uncovered.labels = self._labels(row, names)
+        fault: BadLine = uncovered
         conditions, cell = self._by_column[names[0]], row[names[0]]
         if (
             cell

@@ -172,7 +172,8 @@ class RollBuilder:
         tested = self._rules.tested_cells(row) if self._rules else row
         for column, cells in self._tested.items():
             cells[tested.get(column, "")] += 1
-        self._sections[row.get("section", "")] += 1
+        if "section" in row:
+            self._sections[row["section"]] += 1
         rule = self._dates.rule_for(name, tested) if self._dates else None
         if self._rules and rule and rule.excludes:
             values = self._rules.describe_values(tested, list(rule.conditions))

@@ -36,12 +36,15 @@ _MAX_SHOWN: Final = 30
 
 
 def _number(cell: str) -> str:
-    key = _SIGNS.sub("", cell).lstrip("0").lower()
+    key = (cell if cell.isalnum() else _SIGNS.sub("", cell)).lstrip("0").lower()
     return "" if key.isalpha() else key  # such as «en cours»
 
 
 def _address(cell: str) -> str:
-    return (text := clean_cell(cell)) and mail_address(text).lower()
+    try:
+        return mail_address(cell).lower()  # most need no cleaning
+    except ValueError:
+        return (text := clean_cell(cell)) and mail_address(text).lower()
 
 
 def _phone(cell: str) -> str:
@@ -73,6 +76,7 @@ class PersonalColumns:
         readers |= {phone: _phone, header.address_place: _address, rpps_place(header): _rpps}
         # Different people share a switchboard or a birthday, so these count only under the same name.
         self._with_name = {phone, *births} - {None}
+        self._name_key: Callable[[str], object] = name_key if births else str.lower  # which is much faster
         # Hashes take a tenth of the memory of the cells.
         self._columns = [(place, read, array("q")) for place, read in readers.items() if place is not None]
         self._lines = array("q")
@@ -83,7 +87,9 @@ class PersonalColumns:
         last, first = self._names
         for line, cells in rows:
             self._lines.append(line)
-            name = name_key(f"{cell_at(cells, last)} {cell_at(cells, first)}") if self._with_name else ()
+            name = (
+                self._name_key(f"{cell_at(cells, last)} {cell_at(cells, first)}") if self._with_name else ()
+            )
             for place, read, hashes in self._columns:
                 try:
                     key = read(cell_at(cells, place))

@@ -56,9 +56,6 @@ def preferring_rpps(column: Column) -> Column:
 class RepeatedRpps(BadLine):
     """An error for a line whose RPPS number is on an earlier line."""
 
-    def __init__(self, rpps: str, first: int) -> None:
-        super().__init__("the RPPS number {rpps} is already on line {first}", rpps=rpps, first=first)
-
 
 class RppsNumbers:
     """The RPPS numbers of a table's electors, each of which may be on one line only."""
@@ -69,4 +66,6 @@ class RppsNumbers:
     def add(self, line: int, cell: str, column: str = "rpps") -> None:
         """Note a line's number, if it has one; raise `BadLine` for this column if another line has it."""
         if (number := read_rpps(cell)) and (first := self._lines.setdefault(number, line)) != line:
-            raise RepeatedRpps(number, first).at(column)
+            raise RepeatedRpps(
+                "the RPPS number {rpps} is already on line {first}", rpps=number, first=first
+            ).at(column)
