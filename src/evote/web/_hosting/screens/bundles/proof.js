@@ -1093,9 +1093,10 @@ var sumOf = (forms) => forms.reduce((total, form) => plus(total, form, 1n), ZERO
 var isRanked = ({ result, options }) => result.rule === "ranking" && options.length > 0;
 var scaleOf = ({ result, options }) => result.rule === "judgment" && options.length ? result.grades : [];
 var isPreferential = (question2) => isRanked(question2) || scaleOf(question2).length > 0;
-function questionsOf({ questions: questions2, id, title, lists, seats, method, tie_rule, incomplete }) {
+function questionsOf({ questions: questions2, id, title, lists, seats, method, tie_rule, incomplete, substitutes_per_seat }) {
   if (questions2) return questions2;
   const result = { rule: "seats", seats, method, tie_rule, incomplete, quorum: { numerator: 0, denominator: 1 }, struck: "" };
+  if (substitutes_per_seat) result.substitutes_per_seat = substitutes_per_seat;
   return [{ id, title, options: lists, least: 1, most: 1, blank: true, strike: false, result }];
 }
 function readChoice(contest, choice) {
@@ -1382,6 +1383,7 @@ var SEATS = {
   incomplete: oneOf("vacant", "second")
 };
 var THRESHOLD = object({ numerator: integer(0, 1e3), denominator: integer(1, 1e3) });
+var SUBSTITUTES = { substitutes_per_seat: integer(1, 10) };
 function question(version) {
   const [third, fourth] = [version >= 3, version >= 4];
   const none = fourth ? { none_of_the_above: identifier } : void 0;
@@ -1403,7 +1405,7 @@ function question(version) {
     blank: flag,
     strike: flag,
     result: either(
-      object({ rule: oneOf("seats"), ...SEATS, quorum: THRESHOLD, struck: oneOf("behind", "by-votes", "") }, third ? { reserved, ...fourth && { reserved_to: oneOf("oldest-candidate", "most-votes") } } : {}),
+      object({ rule: oneOf("seats"), ...SEATS, quorum: THRESHOLD, struck: oneOf("behind", "by-votes", "") }, third ? { reserved, ...fourth && { reserved_to: oneOf("oldest-candidate", "most-votes") }, ...version >= 6 && SUBSTITUTES } : {}),
       object({ rule: oneOf("most-votes"), seats: SEATS.seats, ...majority, ...tie }, none),
       object({ rule: oneOf("answer"), ...majority, quorum: THRESHOLD }, third ? { abstentions: list(identifier, 1, 254), ...fourth && { quorum_of: oneOf("people") } } : {}),
       object({ rule: oneOf("counts"), grades: flag }),
@@ -1424,7 +1426,8 @@ function contests(version) {
   const paired = version >= 3 ? { substitutes_of: identifier } : void 0;
   const ofQuestions = { ...CONTEST, ballot: oneOf("questions"), questions: list(question(version), 1, 50) };
   const optional = version >= 5 ? { ...paired, quorum: THRESHOLD, quorum_of: oneOf("people") } : paired;
-  return list(either(object(OF_LISTS, paired), object(ofQuestions, optional)), 1, 1e3);
+  const ofLists = object(OF_LISTS, version >= 6 ? { ...paired, ...SUBSTITUTES } : paired);
+  return list(either(ofLists, object(ofQuestions, optional)), 1, 1e3);
 }
 var GROUP = object({
   id: identifier,
@@ -1479,6 +1482,7 @@ var VOTING_OPTIONS = {
 };
 var SHUFFLING = { shuffled_names: (value) => value === true };
 var DECLARED = { regime: oneOf("own-rules", "fr-works-council", "fr-civil-service"), round: integer(1, 100) };
+var OPTIONAL_FROM_5 = { ...OPTIONAL, ...VOTING_OPTIONS, ...DECLARED, ...SHUFFLING };
 var MANIFEST = new Kind(
   "evote/manifest",
   { ...ELECTION, contests: list(object(OF_LISTS), 1, 1e3), roll: list(object(ROLL), 0, 1e3) },
@@ -1487,9 +1491,10 @@ var MANIFEST = new Kind(
     2: { ...ELECTION, contests: contests(2), roll: WEIGHED_ROLL },
     3: { ...ELECTION, contests: contests(3), roll: WEIGHED_ROLL, eligibility: oneOf("register", "letters") },
     4: { ...ELECTION, contests: contests(4), roll: WEIGHED_ROLL, eligibility: oneOf("register", "letters") },
-    5: { ...ELECTION, contests: contests(5), roll: WEIGHED_ROLL, eligibility: oneOf("register", "letters") }
+    5: { ...ELECTION, contests: contests(5), roll: WEIGHED_ROLL, eligibility: oneOf("register", "letters") },
+    6: { ...ELECTION, contests: contests(6), roll: WEIGHED_ROLL, eligibility: oneOf("register", "letters") }
   },
-  { 3: OPTIONAL, 4: { ...OPTIONAL, ...VOTING_OPTIONS }, 5: { ...OPTIONAL, ...VOTING_OPTIONS, ...DECLARED, ...SHUFFLING } }
+  { 3: OPTIONAL, 4: { ...OPTIONAL, ...VOTING_OPTIONS }, 5: OPTIONAL_FROM_5, 6: OPTIONAL_FROM_5 }
 );
 var KEYS = new Kind("evote/keys", {
   mode: MODE,
