@@ -297,7 +297,7 @@ def test_resealing_preserves_operations_log(at) -> None:
     folder = at("sealed")
     manifest = folder / "manifest.json"
     manifest.write_text(manifest.read_text().replace("Election of the tests", "Another election"))
-    succeed("seal", folder, "--reason", "the title was wrong")
+    assert succeed("seal", folder, "--reason", "the title was wrong").startswith("What has changed")
     succeed("seal", folder)  # nothing changed: nothing is noted
     rows = json.loads(succeed("events", folder / "record", "--json"))["events"]
     assert [(row["operation"], row["reason"]) for row in rows] == [

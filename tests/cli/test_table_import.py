@@ -266,7 +266,7 @@ def test_table_import_rejects_ambiguous_weight_age_or_list(at) -> None:
     folder, head = at("ready"), [*ROLL[0], "poids"]
     for what, table, cause in (
         ("roll", [head, ["1", "A", "one", "?"]], "poids is empty"),
-        ("roll", as_xlsx([head, ["1", "A", "one", "=5*10"]]), "weight is empty"),
+        ("roll", as_xlsx([head, ["1", "A", "one", "=5*10"]]), "poids is empty"),
         ("roll", as_xlsx([ROLL[0], ["1", "=D2", "one"]]), "never computed"),
         ("roll", [head, ["1", "A", "one::3", "50"]], "disagrees with the weight"),
         ("roll", b'id;nom;scrutin;a;b\n1;A;one;x;"\n2;B;one;"\n', "quotation mark"),

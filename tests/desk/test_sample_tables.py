@@ -110,7 +110,7 @@ def test_weights_without_a_heading_are_asked_about_by_their_letter(at: Laptop) -
 
 @pytest.mark.e2e
 def test_empty_weight_is_not_taken_for_one(at, office) -> None:
-    assert "line 3: weight is empty" in both(at, office, "weight-missing.csv").stderr
+    assert "line 3: Poids is empty" in both(at, office, "weight-missing.csv").stderr
     assert faults(at.press("Yes, weight the votes")) == ["3-weight"]
     assert "weighted: 9 in all" in at.fill({"3-weight": 4}).press("Save the corrections").text
 

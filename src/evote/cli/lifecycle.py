@@ -5,8 +5,9 @@ from __future__ import annotations
 
 import sys
 import time
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 from contextlib import contextmanager
+from itertools import dropwhile
 from pathlib import Path
 
 import click
@@ -31,6 +32,7 @@ from evote.manifest.regime import RegimeId
 from evote.manifest.templates import QUESTION_TEMPLATES, small_list_election
 from evote.manifest.voter_anonymity_check import ballots_to_cast, describe_turnout_risks
 from evote.office.organiser_api import Office
+from evote.office.setup.changes_since_seal import changes_since_seal
 from evote.office.setup.election_folder_creation import create_from_rehearsal
 from evote.office.setup.eligibility_rules import RULES_FILE, EligibilityRules
 from evote.office.setup.second_round import create_second_round
@@ -172,6 +174,7 @@ def seal(directory: Path, reason: str, actor: str, *, only_check: bool, signed: 
 
     Example: evote seal election
     """
+    show_lines(changes := changes_since_seal(directory))
     if only_check:
         options.verify_is_election(directory)
         items = Office(directory).check_list()
@@ -180,7 +183,7 @@ def seal(directory: Path, reason: str, actor: str, *, only_check: bool, signed: 
     findings = Office(directory).review()
     show_body_rules(Office(directory).draft)
     show_review(findings)
-    with showing_unsigned_act(directory, SEAL):
+    with showing_unsigned_act(directory, SEAL, shown=changes):
         election = Office(directory, actor, signed).seal(reason=reason)
     manifest = election.manifest
     say(
@@ -289,10 +292,10 @@ def _say_closing_proposed(directory: Path, manifest: Manifest) -> None:
 
 
 @contextmanager
-def showing_unsigned_act(directory: Path, name: str) -> Iterator[None]:
+def showing_unsigned_act(directory: Path, name: str, shown: Iterable[Phrase] = ()) -> Iterator[None]:
     """If the block fails because the bureau's act `name` lacks signatures, print its text and how to sign it.
 
-    The error is then raised again.
+    The error is then raised again. First lines that were just `shown` are not repeated.
     """
     try:
         yield
@@ -300,7 +303,9 @@ def showing_unsigned_act(directory: Path, name: str) -> Iterator[None]:
         if (error.check, error.subject) == ("ACT-8", name):
             folder = ActsFolder(directory)
             election = folder.election_of(name)
-            show_lines(describe_act(folder.read_any(name), election, folder.record, folder.proposed_circle()))
+            lines = describe_act(folder.read_any(name), election, folder.record, folder.proposed_circle())
+            known = set(map(str, shown))
+            show_lines(dropwhile(lambda line: isinstance(line, Phrase) and str(line) in known, lines))
             say("Next: trustees run: evote sign {directory} --share FILE", directory=directory)
             say("Then run this command again.")
         raise

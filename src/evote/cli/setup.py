@@ -31,6 +31,7 @@ from evote.office.setup.bureau_table import read_bureau
 from evote.office.setup.candidate_columns import MAX_LISTS_BYTES
 from evote.office.setup.election_folder_creation import roll_commitments
 from evote.office.setup.eligibility_rules import RULES_FILE, EligibilityRules
+from evote.office.setup.import_changes import report_committee_changes
 from evote.office.setup.list_composition import import_warnings
 from evote.office.setup.list_import import IMPORT_ROLL_NEXT
 from evote.office.setup.profession_files import ProfessionFiles
@@ -250,7 +251,10 @@ def _read_files(office: Office[Path], given: _Given) -> list[Path]:
 
 def _import_bureau(office: Office[Path], file: Path) -> None:
     policy = civil_service_policy(read_bureau(file))
-    office.revise(office.draft.replace(policy=policy))
+    before = office.draft
+    office.revise(before.replace(policy=policy))
+    if not drafts.has_sample_bureau(before):
+        report_committee_changes(before.policy, policy)
     say_each([describe_member(member) for _, member in policy.members])
     say("Opening the box requires: {quorum}.", quorum=describe_quorum(policy))
 
