@@ -14,8 +14,8 @@ from support.screens import catalogue_files
 
 _NOT_PROSE = re.compile(r"\{[^}]*\}|%\(\w+\)s|<[^>]*>|\S*(?:[/_@=|`\d-]|\w\.\w)\S*")
 """Placeholders, tags, options, addresses and file names."""
-_COLUMN = re.compile(r"'[^']*' comme \w+")
-"""A table's own heading, and the name that `--column` takes for it."""
+_HEADING = re.compile(r"'[^']*' comme ")
+"""A table's own heading, as a command quotes it."""
 
 
 def _words(text: str) -> set[str]:
@@ -35,7 +35,7 @@ def _english_vocabulary() -> set[str]:
 
 
 def english_words(text: str) -> set[str]:
-    return _words(_COLUMN.sub(" ", text)) & _english_vocabulary()
+    return _words(_HEADING.sub(" ", text)) & _english_vocabulary()
 
 
 def english_on_page(html: str) -> set[str]:

@@ -71,7 +71,9 @@ def order_mailing(
             )
         )
         click.echo(
-            translated("The running site sends it, and shows totals at {url}bureau/messages/", url=chosen.url)
+            translated(
+                "The running site sends it, and shows totals at {url}", url=f"{chosen.url}bureau/messages/"
+            )
         )
         for sentence in filter(None, [unfinished_notice(language=language_in_use()), *outbox.problems()]):
             click.echo(translated("Note: {sentence}", sentence=sentence), err=True)
