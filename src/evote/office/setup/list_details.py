@@ -9,11 +9,11 @@ Spec: MAN-25
 
 from __future__ import annotations
 
+import hashlib
 from collections.abc import Iterable, Mapping
 from typing import ClassVar, Final, Literal
 
 from evote.board.record_folder import ElectionFolder
-from evote.crypto.fiat_shamir_transcript import framed_digest
 from evote.encoding import Count, Digest, Document, Part
 from evote.manifest import Option, Question
 from evote.storage.file_location_type import Location
@@ -37,7 +37,7 @@ class _Stored(Document):
 
 
 def _digest(names: Iterable[str]) -> bytes:
-    return framed_digest("evote/v1/list-details", [name.encode() for name in names])
+    return hashlib.sha256("\n".join(names).encode()).digest()  # no name holds a line break (ENC-4)
 
 
 def _names(option: Option) -> bytes:
