@@ -46,7 +46,7 @@ from evote.documents.question_text import (
     seats_in_words,
 )
 from evote.documents.record_reader import QuestionResult
-from evote.documents.substitutes_text import describe_missing_substitutes
+from evote.documents.substitutes_text import describe_missing_substitutes, describe_substitutes_rule
 from evote.documents.too_few_candidates_text import describe_short_lists, has_no_candidate_left
 from evote.manifest import Drawing, SeatsRule
 from evote.phrases import Phrase
@@ -157,9 +157,9 @@ def _elected_blocks(result: QuestionResult, mandates: Sequence[Block]) -> Iterat
         rows += [(name, str(place + 1), result.name_of(party.id)) for name, place in places]
     if not rows:
         yield prose("Nobody is elected.")
-    elif per_seat := result.question.substitutes_per_seat:
+    elif result.question.substitutes_per_seat:
         yield Table(Phrase("Full members"), _PEOPLE, rows)
-        yield from _substitute_blocks(result, per_seat)
+        yield from _substitute_blocks(result)
     else:
         yield Table(Phrase("Elected"), _PEOPLE, rows)
     yield from mandates
@@ -169,16 +169,8 @@ def _elected_blocks(result: QuestionResult, mandates: Sequence[Block]) -> Iterat
         yield Paragraph(describe_vacancies(result.question, result.outcome.vacant))
 
 
-def _substitute_blocks(result: QuestionResult, per_seat: int) -> Iterator[Block]:
-    yield Paragraph(
-        Phrase(
-            "A list gets {number} substitute for each seat that it fills. Substitutes follow the full members in "
-            "list order.",
-            "A list gets {number} substitutes for each seat that it fills. Substitutes follow the full members in "
-            "list order.",
-            per_seat,
-        )
-    )
+def _substitute_blocks(result: QuestionResult) -> Iterator[Block]:
+    yield from map(Paragraph, describe_substitutes_rule(result.question))
     rows = [
         (name, str(place), result.name_of(party.id))
         for party, outcome in result.lists

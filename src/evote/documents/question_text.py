@@ -18,6 +18,7 @@ from evote.documents.identifier_display_names import (
     comma_separated,
     display_name,
 )
+from evote.documents.substitutes_text import describe_substitutes_rule
 from evote.encoding import plain_words
 from evote.manifest import (
     AnswerRule,
@@ -268,16 +269,6 @@ def describe_reservations(question: Question) -> Iterator[Phrase]:
         )
     if question.reserved_to:
         yield _RESERVED_SEAT_RULES[question.reserved_to]
-
-
-def describe_substitutes_rule(question: Question) -> Iterator[Phrase]:
-    """Yield a sentence on the substitutes that come from the same list, if the question has them (SEA-27)."""
-    if question.substitutes_per_seat:
-        yield Phrase(
-            "For each seat, a list also gets {number} substitute, from its next names.",
-            "For each seat, a list also gets {number} substitutes, from its next names.",
-            question.substitutes_per_seat,
-        )
 
 
 def describe_none_of_the_above(question: Question) -> Iterator[Phrase]:

@@ -21,6 +21,7 @@ from evote.documents.question_text import (
     describe_contest_quorum,
     describe_joint_list,
     describe_question,
+    describe_tie_rule,
     join_sentences,
     option_label,
     seats_in_words,
@@ -28,7 +29,11 @@ from evote.documents.question_text import (
 )
 from evote.documents.record_reader import ContestResult, read_contest_result
 from evote.documents.seal_differences import describe_differences
-from evote.documents.substitutes_text import describe_missing_substitutes, describe_substitutes
+from evote.documents.substitutes_text import (
+    describe_missing_substitutes,
+    describe_substitutes,
+    describe_substitutes_rule,
+)
 from evote.documents.works_council_results_text import describe_mandates
 from evote.languages import hour_in_words
 from evote.manifest import (
@@ -164,6 +169,9 @@ def _describe_seal(act: Seal, election: PublicElection, circle: CircleRecord | N
                 seats=contest.seats,
                 voters=manifest.voters_of(contest.id),
             )
+            (question,) = contest.questions
+            for rule in (*describe_substitutes_rule(question), *describe_tie_rule(question)):
+                yield Phrase("    {lists}", lists=rule)
         yield Phrase("Their lists, in the order of the ballot:")
         for line in lists:
             yield Phrase("  {line}", line=line)
@@ -272,6 +280,8 @@ def describe_questions(contest: QuestionContest, *, weighted: bool = False) -> I
         if question.attachment:
             yield Phrase("  {line}", line=Phrase("Attached text: {file}", file=question.attachment.file))
         yield Phrase("  {line}", line=join_sentences(describe_question(question, weighted=weighted)))
+        if not question.preferential:  # whose description has it
+            yield from (Phrase("  {line}", line=rule) for rule in describe_tie_rule(question))
         for place, option in enumerate(question.options, 1):
             yield Phrase("  {place}. {option}", place=place, option=option_label(option))
             yield from (Phrase("    {lists}", lists=split) for split in describe_joint_list(option))

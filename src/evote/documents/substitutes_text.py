@@ -18,6 +18,16 @@ def elects_substitutes(election: Election) -> bool:
     return any(question.substitutes_per_seat for question in election.questions.values())
 
 
+def describe_substitutes_rule(question: Question) -> Iterator[Phrase]:
+    """Yield a sentence on the substitutes that come from the same list, if the question has them (SEA-27)."""
+    if question.substitutes_per_seat:
+        yield Phrase(
+            "For each seat, a list also gets {number} substitute, from its next names.",
+            "For each seat, a list also gets {number} substitutes, from its next names.",
+            question.substitutes_per_seat,
+        )
+
+
 def describe_substitutes(lists: Iterable[ListOutcome]) -> Iterator[Phrase]:
     """Yield a sentence that names the substitutes of these lists, if they have any."""
     if names := [name for won in lists for name in won.substitutes or ()]:

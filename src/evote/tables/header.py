@@ -43,6 +43,7 @@ class Column:
             the column that matches the first is read instead.
         holds: What it tells of a person. A table with a column that holds "name" is also judged by its cells, and may
             have no headings. A "group", such as a list, is shared by several people.
+        dispensable: Whether it is left unread, instead of refusing the table, if its heading appears twice.
     """
 
     name: str
@@ -56,6 +57,7 @@ class Column:
     unless: str = ""
     substitutes: tuple[str, ...] = ()
     holds: Literal["", "id", "name", "first_name", "email", "phone", "weight", "group"] = ""
+    dispensable: bool = False
 
 
 def heading_words(heading: str) -> str:
@@ -229,7 +231,8 @@ class Header:
             keys = {place: words.replace(" ", "") for place, words in free.items()}
             accepted = map(heading_key, (column.name, *column.also[-1:], *column.also))
             best = next((key for key in accepted if key in keys.values()), None)
-            assign(column.name, [place for place, key in keys.items() if key == best])
+            places = [place for place, key in keys.items() if key == best]
+            assign(column.name, places, exact=not column.dispensable)
         for column in unmatched():
             found = (
                 [place for place in free if re.fullmatch(pattern, free[place])] for pattern in column.similar

@@ -46,7 +46,7 @@ def test_minutes_name_full_members_and_substitutes_with_their_places(
 
 def test_minutes_state_the_rule_and_flag_only_the_short_list() -> None:
     text = minutes(four_contests())
-    assert text.count("A list gets 2 substitutes for") == text.count("A list gets 1 substitute for") == 2
+    assert text.count("also gets 2 substitutes,") == text.count("also gets 1 substitute,") == 2
     assert (
         text.count("too few candidates") == text.count("places filled: 6 of 8.") == 2
     )  # summary and chapter

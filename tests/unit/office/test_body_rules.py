@@ -10,6 +10,7 @@ from evote.errors import ParameterError
 from evote.manifest.hospital_election_drafts import hospital_draft
 from evote.notices import collect_notices
 from evote.office.setup.body_rules import body_rules, with_body_rules
+from evote.office.setup.election_folder_creation import create_from_rehearsal
 from evote.storage import MemoryStorage
 
 HOSPITAL = hospital_draft(1_900_000_000)
@@ -96,6 +97,30 @@ def test_age_breaks_ties_only_once_the_ages_are_known(born):
         "cd-medecine"
     )
     assert (contest.tie_rule, [one.age_rank for one in contest.lists[0].candidates]) == (BY_AGE, [2, 1])
+
+
+def test_real_election_knows_the_ages_of_its_rehearsal(tmp_path):
+    rehearsal = Office.create(tmp_path / "rehearsal", HOSPITAL.replace(mode="TEST"))
+    rehearsal.import_lists(candidates("FM", ["1970-01-02", "1960-01-02"]))
+    draft = create_from_rehearsal(tmp_path / "real", rehearsal.folder)
+    changed = with_body_rules(tmp_path / "real", draft, ["cd-medecine"], ties=BY_AGE)
+    assert changed.contest("cd-medecine").tie_rule == BY_AGE
+
+
+def test_roll_with_two_columns_of_sex_is_imported_without_them():
+    office = Office.create(MemoryStorage(), HOSPITAL)
+    office.import_lists(candidates("FM"))
+    office.import_roll(b"Matricule;Nom;Scrutins;Sexe;Sexe\n1;Ada Roy;cd-medecine;F;2\n")
+    assert [voter.name for voter in office.voters()] == ["Ada Roy"]
+    assert "could not be checked" in findings(office, "list-parity")[0]
+
+
+def test_new_contest_takes_the_rules_of_its_own_body():
+    contests = [one.replace(body="CAP" if one.id == "cd-medecine" else "CSA") for one in HOSPITAL.contests]
+    office = Office.create(MemoryStorage(), HOSPITAL.replace(contests=contests))
+    office.import_lists("Instance;Collège;Sièges;Liste;Nom\nCAP;Catégorie B;6;Chêne;Ada Roy\n".encode())
+    added = office.draft.contests[-1]
+    assert (added.college, added.substitutes_per_seat) == ("Catégorie B", 1)
 
 
 def test_short_list_is_imported_with_a_warning():

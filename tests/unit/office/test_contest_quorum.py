@@ -42,7 +42,7 @@ def test_minutes_state_a_missed_quorum_once_and_decide_nothing(regime: str) -> N
     assert ("The annex is part of these minutes" in text) == (regime == "own-rules")
     assert (text.count(MISSED), text.count("quorum is not reached")) == (1, 0)
     assert "Not decided, for lack of a quorum. Nobody is elected." in text
-    assert not [word for word in ("Adopted", "Rejected", "Elected:", "Quorum reached") if word in text]
+    assert not [word for word in ("Adopted:", "Rejected", "Elected:", "Quorum reached") if word in text]
 
 
 def test_exports_state_a_missed_quorum() -> None:

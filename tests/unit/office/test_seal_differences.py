@@ -23,7 +23,7 @@ def test_second_seal_begins_with_what_changed(tmp_path: Path) -> None:
 
     closes, (first, *others) = office.draft.timetable.closes, office.draft.contests
     lists = [first.lists[0].replace(name="Dahlia"), *first.lists[1:]]
-    changed = first.replace(lists=lists, tie_rule=("lot",), seats=first.seats + 1)
+    changed = first.replace(lists=lists, tie_rule=("lot",), seats=first.seats + 1, substitutes_per_seat=2)
     draft = office.draft.replace(contests=[changed, *others], languages=("en",))
     office.revise(with_hours(draft, None, closes + 3600))
     changes = "\n".join(map(str, changes_since_seal(office.folder)))
@@ -41,4 +41,8 @@ def test_second_seal_begins_with_what_changed(tmp_path: Path) -> None:
 
     with pytest.raises(StateError):
         Office(office.folder, signed=True, clock=Clock()).seal(reason="Corrections.")
-    assert Proposal.read(office.folder, "seal").summary().startswith(changes)
+    summary = Proposal.read(office.folder, "seal").summary()
+    assert summary.startswith(changes)
+    act = summary.replace(changes, "")
+    assert "also gets 2 substitutes" in act
+    assert "Rule in case of a tie: drawing of lots." in act

@@ -5,7 +5,7 @@ from __future__ import annotations
 
 from dataclasses import replace
 
-from evote.frontend.drafts import FIRST_ROUND_FILE, SECOND_ROUND_SUFFIX, WorksCouncil
+from evote.frontend.drafts import FIRST_ROUND_FILE, SECOND_ROUND_SUFFIX, WorksCouncil, carry_list_details
 from evote.frontend.files import ElectionFolder, is_file, write_durably
 from evote.frontend.tables import POSTAL_NAMES
 from evote.frontend.text import council_contests
@@ -52,6 +52,7 @@ def create_copy(
     copy = create(draft, copied_from=source.election.event, to_do=to_do, **kept)
     has_attachments = _copy_files(source, copy)
     birth_dates.keep(copy, birth_dates.kept(source))
+    carry_list_details(source.folder, copy.folder)
     if council_contests(draft):
         _copy_council_details(source, copy, same_electors=same_electors)
     copy.mark_step("ballots", done=same_ballots and has_attachments)

@@ -22,6 +22,7 @@ from evote.manifest import (
     with_reserved_seats,
 )
 from evote.manifest.candidate_checks import is_stand_in, placeholder_option
+from evote.office.setup.body_names import ContestName
 from evote.office.setup.candidate_cells import MAX_SEATS, parse_seats
 from evote.office.setup.candidate_table import TableContest
 from evote.office.setup.candidate_targets import FULL, SUBSTITUTES, CandidateTarget, option_kind
@@ -145,8 +146,10 @@ def _template_contests(draft: Draft, table: _Table) -> set[str]:
 
 
 def _new_contest(draft: Draft, target: CandidateTarget, contest_id: str) -> AnyContest:
-    """Return a contest that awaits its candidates, with the rules of the draft's first vote for lists."""
-    model = next(filter(is_proportional, draft.contests), None)
+    """Return a contest that awaits its candidates, with the rules of its body, or of the first vote for lists."""
+    body = target.body.removesuffix(f" – {target.section}")
+    of_body = (contest for contest in draft.contests if ContestName.of(contest).body == body)
+    model = next(filter(is_proportional, chain(of_body, draft.contests)), None)
     if model is None:
         raise UnknownName(Phrase("college"), target.college, [contest.college for contest in draft.contests])
     title, waiting = (

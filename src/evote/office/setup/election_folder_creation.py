@@ -28,6 +28,7 @@ from evote.office.setup.candidate_list_editing import profession_files
 from evote.office.setup.candidates_on_roll import ineligibility_warnings
 from evote.office.setup.eligibility_rules import MAX_RULES_BYTES, RULES_FILE
 from evote.office.setup.import_changes import report_roll_changes
+from evote.office.setup.list_details import carry_list_details
 from evote.office.setup.prepared_roll import PreparedRoll
 from evote.office.setup.roll_details import forget_details, save_details
 from evote.office.setup.roll_import import read_roll, roll_faults
@@ -249,6 +250,7 @@ def create_from_rehearsal(directory: Location, rehearsal: Location) -> Draft:
         draft = draft.with_question(name, question.replace(drawing=())) if question.drawing else draft
     verify_election(draft)
     create_election_folder(directory, draft, profession_files(rehearsal, draft))
+    carry_list_details(rehearsal, directory)
     if is_file(rehearsal / RULES_FILE):
         write_durably(directory / RULES_FILE, read_bounded(rehearsal / RULES_FILE, MAX_RULES_BYTES))
     return draft

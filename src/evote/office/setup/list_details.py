@@ -93,7 +93,7 @@ class ListDetails:
 
 
 def carry_list_details(source: Location, target: Location) -> None:
-    """Give an election what an import into a copy of its draft has learnt of the candidates' ages and sexes."""
+    """Give an election what another with the same candidates knows of their ages and sexes."""
     details = ListDetails(target)
     details.update(ListDetails(source))
     details.save()

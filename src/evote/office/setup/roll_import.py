@@ -108,6 +108,9 @@ class RollBuilder:
         if not (regime_of(election).has_council_forms or has_known_body(election)):
             unused.add("sex")  # no other election checks the women and men on its lists
         columns = [column for column in ROLL_COLUMNS if column.name not in unused]
+        if not (regime_of(election).has_council_forms or (rules and "sex" in rules.headings)):
+            # The doctors' sexes serve only for a warning.
+            columns = [replace(each, dispensable=True) if each.name == "sex" else each for each in columns]
         self.columns: list[Column] = rules.with_columns(columns) if rules else columns
         if prefers_rpps:
             self.columns = [preferring_rpps(each) if each.holds == "id" else each for each in self.columns]
