@@ -81,9 +81,7 @@ def verify_sealed(election: Path) -> None:
         )
     if not RecordFolder(election / "record").has(paths.SEAL):
         raise click.ClickException(
-            translated(
-                "{election} is not sealed yet. See what is due: evote status {election}", election=election
-            )
+            translated("{folder} is not sealed yet. See what is due: evote status {folder}", folder=election)
         )
 
 

@@ -29,6 +29,7 @@ def show_draft(draft: Draft, voters: Sequence[RegisteredVoter] = ()) -> None:
     is_long = sum(len(lists) for _, lists in group_by_lists(draft.contests)) > _LISTS_ON_A_SCREEN
     if is_long:
         _show_lists(draft)
+        show_body_rules(draft)
         _show_summary([contest for contest in draft.contests if isinstance(contest, Contest)])
     if draft.event == draft.title:
         tell(Phrase("{text}", text=draft.event))
@@ -40,8 +41,8 @@ def show_draft(draft: Draft, voters: Sequence[RegisteredVoter] = ()) -> None:
     tell("Closes: {time}", time=hour_in_words(draft.timetable.closes))
     if not is_long:
         _show_lists(draft)
+        show_body_rules(draft)
     _show_questions(draft, voters)
-    show_body_rules(draft)
     tell("Trustees:")
     tell_each(describe_member(member) for _, member in draft.policy.members)
     tell("Opening the box requires: {quorum}.", quorum=describe_quorum(draft.policy))
