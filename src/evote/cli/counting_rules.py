@@ -28,7 +28,7 @@ from evote.record.roll import weighted_contests
 
 @click.command(short_help="Show or set the counting rules of a body or a question.")
 @folder_argument
-@click.argument("question", required=False)
+@click.argument("question", required=False, metavar="[QUESTION]")
 @click.option("--seats", type=int, help="The seats in each contest of lists.")
 @click.option("--substitutes", type=int, help="Substitutes from the same list, for each seat; 0 for none.")
 @click.option(
