@@ -23,7 +23,7 @@ def test_none_of_the_above_is_imported_without_an_age_and_can_be_made_a_candidat
     assert "'Aucun' was read as a rejection" in said(*importing(office, table), "--yes")
     assert office.draft.questions["one.q"].none_of_the_above == "aucun"
     assert "write one of aucun" in said("lists", "rules", office.folder, "one", "--none-of-the-above", "x")
-    succeed("lists", "rules", office.folder, "one", "--none-of-the-above", "")
+    succeed("lists", "rules", office.folder, "--none-of-the-above", "")  # the only question needs no name
     assert office.draft.questions["one.q"].none_of_the_above is None
     assert [option.candidates[0].age_rank for option in office.draft.options] == [3, 2, 1]
 

@@ -125,6 +125,16 @@ def test_rules_of_a_body_are_shown_and_changed(at: Laptop) -> None:
     assert "Tie rule: most votes, then drawing of lots (article R6152-322-8" in review
 
 
+def test_another_bodys_rules_can_change_before_its_table_is_accepted(at: Laptop) -> None:
+    undated = re.sub(r";[^;]*\n", "\n", COMMITTEES).encode()
+    assert "needs ages" in at.begin("civil-service").read(undated).alert
+    at.follow("Check the seats, the substitutes and the tie rule")
+    at.fill({"comite-ties": "most-votes lot", "comite-substitutes": "1"}).press("Save the rules")
+    assert "3 ballots, 4 lists" in at.follow("Continue").read(undated).text
+    rules = {(contest.tie_rule, contest.substitutes_per_seat) for contest in at.office.draft.contests}
+    assert rules == {(("most-votes", "lot"), 1)}
+
+
 def test_table_of_candidates_is_answered_in_the_desks_words_and_summed_up_without_candidates(
     at: Laptop,
 ) -> None:

@@ -65,7 +65,7 @@ def rules(
     before = draft = office.draft
     changes_seats = (seats, substitutes, ties) != (None, None, None)
     changes_question = (reserved_to, quorum_of, none_of_the_above) != (None, None, None)
-    if question is None and (changes_seats or changes_question):
+    if question is None and len(draft.questions) > 1 and (changes_seats or changes_question):
         raise usage_error("Name the body or the question whose rules are to change.")
     names = _named_questions(draft, question)
     if changes_seats:

@@ -106,6 +106,12 @@ def test_column_that_marks_no_substitute_is_accepted(column: tuple[str, str, str
     assert len(office_of(hospital_draft).import_lists(doctors(*column)).contests) == 1
 
 
+@pytest.mark.parametrize(("cell", "is_name"), [("Jo Lys", True), ("non", False), ("2", False)])
+def test_column_of_substitutes_names_is_pointed_out(cell: str, is_name: bool) -> None:
+    notes = " ".join(told(office_of(hospital_draft).import_lists, doctors("Suppléant", cell, "")))
+    assert ("'Suppléant' seems to name substitutes" in notes) == is_name
+
+
 def test_roles_must_agree_with_a_councils_contests() -> None:
     office = office_of(works_council)
     table = "Scrutin;Liste;Nom;Age;Qualité\nTitulaires;A;Roy;1;Titulaire\nSuppléants;A;Duc;1;Suppléant\n"

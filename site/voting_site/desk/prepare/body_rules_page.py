@@ -80,7 +80,7 @@ def _save(desk_election: DeskElection, sections: list[_Section]) -> None:
 def rules_page(request: HttpRequest, status: ElectionStatus) -> HttpResponse:
     """Show and save the rules, for as long as the ballots can change."""
     desk_election, form_error = status.desk_election, None
-    if not status.may_change or has_template_ballots(status):
+    if not status.may_change:
         return redirect(desk_election.url)
     verify_no_session(desk_election)
     sections = [_section(body, request.POST) for body in body_rules(desk_election.office.draft)]
@@ -98,6 +98,8 @@ def rules_page(request: HttpRequest, status: ElectionStatus) -> HttpResponse:
         "body-rules",
         status=status,
         sections=sections,
+        # The contests that a table will make inherit these rules, but have names and seats of their own.
+        awaits_contests=has_template_ballots(status),
         next_step=status.to_do[0] if status.to_do else "review",
         is_saved="saved" in request.GET and not form_error,
         form_error=form_error,

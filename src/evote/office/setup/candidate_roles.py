@@ -10,6 +10,7 @@ import re
 from collections.abc import Mapping, Sequence
 from typing import Final
 
+from evote.notices import notice
 from evote.office.setup.candidate_cells import Row
 from evote.office.setup.candidate_targets import SUBSTITUTES, CandidateTarget
 from evote.phrases import Phrase
@@ -29,6 +30,7 @@ _PAST_HEADING: Final = re.compile(
     r"\b(actuel|sortant|precedent|ancien|en cours|current|outgoing|previous|former)"
 )
 _TICKS: Final = frozenset({"x", "oui", "o", "yes", "y", "1", "vrai", "true", "✓", "✔"})
+_NO_NAME: Final = re.compile(r"[\d ]*|non?|n|n a|faux|false|aucune?|neant|none")
 
 
 def verify_no_ignored_roles(
@@ -54,6 +56,24 @@ def verify_no_ignored_roles(
         if lines := [line for line, cell in column.items() if cell in marks and line in as_full_members]:
             header.doubts.clear()  # or a front end would ask about columns, and hide the refusal
             raise faults.error(_refusal(header, heading or column_letter(place), min(lines)))
+        if _names_substitutes(
+            heading_words(heading), {column[line] for line in as_full_members & column.keys()}
+        ):
+            if header.doubts.get("seat") == [place]:  # names are no kinds of seat
+                del header.doubts["seat"]
+            notice(
+                "The column {heading!r} seems to name substitutes, but it was not read. Only people who have a line "
+                "of their own are candidates.",
+                heading=heading,
+            )
+
+
+def _names_substitutes(heading: str, values: set[str]) -> bool:
+    if not _SUBSTITUTE.search(heading) or _FULL.search(heading) or _PAST_HEADING.search(heading):
+        return False
+    return any(
+        not (_NO_NAME.fullmatch(words) or _FULL.fullmatch(words)) for words in map(heading_words, values)
+    )
 
 
 def _elects_substitutes(target: CandidateTarget) -> bool:
