@@ -119,6 +119,8 @@ def import_(
         names = posted_names(draft, prepared.roll.entries, prepared.last_names)
         formatter = LocaleFormatter(draft.languages[0], display_zone())
         write_durably(post, posted_roll_html(draft, names, formatter, int(system_clock())), mode=0o600)
+    for written in filter(None, (excluded, save, post)):
+        say("Written: {file}", file=written)
     if dry_run:
         say("Nothing was imported.")
         return
