@@ -47,6 +47,7 @@ class SiteSettings:
         mail_works: Whether the last test email was accepted.
         legal: The facts of the legal pages that were given, by the name of their placeholder.
         logo: A digest of the uploaded logo, which makes browsers fetch a new one; empty if there is none.
+        zone: The time zone of new elections; empty for the operator's TIME_ZONE.
     """
 
     organiser: str
@@ -58,6 +59,12 @@ class SiteSettings:
     bounces: Mailbox = Mailbox()
     legal: dict[str, str] = field(default_factory=dict)
     logo: str = ""
+    zone: str = ""
+
+    @property
+    def default_zone(self) -> str:
+        """The time zone that a new election gets."""
+        return self.zone or str(settings.TIME_ZONE)
 
     @property
     def alert_addresses(self) -> tuple[str, ...]:

@@ -45,8 +45,8 @@ class Phrase:
         self.values = {name: _picklable(value) for name, value in values.items()}
 
     def filled(self, **values: object) -> Phrase:
-        """Return a copy of the message with other values for its placeholders."""
-        return Phrase(self.template, self.plural, self.number, **values)
+        """Return a copy of the message with other values for these placeholders; the rest keep theirs."""
+        return Phrase(self.template, self.plural, self.number, **self.values | values)
 
     def reworded(self, change: Callable[[str, str], str]) -> Phrase:
         """Return a copy in which each string value, also in nested phrases, becomes `change(name, value)`.

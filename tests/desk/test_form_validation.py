@@ -14,7 +14,7 @@ from evote.manifest.templates import small_list_election
 from evote.params import MAX_GROUP_SIZE
 from evote.tables import BadLine
 from support.desk_client import NOW
-from voting_site import form_validation
+from voting_site import form_validation, time_zones
 from voting_site.desk.prepare import key_policy_form, timetable_form
 from voting_site.desk.prepare.key_policy_form import BureauForm
 from voting_site.form_validation import FormError
@@ -120,11 +120,11 @@ def test_timetable_form_keeps_seconds_of_unchanged_time() -> None:
 
 
 def test_time_zones_are_labelled_and_sorted_by_city() -> None:
-    *zones, last = timetable_form.zones()
+    *zones, last = time_zones.zones()
     assert (last, dict(zones)["America/New_York"]) == (("UTC", "UTC"), "New York")
     assert list(dict(zones).values()) == sorted(dict(zones).values())
     assert len(set(dict(zones).values())) == len(zones)
-    assert "Africa/Asmera" in dict(timetable_form.zones("Africa/Asmera")).keys() - dict(zones)
+    assert "Africa/Asmera" in dict(time_zones.zones("Africa/Asmera")).keys() - dict(zones)
 
 
 def people(number: int) -> list[tuple[str, str]]:

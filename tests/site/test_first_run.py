@@ -167,6 +167,16 @@ def test_set_up_page_creates_organiser_and_works_once(
     assert tab.path == "/office/sign-in/"  # without the authenticator's code
 
 
+def test_set_up_leads_to_a_simple_vote_in_the_chosen_zone(first_page: Tab) -> None:
+    proposal = "script[src$='propose-zone.js']"
+    assert first_page.page.select(proposal)
+    tab = fill_in(first_page, zone="America/Toronto", mail_host="").press(SEND)
+    assert not tab.page.select(proposal)  # it would replace the organiser's choice
+    assert "Toronto" in fill_in(tab).press(SEND).follow("A simple vote").text
+    assert tab.follow("Settings").page.select_one("[name=zone] [selected]").text == "Toronto"
+    assert not tab.page.select(proposal)
+
+
 def test_restart_after_set_up_prints_no_set_up_address(tmp_path: Path) -> None:
     address = address_in(serve(tmp_path))
     with configured({FOLDER: str(tmp_path)}):

@@ -27,14 +27,17 @@ class DeskBackend(ABC):
     Attributes:
         status: Makes an election's status, which has its permitted actions and its next step.
         host: The voting site's host and port; empty if unknown.
-        zone: The time zone of a new election; empty for the machine's.
         keeps_elections: Whether a received election stays here for good, with its key on the bureau's laptop.
     """
 
     status: type[ElectionStatus]
     host: str = ""
-    zone: str = ""
     keeps_elections: bool = False
+
+    @property
+    def zone(self) -> str:
+        """The time zone of a new election; empty for the machine's."""
+        return ""
 
     @abstractmethod
     def page_context(self, request: HttpRequest) -> dict[str, Any]:

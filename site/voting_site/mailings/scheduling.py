@@ -57,7 +57,9 @@ def when_allowed(kind: str) -> Literal["now", "later", "never"]:
         return "now" if status.phase == "open" and not status.suspended else "later"
     if kind == Mailing.Kind.RESUMPTION:
         return "now" if last_resumption() else "never"
-    is_settled = not vote.desk_id or import_string(settings.DESK_IS_READY)(vote.folders[0])
+    is_settled = not vote.desk_id or import_string(settings.DESK_IS_READY)(
+        vote.folders[0], is_late=status.late
+    )
     return "now" if is_settled and not (status.missed or unfinished_work()) else "later"
 
 

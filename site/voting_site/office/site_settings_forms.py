@@ -7,7 +7,7 @@ import re
 import smtplib
 import socket
 import ssl
-from typing import Any, Final
+from typing import Any, Final, cast
 
 from django import forms
 from django.conf import settings
@@ -19,7 +19,7 @@ from django.utils.translation import gettext_lazy as _
 
 from evote.frontend.files import write_durably
 from evote.web._hosting.screens.page_locale import language
-from voting_site import site_settings
+from voting_site import site_settings, time_zones
 from voting_site.office.organisers.forms import CredentialsForm, password_input, password_refusal
 from voting_site.outbox.bounces import open_inbox
 from voting_site.outbox.mail import mail_preset
@@ -71,7 +71,7 @@ class OrganiserForm(CredentialsForm):
 
 
 class IdentityForm(forms.Form):
-    """What every page shows of the organisation, and who is alerted."""
+    """What every page shows of the organisation, its time zone, and who is alerted."""
 
     organiser = forms.CharField(
         label=_("Name of your organisation"),
@@ -86,11 +86,24 @@ class IdentityForm(forms.Form):
         validators=[RegexValidator(r"^[0-9+(][0-9 ().+\-\u00a0\u202f]+\Z", _("Enter a phone number."))],
         widget=forms.TextInput({"inputmode": "tel"}),
     )
+    zone = forms.ChoiceField(
+        label=_("Time zone"), help_text=_("New elections open and close in this time zone."), required=False
+    )
     alerts_to = forms.CharField(
         label=_("Who is emailed when a check finds a problem"),
         help_text=_("Email addresses, separated by commas."),
         max_length=2000,
     )
+
+    def __init__(self, *args: Any, **kwargs: Any) -> None:
+        super().__init__(*args, **kwargs)
+        self.initial["zone"] = zone = site_settings.current().default_zone
+        cast("forms.ChoiceField", self.fields["zone"]).choices = time_zones.zones(zone)
+
+    def clean_zone(self) -> str:
+        """Return the chosen zone, or "" if it is the operator's, so that the site goes on following TIME_ZONE."""
+        zone: str = self.cleaned_data["zone"] or self.initial["zone"]
+        return "" if zone == settings.TIME_ZONE else zone
 
     def clean_alerts_to(self) -> tuple[str, ...]:
         """Return the typed email addresses."""

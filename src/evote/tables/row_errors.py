@@ -194,7 +194,7 @@ class Faults:
 
     def _with_heading(self, fault: Phrase) -> Phrase:
         heading = self.column_names.get(str(fault.values.get("column")))
-        return fault.filled(**fault.values | {"column": heading}) if heading else fault
+        return fault.filled(column=heading) if heading else fault
 
     def refuse_if_any(self) -> None:
         """Reject an imported table if an error was recorded for any of its lines.

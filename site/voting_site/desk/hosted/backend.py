@@ -28,7 +28,12 @@ class HostedBackend(DeskBackend):
     status, keeps_elections = HostedStatus, True
 
     def __init__(self) -> None:
-        self.host, self.zone = settings.HOST, settings.TIME_ZONE
+        self.host = settings.HOST
+
+    @property
+    def zone(self) -> str:
+        """The time zone that the site's settings name."""
+        return site_settings.current().default_zone
 
     def page_context(self, request: HttpRequest) -> dict[str, Any]:
         """Return the pending notice and recovery codes, and whether the site has a page of settings."""

@@ -286,7 +286,16 @@ class HostedElection:
         trustee_mail.notify(status, trustees, kind, f"{kind} {subject.hex()}")
 
 
-def is_ready_for_voters(folder: Path) -> bool:
-    """Tell whether invitations may leave: the election is not being changed, and its voters can sign in."""
+def is_ready_for_voters(folder: Path, *, is_late: bool) -> bool:
+    """Tell whether invitations may leave: the election is not being changed, and its voters can sign in.
+
+    `is_late` means that an invitation would say that voting has not opened. It then waits for the opening, unless the
+    trustees have yet to sign that. The caller passes it, as its view of the vote may be older than this one.
+    """
     hosted = HostedElection(DeskElection(folder))
-    return hosted.has_accounts and hosted.desk_election.exchange.status().stage in INVITING_STAGES
+    if not hosted.has_accounts:
+        return False
+    progress = hosted.desk_election.exchange.status()
+    if is_late:
+        return progress.stage == "opening" and not progress.server_held
+    return progress.stage in INVITING_STAGES

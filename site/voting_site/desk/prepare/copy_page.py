@@ -12,6 +12,7 @@ from django.shortcuts import redirect
 
 from evote.frontend.text import display_zone, using_zone
 from evote.manifest import verify_election
+from voting_site import time_zones
 from voting_site.desk.backend import backend
 from voting_site.desk.election_folders import DeskElection
 from voting_site.desk.election_templates import with_mode
@@ -46,7 +47,7 @@ def copy_page(request: HttpRequest, status: ElectionStatus) -> HttpResponse:
         form_error=form_error,
         form_id=form_id(request.POST),
         typed=request.POST or _initial_fields(status),
-        zones=timetable_form.zones(display_zone().key),
+        zones=time_zones.zones(display_zone().key),
         periods=timetable_form.checking_choices(draft) if draft.permits("checking_minutes") else [],
         may_close_early=draft.permits("early_closing"),
         electors=len(table.rows) if table else 0,

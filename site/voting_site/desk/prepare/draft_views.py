@@ -16,6 +16,7 @@ from evote.frontend.drafts import MAX_PROFESSION_BYTES, is_second_round, weighte
 from evote.frontend.files import DRAFT_FILE, ElectionFolder, read_bounded
 from evote.frontend.text import decode_text_file, using_zone
 from evote.manifest import Draft, Manifest, verify_election
+from voting_site import time_zones
 from voting_site.desk import second_round
 from voting_site.desk.backend import backend
 from voting_site.desk.election_folders import STEPS, DeskElection, create, list_elections
@@ -167,7 +168,7 @@ def hours_page(request: HttpRequest, status: ElectionStatus, context: dict[str, 
     count = timetable_form.minutes_after((request.POST or typed).get("closes_hour", ""), grace)
     context |= {
         "typed": request.POST or typed,
-        "zones": timetable_form.zones(typed["zone"]),
+        "zones": time_zones.zones(typed["zone"]),
         "may_close_early": draft.permits("early_closing"),
         "grace": grace,
         "count": count,

@@ -7,7 +7,6 @@ import time
 from collections.abc import Mapping
 from datetime import datetime, timedelta
 from functools import partial
-from importlib.resources import files
 from typing import Any
 from zoneinfo import ZoneInfo
 
@@ -19,21 +18,8 @@ from evote.manifest import MAX_GRACE, Draft, Timetable
 from evote.web._hosting.screens.time_formatting import time_of_day
 from voting_site.form_validation import FormError, collect_errors
 
-_REGIONS = ("Africa/", "America/", "Asia/", "Atlantic/", "Australia/", "Europe/", "Indian/", "Pacific/")
 _YEAR = 366 * 86_400
 _CHECKING_MINUTES = (15, 24 * 60)
-
-
-def zones(current: str = "UTC") -> list[tuple[str, str]]:
-    """Return the time zones to choose from as pairs of key and city, sorted by city.
-
-    Obsolete aliases are left out, but for `current`: saving the form must not change an election's zone.
-    """
-    table = files("tzdata").joinpath("zoneinfo", "zone.tab").read_text(encoding="utf-8")
-    listed = (line.split("\t")[2] for line in table.splitlines() if not line.startswith("#"))
-    keys = {current, *(key for key in listed if key.startswith(_REGIONS))} - {"UTC"}
-    named = ((key, key.rpartition("/")[2].replace("_", " ")) for key in keys)
-    return [*sorted(named, key=lambda zone: zone[::-1]), ("UTC", "UTC")]
 
 
 def to_fields(draft: Draft) -> dict[str, str]:

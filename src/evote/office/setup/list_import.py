@@ -220,7 +220,7 @@ def _read_with_files(
             reading = read(None)
         except ParameterError:
             raise error from None
-        fault = error.phrase.values["reason"]
+        fault = error.phrase.values.get("reason", error.phrase)
         notice("The column {heading!r} could not be used: {fault}.", heading=heading, fault=fault)
         return reading
 
