@@ -22,11 +22,13 @@ __all__ = ["Notices", "collect_notices", "notice"]
 class Notices:
     """Notices collected for the user, without duplicates: skipped files (`left_alone`) and messages (`sentences`).
 
-    The messages are keyed by their English text.
+    The messages are keyed by their English text. `plain` tells, for those that leave nothing to check, whether a log
+    may hold them.
     """
 
     left_alone: set[str] = field(default_factory=set)
     sentences: dict[str, Phrase] = field(default_factory=dict)
+    plain: dict[str, bool] = field(default_factory=dict)
 
 
 _collectors: Final = ContextVar[tuple[Notices, ...]]("notices", default=())
@@ -56,9 +58,23 @@ def unlogged_notice(phrase: Phrase) -> None:
         collector.sentences[str(phrase)] = phrase
 
 
+def plain_notice(phrase: Phrase, *, has_names: bool = False) -> None:
+    """Say what was done with a table, where that is no guess. Any other notice of a reading is kept as a doubt."""
+    for collector in _collectors.get():
+        collector.plain[str(phrase)] = not has_names
+    unlogged_notice(phrase)
+    if not has_names:
+        log_if_uncollected(str(phrase))
+
+
+def log_if_uncollected(text: str) -> None:
+    """Log a warning, unless a `collect_notices` block is active."""
+    if not _collectors.get():
+        logging.getLogger("evote").warning("%s", text)
+
+
 def notice(sentence: LiteralString, /, **values: object) -> None:
     """Pass a message for the user to the active `collect_notices` blocks, or log a warning if there is none."""
     phrase = Phrase(sentence, **values)
     unlogged_notice(phrase)
-    if not _collectors.get():
-        logging.getLogger("evote").warning("%s", phrase)
+    log_if_uncollected(str(phrase))

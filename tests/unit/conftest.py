@@ -14,6 +14,7 @@ from evote.board.unsealed_key_record_reader import ceremony_folder
 from evote.box import BallotBox
 from evote.box.shared_box_resources import BoxContext
 from evote.keys.dealer import Deal
+from evote.notices import collect_notices
 from evote.office.setup import election_folder_creation
 from evote.office.setup.sealing import seal_election
 from evote.record.keys import Drill
@@ -96,3 +97,16 @@ def world_of(tmp_path: Path) -> Iterator[Callable[[Path], World]]:
 def world(world_of: Callable[[Path], World], opened: Path) -> World:
     """A copy of the open election."""
     return world_of(opened)
+
+
+@pytest.fixture
+def said() -> Iterator[Callable[[], str]]:
+    """Yield a function that returns the notices since its last call. Those of a table never reach `caplog`."""
+    with collect_notices() as noticed:
+
+        def take() -> str:
+            text = "\n".join(noticed.sentences)
+            noticed.sentences.clear()
+            return text
+
+        yield take

@@ -29,6 +29,7 @@ from evote.office.organiser_api import Office
 from evote.office.setup import civil_service_drafts as drafts
 from evote.office.setup.bureau_table import read_bureau
 from evote.office.setup.candidate_columns import MAX_LISTS_BYTES
+from evote.office.setup.doubts import collect_doubts, save_doubts
 from evote.office.setup.election_folder_creation import roll_commitments
 from evote.office.setup.eligibility_rules import RULES_FILE, EligibilityRules
 from evote.office.setup.import_changes import report_committee_changes
@@ -250,9 +251,11 @@ def _read_files(office: Office[Path], given: _Given) -> list[Path]:
 
 
 def _import_bureau(office: Office[Path], file: Path) -> None:
-    policy = civil_service_policy(read_bureau(file))
+    with collect_doubts() as doubts:
+        policy = civil_service_policy(read_bureau(file))
     before = office.draft
     office.revise(before.replace(policy=policy))
+    save_doubts(office.folder, "committee", doubts)
     if not drafts.has_sample_bureau(before):
         report_committee_changes(before.policy, policy)
     say_each([describe_member(member) for _, member in policy.members])

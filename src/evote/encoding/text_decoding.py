@@ -17,6 +17,13 @@ from evote.errors import ParameterError
 _CODE_PAGES: Final = ("Windows-1252", "Mac-Roman", "CP850")
 _COMMON: Final = "éèêëàâçîïôùûüöäÉ’\u00a0"
 _RARE: Final = "áãåæíìñóòõøœßšúýÿž«»“”‘–—…°€§•·ºª"
+_CENTRAL_PAGE: Final = "Windows-1250"
+_CENTRAL_ALPHABETS: Final = ("áäčďéěíĺľňóôŕřšťúůýž", "ąćęłńóśźż")  # Czech with Slovak, and Polish
+_CENTRAL_SIGNS: Final = "öü„“”‘’–—…°€§\u00a0"
+_ONLY_CENTRAL: Final = re.compile(
+    "ř[íá]|[íá]ř|[A-Za-z][ěąłż][a-z]|Č[aeiouáí]|[a-z]č[aeiouáí]|Ł[a-z]|[ae]ł|ńsk"
+)
+"""Spellings whose bytes make no word in a Western code page, as «Jiří» gives «Jiøí»."""
 _NON_ASCII_RUN: Final = re.compile(rb"(?s).?[\x80-\xff]{1,5}")
 _UTF8_SEQUENCE: Final = re.compile(rb"[\xc2-\xc5][\x80-\xbf]|\xe2\x80[\x80-\xbf]")
 _ASCII_WORD: Final = re.compile("[0-9a-zA-Z]+")
@@ -76,9 +83,20 @@ def _guess_code_page(data: bytes) -> str | None:
     if data.startswith(BOM_UTF8) or b"\0" in data or _UTF8_SEQUENCE.search(data):
         return None
     pieces = [found[0] for found in islice(_NON_ASCII_RUN.finditer(data), _SAMPLE)]
+    if _is_central_european(data, len(pieces)):
+        return _CENTRAL_PAGE
     scores = {page: [_likelihood(piece.decode(page, "replace")) for piece in pieces] for page in _CODE_PAGES}
     fitting = [page for page in _CODE_PAGES if 20 * scores[page].count(0) <= len(pieces)]
     return max(fitting, key=lambda page: sum(scores[page]), default=None)
+
+
+def _is_central_european(data: bytes, accents: int) -> bool:
+    """Tell whether a text fits one Central European alphabet, and one in twenty of its `accents` proves it."""
+    text = data.decode(_CENTRAL_PAGE, "replace")
+    signs = {char.lower() for char in set(text) if not char.isascii()}
+    if not any(signs <= set(alphabet + _CENTRAL_SIGNS) for alphabet in _CENTRAL_ALPHABETS):
+        return False
+    return 20 * sum(1 for _ in islice(_ONLY_CENTRAL.finditer(text), _SAMPLE)) >= accents
 
 
 def _likelihood(piece: str) -> int:

@@ -242,7 +242,7 @@ def test_outcome_column_that_was_meant_as_a_condition_is_refused(rules: str) -> 
 
 
 def test_exceptions_match_only_the_people_named_and_are_not_published(
-    caplog: pytest.LogCaptureFixture,
+    said,
 ) -> None:
     rules = EligibilityRules.read(
         "Matricule,Nom,Badge,Ballots\n1,,,none\n,Martin,,none\n,,b2,none\n,,*,board\n"
@@ -254,7 +254,7 @@ def test_exceptions_match_only_the_people_named_and_are_not_published(
         ["001", "002"],
         rules.rules[3:],
     )
-    assert "not in the table: martin." in caplog.text
+    assert "not in the table: martin." in said()
 
 
 def test_date_may_be_far_ahead_but_its_century_is_not_guessed(time_machine) -> None:

@@ -71,11 +71,11 @@ def test_headings_and_head_counts_are_refused_by_line(roll, lines):
         names(roll)
 
 
-def test_line_that_may_be_a_heading_is_named(caplog):
+def test_line_that_may_be_a_heading_is_named(said):
     assert len(names("Nom;Prénom\nATELIER;\nRoy;Ada\nRey;Bob\n")) == 3
-    assert "headings or counts: line 2: ATELIER." in caplog.text
+    assert "headings or counts: line 2: ATELIER." in said()
     names("Nom;Prénom;Service;Poste;Ville\nSite;Nantes\nRoy;Ada;a;b;c\nRey;Bob;a;b;c\n")
-    assert "headings or counts: line 2: Site Nantes." in caplog.text
+    assert "headings or counts: line 2: Site Nantes." in said()
 
 
 @pytest.mark.parametrize(
@@ -88,9 +88,9 @@ def test_line_that_may_be_a_heading_is_named(caplog):
         "Nom;Adresse\nAda Roy;1 rue Haute\nBob Rey;Le Bourg\nEve Gal;Kerlan\n",
     ],
 )
-def test_row_written_like_the_others_is_a_person(roll, caplog):
+def test_row_written_like_the_others_is_a_person(roll, said):
     assert len(names(roll)) == 3
-    assert "unlike" not in caplog.text
+    assert "unlike" not in said()
 
 
 @pytest.mark.parametrize("line", ["Femmes;2", "Femmes,2", "Rey;Bob", "Rey, b@example.org"])
@@ -119,8 +119,8 @@ def test_family_shares_a_merged_last_name():
         "Id;Nom\n1;101\n2;102\n3;103\n",
     ],
 )
-def test_firms_logins_and_numbered_lots_get_no_warning(roll, caplog):
-    assert (len(names(roll)), caplog.text) == (3, "")
+def test_firms_logins_and_numbered_lots_get_no_warning(roll, said):
+    assert (len(names(roll)), said()) == (3, "")
 
 
 def test_weights_state_their_limit_and_name_who_holds_more_than_half(caplog):
@@ -140,17 +140,16 @@ def test_manual_states_the_limits_for_co_ownerships(page):
     assert all(f"article {number}" in " ".join(text.split()) for number in ("22", "25-1", "26"))
 
 
-def test_unproven_order_of_dates_names_those_concerned_and_can_be_chosen(caplog):
+def test_unproven_order_of_dates_names_those_concerned_and_can_be_chosen(said):
     files = "roll-dates-either-way.csv", "rules-seniority.csv"
     assert names(*files) == ["Aubert", "Benali", "Dumas"]
-    assert "otherwise for: Benali (9/3/2026), Carrel (2/10/2026)." in caplog.text
-    caplog.clear()
+    assert "otherwise for: Benali (9/3/2026), Carrel (2/10/2026)." in said()
     assert names(*files, month_first=True) == ["Aubert", "Carrel", "Dumas"]
     assert names(*files, month_first=False) == ["Aubert", "Benali", "Dumas"]
     assert names("roll-dates-month-first.csv", files[1], month_first=True) == ["Aubert"]
     proven = table(files[0]).read_bytes() + b"2045;Evrard;25/12/2026\n"
     assert names(proven, files[1]) == ["Aubert", "Benali", "Dumas"]
-    assert not caplog.text
+    assert not said()
     with pytest.raises(ParameterError, match=r"line 6: .* cannot have the month first"):
         names(proven, files[1], month_first=True)
 
@@ -176,11 +175,11 @@ def test_heading_of_a_rule_does_not_change_the_names():
     assert names("Id;Nom d'usage;Nom de naissance\n1;Rey;Vasseur\n2;;Roy\n", rules) == ["Roy"]
 
 
-def test_last_rule_without_conditions_fits_everybody_else_and_near_misses_are_named(caplog):
+def test_last_rule_without_conditions_fits_everybody_else_and_near_misses_are_named(said):
     assert names("roll-birth-and-usual-names.csv", "rules-empty-catch-all.csv") == FOUR[:3]
-    assert "resemble" not in caplog.text
+    assert "resemble" not in said()
     assert names("Id;Nom;Contrat\n1;Roy;Stagiaire\n", "rules-empty-catch-all.csv") == ["Roy"]
-    assert "resemble one that is listed: Stagiaire." in caplog.text
+    assert "resemble one that is listed: Stagiaire." in said()
 
 
 def test_escapes_of_a_workbook_are_decoded_once():
@@ -200,9 +199,9 @@ def test_workbook_with_a_harmless_flaw_is_read(file, voters):
     assert names(file) == FOUR[:voters]
 
 
-def test_addresses_stand_for_names_only_if_no_column_can_hold_them(caplog):
+def test_addresses_stand_for_names_only_if_no_column_can_hold_them(said):
     assert names("roll-emails-only.csv") == [f"{name}@example.org" for name in ("maelle", "yanis", "odile")]
-    assert "shown under their 'Courriel'" in caplog.text
+    assert "shown under their 'Courriel'" in said()
     for content in ("Roy;a.roy@example.org", "Ada Roy;a@example.org"):
         with pytest.raises(ParameterError, match="no column name"):
             names(f"Qui;Courriel\n{content}\n")
@@ -231,9 +230,9 @@ def test_options_are_imported_as_written(content, options):
     assert options_of(content) == options
 
 
-def test_candidates_are_not_replaced_by_their_programmes(caplog):
+def test_candidates_are_not_replaced_by_their_programmes(said):
     assert options_of("Candidat;Prénom;Projet\nRoy;Ada;Un\nRey;Bob;Deux\n") == ["Ada Roy", "Bob Rey"]
-    assert "if the vote is on 'Projet'" in caplog.text
+    assert "if the vote is on 'Projet'" in said()
 
 
 def test_options_named_in_python_get_distinct_valid_ids():
@@ -310,9 +309,9 @@ def test_title_with_commas_is_no_header_when_columns_are_chosen_by_letter():
     assert names(TableReader(data, {"name": "A"})) == ["Roy", "Rey"]
 
 
-def test_heading_with_a_subtotal_of_votes_is_named(caplog):
+def test_heading_with_a_subtotal_of_votes_is_named(said):
     names("Nom;Courriel;Poids\nBâtiment A;;3\nRoy;a@example.org;1\nRey;;2\nGal;;1\n3 men;;4\n")
-    assert "counts: line 2: Bâtiment A; line 6: 3 men." in caplog.text
+    assert "counts: line 2: Bâtiment A; line 6: 3 men." in said()
 
 
 @pytest.mark.parametrize("cell", ["Committee", "A@example.org", '"b@example.org; c@example.org"'])

@@ -14,6 +14,7 @@ from evote.documents.alphabetical_order import listed_name
 from evote.notices import collect_notices
 from evote.office import prepare_paper_sheets
 from evote.office.archive.purge import delete_voter_data
+from evote.office.setup.doubts import read_doubts, save_doubts
 from evote.office.setup.election_folder_creation import roll_commitments
 from evote.office.setup.second_round import _remaining_roll
 from evote.record.attendance import AttendanceLine
@@ -59,7 +60,9 @@ def test_office_prints_both_lists_by_last_name_and_purges_the_last_names():
     assert names_in(hosted.office.attendance_list(reason="To sign.")) == IN_ORDER
     hosted.exchange.end_log()
     hosted.exchange.advance()
+    save_doubts(hosted.folder, "roll", [{"en": "Ada Roy", "fr": "Ada Roy"}])
     delete_voter_data(hosted.folder, by="office", now=hosted.clock.now)
+    assert read_doubts(hosted.folder, "roll") == []
     assert not is_file(hosted.folder / "private" / LAST_NAMES_FILE)
 
 

@@ -89,10 +89,10 @@ def test_one_cell_is_enough_and_the_review_names_the_lists_without(office):
         office.import_lists(TABLE.format("beside").replace("1970;", "1970;Chêne"), professions=FILES)
 
 
-def test_column_with_other_contents_is_refused_only_if_files_were_given(office, tmp_path, caplog):
+def test_column_with_other_contents_is_refused_only_if_files_were_given(office, tmp_path, said):
     table = tmp_path / "table.csv"
     table.write_text(TABLE.format("reçue le 3 mai"), encoding="utf-8")
     with pytest.raises(ParameterError, match="line 3: there is no file"):
         office.import_lists(table, professions=tmp_path)
     assert list(office.import_lists(table).contests) == ["comite"]
-    assert "could not be used: line 3: there is no file" in caplog.text
+    assert "could not be used: line 3: there is no file" in said()

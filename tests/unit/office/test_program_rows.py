@@ -109,7 +109,7 @@ def test_files_keep_their_checks(line):
         read_roll(f"voter_id,name\nann,Ann\n{line}\n", DRAFT)
 
 
-def test_candidates_given_by_a_program_stay_as_given(caplog):
+def test_candidates_given_by_a_program_stay_as_given(said):
     office = Office.create(MemoryStorage(), QUESTION_TEMPLATES["works-council"](1_900_000_000))
     contest = office.draft.contests[0].id
     rows = [
@@ -118,4 +118,4 @@ def test_candidates_given_by_a_program_stay_as_given(caplog):
     ]
     (options,) = office.import_lists(rows).contests.values()
     assert [[person.name for person in option.candidates] for option in options] == [["Ada Roy", "Total"]]
-    assert "independents" not in caplog.text
+    assert "independents" not in said()

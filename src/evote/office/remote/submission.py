@@ -18,7 +18,7 @@ from evote.errors import REFUSALS, StateError
 from evote.languages import translate
 from evote.manifest import Draft
 from evote.manifest.voting_options import verify_key_holder
-from evote.notices import notice
+from evote.notices import notice, unlogged_notice
 from evote.office.organiser_api import Office
 from evote.office.remote.snapshot import Snapshot
 from evote.office.remote.stored_state import Difference, set_state
@@ -58,7 +58,10 @@ def submit_draft(office: Office[Location], snapshot: Snapshot, reason: str) -> N
     set_state(office.folder, submission="pending", submitted_at=now, draft=digest, reason=reason, failures=())
     set_frozen(office.folder, frozen=True)
     for finding in findings:
-        notice("{remark}", remark=finding.text)
+        if finding.kind == "reading":
+            unlogged_notice(finding.text)
+        else:
+            notice("{remark}", remark=finding.text)
 
 
 def verify_with_roll(office: Office[Location], snapshot: Snapshot, roll: Roll) -> None:

@@ -46,6 +46,7 @@ from evote.office.setup.candidate_table import TableContest, read_all_lines
 from evote.office.setup.candidate_targets import CandidateTarget
 from evote.office.setup.candidates_on_roll import ineligibility_warnings
 from evote.office.setup.contests_from_table import set_seats, targets_of, with_contests
+from evote.office.setup.doubts import collect_doubts, save_doubts
 from evote.office.setup.first_round_winners import follows_first_round, reelection_warnings
 from evote.office.setup.import_changes import report_list_changes
 from evote.office.setup.list_balance import ListBalance
@@ -132,10 +133,11 @@ def import_lists(
     add = second_round if add is None else add
     reader = data if isinstance(data, TableReader) else TableReader(data)
     ignored = {"seats", "reserved"} if second_round else set()  # these follow from the first round
-    if not (seats or reserved):
-        ignored |= columns_to_ignore(
-            reader, draft, second_round=second_round, clock=clock, independents=independents
-        )
+    with collect_doubts() as column_doubts:
+        if not (seats or reserved):
+            ignored |= columns_to_ignore(
+                reader, draft, second_round=second_round, clock=clock, independents=independents
+            )
     answers: dict[str, bool] = {}
 
     def are_two_people(twice: Phrase) -> bool:
@@ -168,15 +170,17 @@ def import_lists(
         faults.refuse_if_any()
         return _Reading(changed, entered, contests, kept, ages)
 
-    changed, entered, contests, kept, ages = _read_with_files(read, reader, professions)
-    if not independents:
-        _note_independents(entered)
+    with collect_doubts() as reading_doubts:
+        changed, entered, contests, kept, ages = _read_with_files(read, reader, professions)
+        if not independents:
+            _note_independents(entered)
     for name, question in contests.items():
         changed = changed.with_question(name, question)
     verify_election(changed)
     doubts = [*reelection_warnings(directory, changed), *missing_fonts(printed_texts(changed))]
     doubts += ineligibility_warnings(changed, voters)
     removed = _save_draft(directory, draft, changed, contests, removing, professions)
+    save_doubts(directory, "candidates", [*column_doubts, *reading_doubts])
     _save_sexes(directory, changed, entered)
     _save_list_details(directory, changed, entered, ages)
     doubts += import_warnings(directory, changed)

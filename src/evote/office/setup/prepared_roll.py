@@ -49,6 +49,7 @@ class PreparedRoll:
         last_names: Voter id -> last name, for those whose first name was in a column of its own.
         doubtful_lines: The lines of the table of which nobody has said whether they are people.
         unknown_labels: The questions that keep rows off the roll of a `RollBuilder`.
+        doubts: What the review will say of the reading, each as language -> text.
     """
 
     roll: Roll
@@ -59,6 +60,7 @@ class PreparedRoll:
     last_names: Mapping[str, str] = field(default_factory=dict)
     doubtful_lines: tuple[int, ...] = ()
     unknown_labels: tuple[UnknownLabel, ...] = ()
+    doubts: tuple[Mapping[str, str], ...] = field(default=(), compare=False)
 
     def describe_colleges(self, election: Election) -> Iterator[Phrase]:
         """Say how many electors each college has, empty ones included."""

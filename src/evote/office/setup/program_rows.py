@@ -14,7 +14,7 @@ from typing import Final
 
 from evote.encoding.allowed_characters import is_visible
 from evote.encoding.text_decoding import strip_invisible_marks
-from evote.notices import notice
+from evote.notices import notice, plain_notice
 from evote.phrases import Joined, Phrase
 from evote.record.attendance import MAX_VOTER_ID_LENGTH
 from evote.tables import BadLine, Column, Faults, Header, TableReader, read_id
@@ -55,9 +55,11 @@ class ProgramRows:
             )
         self.reader.verify_header(faults)
         for name in header.substituted:
-            notice(
-                "The table has no names, so people are shown under their {heading!r}.",
-                heading=header.heading_of(name),
+            plain_notice(
+                Phrase(
+                    "The table has no names, so people are shown under their {heading!r}.",
+                    heading=header.heading_of(name),
+                )
             )
 
     def numbers(self) -> Iterator[int]:

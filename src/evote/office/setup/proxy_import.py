@@ -15,6 +15,7 @@ from evote.box.election_phase import Phase
 from evote.box.proxies import Proxy, ProxyChecker, read_proxies, write_proxies
 from evote.box.shared_box_resources import BoxContext
 from evote.errors import ParameterError, StateError
+from evote.office.setup.doubts import collect_doubts, save_doubts
 from evote.office.setup.import_changes import report_proxy_changes
 from evote.office.setup.proxy_table import MAX_PROXIES_BYTES, read_proxy_table
 from evote.office.setup.table_input import Table, table_reader
@@ -69,7 +70,7 @@ def import_proxies(context: BoxContext, table: Table, actor: str) -> list[Proxy]
     reader, added = table_reader(table, MAX_PROXIES_BYTES), []
     faults = Faults("The proxies were not imported: {reason}.", "PRX-2", "proxies")
     reader.verify_size(faults, MAX_PROXIES_BYTES)
-    with _registering(context, actor) as checker:
+    with _registering(context, actor) as checker, collect_doubts() as doubts:
         before = list(checker.accepted.values())
         for line, giver, holder in read_proxy_table(reader, checker.voters.values(), faults):
             try:
@@ -77,5 +78,6 @@ def import_proxies(context: BoxContext, table: Table, actor: str) -> list[Proxy]
             except BadLine as fault:
                 faults.add(line, fault)
         faults.refuse_if_any()
+    save_doubts(context.directory, "proxies", doubts)
     report_proxy_changes(before, added)
     return added

@@ -55,6 +55,7 @@ from evote.office.key_notice import read_key_notice
 from evote.office.setup.ballot_box_size import large_box_warnings
 from evote.office.setup.body_rules import departing_rule_warnings, unconfirmed_rule_warnings
 from evote.office.setup.candidates_on_roll import ineligibility_warnings
+from evote.office.setup.doubts import describe_doubts
 from evote.office.setup.first_round_winners import (
     follows_first_round,
     reelection_errors,
@@ -466,6 +467,7 @@ CHECKS: Final = (
     Check("two-spellings", "ballots", _two_spellings, blocks=True),
     Check("paper-ballots", "ballots", lambda set_up: paper_ballot_errors(set_up.draft), blocks=True),
     Check("elected-substitute", "ballots", _elected_substitutes),
+    Check("reading", "ballots", lambda set_up: describe_doubts(set_up.directory, "candidates", "ballots")),
     Check("namesakes", "ballots", lambda set_up: namesake_warnings(set_up.questions)),
     Check("no-candidates", "ballots", _no_candidates),
     Check("few-candidates", "ballots", _few_candidates),
@@ -498,11 +500,13 @@ CHECKS: Final = (
     Check("weights", "electors", _forbidden_weights, blocks=True),
     Check("paper-weights", "electors", _paper_weights, blocks=True),
     Check("rare-weights", "electors", _rare_weights, blocks=True),
+    Check("reading", "electors", lambda set_up: describe_doubts(set_up.directory, "roll", "proxies")),
     Check("doubtful-lines", "electors", _doubtful_lines),
     Check("small-roll", "electors", _small_roll),
     Check("small-ranking", "electors", lambda set_up: small_ranking_warnings(set_up.draft, set_up.voters)),
     Check("large-box", "electors", lambda set_up: large_box_warnings(set_up.draft, set_up.voters)),
     Check("server-key", "bureau", _server_key, blocks=True),
+    Check("reading", "bureau", lambda set_up: describe_doubts(set_up.directory, "committee")),
     Check("exposed-key", "bureau", _exposed_key),
     Check("invented-trustees", "bureau", _invented_trustees),
     Check("no-witnesses", "bureau", _no_witnesses),

@@ -14,6 +14,7 @@ from evote.encoding import Count, Document, Identifier, Part
 from evote.errors import ParameterError
 from evote.manifest import Draft
 from evote.notices import notice
+from evote.office.setup.doubts import save_doubts
 from evote.office.setup.eligibility_rules import MAX_RULES_BYTES, RULES_FILE, EligibilityRules
 from evote.office.setup.prepared_roll import PreparedRoll
 from evote.office.setup.roll_columns import ROLL_COLUMNS
@@ -45,6 +46,7 @@ class _Electorate(Document):
 
 def forget_details(directory: Location) -> None:
     """Remove the details of a roll that is about to be replaced, so that they never describe another."""
+    save_doubts(directory, "roll", ())
     for name in (RULES_FILE, _SEXES_FILE, _DOUBTS_FILE, LAST_NAMES_FILE):
         if is_file(path := ElectionFolder(directory).private / name):
             remove_file(path)
@@ -54,6 +56,7 @@ def save_details(directory: Location, prepared: PreparedRoll) -> None:
     """Keep the details of the roll that was just imported."""
     private = ElectionFolder(directory).private
     save_last_names(private, prepared.last_names)
+    save_doubts(directory, "roll", prepared.doubts)
     if prepared.doubtful_lines:
         write_durably(private / _DOUBTS_FILE, format_lines(prepared.doubtful_lines).encode(), mode=0o600)
     if prepared.rules:

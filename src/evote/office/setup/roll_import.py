@@ -15,7 +15,7 @@ from typing import Final
 from evote.errors import ParameterError
 from evote.manifest import AnyContest, Election, is_second_round, regime_of
 from evote.manifest.hospital_election_drafts import has_known_body
-from evote.notices import notice
+from evote.notices import notice, plain_notice
 from evote.office.setup.body_names import ContestName
 from evote.office.setup.contest_names import (
     contest_family,
@@ -28,6 +28,7 @@ from evote.office.setup.contest_names import (
     unknown_contest,
 )
 from evote.office.setup.date_order import DateOrder
+from evote.office.setup.doubts import collect_doubts
 from evote.office.setup.eligibility_rules import EligibilityRule, EligibilityRules, Uncovered
 from evote.office.setup.prepared_roll import Exclusion, PreparedRoll
 from evote.office.setup.program_rows import ProgramRows
@@ -379,6 +380,14 @@ def read_roll(
     Spec: BOX-1
     """
     builder = RollBuilder(election, rules, month_first=month_first)
+    with collect_doubts() as doubts:
+        prepared = _read_table(table, election, builder, numbering=numbering, verbatim=verbatim)
+    return replace(prepared, doubts=tuple(doubts))
+
+
+def _read_table(
+    table: Table, election: Election, builder: RollBuilder, *, numbering: bool, verbatim: bool
+) -> PreparedRoll:
     if not verbatim and is_program_rows(table):
         table = list_rows(table)
         if not table:
@@ -471,9 +480,11 @@ def _read_file(
         _note_personal_columns(personal, reader, prepared)
     _verify_result(prepared, faults)
     if is_numbered:
-        notice(
-            "The table has no voter ids, so its rows were numbered from {first}.",
-            first=str(FIRST_VOTER_NUMBER),
+        plain_notice(
+            Phrase(
+                "The table has no voter ids, so its rows were numbered from {first}.",
+                first=str(FIRST_VOTER_NUMBER),
+            )
         )
     return prepared
 

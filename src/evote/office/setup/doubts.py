@@ -1,0 +1,105 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The doubts that reading a table or a typed text raised, kept with the draft for the review.
+
+They hold names, so they are stored in `private/`, where the purge finds them, and are never logged.
+
+Spec: BOX-17
+"""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Callable, Iterator, Mapping, Sequence
+from contextlib import contextmanager
+from gettext import NullTranslations
+from typing import Final, Literal
+
+from evote.board.record_folder import ElectionFolder
+from evote.languages import LANGUAGES, translate
+from evote.notices import collect_notices, log_if_uncollected
+from evote.phrases import ENGLISH, Phrase
+from evote.storage.file_location_type import Location
+from evote.storage.files import is_file, read_bounded, remove_file, write_durably
+
+_MAX_BYTES: Final = 64 << 20
+_SOURCES: Final = {
+    "roll": Phrase("List of electors"),
+    "candidates": Phrase("Table of candidates"),
+    "ballots": Phrase("Text of the ballot"),
+    "committee": Phrase("Table of the committee"),
+    "proxies": Phrase("Table of proxies"),
+}
+
+
+@contextmanager
+def collect_doubts() -> Iterator[list[dict[str, str]]]:
+    """Yield a list that, after the block, holds the doubts among its notices: each as language -> text.
+
+    Outer `collect_notices` blocks still get the notices. Without one, the log gets only the number of doubts.
+    """
+    doubts: list[dict[str, str]] = []
+    with collect_notices() as noticed:
+        yield doubts
+    # Unlike a template, a finished text stays translated when a later release rewords the message.
+    doubts.extend(
+        {language: translate(language, phrase) for language in LANGUAGES}
+        for text, phrase in noticed.sentences.items()
+        if text not in noticed.plain
+    )
+    nameless = [text for text, may_log in noticed.plain.items() if may_log]
+    for text in nameless:
+        log_if_uncollected(text)
+    if withheld := len(noticed.sentences) - len(nameless):
+        log_if_uncollected(
+            f"Notices on a table, not logged since they may hold names: {withheld}. "
+            "collect_notices() gives them all, and Office.review() the doubts of an import."
+        )
+
+
+def save_doubts(
+    directory: Location,
+    source: Literal["roll", "candidates", "ballots", "committee", "proxies"],
+    doubts: Sequence[Mapping[str, str]],
+) -> None:
+    """Keep the result of `collect_doubts` for the review, in place of that source's; "ballots" is typed text."""
+    path = _path(directory, source)
+    if doubts:
+        unique = {doubt["en"]: dict(doubt) for doubt in doubts}
+        write_durably(path, json.dumps(list(unique.values())).encode(), mode=0o600)
+    elif is_file(path):
+        remove_file(path)
+
+
+def read_doubts(directory: Location, source: str) -> list[dict[str, str]]:
+    """Return what `save_doubts` kept. A damaged file is a doubt itself, and stops nothing."""
+    if not is_file(path := _path(directory, source)):
+        return []
+    data = read_bounded(path, _MAX_BYTES)
+    try:
+        return [{language: str(doubt[language]) for language in LANGUAGES} for doubt in json.loads(data)]
+    except (ValueError, LookupError, TypeError, RecursionError):
+        damaged = Phrase("The notes on its reading are damaged. Import it again.")
+        return [{language: translate(language, damaged) for language in LANGUAGES}]
+
+
+def describe_doubts(directory: Location, *sources: str) -> Iterator[Phrase]:
+    """Yield the doubts of these sources, each after the name of its source."""
+    for source in sources:
+        for doubt in read_doubts(directory, source):
+            yield Phrase("{source} – {doubt}", source=_SOURCES[source], doubt=_Translated(doubt))
+
+
+def _path(directory: Location, source: str) -> Location:
+    return ElectionFolder(directory).private / f"doubts-{source}.json"
+
+
+class _Translated(Phrase):
+    def __init__(self, texts: Mapping[str, str]) -> None:
+        super().__init__("")
+        self._texts = texts
+
+    def reworded(self, change: Callable[[str, str], str]) -> Phrase:  # noqa: ARG002
+        return self
+
+    def render(self, translations: NullTranslations = ENGLISH) -> str:
+        return self._texts.get(translations.info().get("language", "en"), self._texts["en"])
