@@ -305,3 +305,10 @@ def test_lists_import_finds_professions_beside_the_table_or_in_a_folder(tmp_path
         succeed("lists", "import", folder, table, *options)
         (attached,) = read_draft(folder).attachments
         assert (folder / "professions" / attached.file).read_text(encoding="utf-8") == place
+
+
+def test_refusal_keeps_its_subject_when_a_hint_on_the_table_is_added(tmp_path: Path) -> None:
+    succeed("new", tmp_path / "vote", "--template", "ranking")
+    (tmp_path / "names.txt").write_text("Ada Roy\n", encoding="utf-8")
+    said = run("lists", "import", tmp_path / "vote", tmp_path / "names.txt").output
+    assert re.search(r"candidats: at least two options .* --header-line 1\. \[RNK-1\]", said)
