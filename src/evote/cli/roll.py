@@ -120,7 +120,7 @@ def import_(
         formatter = LocaleFormatter(draft.languages[0], display_zone())
         write_durably(post, posted_roll_html(draft, names, formatter, int(system_clock())), mode=0o600)
     for written in filter(None, (excluded, save, post)):
-        say("Written: {file}", file=written)
+        say("Wrote {path}", path=written)
     if dry_run:
         say("Nothing was imported.")
         return

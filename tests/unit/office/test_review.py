@@ -10,7 +10,7 @@ import pytest
 
 from evote import Office
 from evote.box import locks
-from evote.languages import translate
+from evote.languages import translate, using_zone
 from evote.manifest import PaperVoting, small_list_election
 from evote.manifest.hospital_election_drafts import cspm_2024
 from evote.manifest.templates import QUESTION_TEMPLATES
@@ -174,3 +174,12 @@ def test_specification_lists_every_kind_of_finding():
     assert set(re.findall(r"(?m)^\| `([a-z-]+)` \| `(\w+)`", text)) == {
         (check.kind, check.step) for check in review.CHECKS
     }
+
+
+def test_closing_at_midnight_names_the_last_day():
+    sunday = 4_102_635_600  # 3 January 2100, 00:00 in Toronto
+    office = office_of(PLAIN.replace(timetable=PLAIN.timetable.replace(closes=sunday, grace_ends=sunday)))
+    assert "midnight" not in kinds(office)
+    with using_zone("America/Toronto"):
+        (finding,) = office.review()
+    assert "as Sunday begins, so Saturday is the last day" in str(finding.text)

@@ -63,6 +63,7 @@ from evote.office.setup.first_round_winners import (
     round_errors,
 )
 from evote.office.setup.list_composition import list_length_warnings, list_parity_warnings
+from evote.office.setup.midnight_closing import midnight_closing_warnings
 from evote.office.setup.paper_checks import paper_ballot_errors, paper_hours_errors, short_station_warnings
 from evote.office.setup.roll_details import read_doubtful_lines
 from evote.office.setup.small_electorates import (
@@ -495,6 +496,7 @@ CHECKS: Final = (
     Check("voting-options", "hours", _voting_options, blocks=True),
     Check("past-closing", "hours", lambda set_up: _is_over(set_up, "TEST")),
     Check("utc-offset", "hours", lambda set_up: odd_hours(set_up.directory)),
+    Check("midnight", "hours", lambda set_up: midnight_closing_warnings(set_up.draft)),
     Check("short-station", "hours", lambda set_up: short_station_warnings(set_up.draft)),
     Check("small-batches", "hours", lambda set_up: small_publication_warnings(set_up.draft, set_up.voters)),
     Check("weights", "electors", _forbidden_weights, blocks=True),
