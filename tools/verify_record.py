@@ -283,13 +283,13 @@ reserve  text category; 1-1000 seats
 decision:most-votes  =most-votes rule; 1-1000 seats; ratio majority; =valid|voters|registered of;
     =oldest-candidate|lot|run-off*1-1 tie_rule; id none_of_the_above
 decision:answer  =answer rule; ratio majority quorum; =valid|voters|registered of; id*1-254 abstentions;
-    =people quorum_of
+    =people quorum_of; id adopting
 decision:counts  =counts rule; bool grades
 decision:ranking  =ranking rule; =schulze|borda method; 1-255 seats; =oldest-candidate|lot|run-off*1-1 tie_rule;
     id none_of_the_above
 decision:judgment  =judgment rule; text*2-10 grades; 1-255 seats; =oldest-candidate|lot|run-off*1-1 tie_rule;
     id none_of_the_above
-ratio  0-1000 numerator; 1-1000 denominator
+ratio  0-1000 numerator; 1-1000 denominator; bool strict; 1-1000000000 minimum
 option  id id; text name affiliation; union*0-20 unions; candidate*0-1000 candidates; profession*0-1
     professions
 section  id id; text name
@@ -422,7 +422,7 @@ OPTIONAL = {
 OPTIONAL_4 = {"reserved_to", "quorum_of", "none_of_the_above"}  # only from version 4
 OPTIONAL_4 |= {"checking_minutes", "early_closing", "sign_in", "ballot_audit", "paper"}
 OPTIONAL_5 = {"regime", "round", "shuffled_names"}  # only from version 5
-OPTIONAL_6 = {"substitutes_per_seat"}  # only from version 6
+OPTIONAL_6 = {"substitutes_per_seat", "adopting"}  # only from version 6
 LIMITS = {
     "manifest": 2**22,
     "drill": 2**26,
@@ -461,6 +461,7 @@ def optional(kind: str) -> set[str]:
     """ENC-5, RNK-9: the fields that an object of this kind may lack."""
     own = {"decided": {"table", "order"}, "evote/minutes:4": {"quotient", "shares"}}
     own["contest:questions"] = {"substitutes_of", "quorum", "quorum_of"}
+    own["ratio"] = {"strict", "minimum"}
     own["filled"] = {"substitutes"}
     return own.get(kind, OPTIONAL | OPTIONAL_4 | OPTIONAL_5 | OPTIONAL_6)
 
@@ -737,6 +738,23 @@ def questions(c: Object) -> list[Object]:
 
 def ratio(item: Object) -> Fraction:
     return Fraction(item.numerator, item.denominator)
+
+
+def reaches(quorum: Object, present: int, roll: int) -> bool:
+    """SEA-28: whether this turnout is enough."""
+    bound = quorum.get("minimum", ratio(quorum) * roll)
+    return bool(present > bound if "strict" in quorum else present >= bound)
+
+
+def check_thresholds(owner: Object, version: int) -> None:
+    """ENC-5, QST-16: `strict` and `minimum` in the majority and quorum of a contest or rule."""
+    for name in ("majority", "quorum"):
+        if name in owner and {"strict", "minimum"} & owner[name].keys():
+            item = owner[name]
+            check(version >= 6 and item.get("strict", True), f"ENC-5 manifest.json ({name})")
+            check(name == "quorum" and owner.get("rule") != "seats", f"QST-16 {name}")
+            check("strict" not in item or 0 < ratio(item) < 1, "QST-16 strict")
+            check("minimum" not in item or not item.numerator, "QST-16 minimum")
 
 
 def plus(form: dict[int, int], factor: int, other: dict[int, int]) -> dict[int, int]:
@@ -1101,10 +1119,11 @@ def motion(q: Object, found: Object, least: int) -> str:
         for side, words in enumerate(("no non against contre", "yes oui for pour"))
         for word in words.split()
     }
+    adopting = q.result.get("adopting")
     answers = sorted(
-        (sides.get(" ".join(person(x.name)), -1), v, x.id)
+        (int(x.id == adopting) if adopting else sides.get(" ".join(person(x.name)), -1), v, x.id)
         for x, v in zip(q.options, found.votes)
-        if x.id not in q.result.get("abstentions", ()) and x.name.casefold() != "abstention"
+        if x.id not in q.result.get("abstentions", ()) and (adopting or x.name.casefold() != "abstention")
     )
     if q.result.rule != "answer" or [side for side, _, _ in answers] != [0, 1]:
         return ""
@@ -1329,6 +1348,7 @@ class Verifier:
             later = OPTIONAL_4 & item.keys() or item.get("tie_rule") == ["run-off"]
             check(m.version >= 4 or not later, "ENC-5 manifest.json (needs version 4)")
             check(m.version >= 6 or not OPTIONAL_6 & item.keys(), "ENC-5 manifest.json (needs version 6)")
+            check_thresholds(item, m.version)
         check(m.version >= 5 or not OPTIONAL_5 & m.keys(), "ENC-5 manifest.json (needs version 5)")
         check((m.eligibility == "letters") == ("issuer" in m), "ELG-4 eligibility")
         if "issuer" in m:
@@ -1399,7 +1419,8 @@ class Verifier:
             )  # PAR-4: M = 2^b
             check(c.version == 2 or c.b * (len(c.lists) + 1) <= room, f"MAN-6 {c.id}")
             check(distinct(ids(c.questions)), f"QST-1 {c.id}")
-            check(0 < ratio(c.quorum) <= 1 if "quorum" in c else "quorum_of" not in c, f"QST-14 {c.id}")
+            is_valid = "quorum" in c and (0 < ratio(c.quorum) <= 1 or "minimum" in c.quorum)
+            check(is_valid or not {"quorum", "quorum_of"} & c.keys(), f"QST-14 {c.id}")
             for q in c.questions:
                 self.question_rules(c, q, room)
                 self.option_rules(c, q)
@@ -1437,6 +1458,8 @@ class Verifier:
             not apart or apart == [x for x in ids(q.options) if x in apart] and len(apart) < size,
             f"QST-10 {q.name}",
         )
+        sides = set(ids(q.options)) - set(apart or ())
+        check("adopting" not in rule or rule.adopting in sides and len(sides) == 2, f"QST-15 {q.name}")
         reserved, people = rule.get("reserved", []), [x.candidates for x in q.options]
         categories = [x.category for x in reserved]
         check(all(x.get("category") in (None, *categories) for xs in people for x in xs), f"QST-11 {q.name}")
@@ -2271,12 +2294,12 @@ class Verifier:
         turnout, everybody = (
             (counts["ballots"], c.voters) if "quorum_of" in c else (counts["weight"], c.weight)
         )
-        void = c.withheld or "quorum" in c and q.options and turnout < ratio(c.quorum) * everybody  # SEA-26
+        void = c.withheld or "quorum" in c and q.options and not reaches(c.quorum, turnout, everybody)  # SEA-26
         found = Object(
             figures_of(q, counts),
             question=q.id,
             votes_cast=valid,
-            quorum=not void and ("quorum" not in rule or present >= ratio(rule.quorum) * roll),
+            quorum=not void and ("quorum" not in rule or reaches(rule.quorum, present, roll)),
             lists=[],
             steps=[],
             unions=[],
@@ -2430,7 +2453,7 @@ class Verifier:
                 and rule.majority.numerator
                 and rule.of == "valid",
                 "abstentions are counted as an answer": rule.rule == "answer"
-                and "abstentions" not in rule
+                and not {"abstentions", "adopting"} & rule.keys()
                 and any(x.name.casefold() == "abstention" for x in q.options),
                 "separate lists of one affiliation are added up": rule.rule == "seats"
                 and m.version < 3

@@ -69,14 +69,16 @@ const SEATS = {
   tie_rule: list(oneOf("most-votes", "most-candidates", "oldest-candidate", "lot"), 1, 4),
   incomplete: oneOf("vacant", "second"),
 }; // prettier-ignore
-const THRESHOLD = object({ numerator: integer(0, 1000), denominator: integer(1, 1000) });
+const FRACTION = { numerator: integer(0, 1000), denominator: integer(1, 1000) };
+/** @param {number} version */
+const threshold = (version) => object(FRACTION, version >= 6 ? { strict: (/** @type {unknown} */ value) => value === true, minimum: integer(1, 1e9) } : {});
 const SUBSTITUTES = { substitutes_per_seat: integer(1, 10) };
 
 /** @param {number} version Of the manifest. */
 function question(version) {
   const [third, fourth] = [version >= 3, version >= 4];
   const none = fourth ? { none_of_the_above: identifier } : undefined;
-  const majority = { majority: THRESHOLD, of: oneOf("valid", "registered", ...(third ? ["voters"] : [])) };
+  const majority = { majority: threshold(version), of: oneOf("valid", "registered", ...(third ? ["voters"] : [])) };
   const candidates = list(object(PERSON, third ? { category: words } : {}), 0, 1000);
   const reserved = list(object({ category: words, seats: SEATS.seats }), 1, 20);
   const tie = { tie_rule: list(oneOf("oldest-candidate", "lot", ...(fourth ? ["run-off"] : [])), 1, 1) };
@@ -88,9 +90,9 @@ function question(version) {
     id: identifier, title: words, options: list(object({ ...OPTION, candidates }), third ? 0 : 1, 255), drawing: DRAWN,
     least: integer(0, 255), most: integer(1, 255), blank: flag, strike: flag,
     result: either(
-      object({ rule: oneOf("seats"), ...SEATS, quorum: THRESHOLD, struck: oneOf("behind", "by-votes", "") }, third ? { reserved, ...(fourth && { reserved_to: oneOf("oldest-candidate", "most-votes") }), ...(version >= 6 && SUBSTITUTES) } : {}),
+      object({ rule: oneOf("seats"), ...SEATS, quorum: threshold(version), struck: oneOf("behind", "by-votes", "") }, third ? { reserved, ...(fourth && { reserved_to: oneOf("oldest-candidate", "most-votes") }), ...(version >= 6 && SUBSTITUTES) } : {}),
       object({ rule: oneOf("most-votes"), seats: SEATS.seats, ...majority, ...tie }, none),
-      object({ rule: oneOf("answer"), ...majority, quorum: THRESHOLD }, third ? { abstentions: list(identifier, 1, 254), ...(fourth && { quorum_of: oneOf("people") }) } : {}),
+      object({ rule: oneOf("answer"), ...majority, quorum: threshold(version) }, third ? { abstentions: list(identifier, 1, 254), ...(fourth && { quorum_of: oneOf("people") }), ...(version >= 6 && { adopting: identifier }) } : {}),
       object({ rule: oneOf("counts"), grades: flag }),
       ...(third ? preferential : []),
     ),
@@ -107,7 +109,7 @@ const OF_LISTS = { ...CONTEST, ballot: oneOf("list"), lists: list(LIST, 1, 255),
 function contests(version) {
   const paired = version >= 3 ? { substitutes_of: identifier } : undefined;
   const ofQuestions = { ...CONTEST, ballot: oneOf("questions"), questions: list(question(version), 1, 50) };
-  const optional = version >= 5 ? { ...paired, quorum: THRESHOLD, quorum_of: oneOf("people") } : paired;
+  const optional = version >= 5 ? { ...paired, quorum: threshold(version), quorum_of: oneOf("people") } : paired;
   const ofLists = object(OF_LISTS, version >= 6 ? { ...paired, ...SUBSTITUTES } : paired);
   return list(either(ofLists, object(ofQuestions, optional)), 1, 1000);
 }
@@ -135,7 +137,7 @@ const UNIT = object({
  * @property {{ file: string, digest: string }[]} professions
  */
 
-/** @typedef {{ numerator: number, denominator: number }} Threshold */
+/** @typedef {{ numerator: number, denominator: number, strict?: true, minimum?: number }} Threshold */
 
 /** @typedef {"valid" | "voters" | "registered"} Base What a majority is a fraction of. */
 
@@ -146,7 +148,7 @@ const UNIT = object({
  *     quorum: Threshold, struck: "behind" | "by-votes" | "", substitutes_per_seat?: number,
  *     reserved?: { category: string, seats: number }[], reserved_to?: "oldest-candidate" | "most-votes" }
  *   | { rule: "most-votes", seats: number, majority: Threshold, of: Base, none_of_the_above?: string }
- *   | { rule: "answer", majority: Threshold, of: Base, quorum: Threshold, abstentions?: string[], quorum_of?: "people" }
+ *   | { rule: "answer", majority: Threshold, of: Base, quorum: Threshold, abstentions?: string[], adopting?: string, quorum_of?: "people" }
  *   | { rule: "ranking", method: "schulze" | "borda", seats: number, none_of_the_above?: string }
  *   | { rule: "judgment", grades: string[], seats: number, none_of_the_above?: string }
  *   | { rule: "counts", grades: boolean }} Result

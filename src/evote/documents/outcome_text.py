@@ -10,7 +10,6 @@ from __future__ import annotations
 
 from collections.abc import Collection, Iterator
 from fractions import Fraction
-from math import ceil
 
 from evote.documents.identifier_display_names import DECISIONS, display_name
 from evote.documents.preference_text import describe_order, describe_row, standings
@@ -21,7 +20,7 @@ from evote.documents.question_text import (
     describe_seats,
     elects_pairs,
     fills_seats,
-    fraction_in_words,
+    quorum_in_words,
     seats_in_words,
 )
 from evote.documents.substitutes_text import describe_missing_substitutes, describe_substitutes
@@ -70,7 +69,7 @@ def describe_quorum_count(
         "The quorum ({part}) is reached."
         if count.is_reached
         else "The quorum ({part}) is not reached, so nothing is decided.",
-        part=fraction_in_words(contest.quorum.fraction),
+        part=quorum_in_words(contest.quorum),
     )
     yield Phrase(
         "Votes of those who voted: {present} of {roll}, {needed} needed."
@@ -89,7 +88,7 @@ def quorum_needed(question: Question, registered: int) -> int:
     number of people on the roll, and get a number of people.
     """
     rule = question.result
-    return ceil(rule.quorum.fraction * registered) if isinstance(rule, SeatsRule | AnswerRule) else 0
+    return rule.quorum.quorum_needed(registered) if isinstance(rule, SeatsRule | AnswerRule) else 0
 
 
 def votes_to_win(question: Question, outcome: QuestionOutcome, registered: int) -> int:
@@ -290,9 +289,11 @@ def _needed(number: int) -> Phrase:
 
 def _describe_missed_quorum(question: Question, outcome: QuestionOutcome, registered: int) -> Phrase:
     if isinstance(question.result, AnswerRule) and question.quorum_counts_people:
+        if minimum := question.result.quorum.minimum:
+            return Phrase("The quorum ({part}) is not reached, so nothing is decided.", part=minimum)
         return Phrase(
             "Nothing is decided, as the quorum is not reached: those who voted do not make up {part} of the electors.",
-            part=fraction_in_words(question.result.quorum.fraction),
+            part=quorum_in_words(question.result.quorum),
         )
     needed = quorum_needed(question, registered)
     if isinstance(question.result, SeatsRule):

@@ -33,7 +33,7 @@ from evote.manifest import (
     is_second_round,
     round_of,
 )
-from evote.manifest.questions import HALF
+from evote.manifest.questions import HALF, Threshold
 from evote.phrases import Joined, Phrase
 
 _PARTS: Final = {
@@ -149,6 +149,18 @@ def _exact_share(share: Fraction) -> Phrase | str:
 def fraction_in_words(part: Fraction) -> Phrase | str:
     """Format a majority or quorum exactly: "two thirds", "55%" or "4/7"."""
     return _PARTS.get(part) or _exact_share(part)
+
+
+def quorum_in_words(quorum: Threshold) -> Phrase | str:
+    """Format a quorum exactly: "a quarter", "more than half" or "at least 7"."""
+    if quorum.minimum:
+        return Phrase("at least {minimum:,}", minimum=quorum.minimum)
+    if not quorum.strict:
+        return fraction_in_words(quorum.fraction)
+    if quorum.fraction == HALF.fraction:
+        return Phrase("more than half")
+    # In figures, since several languages would contract "than" with the fraction's article.
+    return Phrase("more than {share}", share=str(quorum.fraction))
 
 
 def seats_in_words(number: int) -> Phrase:
@@ -302,13 +314,35 @@ def describe_winning_rule(question: Question, *, weighted: bool = False) -> Iter
         yield Phrase("Among those who reach the required majority, those with the most votes are elected.")
     elif isinstance(rule, MostVotesRule):
         yield Phrase("Those with the most votes are elected.")
-    if isinstance(rule, SeatsRule | AnswerRule) and rule.quorum.numerator:
+    if isinstance(rule, SeatsRule | AnswerRule) and not rule.quorum.is_zero:
         yield _quorum(rule, weighted=weighted)
     yield from _method(question, weighted=weighted)
+    for option in question.options:
+        if option.id == question.adopting:
+            yield Phrase("“{answer}” adopts the motion.", answer=option.name)
     yield from describe_none_of_the_above(question)
 
 
+def _strict_or_fixed_quorum(quorum: Threshold, *, of_votes: bool) -> Phrase:
+    part = quorum_in_words(quorum)
+    if quorum.minimum:
+        return Phrase(
+            "Quorum: the number of votes, including blank votes, must be at least {minimum:,}."
+            if of_votes
+            else "Quorum: the number of people who vote, even blank, must be at least {minimum:,}.",
+            minimum=quorum.minimum,
+        )
+    return Phrase(
+        "Quorum: those who vote, even blank, must hold {part} of the electorate's votes."
+        if of_votes
+        else "Quorum: {part} of the electors must vote, even blank.",
+        part=part,
+    )
+
+
 def _quorum(rule: SeatsRule | AnswerRule, *, weighted: bool) -> Phrase:
+    if isinstance(rule, AnswerRule) and not rule.quorum.is_plain:
+        return _strict_or_fixed_quorum(rule.quorum, of_votes=weighted and not rule.quorum_of)
     part, base = (
         fraction_in_words(rule.quorum.fraction),
         (_WEIGHTED_BASES if weighted else _BASES)["registered"],
@@ -331,7 +365,9 @@ def describe_contest_quorum(contest: AnyContest, *, weighted: bool = False) -> I
     if not (contest.quorum and contest.has_candidates):
         return
     part = fraction_in_words(contest.quorum.fraction)
-    if contest.quorum.fraction == 1:
+    if not contest.quorum.is_plain:
+        yield _strict_or_fixed_quorum(contest.quorum, of_votes=weighted and not contest.quorum_of)
+    elif contest.quorum.fraction == 1:
         yield Phrase("Quorum: nothing is decided unless all the electors vote, even blank.")
     elif weighted and not contest.quorum_of:
         yield Phrase(

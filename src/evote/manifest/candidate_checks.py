@@ -163,6 +163,8 @@ def with_options(question: Question, options: tuple[Option, ...]) -> Question:
     blank = question.blank or (least > 0 and least >= len(options))
     if question.none_of_the_above not in {option.id for option in options}:
         question = question.with_none_of_the_above(None)
+    if question.adopting and question.adopting not in {option.id for option in options}:
+        question = question.replace(result=question.result.replace(adopting=None))
     return question.replace(options=options, drawing=(), least=least, most=most, blank=blank)
 
 

@@ -6,7 +6,6 @@ Spec: SEA-26
 
 from __future__ import annotations
 
-from math import ceil
 from typing import NamedTuple
 
 from evote.manifest.contests import AnyContest
@@ -23,7 +22,7 @@ class QuorumCount(NamedTuple):
 
     @property
     def is_reached(self) -> bool:
-        """Whether enough have voted: the quorum need not be exceeded."""
+        """Whether enough have voted."""
         return self.present >= self.needed
 
 
@@ -39,7 +38,7 @@ def count_quorum(
     if not (contest.quorum and contest.has_candidates):
         return None
     present, roll = (voters, electors) if contest.quorum_of == "people" else (weight, registered)
-    return QuorumCount(present, roll, ceil(contest.quorum.fraction * roll))
+    return QuorumCount(present, roll, contest.quorum.quorum_needed(roll))
 
 
 def voters_for_quorum(manifest: Manifest, contest_id: str) -> int | None:
@@ -56,12 +55,12 @@ def voters_for_quorum(manifest: Manifest, contest_id: str) -> int | None:
     """
     contest, electors = manifest.contest(contest_id), manifest.voters_of(contest_id)
     if contest.quorum:
-        quorums = {(contest.quorum.fraction, contest.quorum_of)}
+        quorums = {(contest.quorum, contest.quorum_of)}
     else:
         rules = (question.result for question in contest.questions)
-        quorums = {(rule.quorum.fraction, rule.quorum_of) for rule in rules if isinstance(rule, AnswerRule)}
+        quorums = {(rule.quorum, rule.quorum_of) for rule in rules if isinstance(rule, AnswerRule)}
     is_weighted = manifest.weight_of(contest_id) > electors
     if not contest.has_candidates or (is_weighted and any(base is None for _, base in quorums)):
         return None
-    needed = {ceil(fraction * electors) for fraction, _ in quorums}
+    needed = {quorum.quorum_needed(electors) for quorum, _ in quorums}
     return (needed.pop() or None) if len(needed) == 1 else None

@@ -224,6 +224,22 @@ class Contest(Part):
         return ids.index(choice)
 
 
+def _with_unique_ids(questions: Sequence[Question]) -> list[Question]:
+    """Number the derived ids that collide. A repeated title, or an id that the caller chose, is left for QST-1."""
+    taken = {question.id for question in questions}
+    found: list[Question] = []
+    for question in questions:
+        new_id = question.id
+        is_derived = new_id == (id_of(question.title) or "question")
+        is_repeated = any(other.title == question.title for other in found)
+        if is_derived and not is_repeated and any(other.id == new_id for other in found):
+            numbered = (f"{question.id[:60].rstrip('-')}-{number}" for number in count(2))
+            new_id = next(each for each in numbered if each not in taken)
+            taken.add(new_id)
+        found.append(question.replace(id=new_id))
+    return found
+
+
 class _QuestionContestFields(_SharedFields, total=False):
     ballot: Literal["questions"]
     questions: Sequence[Question]
@@ -270,8 +286,10 @@ class QuestionContest(Part):
         """Make a contest that asks these questions; «General meeting» gets the id `general-meeting`.
 
         The id is cut where it would be too long together with a question's (QST-1).
+        Where different titles gave questions one id, the later ones are numbered: read the ids from `questions`.
         """
         made = cls.make(id=id_of(title) or "contest", title=title, questions=questions)
+        made = made.replace(questions=_with_unique_ids(made.questions))
         room = LONGEST_NAME - max(len(f".{question.id}") for question in made.questions)
         return made.replace(id=made.id[:room].rstrip("-"))
 

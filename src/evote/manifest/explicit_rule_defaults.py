@@ -11,7 +11,7 @@ from collections.abc import Mapping
 from evote.manifest.contests import AnyContest, QuestionContest, refuse_contest
 from evote.manifest.model import Draft, Election
 from evote.manifest.motion_answer_recognition import abstention_options
-from evote.manifest.questions import Question
+from evote.manifest.questions import Question, with_declared_meaning
 from evote.manifest.regime import round_of
 from evote.manifest.substitute_contest_pairing import candidates_in_both, spelling_variants
 
@@ -68,8 +68,8 @@ def _complete_contest(contest: AnyContest, earlier: Mapping[str, Question]) -> A
 def _complete_question(question: Question, sealed: Question | None) -> Question:
     """Make a question's implied counting rules explicit before the election is sealed.
 
-    Ballots without a mark become blank votes where they would otherwise raise the majority needed, and options named as
-    abstentions are declared as such.
+    Ballots without a mark become blank votes where they would otherwise raise the majority needed, and the meaning of a
+    motion's answers is declared.
     """
     keeps_earlier_rule = sealed is not None and sealed.reserved and not sealed.reserved_to
     if question.reserved and not (question.reserved_to or keeps_earlier_rule):
@@ -77,9 +77,10 @@ def _complete_question(question: Question, sealed: Question | None) -> Question:
     if question.empty_ballots_raise_majority:
         return question.replace(least=1, blank=True)
     found = abstention_options(question)
-    if not 0 < len(found) < len(question.ids):
-        return question
-    return question.replace(result=question.result.replace(abstentions=found))
+    if 0 < len(found) < len(question.ids):
+        question = question.replace(result=question.result.replace(abstentions=found))
+    # A motion that was sealed when fewer names were known keeps its meaning.
+    return question if question == sealed else with_declared_meaning(question)
 
 
 def format_version(election: Election) -> int:

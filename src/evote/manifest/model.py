@@ -21,7 +21,7 @@ from evote.manifest.ballot_encoding_plan import BallotPlan, plan_ballot
 from evote.manifest.ballot_options import Option, Positive, Profession
 from evote.manifest.contests import AnyContest, Contest, QuestionContest
 from evote.manifest.lot_drawing_model import Drawing, Origin
-from evote.manifest.questions import Question
+from evote.manifest.questions import Question, Threshold
 from evote.manifest.regime import RegimeId, regime_of
 from evote.manifest.roll_commitment import RollCommitment
 from evote.manifest.substitute_contest_pairing import find_pairs
@@ -258,7 +258,16 @@ class Election(Document):
     @property
     def needs_version_6(self) -> bool:
         """Whether the election uses a field that was introduced in format version 6."""
-        return any(question.substitutes_per_seat for question in self.questions.values())
+        return self._has_version_6_quorum or any(
+            question.substitutes_per_seat or question.adopting for question in self.questions.values()
+        )
+
+    @property
+    def _has_version_6_quorum(self) -> bool:
+        """Whether a threshold is strict or a fixed number, which no program gets without asking."""
+        values = [value for question in self.questions.values() for _, value in question.result]
+        values += [contest.quorum for contest in self.contests]
+        return any(isinstance(value, Threshold) and not value.is_plain for value in values)
 
     @property
     def _has_version_4_defaults(self) -> bool:
@@ -513,10 +522,12 @@ class Manifest(Election):
 
         Programs written for the releases of versions 1 to 3 rely on that. They meet version 4 only through its
         default rules, for reserved seats and for "None of the above", and version 6 only through the substitutes
-        of the doctors' template.
+        of the doctors' template or the meaning of a motion's answers.
         """
         if self.version == 6:
-            return self.needs_version_6 and not (self.needs_version_5 or self._opts_into_version_4)
+            return self.needs_version_6 and not (
+                self.needs_version_5 or self._opts_into_version_4 or self._has_version_6_quorum
+            )
         if self.version == 4:
             return self._has_version_4_defaults and not self._opts_into_version_4
         return self.version <= 3

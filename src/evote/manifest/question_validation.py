@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Validation of a `QuestionContest`: limits on marks, result rules and ballot size.
 
-Spec: QST-1 to QST-7, QST-9, QST-10, QST-12, QST-14, RNK-1
+Spec: QST-1 to QST-7, QST-9, QST-10, QST-12, QST-14 to QST-16, RNK-1
 """
 
 from __future__ import annotations
@@ -37,7 +37,7 @@ def _raise_first(name: str, errors: _Errors) -> None:
 def verify_questions(election: Election, contest: QuestionContest) -> None:
     """Validate a contest's ballot questions against the rules that do not depend on the voter roll.
 
-    Raises `ParameterError` (QST-1 to QST-5, QST-7, QST-9, QST-10, QST-12, QST-14, RNK-1).
+    Raises `ParameterError` (QST-1 to QST-5, QST-7, QST-9, QST-10, QST-12, QST-14 to QST-16, RNK-1).
     """
     _raise_first(contest.id, _contest_errors(election, contest))
     for name, question in contest.by_name.items():
@@ -46,6 +46,7 @@ def verify_questions(election: Election, contest: QuestionContest) -> None:
         _raise_first(name, _none_of_the_above_errors(question))
         _raise_first(name, _result_rule_errors(election, question))
         _raise_first(name, _version_3_errors(contest, question))
+        _raise_first(name, _version_6_errors(question))
 
 
 def verify_size(election: Election, contest: QuestionContest, weight: int) -> None:
@@ -123,10 +124,12 @@ def _contest_errors(election: Election, contest: QuestionContest) -> _Errors:
         yield "QST-5", Phrase("where names can be struck out, all sections must be counted in one unit")
     if any(question.ranked for question in contest.questions) and len(election.units_of(contest.id)) > 1:
         yield "QST-5", Phrase("where options are ranked, all sections must be counted in one unit")
-    if contest.quorum and not 0 < contest.quorum.fraction <= 1:
+    if contest.quorum and (contest.quorum.is_zero or contest.quorum.fraction > 1):
         yield "QST-14", Phrase("its quorum must be above 0 and at most 1; for none, leave out 'quorum'")
     if contest.quorum_of and not contest.quorum:
         yield "QST-14", Phrase("'quorum_of' needs a 'quorum'")
+    if contest.quorum:
+        yield from _quorum_errors(contest.quorum)
 
 
 def _preference_errors(election: Election, question: Question) -> _Errors:
@@ -201,4 +204,30 @@ def _none_of_the_above_errors(question: Question) -> _Errors:
             Phrase(
                 "'none_of_the_above' must be the id of an option without candidates, and not of the only option"
             ),
+        )
+
+
+def _version_6_errors(question: Question) -> _Errors:
+    """Yield errors in the answer that adopts a motion, and in strict or fixed thresholds."""
+    answers = set(question.ids) - set(question.abstentions)
+    if question.adopting and not (question.adopting in answers and len(answers) == 2):
+        yield (
+            "QST-15",
+            Phrase("one answer must adopt the motion and one reject it; declare any other as an abstention"),
+        )
+    for field, value in question.result:
+        if field == "quorum" and isinstance(question.result, AnswerRule):
+            yield from _quorum_errors(value)
+        elif isinstance(value, Threshold) and not value.is_plain:
+            yield (
+                "QST-16",
+                Phrase("only the quorum of a contest or of a motion can have 'strict' or 'minimum'"),
+            )
+
+
+def _quorum_errors(quorum: Threshold) -> _Errors:
+    if (quorum.strict and not 0 < quorum.fraction < 1) or (quorum.minimum and quorum.numerator):
+        yield (
+            "QST-16",
+            Phrase("a quorum's fraction must be above 0 and below 1 with 'strict', and 0 with 'minimum'"),
         )

@@ -10,6 +10,7 @@ from collections import Counter
 from collections.abc import Iterable, Mapping, Sequence
 from fractions import Fraction
 from itertools import chain, count
+from math import ceil, floor
 from typing import TYPE_CHECKING, Annotated, Any, ClassVar, Final, Literal, Self, TypedDict, Unpack
 
 from evote.encoding import Count, Field, Identifier, Part, Text, plain_words
@@ -18,6 +19,7 @@ from evote.errors import ParameterError, verify_type
 from evote.manifest.answers import Answer, lawful_grades, lawful_marks, lawful_ranks
 from evote.manifest.ballot_options import Option, Profession
 from evote.manifest.lot_drawing_model import Drawing, DrawingSubject
+from evote.manifest.motion_answer_names import FROZEN, PROPOSED, adopting_by_name, options_named
 from evote.manifest.none_of_the_above_names import means_none_of_the_above
 from evote.manifest.preference_rules import JudgmentRule, RankingRule
 from evote.params import MAX_OPTIONS
@@ -31,10 +33,45 @@ Base = Literal["valid", "voters", "registered"]
 
 
 class Threshold(Part):
-    """The fraction that is required for a majority or a quorum; 0/1 requires nothing."""
+    """The fraction that is required for a majority or a quorum; 0/1 requires nothing.
+
+    The quorum of a contest or motion can also be `strict`, or a fixed `minimum`: see `more_than` and `of_number`.
+    """
+
+    optional: ClassVar[frozenset[str]] = frozenset({"strict", "minimum"})
 
     numerator: Annotated[Count, Field(le=1000)]
     denominator: Annotated[Count, Field(ge=1, le=1000)]
+    strict: Literal[True] | None = None
+    minimum: Annotated[Count, Field(ge=1, le=10**9)] | None = None
+
+    @classmethod
+    def more_than(cls, fraction: Fraction) -> Threshold:
+        """Make a quorum that turnout must exceed: more than half of 12 is 7."""
+        return _threshold("fraction", fraction).replace(strict=True)
+
+    @classmethod
+    def of_number(cls, minimum: int) -> Threshold:
+        """Make a quorum of a fixed number. If votes are weighted, `quorum_of` says whether of votes or of people."""
+        return cls.make(numerator=0, denominator=1, minimum=minimum)
+
+    def quorum_needed(self, roll: int) -> int:
+        """Return the lowest turnout that reaches this quorum, out of a `roll` of that many people or votes.
+
+        Spec: SEA-28
+        """
+        share = self.fraction * roll
+        return self.minimum or (floor(share) + 1 if self.strict else ceil(share))
+
+    @property
+    def is_plain(self) -> bool:
+        """Whether it is only a fraction: neither `strict` nor a `minimum`."""
+        return not (self.strict or self.minimum)
+
+    @property
+    def is_zero(self) -> bool:
+        """Whether it requires nothing."""
+        return not (self.numerator or self.minimum)
 
     @property
     def fraction(self) -> Fraction:
@@ -82,6 +119,14 @@ def _options(names: Sequence[str]) -> list[Option]:
     """Build a ballot option for each name, deriving its id from the name or else from its position."""
     if isinstance(names, str):
         raise ParameterError("Give the options as a list of names.")
+    for name, times in Counter(names).items():
+        if times > 1:
+            raise ParameterError(
+                "{name} appears twice. If these are two people, add something that tells them apart, such as a "
+                "second first name.",
+                name=name,
+                check="MAN-1",
+            )
     ids = option_ids(names, "option")
     return [Option.make(id=ids[name], name=name) for name in names]
 
@@ -145,9 +190,10 @@ class AnswerRule(Part):
 
     `abstentions` are the ids of options that never win, and whose votes are not valid votes, in the ballot's order.
     The quorum counts votes, with their weights, unless `quorum_of` is `people` (SEA-15).
+    `adopting` is the id of the option that adopts the motion, where its name does not tell (SEA-20).
     """
 
-    optional: ClassVar[frozenset[str]] = frozenset({"abstentions", "quorum_of"})
+    optional: ClassVar[frozenset[str]] = frozenset({"abstentions", "quorum_of", "adopting"})
 
     rule: Literal["answer"]
     majority: Threshold
@@ -157,6 +203,7 @@ class AnswerRule(Part):
         None
     )
     quorum_of: Literal["people"] | None = None
+    adopting: Identifier | None = None
 
     @classmethod
     def usual(cls, _fields: Mapping[str, Any], /) -> dict[str, Any]:
@@ -243,8 +290,10 @@ class Question(Part):
         *,
         majority: Fraction | int = HALF.fraction,
         of: Base = "valid",
-        quorum: Fraction | int = 0,
+        quorum: Threshold | Fraction | int = 0,
         quorum_of: Literal["votes", "people"] = "votes",
+        adopting: str | None = None,
+        abstaining: str | None = None,
     ) -> Self:
         """Make a ballot question for a yes/no vote on a motion.
 
@@ -252,19 +301,35 @@ class Question(Part):
 
         Args:
             title: The question.
-            answers: Yes and no, in English or French, and «Abstention» if it is offered.
+            answers: Yes and no, and «Abstention» if it is offered. They are recognised in the voters' seven languages.
             majority: More than one half is needed, or at least any other fraction.
             of: Of the `valid` votes, of all `voters`, or of all who are `registered`.
-            quorum: The fraction of the roll that must vote.
+            quorum: The fraction of the roll that must vote, `Threshold.more_than(…)` or `Threshold.of_number(…)`.
             quorum_of: Whether that is a fraction of its `votes` or of its `people`; they differ if votes are weighted.
+            adopting: The one of `answers` that adopts the motion, in any language or wording.
+            abstaining: The one of `answers` that abstains.
         """
+        options = _options(answers)
+        ids = {option.name: option.id for option in options}
+        for answer in (adopting, abstaining):
+            if answer not in (None, *ids):
+                raise ParameterError(
+                    "There is no option {id!r}; write one of {ids}.",
+                    id=answer,
+                    ids=", ".join(ids),
+                    check="QST-15",
+                )
         rule = AnswerRule.make(
             majority=_threshold("majority", majority),
             of=of,
-            quorum=_threshold("quorum", quorum),
+            quorum=quorum if isinstance(quorum, Threshold) else _threshold("quorum", quorum),
+            adopting=ids[adopting] if adopting else None,
+            abstentions=[ids[abstaining]] if abstaining else None,
             quorum_of=None if quorum_of == "votes" else quorum_of,
         )
-        return cls._with_title(title, options=_options(answers), result=rule)
+        question = cls._with_title(title, options=options, result=rule)
+        declared = with_declared_meaning(question)
+        return question.replace(result=declared.result) if adopting or declared.adopting else question
 
     @classmethod
     def of_candidates(
@@ -372,6 +437,11 @@ class Question(Part):
         if has_lists or self.drawing or not isinstance(self.result, _OrderingRule):
             return ()
         return tuple(option.id for option in self.options if option.candidates)
+
+    @property
+    def adopting(self) -> str | None:
+        """The id of the option that the result rule declares to adopt the motion, if any."""
+        return self.result.adopting if isinstance(self.result, AnswerRule) else None
 
     @property
     def quorum_counts_people(self) -> bool:
@@ -504,3 +574,24 @@ def find_none_of_the_above(question: Question, names: Mapping[str, str]) -> str 
     if question.none_of_the_above in names:
         return question.none_of_the_above
     return next((option_id for option_id, name in names.items() if means_none_of_the_above(name)), None)
+
+
+def with_declared_meaning(question: Question) -> Question:
+    """Return a draft's motion with the meaning that will be sealed. Names propose what the draft does not declare.
+
+    `adopting` is left out where the frozen names say the same, since more readers accept a lower version.
+
+    Spec: MAN-18
+    """
+    if not isinstance(question.result, AnswerRule):
+        return question
+    options, found = question.options, set(question.abstentions)
+    if not (question.adopting and len(options) - len(found) == 2):
+        found |= set(options_named(options, PROPOSED.abstaining)) - {question.adopting}
+    abstaining = [option_id for option_id in question.ids if option_id in found]
+    if len(abstaining) == len(options) or len(abstaining) != len(found):
+        return question
+    adopting = question.adopting or adopting_by_name(options, abstaining, PROPOSED)
+    if adopting == adopting_by_name(options, abstaining, FROZEN):
+        adopting = None
+    return question.replace(result=question.result.replace(abstentions=abstaining or None, adopting=adopting))

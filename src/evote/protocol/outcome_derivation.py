@@ -293,7 +293,7 @@ def _apply_rule(
             if question.quorum_counts_people
             else (voters, context.registered)
         )
-        quorum = present >= rule.quorum.fraction * roll
+        quorum = present >= rule.quorum.quorum_needed(roll)
         answers = {answer: number for answer, number in votes.items() if answer not in question.abstentions}
         return {"quorum": quorum, "winners": winning_answer(answers, needed) if quorum else ()}
     return _elect_highest(question, votes, needed, lots)

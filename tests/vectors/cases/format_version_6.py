@@ -1,10 +1,12 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Vectors of format version 6: substitutes from the same list."""
+"""Vectors of format version 6: substitutes from the same list, the meaning of motions, quorums."""
 
 from __future__ import annotations
 
 from collections.abc import Mapping
+from fractions import Fraction
 
+from evote.manifest import Question, QuestionContest, Threshold
 from support.doctors_examples import EXAMPLES
 from vectors.cases.elections import TOY
 from vectors.cases.file import VectorFile
@@ -13,11 +15,14 @@ from vectors.cases.format_version_4 import VERSION
 from vectors.library_outputs import plain
 
 PER_SEAT = "substitutes_per_seat"
+QUORUMS = {"more than half": Threshold.more_than(Fraction(1, 2)), "seven": Threshold.of_number(7)}
 
 
 def extend(files: Mapping[str, VectorFile]) -> None:
     _substitute_manifests(files["elections"], files["manifests"])
     _substitute_outcomes(files["contest-outcomes"])
+    _motion_manifests(files["elections"], files["manifests"])
+    _quorum_outcomes(files["contest-outcomes"])
 
 
 def _as_question(name: str, *lists: str):
@@ -70,3 +75,52 @@ def _substitute_outcomes(file: VectorFile) -> None:
             add(name, example.contest("one"), example.votes, sum(example.votes))
     add("a list has no name left", _as_question("one", "P", "RST"), [9, 1])
     add("none without the quorum", _as_question("one", "PQ", "RS"), [2, 1])
+
+
+def _meeting(motion: Question, quorum: Threshold | None = None):
+    return _manifest(QuestionContest.of_questions("One", [motion]).replace(quorum=quorum))
+
+
+def _motion_manifests(elections: VectorFile, manifests: VectorFile) -> None:
+    manifests.rules = (*manifests.rules, "QST-15", "QST-16")
+    rule = [*FULL, "questions", 0, "result"]
+
+    def accept(name: str, manifest) -> None:
+        elections.accept(f"version 6, with {name}", **_sealed(manifest, TOY.election.keys))
+        manifests.accept(f"version 6, with {name}", manifest=plain(manifest))
+        for file in (elections, manifests):
+            file.reject("ENC-5", "it claims version 5", VERSION, 5)
+
+    accept("an adopting answer", _meeting(Question.of_motion("Etat", ["Ja", "Nein", "Enthaltung"])))
+    for other in ("enthaltung", "unknown"):
+        manifests.reject("QST-15", f"{other} adopts", [*rule, "adopting"], other)
+    manifests.reject("QST-15", "no answer rejects", [*rule, "abstentions"], ["nein", "enthaltung"])
+    for name, quorum in QUORUMS.items():
+        for owner, path, manifest in (
+            ("contest", FULL, _meeting(Question.of_motion("Budget"), quorum=quorum)),
+            ("motion", rule, _meeting(Question.of_motion("Budget", quorum=quorum))),
+        ):
+            accept(f"a {owner}'s quorum of {name}", manifest)
+            manifests.reject(
+                "QST-16", "its fraction is 1", [*path, "quorum", "numerator"], quorum.denominator
+            )
+        manifests.reject("QST-16", "the majority is strict", [*rule, "majority", "strict"], True)
+    for file in (elections, manifests):
+        file.reject("ENC-5", "the minimum is 0", [*rule, "quorum", "minimum"], 0)
+        file.reject("ENC-5", "strict is false", [*rule, "quorum", "strict"], False)
+
+
+def _quorum_outcomes(file: VectorFile) -> None:
+    file.rules = (*file.rules, "SEA-28")
+    for name, quorum in QUORUMS.items():
+        for owner, manifest in (
+            ("contest", _meeting(Question.of_motion("Budget"), quorum=quorum)),
+            ("motion", _meeting(Question.of_motion("Budget", quorum=quorum))),
+        ):
+            for voters in (6, 7):
+                file.accept(
+                    f"a {owner}'s quorum of {name}: {voters} of 12 vote",
+                    manifest=plain(manifest),
+                    counts={"one": [{"blank": 0, "valid": voters, "votes": [voters, 0], "struck": []}]},
+                    ballots={"one": voters},
+                )

@@ -171,7 +171,8 @@ export function describeContest(manifest, contest) {
       paired && [t("Substitutes for"), paired.title],
       contest.quorum && hasCandidates(contest) && [
         t("Quorum for all the questions"),
-        t("Nothing is decided unless those who vote make up {part} {base}.", { part: atLeast(contest.quorum), base: (weight === voters || contest.quorum_of ? RULES : WEIGHTED_BASES).registered }),
+        fixedQuorum(contest.quorum, weight !== voters && !contest.quorum_of) ||
+          t("Nothing is decided unless those who vote make up {part} {base}.", { part: shareOf(contest.quorum), base: (weight === voters || contest.quorum_of ? RULES : WEIGHTED_BASES).registered }),
       ],
     ),
     /** @type {any} */ (contest).accept_small &&
@@ -245,14 +246,23 @@ function describeDrawing({ method, attempts, witnesses, remark }) {
 }
 
 /** @param {import("../../src/kinds.js").Threshold} threshold */
-const atLeast = ({ numerator, denominator }) =>
-  2 * numerator === denominator ? t("at least half") : t("at least {part}", { part: `${numerator}/${denominator}` });
+function shareOf({ numerator, denominator, strict }) {
+  if (2 * numerator === denominator) return strict ? t("more than half") : t("at least half");
+  const part = `${numerator}/${denominator}`;
+  return strict ? t("more than {part}", { part }) : t("at least {part}", { part });
+}
+
+/** A quorum that is a number, not a share (SEA-28). @param {import("../../src/kinds.js").Threshold} quorum @param {boolean} ofVotes */
+function fixedQuorum({ minimum }, ofVotes) {
+  if (!minimum) return undefined;
+  return ofVotes ? t("Votes needed for the quorum: {minimum}.", { minimum }) : t("Voters needed for the quorum: {minimum}.", { minimum });
+}
 
 /** A majority of one half must be exceeded (SEA-16). @param {import("../../src/kinds.js").Threshold} threshold */
-const majorityOf = (threshold) => (2 * threshold.numerator === threshold.denominator ? t("more than half") : atLeast(threshold));
+const majorityOf = (threshold) => (2 * threshold.numerator === threshold.denominator ? t("more than half") : shareOf(threshold));
 
 /** @param {any} result A question's `result`, or a contest of lists. @param {import("../../src/kinds.js").BallotList[]} options @param {boolean} weighted */
-function describeRule({ rule, seats, method, tie_rule: ties, majority, of, quorum, struck, incomplete, substitutes_per_seat: substitutes, abstentions, reserved = [], reserved_to: reservedTo, quorum_of: quorumOf, none_of_the_above: noneId }, options, weighted) {
+function describeRule({ rule, seats, method, tie_rule: ties, majority, of, quorum, struck, incomplete, substitutes_per_seat: substitutes, abstentions, adopting, reserved = [], reserved_to: reservedTo, quorum_of: quorumOf, none_of_the_above: noneId }, options, weighted) {
   const [bases, people] = [weighted ? WEIGHTED_BASES : RULES, arePeople(options)];
   const none = options.find(({ id }) => id === noneId);
   return [
@@ -271,11 +281,13 @@ function describeRule({ rule, seats, method, tie_rule: ties, majority, of, quoru
     none && t("Only those who come ahead of “{name}” can win.", { name: none.name }),
     rule === "counts" && t("The votes are only counted."),
     majority?.numerator > 0 && t("Winning takes {part} {base}.", { part: majorityOf(majority), base: bases[of] }),
+    adopting && t("“{answer}” adopts the motion.", { answer: options.find(({ id }) => id === adopting)?.name ?? adopting }),
     abstentions && t("Abstentions are counted apart."),
+    quorum && fixedQuorum(quorum, weighted && !quorumOf),
     quorum?.numerator > 0 &&
       (rule === "seats" // SEA-15
-        ? t("The quorum is reached if the valid votes come to {part} {base}.", { part: atLeast(quorum), base: bases.registered })
-        : t("The quorum is reached if those who vote make up {part} {base}.", { part: atLeast(quorum), base: (quorumOf ? RULES : bases).registered })),
+        ? t("The quorum is reached if the valid votes come to {part} {base}.", { part: shareOf(quorum), base: bases.registered })
+        : t("The quorum is reached if those who vote make up {part} {base}.", { part: shareOf(quorum), base: (quorumOf ? RULES : bases).registered })),
     quorum?.numerator > 0 && quorumOf && t("The quorum counts people, whatever their number of votes."),
     struck === "behind" && t("Names struck out by 10% or more go behind the others."),
     struck === "by-votes" && t("If a name is struck out by 10% or more, its list is ranked by votes."),
@@ -381,7 +393,7 @@ export const describeResults = ({ election: { manifest, paperActs }, box, result
 function describeQuorum({ quorum, quorum_of: quorumOf }, weighted, [present, roll]) {
   if (!quorum) return undefined;
   const [numerator, denominator] = [BigInt(quorum.numerator), BigInt(quorum.denominator)];
-  const needed = Number((numerator * BigInt(roll) + denominator - 1n) / denominator);
+  const needed = quorum.minimum ?? Number((numerator * BigInt(roll) + denominator - (quorum.strict ? 0n : 1n)) / denominator);
   const figures = { present, roll, needed };
   return p(
     sentences(

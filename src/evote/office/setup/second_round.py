@@ -16,7 +16,7 @@ from evote.board.manifest_draft_file import DRAFT_FILE, read_draft
 from evote.board.record_folder import ElectionFolder
 from evote.box.last_names import read_last_names
 from evote.box.shared_box_resources import BoxContext
-from evote.documents.question_text import fraction_in_words
+from evote.documents.question_text import quorum_in_words
 from evote.documents.record_reader import read_record, verify_so_far
 from evote.errors import StateError
 from evote.languages import display_zone, translate
@@ -132,7 +132,7 @@ def _describe_kept_quorums(draft: Draft) -> Iterator[Phrase]:
                 "{contest}: the second round keeps the quorum ({part}). If your rules lower or drop it on a second "
                 "call, change or remove the contest's 'quorum' before sealing.",
                 contest=contest.title,
-                part=fraction_in_words(contest.quorum.fraction),
+                part=quorum_in_words(contest.quorum),
             )
 
 

@@ -19,6 +19,7 @@ from evote.encoding import encode_base64url
 from evote.errors import StateError
 from evote.manifest import Draft, Election, Manifest, RollCommitment, complete_draft
 from evote.manifest.candidate_checks import verify_candidates
+from evote.manifest.questions import with_declared_meaning
 from evote.office.setup.candidate_list_editing import MAX_PROFESSION_BYTES
 from evote.office.setup.first_round_winners import verify_none_barred, verify_round
 from evote.office.setup.voter_keys import verify_keys_sealable
@@ -81,7 +82,10 @@ def build_manifest(stored: StoredRoll, *, check_candidates: bool = True) -> Mani
 def completed_draft(directory: Location, draft: Draft) -> Draft:
     """Return a folder's draft as it would be sealed; sealing again does not change its rules (MAN-18)."""
     earlier = ElectionFolder(directory).record.path / paths.MANIFEST
-    may_differ = any(question.reserved for question in draft.questions.values()) and is_file(earlier)
+    may_differ = is_file(earlier) and any(
+        question.reserved or with_declared_meaning(question) != question
+        for question in draft.questions.values()
+    )
     return complete_draft(draft, sealed=read_document(earlier, Manifest) if may_differ else None)
 
 
