@@ -72,12 +72,13 @@ def clean_line(typed: str) -> str:
     return " ".join(filter(None, strip_invisible_marks(typed).replace("\t", " ").strip().split(" ")))
 
 
-def parse_text(typed: str, field_id: str, *, missing: str) -> str:
+def parse_text(typed: str, field_id: str, *, missing: str, most: int = MAX_TEXT_LENGTH) -> str:
     """Clean and validate a typed name or title; raise a FormError, with the message `missing` if it is empty."""
     if not (text := clean_line(typed)):
         raise FormError(missing, field_id)
-    if len(text) > MAX_TEXT_LENGTH or not is_visible(text):
-        raise FormError(_("This is longer than 200 characters, or contains an invisible one."), field_id)
+    if len(text) > most or not is_visible(text):
+        words = _("This is longer than %(most)s characters, or contains an invisible one.")
+        raise FormError(words % {"most": most}, field_id)
     return text
 
 

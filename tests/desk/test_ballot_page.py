@@ -188,7 +188,7 @@ REFUSED = {
     "association": [
         ("b0-title", "", "Give this ballot a title."),
         ("b0-college", " ", "Say who votes on this ballot."),
-        ("b0-motions", "x" * 201, "Line 1 has 201 characters"),
+        ("b0-motions", "x" * 1001, "Line 1 has 1001 characters"),
         ("b0-1-title", "", "Say what is elected."),
         ("b0-1-seats", "0", "Enter a number from 1 to 1000."),
         ("b0-1-most", "3", "Enter a number from 1 to 2."),

@@ -78,7 +78,7 @@ def test_stored_draft_is_unchanged_by_saving_and_shows_its_exceptions(at: Laptop
 def test_errors_stand_once_beside_their_field_and_nothing_typed_is_lost(at: Laptop) -> None:
     assert marked(at.begin("referendum").save({"b0-other_quorum": "20"})) == ["b0-other_quorum", "b0-motions"]
     at.fill({"b0-motions": "A\nB\nC", "b0-other_quorum": "20%"}).press("Give a motion other rules")
-    typed = {"b0-motions": "C\nA\n- B\nb", "b0-lines": "Yes", "b0-2-other_majority": "x"}
+    typed = {"b0-motions": "C\nA\n- B\n- b", "b0-lines": "Yes", "b0-2-other_majority": "x"}
     assert marked(at.save(typed)) == ["b0-motions", "b0-lines", "b0-2-other_majority"]
     assert at.alert.count("at least two answers") == 1
     assert at.field("b0-motions").text.split() == typed["b0-motions"].split()

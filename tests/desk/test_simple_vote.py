@@ -181,7 +181,7 @@ def test_tab_keeps_nothing_for_a_new_draft_at_the_address_of_a_deleted_one(site:
 def test_text_pasted_from_an_agenda_and_a_spreadsheet_is_not_misread(site: Site) -> None:
     cells = "Nom\tPrénom\tMail\nRoy\tAda\tada@example.org\nDuc\tBo\tbo@example.org"
     pasted = {
-        "motions": "Agenda\n1. A ?\n2. B ?",
+        "motions": "Riverside\n1. A ?\n2. B ?",
         "voters": f"cy@example.org\n{cells}",
         "candidates": "• Ada\n- Bo",
     }

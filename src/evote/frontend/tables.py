@@ -16,6 +16,9 @@ if TYPE_CHECKING:
     from evote.office.setup.import_changes import report_changes
     from evote.office.setup.profession_files import ProfessionFiles
     from evote.office.setup.proxy_table import read_proxy_table
+    from evote.office.setup.typed_candidates import TypedOffice, read_typed_candidates
+    from evote.office.setup.typed_lines import MAX_TITLE_LENGTH
+    from evote.office.setup.typed_motions import TypedMotion, read_typed_motions
     from evote.tables import (
         EMAIL, FIRST_NAME, LAST_NAME, PHONE, POSTAL_COLUMNS, POSTAL_NAMES, SEX, VOTER_ID, BadLine, Column, Faults,
         Header, TableReader, UnknownName, clean_cell, column_letter, contains_date, find_postal_columns,
@@ -52,6 +55,7 @@ __all__ = [
     "MAX_PROXIES_BYTES",
     "MAX_ROLL_BYTES",
     "MAX_RULES_BYTES",
+    "MAX_TITLE_LENGTH",
     "ORDRE_HEADING",
     "PHONE",
     "POSTAL_COLUMNS",
@@ -84,6 +88,8 @@ __all__ = [
     "TableContest",
     "TableList",
     "TableReader",
+    "TypedMotion",
+    "TypedOffice",
     "UnknownLabel",
     "UnknownName",
     "Verbatim",
@@ -112,6 +118,8 @@ __all__ = [
     "read_roll",
     "read_rows",
     "read_sex",
+    "read_typed_candidates",
+    "read_typed_motions",
     "report_changes",
     "rpps_place",
     "seat_kind",

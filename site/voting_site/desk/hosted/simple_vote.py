@@ -4,21 +4,22 @@
 from __future__ import annotations
 
 import time
-from collections.abc import Callable, Mapping
-from functools import partial
+from collections.abc import Mapping
 from operator import attrgetter
 from typing import Any, Final
 
 from django.utils.translation import gettext as _
+from django.utils.translation import ngettext
 
+from evote.frontend.tables import TypedMotion
 from evote.frontend.text import display_zone
 from evote.manifest import Draft
 from voting_site.desk.election_folders import TRUSTEES, DeskElection
 from voting_site.desk.prepare import ballot_form, motion_box, timetable_form
 from voting_site.desk.prepare.ballot_form import BallotForm, QuestionForm
 from voting_site.desk.prepare.ballot_form_to_draft import with_ballots
-from voting_site.desk.prepare.motion_lines import read_motions
 from voting_site.desk.prepare.optimistic_locking import digest_of
+from voting_site.desk.prepare.typed_agenda import offers_abstention, read_motions, read_offices
 from voting_site.form_validation import FormError, collect_errors
 
 TEMPLATE: Final = "association"
@@ -55,28 +56,56 @@ def _this_minute() -> int:
 def ballot_fields(draft: Draft) -> dict[str, str]:
     """Return the page's values for the ballot of a simple vote."""
     (ballot,) = ballot_form.from_draft(draft)
-    motions = [question.title for question in ballot.parts if not question.has_seats]
+    motions = [_motion_text(question) for question in ballot.parts if not question.has_seats]
     fields = {"motions": "\n".join(motions), "quorum": ballot.quorum}
-    for question in ballot.parts:
-        if question.has_seats:
-            fields |= {"candidates": question.lines, "seats": question.seats}
-    return fields
+    offices = [question for question in ballot.parts if question.has_seats]
+    if len(offices) == 1 and offices[0].title in (draft.event, _("Election of the candidates")):
+        return fields | {"candidates": offices[0].lines, "seats": offices[0].seats}
+    return fields | {"candidates": "\n\n".join(map(_office_text, offices))}
+
+
+def _motion_text(motion: QuestionForm) -> str:
+    answers = [] if motion.lines == _("Yes\nNo") else motion.lines.splitlines()
+    return "\n   • ".join([motion.title, *answers])
+
+
+def _office_text(office: QuestionForm) -> str:
+    heading = ngettext("%(office)s (%(seats)s seat):", "%(office)s (%(seats)s seats):", int(office.seats))
+    return heading % {"office": office.title, "seats": office.seats} + "\n" + office.lines
 
 
 def with_ballot(desk_election: DeskElection, draft: Draft, form: Mapping[str, Any]) -> Draft:
     """Return the draft with the page's motions, candidates and quorum, as the full page of ballots would read them."""
-    elections = _elections(form)
+    elections: list[QuestionForm] = []
     quorum, known = form.get("quorum", NO_QUORUM), [question.title for question in draft.questions.values()]
-    readers: list[Callable[[], Any]] = [
-        partial(read_motions, form.get("motions", ""), "motions", known=known, others=len(elections))
-    ]
-    if elections:  # read alone first, so that their mistakes are shown beside those of the motions
-        readers.append(partial(_with_questions, desk_election, draft, elections, quorum))
-    motions = [
-        QuestionForm(kind="answers", title=title, lines=_("Yes\nNo"), abstention="on", majority="1/2")
-        for title in collect_errors(*readers)[0]
-    ]
-    return _with_questions(desk_election, draft, [*motions, *elections], quorum)
+
+    def read_elections() -> None:
+        for typed in _elections(form):
+            elections.extend(read_offices(typed, "candidates", draft))
+            # Tried alone first, so that their mistakes are shown beside those of the motions.
+            _with_questions(desk_election, draft, elections, quorum)
+
+    _none, motions = collect_errors(
+        read_elections,
+        lambda: read_motions(form.get("motions", ""), "motions", known=known, others=len(elections)),
+    )
+    changed = _with_questions(desk_election, draft, [*map(_motion_form, motions), *elections], quorum)
+    if not motions and len(elections) == 1 and elections[0].title != _("Election of the candidates"):
+        ((name, question),) = changed.questions.items()  # a lone question was given its ballot's title
+        return changed.with_question(name, question.replace(title=elections[0].title))
+    return changed
+
+
+def _motion_form(motion: TypedMotion) -> QuestionForm:
+    """Return a motion with the rules of a simple vote. Among more than two answers, the most votes win."""
+    abstains = offers_abstention(motion)
+    return QuestionForm(
+        kind="answers",
+        title=motion.title,
+        lines="\n".join(motion.answers) or _("Yes\nNo"),
+        abstention="" if abstains else "on",
+        majority="0/1" if len(motion.answers) - abstains > 2 else "1/2",
+    )
 
 
 def full_page_fields(draft: Draft, form: Mapping[str, Any]) -> dict[str, str]:

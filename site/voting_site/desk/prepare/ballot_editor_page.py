@@ -37,6 +37,7 @@ from voting_site.desk.prepare.candidates_upload import CandidatesUpload, earlier
 from voting_site.desk.prepare.draft_pdf_attachments import is_stored, save_pdf
 from voting_site.desk.prepare.optimistic_locking import digest_of, verify_current
 from voting_site.desk.prepare.setup_step_decorator import setup_step
+from voting_site.desk.prepare.typed_agenda import read_candidate_boxes
 from voting_site.desk.status import ElectionStatus
 from voting_site.form_validation import FormError, collect_errors, read_upload
 
@@ -94,8 +95,9 @@ def _edit(request: HttpRequest, status: ElectionStatus, context: dict[str, Any])
             context["focus"] = ballot_buttons.rearrange(ballots, form["do"])
             preference_form.verify_single_unit(draft, ballot_form.assign_keys(ballots))
         elif form:
-            _none, changed = collect_errors(
+            *_none, changed = collect_errors(
                 partial(motion_box.read_boxes, ballots),
+                partial(read_candidate_boxes, ballots, draft),
                 partial(_changed, desk_election, draft, ballots, names, is_one=bool(only)),
             )
             if changed != draft:

@@ -12,7 +12,7 @@ from typing import Any, Final
 from django.utils.translation import gettext as _
 
 from evote.frontend.drafts import abstention_options, in_drawn_order, with_reserved_seats, without_candidates
-from evote.frontend.tables import BadLine, parse_reserved_seats
+from evote.frontend.tables import MAX_TITLE_LENGTH, BadLine, parse_reserved_seats
 from evote.frontend.text import is_visible, plain_words
 from evote.manifest import (
     AnswerRule,
@@ -196,7 +196,13 @@ class _ContestParser:
             question_form.is_preferential or (ballot.was and old.title != contest.title)
         )
         missing = _("Say what is elected.") if question_form.has_people else _("Write the question.")
-        heading = partial(parse_text, question_form.title, f"{question_form.key}-title", missing=missing)
+        heading = partial(
+            parse_text,
+            question_form.title,
+            f"{question_form.key}-title",
+            missing=missing,
+            most=MAX_TITLE_LENGTH,
+        )
         is_alone = len(ballot.parts) == 1 and question_form.has_seats
         return collect_errors(
             str if is_alone and not has_own_title else heading, partial(self._question, old, question_form)

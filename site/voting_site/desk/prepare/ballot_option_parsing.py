@@ -29,7 +29,6 @@ from voting_site.desk.prepare.ballot_form import (
 )
 from voting_site.desk.prepare.birth_dates_to_age_ranks import CandidateAge, age_ranks, is_age
 from voting_site.desk.prepare.draft_pdf_attachments import attachment_entry
-from voting_site.desk.prepare.motion_lines import without_marker
 from voting_site.desk_names import slug
 from voting_site.form_validation import FormError, clean_line, collect_errors, parse_text
 
@@ -66,8 +65,8 @@ class ParsedOption:
     list_fields: dict[str, object] = field(default_factory=dict)
 
 
-def _read_options(question_form: QuestionForm, old: Question, names: SpecialNames) -> list[ParsedOption]:
-    """Parse a question's candidate lists, candidates or answers; raise a FormError that lists every invalid field."""
+def _validated_options(question_form: QuestionForm, old: Question, names: SpecialNames) -> list[ParsedOption]:
+    """Validate a question's lists, answers or candidates; the last come from `read_offices`, one to a line."""
     entries = [entry for entry in question_form.parts if entry.name.strip() or entry.people.strip()]
     lines = list(filter(str.strip, question_form.lines.splitlines()))
     if question_form.nobody:
@@ -82,9 +81,6 @@ def _read_options(question_form: QuestionForm, old: Question, names: SpecialName
         )
     else:
         none = question_form.none_of_the_above
-        if question_form.kind == "names":
-            known = {option.name for option in old.options}
-            lines = [without_marker(line, known) for line in lines]
         typed = collect_errors(
             *(partial(_parse_line, question_form, old, line, names, none) for line in lines)
         )
@@ -235,7 +231,8 @@ def make_options(
 ) -> list[Option]:
     """Build a question's options (lists, candidates or answers) from the editing form; existing ones keep their ids."""
     typed, ranked = collect_errors(
-        partial(_read_options, question_form, old, names), partial(_ranks, old, question_form, names.born)
+        partial(_validated_options, question_form, old, names),
+        partial(_ranks, old, question_form, names.born),
     )
     known, ranks = {option.id: option for option in old.options}, iter(ranked)
     taken = {"blank", *(parsed.entry.was for parsed in typed)}

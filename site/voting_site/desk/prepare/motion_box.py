@@ -17,9 +17,10 @@ from typing import Any, Final
 
 from django.utils.translation import gettext as _
 
-from evote.frontend.tables import whole_number
+from evote.frontend.tables import TypedMotion, whole_number
+from evote.frontend.text import collect_notices
 from voting_site.desk.prepare.ballot_form import BallotForm, QuestionForm, assign_keys, new_question
-from voting_site.desk.prepare.motion_lines import read_motions
+from voting_site.desk.prepare.typed_agenda import offers_abstention, read_motions
 from voting_site.form_validation import FormError, clean_line, collect_errors
 
 _RULES: Final = (("lines",), ("abstention",), ("majority", "other_majority"), ("of",))
@@ -65,7 +66,8 @@ def read_boxes(ballots: list[BallotForm]) -> None:
 
 def _read_box(ballot: BallotForm) -> None:
     others = [part for part in ballot.parts if not part.is_motion]
-    titles = _titles(ballot)
+    typed = _typed(ballot)
+    titles = [motion.title for motion in typed]
     if not (titles or others):
         raise FormError(_("Write at least one motion."), f"{ballot.key}-motions")
     motions = _motions(ballot)
@@ -74,6 +76,10 @@ def _read_box(ballot: BallotForm) -> None:
         motions = [
             replace(by_title.get(title, _plain_motion()), title=title, becomes="") for title in titles or [""]
         ]
+    for motion, read in zip(motions, typed, strict=False):
+        if read.answers:
+            motion.lines = "\n".join(read.answers)
+            motion.abstention = _OFF if offers_abstention(read) else motion.abstention
 
     def place(part: QuestionForm) -> int:
         after = whole_number(part.after)
@@ -84,10 +90,11 @@ def _read_box(ballot: BallotForm) -> None:
     ballot.parts = [part for _place, part in sorted(places, key=lambda pair: pair[0])]
 
 
-def _titles(ballot: BallotForm) -> list[str]:
+def _typed(ballot: BallotForm) -> list[TypedMotion]:
     text, known = ballot.motions or "", [motion.title for motion in _motions(ballot) if motion.title]
     if list(filter(None, map(clean_line, text.splitlines()))) == list(map(clean_line, known)):
-        return known  # even if a stored draft has one title twice
+        # A stored draft may have one title twice.
+        return [TypedMotion(line, title) for line, title in enumerate(known, 1)]
     others = sum(not part.is_motion for part in ballot.parts)
     return read_motions(text, f"{ballot.key}-motions", known=known, others=others)
 
@@ -178,8 +185,9 @@ def box_context(ballot: BallotForm) -> dict[str, Any]:
     titled = [motion for motion in motions if motion.title]
     others = [part.key for part in ballot.parts if not part.is_motion]
     gone, new = [motion for motion in motions if motion.becomes], list[str]()
-    with suppress(FormError):  # answers that were given wait until the box can be read again
-        gone, new = _in_doubt(ballot, _titles(ballot))
+    # Answers that were given wait until the box can be read again. Its guesses are reported when it is saved.
+    with suppress(FormError), collect_notices(alone=True):
+        gone, new = _in_doubt(ballot, [motion.title for motion in _typed(ballot)])
     return {
         "first_key": motions[0].key if motions else "",
         "untitled": [motion for motion in motions if not motion.title],

@@ -37,9 +37,10 @@ from evote.office.setup.candidate_columns import (
     proposal_targets,
 )
 from evote.office.setup.candidate_roles import verify_no_ignored_roles
-from evote.office.setup.candidate_targets import CandidateTarget, TargetFinder
+from evote.office.setup.candidate_targets import PROPOSALS, CandidateTarget, TargetFinder
 from evote.office.setup.contest_names import id_from_cell
 from evote.office.setup.independent_candidates import separate_independents
+from evote.office.setup.typed_candidate_files import agenda_rows
 from evote.params import MAX_OPTIONS
 from evote.phrases import Phrase
 from evote.tables import BadLine, Faults, Header, TableReader, contains_date, parse_birth_date, read_sex
@@ -152,9 +153,14 @@ def read_all_lines(
     choices = reader.choices
     reader.choices = {**dict.fromkeys(ignored, ""), **choices}
     try:
-        people = PeopleReader(
-            reader, choose_columns(reader, targets, faults), faults, MAX_LISTS_BYTES, doubles=False
-        )
+        columns = choose_columns(reader, targets, faults)
+        if not choices and (typed := agenda_rows(reader, targets, faults)):
+            reader.header, reader.preview = (
+                Header(0, (), ()),
+                [],
+            )  # there are no columns to report or to ask about
+            return _read_agenda(typed, targets, faults, clock), []
+        people = PeopleReader(reader, columns, faults, MAX_LISTS_BYTES, doubles=False)
         of_proposals = proposal_targets(people.header, targets)
         cells = list(
             islice(people.rows(_option_test(people.header, targets, of_proposals)), MAX_CANDIDATES + 1)
@@ -195,6 +201,16 @@ def read_all_lines(
         if not target.body:
             found[target].seats = found[target].seats or seats.get(target.college, 0)
     return {target: found[target] for target in finder.targets if target in found}, unplaced
+
+
+def _read_agenda(
+    rows: list[Row], targets: Sequence[CandidateTarget], faults: Faults, clock: Clock
+) -> dict[CandidateTarget, TableContest]:
+    found = {}
+    for target, own in _rows_by_target(rows, TargetFinder(targets, may_add=False), faults)[0].items():
+        found[target] = contest = TableContest()
+        _enter_rows(contest, target, own, faults, clock, are_proposals=target.options == PROPOSALS)
+    return found
 
 
 def _option_test(
@@ -323,7 +339,11 @@ def _add_candidate(
         label, row["name"] = name, row["name"] or name
         list_id = _id_of(name)
         if earlier := lists.get(list_id):
-            raise BadLine("{name} is also on line {line}", name=name, line=earlier.line)
+            raise BadLine(
+                "{name} is also on line {line}; if these are two people, add something that tells them apart",
+                name=name,
+                line=earlier.line,
+            )
     row["list"] = label
     row.setdefault("name", label)
     is_joint = list_id in lists and lists[list_id].unions

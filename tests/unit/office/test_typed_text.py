@@ -1,0 +1,188 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Candidates and motions as secretaries write them (MAN-16)."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+
+import pytest
+
+from evote.frontend.tables import (
+    MAX_TITLE_LENGTH,
+    CandidateTarget,
+    Faults,
+    TableReader,
+    TypedMotion,
+    TypedOffice,
+    read_candidates,
+    read_typed_candidates,
+    read_typed_motions,
+)
+from evote.notices import collect_notices
+
+PLAIN = "/0: Ada Roy, Bo Duc"
+TWO = "Chair/1: Ada Roy, Bo Duc | Treasurer/1: Cy Lys"
+
+
+def shown(item: TypedOffice | TypedMotion) -> str:
+    if isinstance(item, TypedMotion):
+        return " > ".join([item.title, *item.answers])
+    return f"{item.title}/{item.seats}: " + ", ".join(name for _, name in item.candidates)
+
+
+def read(reader: Callable, text: str, **options: object) -> tuple[str, bool]:
+    """Return the faults or else the reading, and whether a guess was reported."""
+    faults = Faults("{reason}", "", "")
+    with collect_notices() as noticed:
+        found = reader(text, faults, **options)
+    return " | ".join([str(fault.phrase) for _, fault in faults.found] or map(shown, found)), bool(
+        noticed.sentences
+    )
+
+
+@pytest.mark.parametrize(
+    ("text", "meant", "is_guess"),
+    [
+        ("Ada Roy\r\n\r\nBo Duc", PLAIN, False),
+        ("Candidates:\n1. Ada Roy\n2. Bo Duc", PLAIN, False),
+        ("1 Ada Roy\n2 Bo Duc", PLAIN, False),
+        ("Ada Roy (ada@example.org)\nBo Duc – 06 12 34 56 78", PLAIN, False),
+        ("Nom\tPrénom\tEmail\nRoy\tAda\ta@example.org\nDuc\tBo\tb@example.org", PLAIN, False),
+        ("No\tName\tSurname\n1\tAda\tRoy\n2\tBo\tDuc", PLAIN, False),
+        ("Ada Roy\nBo Duc\n2 Femmes\n1 Hommes\nTotal: 3", PLAIN, True),
+        ("Ada Roy, 12 rue Haute, Paris\nBo Duc (proposed by Cy Lys)", PLAIN, True),
+        ("Ada Roy <a@example.org>; Bo Duc <b@example.org>", PLAIN, True),
+        ("Chair:\nAda Roy\nBo Duc\n\nTreasurer:\nCy Lys", TWO, False),
+        ("Chair: Ada Roy and Bo Duc\nTreasurer: Cy Lys", TWO, False),
+        ("Chair – Ada Roy, Bo Duc\nTreasurer – Cy Lys", TWO, False),
+        ("Office\tName\nChair\tAda Roy\n\tBo Duc\nTreasurer\tCy Lys", TWO, False),
+        (
+            "Riverside AGM\n1. Chair\n a) Ada Roy\n b) Bo Duc\n2. Treasurer\n a) Cy Lys\nSecretary: vacant",
+            TWO,
+            True,
+        ),
+        ("Ada Roy - Chair\nCy Lys - Treasurer\nBo Duc - Chair", TWO, True),
+        (
+            "Président(e)\xa0:\n-Ada Roy\nCA – trois sièges à pourvoir\n-Bo Duc",
+            "Président(e)/1: Ada Roy | CA/3: Bo Duc",
+            False,
+        ),
+        (
+            "**Board (2)**\nAda Roy\nAuditors: 3 places\nBo Duc",
+            "Board/2: Ada Roy | Auditors/3: Bo Duc",
+            False,
+        ),
+        ("Bureau :\nNombre de sièges : 2\nAda Roy", "Bureau/2: Ada Roy", False),
+        ("Board (2 seats, until 2030):\nAda Roy", "Board (until 2030)/2: Ada Roy", False),
+        ("Bosun\n• Ada Roy", "Bosun/1: Ada Roy", True),
+        (
+            "A. Board\n王伟\nדנה לוי\nदीपा शर्मा\nRoy, Ada",
+            "/0: A. Board, 王伟, דנה לוי, दीपा शर्मा, Roy, Ada",
+            False,
+        ),
+        (
+            "Ada Roy (Lyon)\nAda Roy (2)\nBo Duc;31.05.1964",
+            "/0: Ada Roy (Lyon), Ada Roy (2), Bo Duc ; 31.05.1964",
+            False,
+        ),
+    ],
+)
+def test_candidates(text: str, meant: str, is_guess: bool) -> None:
+    assert read(read_typed_candidates, text) == (meant, is_guess)
+
+
+def test_seats_beside_the_text_never_make_two_chairs() -> None:
+    assert read(read_typed_candidates, "Chair: Ada Roy, Bo Duc\nTreasurer: Cy Lys", seats=2) == (TWO, True)
+    assert read(read_typed_candidates, "Chair: Al\nBoard: Bo", seats=2) == ("Chair/1: Al | Board/2: Bo", True)
+
+
+@pytest.mark.parametrize(
+    "text",
+    ["Ada Roy\nBo Duc\n2 Femmes\n1 Hommes", "Candidates:\n- Ada Roy\n- Bo Duc", "Chair: Ada Roy, Bo Duc"],
+)
+def test_file_reads_like_typed_text(text: str) -> None:
+    faults, target = Faults("{reason}", "", ""), CandidateTarget("q", ("Board",), "", "")
+    found = read_candidates(TableReader(text.encode("utf-16")), [target], faults)
+    assert ([each.name for each in found[target].candidates], faults.found) == (["Ada Roy", "Bo Duc"], [])
+
+
+@pytest.mark.parametrize(
+    ("text", "meant", "is_guess"),
+    [
+        ("Accounts\nBudget", "Accounts | Budget", False),
+        ("Ordre du jour :\nI. Comptes\nII. Budget", "Comptes | Budget", False),
+        ("Résolution n° 1 : Comptes\nDeuxième résolution\n\nBudget", "Comptes | Budget", False),
+        ("Which day?\n- Monday\n- Friday\nFees", "Which day? > Monday > Friday | Fees", False),
+        (
+            "1. Accounts to\n31 December\n2. Shirts\n  a) Blue\n  b) Green",
+            "Accounts to 31 December | Shirts > Blue > Green",
+            True,
+        ),
+        (
+            "To adopt the budget\nproposed by the board\nFees",
+            "To adopt the budget proposed by the board | Fees",
+            True,
+        ),
+        (
+            "Riverside AGM\n3 May, 7pm\n1. Apologies\n2. Fees\nProposed: Al\nFor / Against\n3. AOB",
+            "Fees",
+            True,
+        ),
+        ("1. Fees\n\nCLUBHOUSE\n2. Roof", "Fees | Roof", True),
+        ("1. That we:\n(a) sell; and\n(b) move.", "That we: sell; and move.", True),
+        ("1. Finance\n1.1 Fees\n1.2 Budget", "Finance – Fees | Finance – Budget", True),
+    ],
+)
+def test_motions(text: str, meant: str, is_guess: bool) -> None:
+    assert read(read_typed_motions, text) == (meant, is_guess)
+
+
+def test_markers_are_dropped_and_what_only_looks_like_one_is_kept() -> None:
+    for marker in [
+        "1. ",
+        "2.",
+        "3) ",
+        "(4) ",
+        "5° ",
+        "6 - ",
+        "7\t",
+        "8/ ",
+        "a) ",
+        "- ",
+        " * ",
+        "•",
+        "\uf0b7\t",
+        "9.\xa0",
+    ]:
+        assert read(read_typed_motions, f"{marker}New  fees \r\n\xa0\n-\n{marker}Roof") == (
+            "New fees | Roof",
+            False,
+        )
+    lines = [
+        "2027 budget",
+        "1.5% more",
+        "A. Roy is thanked",
+        "-5% on fees",
+        "- 5 % on dues",
+        "3 - 5 years",
+        "1/2 price",
+        "1. Old",
+    ]
+    assert read(read_typed_motions, "\n".join(lines), known=["1. Old"]) == (" | ".join(lines), False)
+
+
+@pytest.mark.parametrize(
+    ("reader", "text", "words"),
+    [
+        (read_typed_candidates, "Ada Roy\nADA ROY", "tells them apart"),
+        (read_typed_candidates, "Chair: Al\nCommittee: Bo", "“Committee (3 seats):”"),
+        (read_typed_candidates, "Al\nChair: Bo", "Line 1 is under no office"),
+        (read_typed_candidates, "al@example.org", "no name"),
+        (read_typed_motions, "1. Fees\n\n2. FEES", "Line 3 repeats line 1"),
+        (read_typed_motions, "a\x07b", "Line 1 contains an invisible"),
+        (read_typed_motions, "Riverside\n1. Fees\n2. Roof", "Line 1 looks like a heading"),
+        pytest.param(read_typed_motions, "x" * (MAX_TITLE_LENGTH + 1), "has 1001 characters", id="long"),
+    ],
+)
+def test_what_cannot_be_guessed_is_asked(reader: Callable, text: str, words: str) -> None:
+    assert words in read(reader, text)[0]
