@@ -76,7 +76,7 @@ def test_stored_draft_is_unchanged_by_saving_and_shows_its_exceptions(at: Laptop
 
 @pytest.mark.e2e
 def test_errors_stand_once_beside_their_field_and_nothing_typed_is_lost(at: Laptop) -> None:
-    assert marked(at.begin("referendum").save({"b0-other_quorum": "20"})) == ["b0-other_quorum", "b0-motions"]
+    assert marked(at.begin("referendum").save({"b0-other_quorum": "xx"})) == ["b0-other_quorum", "b0-motions"]
     at.fill({"b0-motions": "A\nB\nC", "b0-other_quorum": "20%"}).press("Give a motion other rules")
     typed = {"b0-motions": "C\nA\n- B\n- b", "b0-lines": "Yes", "b0-2-other_majority": "x"}
     assert marked(at.save(typed)) == ["b0-motions", "b0-lines", "b0-2-other_majority"]

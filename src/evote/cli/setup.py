@@ -40,7 +40,7 @@ from evote.office.setup.table_input import table_reader
 from evote.phrases import Phrase
 from evote.record import paths
 from evote.storage.files import exists, write_durably
-from evote.wizard.draft_display import show_body_rules
+from evote.wizard.draft_display import show_body_rules, show_consequences
 from evote.wizard.prompts import confirm, tell
 from evote.wizard.roll_reading import read_roll_asking
 from evote.wizard.sealing import show_review
@@ -117,6 +117,7 @@ def setup(directory: Path, **options: Any) -> None:
             files=", ".join(map(str, refused)),
         )
     show_body_rules(office.draft)
+    show_consequences(office.draft, office.voters())
     findings = office.review()
     show_review(findings)
     if any(finding.kind in ("small-roll", "rare-weights") for finding in findings):

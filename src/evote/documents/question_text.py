@@ -154,7 +154,7 @@ def fraction_in_words(part: Fraction) -> Phrase | str:
 def quorum_in_words(quorum: Threshold) -> Phrase | str:
     """Format a quorum exactly: "a quarter", "more than half" or "at least 7"."""
     if quorum.minimum:
-        return Phrase("at least {minimum:,}", minimum=quorum.minimum)
+        return Phrase("at least {minimum}", minimum=quorum.minimum)
     if not quorum.strict:
         return fraction_in_words(quorum.fraction)
     if quorum.fraction == HALF.fraction:
@@ -319,7 +319,7 @@ def describe_winning_rule(question: Question, *, weighted: bool = False) -> Iter
     yield from _method(question, weighted=weighted)
     for option in question.options:
         if option.id == question.adopting:
-            yield Phrase("“{answer}” adopts the motion.", answer=option.name)
+            yield Phrase("“{answer}” is a vote to adopt.", answer=option.name)
     yield from describe_none_of_the_above(question)
 
 
@@ -327,9 +327,9 @@ def _strict_or_fixed_quorum(quorum: Threshold, *, of_votes: bool) -> Phrase:
     part = quorum_in_words(quorum)
     if quorum.minimum:
         return Phrase(
-            "Quorum: the number of votes, including blank votes, must be at least {minimum:,}."
+            "Quorum: the number of votes, including blank votes, must be at least {minimum}."
             if of_votes
-            else "Quorum: the number of people who vote, even blank, must be at least {minimum:,}.",
+            else "Quorum: the number of people who vote, even blank, must be at least {minimum}.",
             minimum=quorum.minimum,
         )
     return Phrase(

@@ -59,6 +59,7 @@ from evote.office.setup.candidate_list_editing import (
     profession_files,
     verify_lists_editable,
 )
+from evote.office.setup.consequences import describe_consequences
 from evote.office.setup.election_folder_creation import (
     configure_stores,
     create_election_folder,
@@ -529,6 +530,13 @@ class Office(Generic[LocationT_co]):
         before `revise` saves it. Steps that are still to be taken are no findings: see `agenda` (BOX-17).
         """
         return review_set_up(SetUp(self.folder, draft or self.draft, self.voters, self.clock()))
+
+    def consequences(self) -> tuple[Phrase, ...]:
+        """State how many candidates stand for what, how many must vote, and which answer adopts a motion.
+
+        Show these lines beside the `review`. They are no warnings; those on quorums need the roll.
+        """
+        return tuple(describe_consequences(self.draft, self.voters()))
 
     def check_list(self) -> CheckList:
         """Run every check that precedes sealing, without changing anything; return the results, with their warnings."""

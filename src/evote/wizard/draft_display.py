@@ -14,6 +14,7 @@ from evote.manifest import Contest, Draft, QuestionContest
 from evote.manifest.contests import title_with_college
 from evote.manifest.voting_options import describe_regime, describe_round
 from evote.office.setup.body_rules import body_rules, describe_body_rules
+from evote.office.setup.consequences import describe_consequences
 from evote.phrases import Phrase
 from evote.record.roll import RegisteredVoter, weighted_contests
 from evote.wizard.prompts import tell, tell_each, tell_in_terminal
@@ -26,7 +27,7 @@ def show_draft(draft: Draft, voters: Sequence[RegisteredVoter] = ()) -> None:
 
     Candidates that fill several screens come first, so that a summary of everything stands next to the question.
     """
-    is_long = sum(len(lists) for _, lists in group_by_lists(draft.contests)) > _LISTS_ON_A_SCREEN
+    is_long = _is_long(draft)
     if is_long:
         _show_lists(draft)
         show_body_rules(draft)
@@ -43,9 +44,21 @@ def show_draft(draft: Draft, voters: Sequence[RegisteredVoter] = ()) -> None:
         _show_lists(draft)
         show_body_rules(draft)
     _show_questions(draft, voters)
+    show_consequences(draft, voters)
     tell("Trustees:")
     tell_each(describe_member(member) for _, member in draft.policy.members)
     tell("Opening the box requires: {quorum}.", quorum=describe_quorum(draft.policy))
+
+
+def show_consequences(draft: Draft, voters: Sequence[RegisteredVoter]) -> None:
+    """Show what the draft and its roll come to, unless its lists fill several screens."""
+    if not _is_long(draft):
+        for line in describe_consequences(draft, voters):
+            tell(line)
+
+
+def _is_long(draft: Draft) -> bool:
+    return sum(len(lists) for _, lists in group_by_lists(draft.contests)) > _LISTS_ON_A_SCREEN
 
 
 def show_body_rules(draft: Draft) -> None:

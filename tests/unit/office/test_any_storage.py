@@ -160,6 +160,7 @@ class SignedElection:
         assert [trustee.person.id for trustee in self.trustees] == list(CODES)
         assert office.check_list()
         assert not any(finding.blocks for finding in office.review())
+        assert office.consequences()
         assert len(office.derive_secret("tests")) == 32
         assert office.unclaimed_shares() == []  # only folders on a disk are remembered
         self.signed(office.seal)

@@ -281,7 +281,7 @@ function describeRule({ rule, seats, method, tie_rule: ties, majority, of, quoru
     none && t("Only those who come ahead of “{name}” can win.", { name: none.name }),
     rule === "counts" && t("The votes are only counted."),
     majority?.numerator > 0 && t("Winning takes {part} {base}.", { part: majorityOf(majority), base: bases[of] }),
-    adopting && t("“{answer}” adopts the motion.", { answer: options.find(({ id }) => id === adopting)?.name ?? adopting }),
+    adopting && t("“{answer}” is a vote to adopt.", { answer: options.find(({ id }) => id === adopting)?.name ?? adopting }),
     abstentions && t("Abstentions are counted apart."),
     quorum && fixedQuorum(quorum, weighted && !quorumOf),
     quorum?.numerator > 0 &&

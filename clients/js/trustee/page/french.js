@@ -834,7 +834,7 @@ export default {
   "minutes": "proces-verbal",
   "more than half": "plus de la moitié",
   "more than {part}": "plus de {part}",
-  "“{answer}” adopts the motion.": "La réponse « {answer} » vaut adoption de la résolution.",
+  "“{answer}” is a vote to adopt.": "La réponse « {answer} » vaut approbation.",
   "new hours": "nouveaux horaires",
   "new key for receipts": "nouvelle clé des accusés de réception",
   "of the electorate": "des inscrits",

@@ -156,7 +156,9 @@ class _ContestParser:
         title, college, quorum, *read = collect_errors(
             partial(parse_text, ballot.title, f"{key}-title", missing=_("Give this ballot a title.")),
             partial(parse_text, ballot.college, f"{key}-college", missing=_("Say who votes on this ballot.")),
-            partial(majority_quorum_fields.parse, ballot.quorum, ballot.other_quorum, f"{key}-other_quorum"),
+            partial(
+                majority_quorum_fields.parse_quorum, ballot.quorum, ballot.other_quorum, f"{key}-other_quorum"
+            ),
             *(partial(self._title_and_question, old, ballot, was, part) for was, part in pairs),
         )
         named = {"title": title, "college": college, "body": title if old.body == old.title else old.body}
@@ -171,8 +173,8 @@ class _ContestParser:
             changed = old.replace(
                 **named,
                 questions=questions,
-                quorum=quorum if quorum.numerator else None,
-                quorum_of="people" if quorum.numerator and ballot.quorum_of == "people" else None,
+                quorum=None if quorum.is_zero else quorum,
+                quorum_of="people" if not quorum.is_zero and ballot.quorum_of == "people" else None,
             )
             preference_form.verify_capacity(self.draft, changed, ballot)
             return changed
@@ -220,6 +222,9 @@ class _ContestParser:
             partial(_counting_rules, old, question_form),
         )
         question = old.replace(options=options, drawing=(), result=old.result.replace(**seats, **rules))
+        if old.adopting and set(options) != set(old.options):
+            # The meaning was declared for other answers. The review says what the new ones mean.
+            question = question.replace(result=question.result.replace(adopting=None))
         question = with_reserved_seats(question, _reserved_seats(question, question_form))
         if question.reserved:
             question = question.replace(result=question.result.replace(reserved_to=question_form.reserved_to))
@@ -292,11 +297,13 @@ def _max_ticks(question_form: QuestionForm) -> int:
 def _counting_rules(old: Question, question_form: QuestionForm) -> dict[str, object]:
     if isinstance(old.result, JudgmentRule):
         return {"grades": preference_form.parse_grades(question_form)}
-    typed, parse = vars(question_form), majority_quorum_fields.parse
+    typed, parse = vars(question_form), dict.fromkeys(("majority", "quorum"), majority_quorum_fields.parse)
+    if isinstance(old.result, AnswerRule):
+        parse["quorum"] = majority_quorum_fields.parse_quorum
     names = [name for name in ("majority", "quorum") if hasattr(old.result, name)]
     fractions = collect_errors(
         *(
-            partial(parse, typed[name], typed[f"other_{name}"], f"{typed['key']}-other_{name}")
+            partial(parse[name], typed[name], typed[f"other_{name}"], f"{typed['key']}-other_{name}")
             for name in names
         )
     )

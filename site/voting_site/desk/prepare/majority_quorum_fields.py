@@ -4,6 +4,7 @@
 from __future__ import annotations
 
 import re
+from contextlib import suppress
 from fractions import Fraction
 from typing import Final
 
@@ -13,11 +14,14 @@ from django.utils.translation import gettext_lazy
 from evote.manifest import Threshold
 from voting_site.form_validation import FormError
 
+MORE_THAN_HALF: Final = ">1/2"
+"""Offered only for the quorum of a ballot or motion."""
 COMMON_FRACTIONS: Final = {
     "0/1": gettext_lazy("none"),
     "1/4": gettext_lazy("one quarter"),
     "1/3": gettext_lazy("one third"),
     "1/2": gettext_lazy("one half"),
+    MORE_THAN_HALF: gettext_lazy("more than half"),
     "3/5": gettext_lazy("three fifths"),
     "2/3": gettext_lazy("two thirds"),
     "3/4": gettext_lazy("three quarters"),
@@ -37,7 +41,11 @@ def to_fields(threshold: Threshold | None) -> tuple[str, str]:
 
     The typed one is empty if the fraction is one of the common choices; otherwise the selected one is "0/1".
     """
+    if threshold and threshold.minimum:
+        return "0/1", str(threshold.minimum)
     text = f"{threshold.numerator}/{threshold.denominator}" if threshold else "0/1"
+    if threshold and threshold.strict:
+        text = f">{text}"
     return (text, "") if text in COMMON_FRACTIONS else ("0/1", text)
 
 
@@ -59,3 +67,19 @@ def parse(chosen: str, typed: str, field_id: str) -> Threshold:
         )
         raise FormError(words % {"example": f"{example}\u202f%"}, field_id)
     return Threshold.make(numerator=numerator, denominator=denominator)
+
+
+def parse_quorum(chosen: str, typed: str, field_id: str) -> Threshold:
+    """Parse the quorum of a ballot or motion: as `parse` does, or a number of electors, or ">" and a fraction."""
+    text = "".join(typed.split()) or chosen
+    if re.fullmatch(r"[0-9]{1,9}", text):
+        return Threshold.of_number(int(text)) if int(text) else Threshold.make(numerator=0, denominator=1)
+    with suppress(FormError):
+        share = parse(text.removeprefix(">"), "", field_id)
+        if not text.startswith(">"):
+            return share
+        if 0 < share.fraction < 1:
+            return share.replace(strict=True)
+    raise FormError(
+        _("Enter a number in figures, such as 7, or a fraction of at most 1, such as 2/3."), field_id
+    )

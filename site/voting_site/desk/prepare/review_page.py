@@ -32,7 +32,7 @@ from voting_site.desk.prepare.optimistic_locking import verify_current
 from voting_site.desk.prepare.setup_step_decorator import TITLES, setup_step
 from voting_site.desk.roll import voter_import, voter_upload
 from voting_site.desk.status import ElectionStatus
-from voting_site.form_validation import FormError
+from voting_site.form_validation import FormError, translated
 
 _SHOWN_ELSEWHERE: Final = (*small_counts.FINDINGS, "list-balance")
 """Findings that have their own place on the page."""
@@ -134,6 +134,7 @@ def _summary(status: ElectionStatus, draft: Draft, left: list[str]) -> dict[str,
             summary["summary"] = contest_summary.summary_of(draft)
         else:
             summary["ballots"] = ballot_summary.summarise(draft, weighted_contests(voters))
+            summary["consequences"] = list(map(translated, desk_election.office.consequences()))
     return summary
 
 

@@ -41,6 +41,8 @@ from evote.manifest.candidate_checks import (
     none_of_the_above_warnings,
     overlong_lists,
 )
+from evote.manifest.motion_answer_names import PROPOSED, options_named
+from evote.manifest.questions import with_declared_meaning
 from evote.manifest.regime import (
     REGIMES,
     elects_council,
@@ -55,6 +57,7 @@ from evote.office.key_notice import read_key_notice
 from evote.office.setup.ballot_box_size import large_box_warnings
 from evote.office.setup.body_rules import departing_rule_warnings, unconfirmed_rule_warnings
 from evote.office.setup.candidates_on_roll import ineligibility_warnings
+from evote.office.setup.consequences import unreachable_quorum_warnings
 from evote.office.setup.doubts import describe_doubts
 from evote.office.setup.first_round_winners import (
     follows_first_round,
@@ -273,15 +276,26 @@ def _unrecognised_answers(set_up: SetUp) -> Iterator[Phrase]:
     for title, question in set_up.questions.items():
         if not isinstance(question.result, AnswerRule):
             continue
-        abstentions = abstention_options(question)
+        declared = with_declared_meaning(question)
+        if motion_answers(declared):
+            continue
+        abstentions = abstention_options(declared)
+        has_sides = all(options_named(question.options, names) for names in (PROPOSED.yes, PROPOSED.no))
         answers = [option.name for option in question.options if option.id not in abstentions]
-        if len(answers) == 2 and motion_answers(question) is None:
+        if len(answers) == 2:
             yield Phrase(
                 "In “{title}”, “{one}” and “{other}” are not recognised as for and against, so the result will not "
                 "say “Adopted” or “Rejected”. If this is a motion, write “Yes” and “No”, or “For” and “Against”",
                 title=title,
                 one=answers[0],
                 other=answers[1],
+            )
+        elif has_sides or len(answers) == len(question.options) == 3:
+            yield Phrase(
+                "In “{title}”, these answers all compete, and none of them adopts or abstains: {answers}. If this is "
+                "a motion, write “Yes”, “No” and “Abstention”, or declare what the answers mean",
+                title=title,
+                answers=", ".join(answers),
             )
 
 
@@ -504,6 +518,9 @@ CHECKS: Final = (
     Check("rare-weights", "electors", _rare_weights, blocks=True),
     Check("reading", "electors", lambda set_up: describe_doubts(set_up.directory, "roll", "proxies")),
     Check("doubtful-lines", "electors", _doubtful_lines),
+    Check(
+        "high-quorum", "electors", lambda set_up: unreachable_quorum_warnings(set_up.draft, set_up.voters())
+    ),
     Check("small-roll", "electors", _small_roll),
     Check("small-ranking", "electors", lambda set_up: small_ranking_warnings(set_up.draft, set_up.voters)),
     Check("large-box", "electors", lambda set_up: large_box_warnings(set_up.draft, set_up.voters)),
