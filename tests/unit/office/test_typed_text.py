@@ -74,6 +74,8 @@ def read(reader: Callable, text: str, **options: object) -> tuple[str, bool]:
         ),
         ("Bureau :\nNombre de sièges : 2\nAda Roy", "Bureau/2: Ada Roy", False),
         ("Board (2 seats, until 2030):\nAda Roy", "Board (until 2030)/2: Ada Roy", False),
+        ("Chair (1 candidate):\nAl\nBar Manager\nBo", "Chair/1: Al | Bar Manager/1: Bo", True),
+        ("Femmes :\nA. Ada Roy\n12 High Street\nHommes :\nB. Bo Duc\n2", PLAIN, True),
         ("Bosun\n• Ada Roy", "Bosun/1: Ada Roy", True),
         (
             "A. Board\n王伟\nדנה לוי\nदीपा शर्मा\nRoy, Ada",
@@ -130,6 +132,7 @@ def test_file_reads_like_typed_text(text: str) -> None:
         ),
         ("1. Fees\n\nCLUBHOUSE\n2. Roof", "Fees | Roof", True),
         ("1. That we:\n(a) sell; and\n(b) move.", "That we: sell; and move.", True),
+        ("Motions for the AGM:\nFees\nRoof", "Fees | Roof", True),
         ("1. Finance\n1.1 Fees\n1.2 Budget", "Finance – Fees | Finance – Budget", True),
     ],
 )

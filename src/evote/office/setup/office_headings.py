@@ -45,12 +45,18 @@ _QUALIFIER: Final = (
     f"|poste|pour|d[eu]?|des|l[ea]?|aux?|a|e|ere|[0-9]+|{'|'.join(_NUMBERS)}"
 )
 _OFFICE_WORD: Final = re.compile(f"{_ONE}|{_SEVERAL}")
+_NO_SURNAME: Final = re.compile(
+    r"(?i)^responsable | (secretary|officer|manager|coordinator|representative|committee)$"
+)
+_HEAD_COUNT: Final = re.compile(r"(?i)\(?\b[0-9]{1,3} (candidate?|nominee|nomination)s?\b\)?(?!.*\w)")
 _FRAME: Final = " \xa0\u202f:,;-–—"
 
 
 def is_office(text: str) -> bool:
     """Tell whether a text has only the words of an office: "Vice-Chair" has, and "Ada Board" has not."""
     words = [word for word in words_of(text).split() if not re.fullmatch(_QUALIFIER, word)]
+    if 1 < len(words) < 4 and _NO_SURNAME.search(text) and re.fullmatch(r"[\w'’ ]+", text):
+        return True
     has_initial = re.match(r"\w\. ", text)
     return bool(words) and not has_initial and all(map(_OFFICE_WORD.fullmatch, words))
 
@@ -63,6 +69,7 @@ def is_body(title: str) -> bool:
 
 def split_seats(text: str, *, is_heading: bool) -> tuple[str, int | None]:
     """Return a text without its number of seats, and that number. A bare number counts only in a heading."""
+    text = _HEAD_COUNT.sub("", text)
     if found := _SEATS.search(text) or (_BARE_NUMBER.search(text) if is_heading else None):
         text = text[: found.start()] + text[found.end() :]
         text += ")" * (text.count("(") > text.count(")"))

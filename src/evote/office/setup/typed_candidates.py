@@ -25,12 +25,16 @@ from evote.tables.people.stray_rows import is_total_row
 _HEADING: Final = re.compile(
     "(list of |liste des |the |les |sont )?(candidat(e|ure| e )?s?|nominees|nominations)( are| received| [0-9]+)?"
     "|(full )?names?|noms?( (et )?prenoms?)?|prenom nom|elections?( [0-9]+)?"
+    "|the following (members |people |candidates )?(have|are|were)( [a-z]+){1,3}|se presentent"
 )
 _COUNT: Final = re.compile(
     "([0-9]+ (femmes?|hommes?|wom[ae]n|m[ae]n|nominations?|nominees?|candidatures?)( et| and)? ?)+"
 )
 _NOBODY: Final = re.compile(
     "vacant|tb[acd]|no (candidate|nomination)s?( .*)?|(pas de|aucune) candidat(ure)?s?"
+)
+_POSTAL_ADDRESS: Final = re.compile(
+    r"[0-9]{5} [a-z ]+|[0-9]+[a-z]? (.* )?(street|road|lane|avenue|rue|boulevard|chemin|allee|impasse)\b.*"
 )
 _BESIDE: Final = re.compile(r"\s[-–—]\s|\t|, |\s?;\s?")
 
@@ -64,6 +68,8 @@ def read_typed_candidates(
     """
     offices = offices_in(text, faults, known)
     unstated = [each for each in offices if not each.seats and (not each.title or is_body(each.title))]
+    # "Stewards" may be several people.
+    is_guess = not seats and any(not each.seats and each.title.endswith("s") for each in offices)
     for office in offices:
         if office.seats:
             continue
@@ -81,7 +87,7 @@ def read_typed_candidates(
         else:
             fault = BadLine("Give the number of seats, as in “{office} (3 seats):”.", office=office.title)
             faults.add(office.line, fault)
-    if seats and offices and {office.seats for office in offices} != {seats}:
+    if is_guess or (seats and any(office.seats != seats for office in offices)):
         shares = ", ".join(f"{office.title} ({office.seats})".strip() for office in offices)
         notice("Check the number of seats of each office: {offices}.", offices=shares)
     return offices
@@ -131,7 +137,11 @@ class _Reader:
             self._columns = columns
         elif _HEADING.fullmatch(line.words):
             return
-        elif _is_count(line) or _NOBODY.fullmatch(line.words):
+        elif (
+            _is_count(line)
+            or _NOBODY.fullmatch(line.words)
+            or (not self._columns and _POSTAL_ADDRESS.fullmatch(line.words) and "\t" not in raw)
+        ):
             line.leave_out()
         elif self._columns and self._columns.delimiter in raw.strip():
             name, title, seats = self._columns.read(raw[:2000])
@@ -232,6 +242,13 @@ def _is_long(line: TypedLine) -> bool:
 
 
 def _is_count(line: TypedLine) -> bool:
+    if line.words in ("femmes", "hommes", "women", "men"):
+        return True
     if line.text.endswith(":") or split_seats(line.text, is_heading=False)[1] is not None:
         return False
-    return bool(_COUNT.fullmatch(line.words)) or is_summary([line.text]) or is_total_row({"name": line.text})
+    return (
+        line.text.isdecimal()
+        or bool(_COUNT.fullmatch(line.words))
+        or is_summary([line.text])
+        or is_total_row({"name": line.text})
+    )

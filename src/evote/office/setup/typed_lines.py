@@ -50,6 +50,7 @@ _MARKERS: Final = {
 # These are markers only in a list that counts from its beginning: "I. Roy" is a name, and "2 new courts" a motion.
 _SEQUENCES: Final = (
     (re.compile(r"([IVX]{1,5}) ?[.–-]\s"), ["I", "II"]),
+    (re.compile(r"([A-Z])\.\s(?!(?:L[ae]|D[aeiu]|V[ao]n|El|Ben) )(?=[A-ZÀ-Ý]\S* \w)"), ["A", "B"]),
     (re.compile(r"([0-9]{1,2}) (?=[A-ZÀ-Ý])(?!Femme|Homme|Wom[ae]n|M[ae]n\b)"), ["1", "2"]),
 )
 _MEETING: Final = re.compile(

@@ -33,9 +33,10 @@ _NOT_VOTED_ON: Final = re.compile(
     "|accueil|(proposed|seconded|moved) by .*|(proposee?|presentee?) par .*|page [0-9]+( (of |sur )?[0-9]+)?"
     "|(total )?[0-9]+ (motions|resolutions)|(yes no|for against|oui non|pour contre)( abst[a-z]+)?"
 )
+_WRAPPED_LENGTH: Final = 50  # no mail program or word processor wraps a shorter line
 _SPONSOR: Final = re.compile(r"(?i)\(?(propose[dr]|seconde[dr]) ?:")
 _UNFINISHED: Final = re.compile(
-    r"([,:]| (the|an?|of|to|for|and|or|by|at|from|with|that|as|be|ended|ending|l[ea]|les|d[eu]|des|à|aux?|et|ou|pour"
+    r"([,:]| (the|an?|of|to|for|and|or|by|at|on|in|its|our|until|from|with|that|as|be|ended|ending|l[ea]|les|d[eu]|des|à|aux?|et|ou|pour"
     r"|par|sur|une?|en))$"
 )
 _DECISION: Final = re.compile(
@@ -93,7 +94,7 @@ def read_typed_motions(text: str, faults: Faults, *, known: Collection[str] = ()
 
 def _without_headings(lines: list[TypedLine]) -> list[TypedLine]:
     start = next((at for at, line in enumerate(lines) if line.marker or line.is_known), 0)
-    has_title = any(line.names_meeting for line in lines[:start]) and (
+    has_title = any(_is_title(line) for line in lines[:start]) and (
         lines[start].marker in (Marker.LABEL, Marker.NUMBER)
         or (start == 1 and lines[start].marker is Marker.BULLET)
     )
@@ -107,11 +108,20 @@ def _without_headings(lines: list[TypedLine]) -> list[TypedLine]:
             kept.append(line)
         elif _HEADING.fullmatch(line.words) and not (line.text.islower() and at):
             continue
-        elif (has_title and at < start) or is_section or _is_remark(line):
+        elif (
+            (has_title and at < start)
+            or (_is_title(line) and line.text.endswith(":") and not line.marker)
+            or is_section
+            or _is_remark(line)
+        ):
             line.leave_out()
         else:
             kept.append(line)
     return kept
+
+
+def _is_title(line: TypedLine) -> bool:
+    return line.names_meeting and not _DECISION.match(line.words)
 
 
 def _is_remark(line: TypedLine) -> bool:
@@ -161,6 +171,13 @@ def _continues(line: TypedLine, item: _Item, *, is_inner: bool) -> bool:
     if (first.marker and not is_inner) or line.indent > first.indent + 1:
         return True
     is_in_sentence = before.count(" ") > 2 and not before.endswith((".", "!"))
+    if (
+        is_in_sentence
+        and len(before) > _WRAPPED_LENGTH
+        and not _DECISION.match(line.words)
+        and (line.text.endswith(".") or line.text[0].isdigit())
+    ):
+        return True
     return is_in_sentence and line.text[0].islower() and (is_inner or not first.text[0].islower())
 
 
@@ -177,7 +194,7 @@ def _verify_start(items: list[_Item], faults: Faults) -> None:
                 line=line.number,
             )
             faults.add(line.number, fault)
-        elif marked or (not at and line.names_meeting and not _DECISION.match(line.words)):
+        elif marked or (not at and _is_title(line)):
             notice("“{text}” was read as a motion. Remove it if it is a heading or a remark.", text=item.text)
 
 
