@@ -214,6 +214,11 @@ HIDDEN = (
     "FFF9-FFFB 110BD 110CD 13430-13438 1BCA0-1BCA3 1D173-1D17A E0001 E0020-E007F F0000-FFFFD 100000-10FFFD"
 )
 SPACES = "20 A0 1680 2000-200A 202F 205F 3000"
+JOINING = (
+    "620-65F 66E-6D3 6D5 6EE-6EF 6FA-6FC 6FF 710-77F 8A0-8C9 900-963 971-9E3 9F0-9F1 A01-A5E A70-AE3 B01-B63 "
+    "B71 B82-BD7 C00-C63 C80-CE3 D00-D57 D5F-D63 D7A-DDF DF2-DF3 1000-103F 1780-17B3 17B6-17D3"
+)
+EMOJI = "2194-2195 2600-2767 27A1 2B1B 1F300-1FAFF"
 
 
 def outside(table: str) -> str:
@@ -223,6 +228,8 @@ def outside(table: str) -> str:
 
 
 SHOWN, NAME = outside(HIDDEN), outside(f"{HIDDEN} {SPACES} 2B") + "{1,255}"  # BRD-5: 2B is the plus sign
+LETTER, PICTURE = (outside(table).replace("^", "") for table in (JOINING, EMOJI))
+JOINED = f"(?<={LETTER})[\u200c\u200d](?={LETTER})|(?<={PICTURE})\ufe0f?\u200d(?={PICTURE})"  # ENC-4
 NOTE = "((?!\n)[^\\0-\\t\\v-\\x1f]+\n)\n((?:— [^ \n]+ [^ \n]+\n){1,100})"  # BRD-4: text, signatures
 
 
@@ -255,7 +262,7 @@ evote/seal  digest manifest keys drill; text log_key reference_key register_key;
     reason; signature*0-200 signatures
 evote/seal:3  digest circle
 signature  id trustee; bytes64 signature
-evote/manifest  =REAL|TEST mode; text parameters event title; origin origin; =fr|en*1-2 languages; timetable
+evote/manifest  =REAL|TEST mode; text parameters; title event title; origin origin; =fr|en*1-2 languages; timetable
     timetable; publication publication; =register|letters eligibility; contest*1-1000 contests; policy policy;
     counting counting; witness*0-50 witnesses; 0-50 witness_quorum; roll*0-1000 roll; software software;
     1-100 proxy_limit; text issuer; 5-10080 checking_minutes; true early_closing; =link sign_in;
@@ -269,12 +276,12 @@ evote/manifest:6  6-6 version
 timetable  time opens closes grace_ends
 channels  =station|post*1-2 channels; time opens ends
 publication  time*0-1000 times; =bureau|public audience; 0-86400 delay
-contest  id id; text title body college; =list ballot; list*1-255 lists; evote/drawing*0-1 drawing; 1-1000
+contest  id id; title title body college; =list ballot; list*1-255 lists; evote/drawing*0-1 drawing; 1-1000
     seats; =highest-average|largest-remainder method; tie*1-4 tie_rule; =vacant|second incomplete;
     section*1-1000 sections; bool accept_small; id substitutes_of; 1-10 substitutes_per_seat
-contest:questions  id id; text title body college; =questions ballot; question*1-50 questions; section*1-1000
+contest:questions  id id; title title body college; =questions ballot; question*1-50 questions; section*1-1000
     sections; bool accept_small; id substitutes_of; ratio quorum; =people quorum_of
-question  id id; text title; option*0-255 options; evote/drawing*0-1 drawing; 0-255 least; 1-255 most; bool
+question  id id; title title; option*0-255 options; evote/drawing*0-1 drawing; 0-255 least; 1-255 most; bool
     blank strike; decision result; text*1-100 details; profession attachment
 decision:seats  =seats rule; 1-1000 seats; =highest-average|largest-remainder method; tie*1-4 tie_rule;
     =vacant|second incomplete; ratio quorum; =behind|by-votes? struck; reserve*1-20 reserved;
@@ -290,13 +297,13 @@ decision:ranking  =ranking rule; =schulze|borda method; 1-255 seats; =oldest-can
 decision:judgment  =judgment rule; text*2-10 grades; 1-255 seats; =oldest-candidate|lot|run-off*1-1 tie_rule;
     id none_of_the_above
 ratio  0-1000 numerator; 1-1000 denominator; bool strict; 1-1000000000 minimum
-option  id id; text name affiliation; union*0-20 unions; candidate*0-1000 candidates; profession*0-1
+option  id id; title name affiliation; union*0-20 unions; candidate*0-1000 candidates; profession*0-1
     professions
-section  id id; text name
-list  id id; text name affiliation; union*0-20 unions; candidate*1-1000 candidates; profession*0-1
+section  id id; title name
+list  id id; title name affiliation; union*0-20 unions; candidate*1-1000 candidates; profession*0-1
     professions
 union  text name; 1-1000000 parts
-candidate  text name category; positive age_rank
+candidate  title name; text category; positive age_rank
 profession  file file; digest digest
 policy  group*1-10 groups; rule*0-6 shape_rules; bool accept_disjoint_quorums
 group  id id; text name; 1-20 threshold; member*1-60 members
@@ -373,11 +380,11 @@ evote/seats:2  - blank votes_cast seats vacant method lists steps unions lots dr
 decided  id question; count blank votes_cast vacant; count*0-255 votes; struck*0-255 struck; bool quorum;
     filled*0-255 lists; step*0-1000 steps; votes*0-5100 unions; id*0-255 winners tied lots; id*0-1 median;
     digest*0-1 drawing; row*2-255 table; tier*1-255 order
-filled  id list; count votes by_quotient won seats; text*0-1000 elected substitutes
+filled  id list; count votes by_quotient won seats; title*0-1000 elected substitutes
 step  count seat; claim*1-255 claims; id winner; text decided_by; id*0-255 tied
 claim  id list; count numerator denominator
-votes  text union; count numerator denominator
-evote/minutes  digest election closing_root manifest keys; =REAL|TEST mode; text event body college title; id
+votes  title union; count numerator denominator
+evote/minutes  digest election closing_root manifest keys; =REAL|TEST mode; title event body college title; id
     contest; time opened closed; count closing_size registered voters weight; software software; fraction
     participation quotient; cell*1-400 turnout; part*1-255 shares; evote/seats outcome; incident*0-101
     incidents; opener*0-600 key_holders
@@ -386,7 +393,7 @@ evote/minutes:4  fraction quotient; part*1-255 shares; breakdown paper
 breakdown  count ballots; figures*1-50 electronic; entered*1-10 acts
 entered  1-10 number; time time opened closed; text? reason; sheet count
 fraction  count numerator denominator
-part  id list; text name; fraction share
+part  id list; title name; fraction share
 incident  id what; count number; time time; text reason
 opener  id trustee; text name; role role; =own|common machine
 evote/minutes-act  digest election; time time; adopted*1-1000 minutes; remarks? remarks; signature*0-200
@@ -500,6 +507,8 @@ def typed(kind: str, value: Any, bits: int, at: str) -> Any:
         right = kind == "bool" and type(value) is bool
     elif kind in PATTERNS or kind[0] == "=":
         right = re.fullmatch(PATTERNS.get(kind, kind[1:]), value)
+    elif kind == "title":
+        right = 0 < len(value) <= 1000 and re.fullmatch(f"{SHOWN}*", re.sub(JOINED, "", value))
     elif kind in ("text", "remarks"):
         size, shown = (1000, value) if kind == "text" else (10**5, value.replace("\n", ""))
         right = 0 < len(value) <= size and re.fullmatch(f"{SHOWN}*", shown)
@@ -1330,6 +1339,18 @@ class Verifier:
             )
         self.notes += [f"replaces election {old.hex()}: {seal.reason}" for old in seal.supersedes]
 
+    def joiners(self, people: list[Object]) -> None:
+        """ENC-4: joiners need version 6, and are never all that tells two titles apart."""
+        m = self.manifest
+        titled = [m, *m.contests, *self.questions, *people, *(x for q in self.questions for x in q.options)]
+        titled += [section for c in m.contests for section in c.sections]
+        fields = ("event", "title", "body", "college", "affiliation")
+        titles = {item[field] for item in titled for field in fields if field in item}
+        titles |= {item.name for item in titled if "name" in item and "options" not in item}
+        plain = {re.sub("[\u200c\u200d]", "", title) for title in titles}
+        check(m.version >= 6 or plain == titles, "ENC-5 manifest.json (needs version 6)")
+        check(len(plain) == len(titles), "MAN-26 manifest.json")
+
     def manifest_rules(self) -> None:
         """2. The manifest keeps its rules."""
         m, hours, units = self.manifest, self.manifest.timetable, self.manifest.counting.units
@@ -1349,6 +1370,7 @@ class Verifier:
             check(m.version >= 4 or not later, "ENC-5 manifest.json (needs version 4)")
             check(m.version >= 6 or not OPTIONAL_6 & item.keys(), "ENC-5 manifest.json (needs version 6)")
             check_thresholds(item, m.version)
+        self.joiners(people)
         check(m.version >= 5 or not OPTIONAL_5 & m.keys(), "ENC-5 manifest.json (needs version 5)")
         check((m.eligibility == "letters") == ("issuer" in m), "ELG-4 eligibility")
         if "issuer" in m:

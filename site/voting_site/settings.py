@@ -104,7 +104,8 @@ MIDDLEWARE = [
 ]
 TEMPLATES = [
     {
-        "BACKEND": "django.template.backends.django.DjangoTemplates",
+        "BACKEND": "voting_site.presentation.template_backend.PageTemplates",
+        "NAME": "django",
         "DIRS": [HERE / "templates"],
         "APP_DIRS": True,
         "OPTIONS": {

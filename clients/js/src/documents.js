@@ -2,7 +2,7 @@
 // Published objects: typed, with exactly one byte string each (ENC-1 to ENC-6).
 
 import { equal, readBase64url, readText, utf8 } from "./bytes.js";
-import { TEXT } from "./characters.js";
+import { JOINED, TEXT } from "./characters.js";
 import { Refused, require } from "./errors.js";
 
 /** @typedef {(value: unknown) => boolean} Shape Whether a JSON value is of a kind. */
@@ -126,3 +126,6 @@ export const digest = bytes(32);
 export const identifier = matching(/^[a-z0-9]([a-z0-9-]{0,62}[a-z0-9])?$/);
 /** Text without characters that can make two texts look alike (ENC-4). */
 export const words = matching(new RegExp(`^${TEXT}$`, "u"));
+const JOINERS = new RegExp(JOINED, "gu");
+/** A title or a candidate's name, which may hold joiners. They count towards its length (ENC-4). @type {Shape} */
+export const title = (value) => typeof value === "string" && words(value.replace(JOINERS, (found) => `${found.slice(0, -1)} `));

@@ -3,7 +3,7 @@
 
 import {
   Kind, bytes, count, digest, either, empty, flag, identifier, integer, list, matching, object, oneOf, positive, time,
-  words,
+  title, words,
 } from "./documents.js"; // prettier-ignore
 import { MOST } from "./questions.js";
 
@@ -55,14 +55,20 @@ const drawing = (version, contest) => object({
 }); // prettier-ignore
 const DRAWN = list(either(drawing(1, identifier), drawing(2, QUESTION_NAME)), 0, 1);
 
-const PERSON = { name: words, age_rank: positive };
+/** Titles and candidates' names may hold joiners from version 6 of the manifest. @param {number} version */
+const titleIn = (version) => (version >= 6 ? title : words);
+
+/** @param {number} version */
+const person = (version) => ({ name: titleIn(version), age_rank: positive });
 const FILE = object({ file: matching(/^[a-z0-9][a-z0-9._-]{0,99}$/), digest });
-const OPTION = {
-  id: identifier, name: words, affiliation: words,
+/** @param {number} version */
+const option = (version) => ({
+  id: identifier, name: titleIn(version), affiliation: titleIn(version),
   unions: list(object({ name: words, parts: integer(1, 1_000_000) }), 0, 20),
   professions: list(FILE, 0, 1),
-}; // prettier-ignore
-const LIST = object({ ...OPTION, candidates: list(object(PERSON), 1, 1000) });
+}); // prettier-ignore
+/** @param {number} version */
+const ballotList = (version) => object({ ...option(version), candidates: list(object(person(version)), 1, 1000) });
 
 const SEATS = {
   seats: integer(1, 1000), method: oneOf("highest-average", "largest-remainder"),
@@ -79,7 +85,7 @@ function question(version) {
   const [third, fourth] = [version >= 3, version >= 4];
   const none = fourth ? { none_of_the_above: identifier } : undefined;
   const majority = { majority: threshold(version), of: oneOf("valid", "registered", ...(third ? ["voters"] : [])) };
-  const candidates = list(object(PERSON, third ? { category: words } : {}), 0, 1000);
+  const candidates = list(object(person(version), third ? { category: words } : {}), 0, 1000);
   const reserved = list(object({ category: words, seats: SEATS.seats }), 1, 20);
   const tie = { tie_rule: list(oneOf("oldest-candidate", "lot", ...(fourth ? ["run-off"] : [])), 1, 1) };
   const preferential = [
@@ -87,7 +93,7 @@ function question(version) {
     object({ rule: oneOf("judgment"), grades: list(words, 2, 10), seats: integer(1, 255), ...tie }, none),
   ];
   return object({
-    id: identifier, title: words, options: list(object({ ...OPTION, candidates }), third ? 0 : 1, 255), drawing: DRAWN,
+    id: identifier, title: titleIn(version), options: list(object({ ...option(version), candidates }), third ? 0 : 1, 255), drawing: DRAWN,
     least: integer(0, 255), most: integer(1, 255), blank: flag, strike: flag,
     result: either(
       object({ rule: oneOf("seats"), ...SEATS, quorum: threshold(version), struck: oneOf("behind", "by-votes", "") }, third ? { reserved, ...(fourth && { reserved_to: oneOf("oldest-candidate", "most-votes") }), ...(version >= 6 && SUBSTITUTES) } : {}),
@@ -99,18 +105,20 @@ function question(version) {
   }, third ? { details: list(words, 1, 100), attachment: FILE } : {}); // prettier-ignore
 }
 
-const CONTEST = {
-  id: identifier, title: words, body: words, college: words, accept_small: flag,
-  sections: list(object({ id: identifier, name: words }), 1, 1000),
-}; // prettier-ignore
-const OF_LISTS = { ...CONTEST, ballot: oneOf("list"), lists: list(LIST, 1, 255), drawing: DRAWN, ...SEATS };
+/** @param {number} version */
+const anyContest = (version) => ({
+  id: identifier, title: titleIn(version), body: titleIn(version), college: titleIn(version), accept_small: flag,
+  sections: list(object({ id: identifier, name: titleIn(version) }), 1, 1000),
+}); // prettier-ignore
+/** @param {number} version */
+const listContest = (version) => ({ ...anyContest(version), ballot: oneOf("list"), lists: list(ballotList(version), 1, 255), drawing: DRAWN, ...SEATS });
 
 /** @param {number} version Of the manifest. */
 function contests(version) {
   const paired = version >= 3 ? { substitutes_of: identifier } : undefined;
-  const ofQuestions = { ...CONTEST, ballot: oneOf("questions"), questions: list(question(version), 1, 50) };
+  const ofQuestions = { ...anyContest(version), ballot: oneOf("questions"), questions: list(question(version), 1, 50) };
   const optional = version >= 5 ? { ...paired, quorum: threshold(version), quorum_of: oneOf("people") } : paired;
-  const ofLists = object(OF_LISTS, version >= 6 ? { ...paired, ...SUBSTITUTES } : paired);
+  const ofLists = object(listContest(version), version >= 6 ? { ...paired, ...SUBSTITUTES } : paired);
   return list(either(ofLists, object(ofQuestions, optional)), 1, 1000);
 }
 
@@ -257,14 +265,14 @@ const OPTIONAL_FROM_5 = { ...OPTIONAL, ...VOTING_OPTIONS, ...DECLARED, ...SHUFFL
 /** @type {Kind<Manifest>} */
 export const MANIFEST = new Kind(
   "evote/manifest",
-  { ...ELECTION, contests: list(object(OF_LISTS), 1, 1000), roll: list(object(ROLL), 0, 1000) },
+  { ...ELECTION, contests: list(object(listContest(1)), 1, 1000), roll: list(object(ROLL), 0, 1000) },
   4 << 20,
   {
     2: { ...ELECTION, contests: contests(2), roll: WEIGHED_ROLL },
     3: { ...ELECTION, contests: contests(3), roll: WEIGHED_ROLL, eligibility: oneOf("register", "letters") },
     4: { ...ELECTION, contests: contests(4), roll: WEIGHED_ROLL, eligibility: oneOf("register", "letters") },
     5: { ...ELECTION, contests: contests(5), roll: WEIGHED_ROLL, eligibility: oneOf("register", "letters") },
-    6: { ...ELECTION, contests: contests(6), roll: WEIGHED_ROLL, eligibility: oneOf("register", "letters") },
+    6: { ...ELECTION, event: title, title, contests: contests(6), roll: WEIGHED_ROLL, eligibility: oneOf("register", "letters") },
   },
   { 3: OPTIONAL, 4: { ...OPTIONAL, ...VOTING_OPTIONS }, 5: OPTIONAL_FROM_5, 6: OPTIONAL_FROM_5 },
 );

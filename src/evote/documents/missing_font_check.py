@@ -14,8 +14,8 @@ from typing import Final
 from evote.encoding import Part
 from evote.phrases import Phrase
 
-_BUILT_IN: Final = re.compile("[\x00-\u017f–—‘’“”…\u202f≈−×]")
-"""Characters that the fonts inside typst have."""
+_BUILT_IN: Final = re.compile("[\x00-\u017f–—‘’“”…\u202f≈−×\u200c\u200d\u2068\u2069\ufe0f]")
+"""Characters that the fonts inside typst have, or that need no glyph."""
 _PACKAGES: Final = {
     "fonts-noto-cjk": re.compile(
         "[\u1100-\u11ff\u2e80-\u9fff\uac00-\ud7ff\uf900-\ufaff\uff00-\uffef\U00020000-\U0003ffff]"

@@ -21,6 +21,8 @@ from evote.documents.seat_chart_geometry import (
     lay_out_seats,
     lay_out_wedges,
 )
+from evote.documents.text_direction import Isolator
+from evote.manifest.model import all_titles
 from evote.phrases import Joined, Phrase
 
 _ACCENT, _INK, _WHITE = "#0b4a63", "#1a1a1a", "#ffffff"
@@ -36,7 +38,19 @@ def compose(paper: building_blocks.Printout, wording: LocaleFormatter) -> Layout
 
     Spec: DOC-1
     """
-    return _Composer(wording).paper(paper)
+    manifest = paper.election.manifest
+    details = [text for question in manifest.questions.values() for text in question.details or ()]
+    isolate = Isolator([*all_titles(manifest), *details])
+    return {name: _isolated(value, isolate) for name, value in _Composer(wording).paper(paper).items()}
+
+
+def _isolated(value: object, isolate: Isolator) -> object:
+    """Isolate the right-to-left text in every string of a layout."""
+    if isinstance(value, dict):
+        return {name: _isolated(item, isolate) for name, item in value.items()}
+    if isinstance(value, list):
+        return [_isolated(item, isolate) for item in value]
+    return isolate(value) if isinstance(value, str) else value
 
 
 def _shades(numbers: Iterable[int]) -> dict[int, tuple[str, str]]:

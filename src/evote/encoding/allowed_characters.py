@@ -15,6 +15,12 @@ HIDDEN: Final = (
 )
 """Controls, invisible formatting, surrogates, private use, line separators: from `scripts/make/characters.py`."""
 SPACES: Final = "20 A0 1680 2000-200A 202F 205F 3000"
+JOINING: Final = (
+    "620-65F 66E-6D3 6D5 6EE-6EF 6FA-6FC 6FF 710-77F 8A0-8C9 900-963 971-9E3 9F0-9F1 A01-A5E A70-AE3 B01-B63 "
+    "B71 B82-BD7 C00-C63 C80-CE3 D00-D57 D5F-D63 D7A-DDF DF2-DF3 1000-103F 1780-17B3 17B6-17D3"
+)
+"""The letters and signs, without digits, of the scripts whose spelling needs joiners."""
+EMOJI: Final = "2194-2195 2600-2767 27A1 2B1B 1F300-1FAFF"
 
 
 def _character_class(table: str) -> re.Pattern[str]:
@@ -26,6 +32,9 @@ def _character_class(table: str) -> re.Pattern[str]:
 
 _HIDDEN: Final = _character_class(HIDDEN)
 _HIDDEN_OR_SPACE: Final = _character_class(f"{HIDDEN} {SPACES}")
+_LETTER: Final = _character_class(JOINING).pattern
+_EMOJI: Final = _character_class(EMOJI).pattern
+_JOINED: Final = re.compile(f"{_LETTER}[\u200c\u200d](?={_LETTER})|{_EMOJI}\ufe0f?\u200d(?={_EMOJI})")
 
 
 def is_visible(text: str) -> bool:
@@ -34,6 +43,19 @@ def is_visible(text: str) -> bool:
     Spec: ENC-4
     """
     return (text.isascii() and text.isprintable()) or _HIDDEN.search(text) is None  # the first is faster
+
+
+def is_visible_title(text: str) -> bool:
+    """Like `is_visible`, for a title or a candidate's name, which may hold joiners within some scripts and emoji.
+
+    Spec: ENC-4
+    """
+    return is_visible(text) or is_visible(_JOINED.sub("", text))
+
+
+def without_joiners(text: str) -> str:
+    """Remove every zero-width joiner and non-joiner."""
+    return text.replace("\u200c", "").replace("\u200d", "")
 
 
 def is_one_word(text: str) -> bool:

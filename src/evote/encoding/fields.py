@@ -11,7 +11,7 @@ from typing import Annotated
 
 from pydantic import AfterValidator, BeforeValidator, Field, PlainSerializer
 
-from evote.encoding.allowed_characters import is_visible
+from evote.encoding.allowed_characters import is_visible, is_visible_title
 from evote.encoding.base64url import decode_base64url, encode_base64url
 from evote.errors import ParameterError
 
@@ -29,6 +29,10 @@ def _visible(text: str) -> str:
     if not is_visible(text):
         raise ParameterError("holds a control character")
     return text
+
+
+def _visible_title(text: str) -> str:
+    return text if is_visible_title(text) else _visible(text)
 
 
 def _visible_lines(text: str) -> str:
@@ -65,3 +69,5 @@ DottedName = Annotated[str, Field(pattern=rf"^{_IDENTIFIER}(?:\.{_IDENTIFIER})?$
 Remark = Annotated[str, Field(max_length=1000), AfterValidator(_visible)]
 LongRemark = Annotated[str, Field(max_length=100_000), AfterValidator(_visible_lines)]
 Text = Annotated[str, Field(min_length=1, max_length=1000), AfterValidator(_visible)]
+Title = Annotated[str, Field(min_length=1, max_length=1000), AfterValidator(_visible_title)]
+"""A title or a candidate's name: a text that may hold joiners."""

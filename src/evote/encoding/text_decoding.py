@@ -12,6 +12,7 @@ from codecs import BOM_UTF8, BOM_UTF16_BE, BOM_UTF16_LE, BOM_UTF32_BE, BOM_UTF32
 from itertools import filterfalse, islice
 from typing import Final
 
+from evote.encoding.allowed_characters import without_joiners
 from evote.errors import ParameterError
 
 _CODE_PAGES: Final = ("Windows-1252", "Mac-Roman", "CP850")
@@ -28,7 +29,7 @@ _NON_ASCII_RUN: Final = re.compile(rb"(?s).?[\x80-\xff]{1,5}")
 _UTF8_SEQUENCE: Final = re.compile(rb"[\xc2-\xc5][\x80-\xbf]|\xe2\x80[\x80-\xbf]")
 _ASCII_WORD: Final = re.compile("[0-9a-zA-Z]+")
 _SAMPLE: Final = 10_000
-_INVISIBLE: Final = re.compile("[\u00ad\u200b\u200e\u200f\u202a\u202c\u202d\u2060\ufeff]")
+_INVISIBLE: Final = re.compile("[\u00ad\u061c\u200b\u200e\u200f\u202a-\u202d\u2060\u2066-\u2069\ufeff]")
 
 
 def decode_text(data: bytes) -> str:
@@ -134,5 +135,5 @@ def _fold(text: str) -> str:
     if text.isascii():
         return text.lower()
     # Signs such as № and ™ expand to capitals, so the case is lowered once more.
-    lower = unicodedata.normalize("NFKD", strip_invisible_marks(text).casefold()).casefold()
+    lower = unicodedata.normalize("NFKD", strip_invisible_marks(without_joiners(text)).casefold()).casefold()
     return "".join(filterfalse(unicodedata.combining, lower)).replace("œ", "oe").replace("æ", "ae")

@@ -28,6 +28,7 @@ if TYPE_CHECKING:
         render_documents, role_name, rounded_percent, standings, translate_event_detail, valid_votes_label,
         winning_options,
     )  # fmt: skip
+    from evote.encoding.allowed_characters import is_visible_title
     from evote.encoding import (
         decode_text, decode_text_file, is_visible, name_key, plain_words, strip_invisible_marks,
     )  # fmt: skip
@@ -96,6 +97,7 @@ __all__ = [
     "fills_seats",
     "is_undecided",
     "is_visible",
+    "is_visible_title",
     "join_sentences",
     "language_of_locale",
     "lay_out_profile",

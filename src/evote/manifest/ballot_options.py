@@ -10,6 +10,7 @@ from collections.abc import Mapping
 from typing import Annotated, Any, ClassVar, Final
 
 from evote.encoding import Count, Digest, Field, Identifier, Part, Text
+from evote.encoding.fields import Title
 
 PLACEHOLDER_OPTION_ID: Final = "to-be-filled-in"
 """The id of the option that stands in for candidates who are not known yet."""
@@ -27,7 +28,7 @@ class Candidate(Part):
 
     optional: ClassVar[frozenset[str]] = frozenset({"category"})
 
-    name: Text
+    name: Title
     age_rank: Positive
     category: Text | None = None
 
@@ -50,8 +51,8 @@ class Option(Part):
     """An option on a ballot: a candidate list, a person, a pair of people, an answer or a grade."""
 
     id: Identifier
-    name: Text
-    affiliation: Text
+    name: Title
+    affiliation: Title
     unions: Annotated[tuple[Partner, ...], Field(max_length=20)]
     candidates: Annotated[tuple[Candidate, ...], Field(max_length=1000)]
     professions: Annotated[tuple[Profession, ...], Field(max_length=1)]

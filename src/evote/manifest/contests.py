@@ -21,7 +21,8 @@ from typing import (
     Unpack,
 )
 
-from evote.encoding import Field, Identifier, Part, Text
+from evote.encoding import Field, Identifier, Part
+from evote.encoding.fields import Title
 from evote.errors import ParameterError
 from evote.manifest.ballot_options import CandidateList, Option
 from evote.manifest.lot_drawing_model import Drawing, DrawingSubject
@@ -61,7 +62,7 @@ class Section(Part):
     """A section of a contest's electorate: the smallest group of voters that is assigned to a counting unit."""
 
     id: Identifier
-    name: Text
+    name: Title
 
 
 def _shared_defaults(fields: Mapping[str, Any]) -> dict[str, Any]:
@@ -106,9 +107,9 @@ class Contest(Part):
     optional: ClassVar[frozenset[str]] = frozenset({"substitutes_of", "substitutes_per_seat"})
 
     id: Identifier
-    title: Text
-    body: Text
-    college: Text
+    title: Title
+    body: Title
+    college: Title
     ballot: Literal["list"]
     lists: Annotated[tuple[CandidateList, ...], Field(min_length=1, max_length=MAX_OPTIONS - 1)]
     drawing: Annotated[tuple[Drawing, ...], Field(max_length=1)]
@@ -259,9 +260,9 @@ class QuestionContest(Part):
     optional: ClassVar[frozenset[str]] = frozenset({"substitutes_of", "quorum", "quorum_of"})
 
     id: Identifier
-    title: Text
-    body: Text
-    college: Text
+    title: Title
+    body: Title
+    college: Title
     ballot: Literal["questions"]
     questions: Annotated[tuple[Question, ...], Field(min_length=1, max_length=50)]
     sections: Annotated[tuple[Section, ...], Field(min_length=1, max_length=1000)]
@@ -314,3 +315,13 @@ class QuestionContest(Part):
 
 
 AnyContest = Contest | QuestionContest
+
+
+def titles_of(contest: AnyContest) -> list[str]:
+    """Return a contest's titles and the names on its ballot, which are the texts that may hold joiners (ENC-4)."""
+    found = [contest.title, contest.body, contest.college, *(section.name for section in contest.sections)]
+    for question in contest.questions:
+        found.append(question.title)
+        for option in question.options:
+            found += [option.name, option.affiliation, *(candidate.name for candidate in option.candidates)]
+    return found

@@ -15,11 +15,13 @@ from typing import TYPE_CHECKING, Annotated, Any, ClassVar, Final, Literal, Self
 
 from evote.crypto.cosignatures import WitnessKey
 from evote.encoding import Count, Digest, Document, Field, Identifier, Part, Remark, Text, Time
+from evote.encoding.allowed_characters import is_visible
 from evote.encoding.canonical_document_base import discriminated_by, tagged
+from evote.encoding.fields import Title
 from evote.errors import CouldNotCheck, EncodingError, ParameterError
 from evote.manifest.ballot_encoding_plan import BallotPlan, plan_ballot
 from evote.manifest.ballot_options import Option, Positive, Profession
-from evote.manifest.contests import AnyContest, Contest, QuestionContest
+from evote.manifest.contests import AnyContest, Contest, QuestionContest, titles_of
 from evote.manifest.lot_drawing_model import Drawing, Origin
 from evote.manifest.questions import Question, Threshold
 from evote.manifest.regime import RegimeId, regime_of
@@ -168,8 +170,8 @@ class Election(Document):
     mode: Mode
     parameters: str
     origin: Origin
-    event: Text
-    title: Text
+    event: Title
+    title: Title
     languages: Annotated[tuple[Literal["fr", "en"], ...], Field(min_length=1, max_length=2)]
     timetable: Timetable
     publication: Publication
@@ -258,6 +260,8 @@ class Election(Document):
     @property
     def needs_version_6(self) -> bool:
         """Whether the election uses a field that was introduced in format version 6."""
+        if self._has_joiners:
+            return True
         return self._has_version_6_quorum or any(
             question.substitutes_per_seat or question.adopting for question in self.questions.values()
         )
@@ -268,6 +272,10 @@ class Election(Document):
         values = [value for question in self.questions.values() for _, value in question.result]
         values += [contest.quorum for contest in self.contests]
         return any(isinstance(value, Threshold) and not value.is_plain for value in values)
+
+    @property
+    def _has_joiners(self) -> bool:
+        return not all(map(is_visible, all_titles(self)))
 
     @property
     def _has_version_4_defaults(self) -> bool:
@@ -524,6 +532,8 @@ class Manifest(Election):
         default rules, for reserved seats and for "None of the above", and version 6 only through the substitutes
         of the doctors' template or the meaning of a motion's answers.
         """
+        if self._has_joiners:
+            return False
         if self.version == 6:
             return self.needs_version_6 and not (
                 self.needs_version_5 or self._opts_into_version_4 or self._has_version_6_quorum
@@ -564,3 +574,12 @@ def contest_ids(election: Election) -> str:
     """List the ids of an election's contests for an error message, up to the first thirty."""
     ids = [contest.id for contest in election.contests]
     return ", ".join(ids[:30] + ["…"] * bool(ids[30:]))
+
+
+def all_titles(election: Election) -> list[str]:
+    """Return the titles and names of an election and of all its contests (ENC-4)."""
+    return [
+        election.event,
+        election.title,
+        *(title for contest in election.contests for title in titles_of(contest)),
+    ]

@@ -15,6 +15,7 @@ from typing import TYPE_CHECKING, Annotated, Any, ClassVar, Final, Literal, Self
 
 from evote.encoding import Count, Field, Identifier, Part, Text, plain_words
 from evote.encoding.canonical_document_base import discriminated_by, tagged
+from evote.encoding.fields import Title
 from evote.errors import ParameterError, verify_type
 from evote.manifest.answers import Answer, lawful_grades, lawful_marks, lawful_ranks
 from evote.manifest.ballot_options import Option, Profession
@@ -260,7 +261,7 @@ class Question(Part):
     optional: ClassVar[frozenset[str]] = frozenset({"details", "attachment"})
 
     id: Identifier
-    title: Text
+    title: Title
     details: Annotated[tuple[Text, ...], Field(min_length=1, max_length=100)] | None = None
     attachment: Profession | None = None
     options: Annotated[tuple[Option, ...], Field(max_length=MAX_OPTIONS - 1)]

@@ -14,10 +14,11 @@ from math import lcm
 from typing import Final, LiteralString
 
 from evote.crypto.signed_notes import NoteKey
+from evote.encoding.allowed_characters import without_joiners
 from evote.errors import EncodingError, ParameterError
 from evote.manifest.contests import AnyContest, QuestionContest, refuse_contest
 from evote.manifest.lot_drawing_model import verify_drawing
-from evote.manifest.model import MAX_GRACE, Election, Manifest, PaperVoting, Timetable, Unit
+from evote.manifest.model import MAX_GRACE, Election, Manifest, PaperVoting, Timetable, Unit, all_titles
 from evote.manifest.question_validation import verify_questions, verify_size, verify_unweighted
 from evote.manifest.questions import Question
 from evote.manifest.reserved_seats import verify_reserved_seats
@@ -71,6 +72,7 @@ def verify_election(election: Election) -> None:
     if election.sizes.toy and election.mode != "TEST":
         raise refuse("MAN-11", election.parameters, "A toy parameter set is refused outside TEST mode.")
     _verify_ids(election)
+    _verify_joiners(election)
     _verify_timetable(election)
     for contest in election.contests:
         for name, question in contest.by_name.items():
@@ -246,6 +248,21 @@ def _verify_ids(election: Election) -> None:
         for name, question in contest.by_name.items():
             _verify_options(name, question, files)
         _verify_unique("section", contest.id, (section.id for section in contest.sections))
+
+
+def _verify_joiners(election: Election) -> None:
+    """Check that no two titles or names differ only by joiners, which a voter may not see (MAN-26)."""
+    spellings: dict[str, str] = {}
+    for title in all_titles(election):
+        plain = without_joiners(title)
+        if spellings.setdefault(plain, title) != title:
+            raise refuse(
+                "MAN-26",
+                plain,
+                "“{name}” is written in two ways that differ only by an invisible joiner. Use one spelling, or add "
+                "something that tells the two apart.",
+                name=plain,
+            )
 
 
 def _verify_options(name: str, question: Question, files: dict[str, bytes]) -> None:

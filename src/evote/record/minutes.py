@@ -9,6 +9,7 @@ from __future__ import annotations
 from typing import Annotated, ClassVar, Literal
 
 from evote.encoding import Count, Digest, Document, Field, Identifier, Part, Remark, Text, Time
+from evote.encoding.fields import Title
 from evote.manifest import AnyContest, Contest, Mode, Software
 from evote.manifest.trustee_threshold_policy import Role
 from evote.params import MAX_AMENDMENTS
@@ -29,7 +30,7 @@ class ListShare(Part):
     """A candidate list's share of the valid votes, as the minutes report it."""
 
     list: Identifier
-    name: Text
+    name: Title
     share: Ratio
 
 
@@ -65,11 +66,11 @@ class _Minutes(Document):
     type: Literal["evote/minutes"] = "evote/minutes"
     election: Digest
     mode: Mode
-    event: Text
-    body: Text
-    college: Text
+    event: Title
+    body: Title
+    college: Title
     contest: Identifier
-    title: Text
+    title: Title
     opened: Time
     closed: Time
     closing_size: Count

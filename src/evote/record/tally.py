@@ -11,7 +11,7 @@ from typing import TYPE_CHECKING, Annotated, Any, ClassVar, Final, Literal
 
 from evote.crypto.fiat_shamir_transcript import framed_digest
 from evote.encoding import Bytes, Count, Digest, Document, Field, Identifier, Part, Text
-from evote.encoding.fields import DottedName
+from evote.encoding.fields import DottedName, Title
 from evote.manifest import AnyContest, Contest, Method
 from evote.params import MAX_OPTIONS
 from evote.record.keys import ProvenShare
@@ -134,14 +134,14 @@ class ListOutcome(Part):
     by_quotient: Count
     won: Count
     seats: Count
-    elected: tuple[Text, ...]
-    substitutes: tuple[Text, ...] | None = None
+    elected: tuple[Title, ...]
+    substitutes: tuple[Title, ...] | None = None
 
 
 class UnionVotes(Part):
     """A trade union's votes over all candidate lists, as an exact fraction in lowest terms."""
 
-    union: Text
+    union: Title
     numerator: Count
     denominator: Annotated[Count, Field(ge=1)]
 

@@ -4,9 +4,10 @@
 from __future__ import annotations
 
 import re
+from collections.abc import Callable
 from typing import Final
 
-from evote.encoding.allowed_characters import is_visible
+from evote.encoding.allowed_characters import is_visible, is_visible_title, without_joiners
 from evote.encoding.text_decoding import strip_invisible_marks
 from evote.tables.row_errors import BadLine
 
@@ -38,6 +39,20 @@ def clean_cell(cell: str) -> str:
     Raises:
         BadLine: The cell has garbled accents, hidden characters or a spreadsheet error such as #REF!.
     """
+    return _clean(cell, is_visible)
+
+
+def clean_name(cell: str) -> str:
+    """Like `clean_cell`, for the name of an elector or a trustee, from which joiners are dropped."""
+    return _clean(cell if cell.isascii() else without_joiners(cell), is_visible)
+
+
+def clean_title(cell: str) -> str:
+    """Like `clean_cell`, for a title or a candidate's name, which keeps its joiners (ENC-4)."""
+    return _clean(cell, is_visible_title)
+
+
+def _clean(cell: str, is_allowed: Callable[[str], bool]) -> str:
     if _PLAIN.fullmatch(cell):
         return cell
     text = " ".join(strip_invisible_marks(cell).split())
@@ -45,7 +60,7 @@ def clean_cell(cell: str) -> str:
         raise BadLine(
             "the accents of {cell!r} were garbled before this file was saved; type them again", cell=text[:60]
         )
-    if not is_visible(text):
+    if not is_allowed(text):
         raise BadLine("a field holds a control or invisible character")
     if _ERROR.fullmatch(text):
         raise BadLine("{cell} is a spreadsheet error, not a value", cell=text[:60])

@@ -13,6 +13,7 @@ from evote.board.ballot_lookup import Presence, Waiting
 from evote.board.closed_box import ClosingSigner
 from evote.box import Phase, VoterStatus
 from evote.encoding import Count, Field, Identifier, Part, Text, Time
+from evote.encoding.fields import Title
 from evote.manifest import Mode
 from evote.record.ballot import Ballot
 from evote.web.errors import (
@@ -65,8 +66,8 @@ class ElectionAnswer(Part):
     )
 
     id: Annotated[str, Field(pattern=_DIGEST, description="SHA-256 of seal.json, base64url.")]
-    event: Text
-    title: Text
+    event: Title
+    title: Title
     mode: Mode
     phase: Phase
     audience: Literal["bureau", "public"]

@@ -64,7 +64,7 @@ def texts(value) -> list[str]:
 
 def squeezed(text: str) -> str:
     """Return a text without white space and hyphens, as lines are broken differently."""
-    return re.sub(r"[\s\u00ad\u200b\ufffe-]+", "", text)
+    return re.sub(r"[\s\u00ad\u200b\u2068\u2069\ufffe-]+", "", text)
 
 
 def words_of(pdf: bytes) -> tuple[str, int]:

@@ -10,7 +10,7 @@ from pathlib import Path
 
 import pytest
 
-from evote.encoding.allowed_characters import HIDDEN, SPACES
+from evote.encoding.allowed_characters import EMOJI, HIDDEN, JOINING, SPACES
 from evote.manifest.trustee_threshold_policy import Member, _person
 from support.second_verifier import SECOND
 
@@ -28,10 +28,12 @@ def test_character_tables_match_unicode_14() -> None:
 def test_character_tables_match_across_implementations_and_specification() -> None:
     assert (SECOND.HIDDEN, SECOND.SPACES) == (HIDDEN, SPACES)
     client = (ROOT / "clients" / "js" / "src" / "characters.js").read_text(encoding="utf-8")
-    assert f'"{HIDDEN}";' in client.replace('" +\n  "', "")
     assert f'SPACES = "{SPACES}";' in client
     encoding, board = ((ROOT / "docs" / "spec" / page).read_text() for page in ("encoding.md", "board.md"))
-    assert HIDDEN in " ".join(encoding.split())
+    assert (SECOND.JOINING, SECOND.EMOJI) == (JOINING, EMOJI)
+    for table in (HIDDEN, JOINING, EMOJI):
+        assert table in " ".join(encoding.split())
+        assert f'"{table}";' in client.replace('" +\n  "', "")
     assert f"({SPACES.replace(' ', ', ')})" in board.replace("\n", " ").replace("in hexadecimal ", "")
 
 

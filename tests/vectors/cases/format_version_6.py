@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Vectors of format version 6: substitutes from the same list, the meaning of motions, quorums."""
+"""Vectors of format version 6: joiners, substitutes from the same list, the meaning of motions, quorums."""
 
 from __future__ import annotations
 
@@ -21,6 +21,7 @@ QUORUMS = {"more than half": Threshold.more_than(Fraction(1, 2)), "seven": Thres
 def extend(files: Mapping[str, VectorFile]) -> None:
     _substitute_manifests(files["elections"], files["manifests"])
     _substitute_outcomes(files["contest-outcomes"])
+    _joiners(files["elections"], files["manifests"])
     _motion_manifests(files["elections"], files["manifests"])
     _quorum_outcomes(files["contest-outcomes"])
 
@@ -124,3 +125,49 @@ def _quorum_outcomes(file: VectorFile) -> None:
                     counts={"one": [{"blank": 0, "valid": voters, "votes": [voters, 0], "struck": []}]},
                     ballots={"one": voters},
                 )
+
+
+def _joiners(elections: VectorFile, manifests: VectorFile) -> None:
+    manifests.rules = (*manifests.rules, "MAN-26")
+    persian, sinhala, emoji = "نیک\u200cنام", "ප්\u200dරියා", "🚴\u200d♀\ufe0f 🏳\ufe0f\u200d🌈"
+    contest = _lists("one", "PQ", "RS")
+    (asked,) = contest.questions
+    first, second = asked.options
+    people = [
+        person.replace(name=name) for person, name in zip(first.candidates, (sinhala, emoji), strict=True)
+    ]
+    options = [first.replace(name=persian, affiliation=persian, candidates=people), second]
+    contest = contest.with_question(asked.replace(title=emoji, options=options))
+    manifest = _manifest(contest.replace(title=persian, body=persian, college=sinhala)).replace(event=sinhala)
+    elections.accept("version 6, with joiners", **_sealed(manifest, TOY.election.keys))
+    manifests.accept("version 6, with joiners", manifest=plain(manifest))
+    other = [*FULL, "questions", 0, "options", 1]
+    for file in (elections, manifests):
+        file.reject("ENC-5", "it claims version 5", VERSION, 5)
+        for where, name in {
+            "between Latin letters": "A\u200dB",
+            "between digits": "1\u200c2",
+            "between Persian digits": "\u06f1\u200c\u06f2",
+            "at the start": "\u200cنام",
+            "at the end": "نام\u200c",
+            "before a space": "نیک\u200c نام",
+            "beside another": "نیک\u200c\u200dنام",
+            "between a letter and an emoji": "ن\u200d🌈",
+            "after a lone variation selector": "1\ufe0f\u200d🌈",
+            "among 1000 other characters": "ن\u200c" + "ن" * 999,
+        }.items():
+            file.reject("ENC-5", f"a joiner stands {where}", [*other, "name"], name)
+        file.reject("ENC-5", "a non-joiner stands between emoji", [*other, "name"], "🚴\u200c♀")
+        file.reject(
+            "ENC-5",
+            "a trustee's name has one",
+            ["manifest", "policy", "groups", 0, "members", 0, "name"],
+            persian,
+        )
+    manifests.reject("MAN-26", "two lists differ by a joiner", [*other, "name"], "نیکنام")
+    manifests.reject(
+        "MAN-26",
+        "two candidates differ by the kind of joiner",
+        [*other, "candidates", 0, "name"],
+        "ප්\u200cරියා",
+    )

@@ -8,7 +8,7 @@ import { describeTurnout, electionName } from "./describe_election.js";
 import { copyButton, download, element, fill, flow, h2, lead, notice, p, paper, small } from "./dom.js";
 import { NOT_DUE, actionButton, sending } from "./problems.js";
 import { Mistake, add, ask, field, pause, requireTicked, show, submit, tick } from "./screen.js";
-import { moment, period, say, t } from "./words.js";
+import { moment, period, say, t, withoutIsolates } from "./words.js";
 
 /** @typedef {import("../verify/index.js").Duty<any>} Duty */
 
@@ -33,7 +33,7 @@ async function saveList(duty) {
 function coveringMessage(manifest) {
   const names = manifest.policy.groups.flatMap(({ members }) => members.map(({ name }) => name)).join(", ");
   const message = t("{election}: the attached file lists the tracking codes of the ballots in the closed box. Look for yours in that file. If it is missing, tell two trustees before the deadline in the file. The trustees are: {names}.", { election: electionName(manifest), names });
-  return say(message, /** @type {any} */ (manifest).languages[0]);
+  return withoutIsolates(say(message, /** @type {any} */ (manifest).languages[0]));
 }
 
 /** @param {HTMLInputElement} input */

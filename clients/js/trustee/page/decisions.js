@@ -5,7 +5,7 @@
 import { hex } from "../../src/bytes.js";
 import { read, write } from "../verify/memory.js";
 import { memory } from "./storage.js";
-import { plural, say, sentences, t } from "./words.js";
+import { plural, say, sentences, t, withoutIsolates } from "./words.js";
 
 /** @typedef {import("./visit.js").Visit} Visit */
 /** @typedef {import("../keys/index.js").KeyShare} KeyShare */
@@ -27,7 +27,7 @@ export function statementOnCodes({ id, manifest }, isClosed, rule) {
   const statement = rule
     ? t("The committee decided to {act} although my check of the voters' {what} failed (rule {rule}, election {id}).", values)
     : t("The committee decided to {act} although I have not checked the voters' {what} (election {id}).", values);
-  return say(statement, /** @type {any} */ (manifest).languages[0]);
+  return withoutIsolates(say(statement, /** @type {any} */ (manifest).languages[0]));
 }
 
 /** Likewise. A receipt under an unknown key proves nothing, so it is counted apart. @param {import("../verify/index.js").Duty<any>} duty */
@@ -40,7 +40,7 @@ export function statementOnMissing({ subject: { election: { id, manifest } }, mi
     t("The committee decided to count the ballots although {count} ballot that the server accepted is missing (rule CKP-3, election {id}).", values),
     t("The committee decided to count the ballots although {count} ballots that the server accepted are missing (rule CKP-3, election {id}).", values),
   );
-  return say(sentences(count > 0 && statement, unknownKey.length > 0 && onUnknown), manifest.languages[0]);
+  return withoutIsolates(say(sentences(count > 0 && statement, unknownKey.length > 0 && onUnknown), manifest.languages[0]));
 }
 
 /** @param {Visit} visit */

@@ -7,7 +7,7 @@ import { hasDisjointQuorums } from "../keys/policy.js";
 import { paperCountOf } from "../verify/paper.js";
 import { bullets, details, digest, element, facts, h2, h3, notice, p, paper, small, strong } from "./dom.js";
 import { REGIMES } from "./regime.js";
-import { listed, moment, number, period, plural, say, sentences, t } from "./words.js";
+import { isolated, listed, moment, number, period, plural, say, sentences, t } from "./words.js";
 
 /** @typedef {import("../../src/kinds.js").Manifest} Manifest */
 /** @typedef {import("../../src/kinds.js").Contest} Contest */
@@ -52,7 +52,7 @@ const exposesRankings = (contest, ballots) => ballots > 0 && ballots < FEW_RANKI
 export const digits = (encoded) => hex(readBase64url(encoded));
 
 /** The election's name comes first: the title may be only that of the organisation, or of the round. @param {Manifest} manifest */
-export const electionName = ({ event, title }) => (title.startsWith(event) ? title : `${event} – ${title}`);
+export const electionName = ({ event, title }) => (title.startsWith(event) ? title : `${isolated(event)} – ${isolated(title)}`);
 
 /** Who can decrypt together. @param {{ groups: { threshold: number, members: { name: string, role: string }[] }[] }} policy */
 export const describePolicy = (policy) =>
@@ -300,12 +300,12 @@ function describeRule({ rule, seats, method, tie_rule: ties, majority, of, quoru
 
 /** @param {import("../../src/kinds.js").BallotList} option */
 function describeOption({ name, affiliation, unions, candidates, professions }) {
-  const names = candidates.map((candidate) => (candidate.category ? `${candidate.name} (${candidate.category})` : candidate.name));
+  const names = candidates.map((candidate) => (candidate.category ? `${isolated(candidate.name)} (${isolated(candidate.category)})` : candidate.name));
   return [
     strong(name),
     affiliation !== name && ` (${affiliation})`,
-    names.length > 0 && names.join() !== name && p(names.join(", ")),
-    unions.length > 0 && small(t("Common list: {split}", { split: unions.map((union) => `${union.name} ${union.parts}`).join(", ") })),
+    names.length > 0 && names.join() !== name && p(names.map(isolated).join(", ")),
+    unions.length > 0 && small(t("Common list: {split}", { split: unions.map((union) => `${isolated(union.name)} ${union.parts}`).join(", ") })),
     ...professions.map(attached),
   ];
 }
@@ -327,7 +327,7 @@ export const contestOf = (manifest, id) => /** @type {Contest} */ (manifest.cont
 /** Return a contest's title, with its college if another contest has the same title. @param {Manifest} manifest @param {string} id */
 export function contestName(manifest, id) {
   const { title, college } = contestOf(manifest, id);
-  return manifest.contests.some((other) => other.id !== id && other.title === title) ? `${title}, ${college}` : title;
+  return manifest.contests.some((other) => other.id !== id && other.title === title) ? `${isolated(title)}, ${isolated(college)}` : title;
 }
 
 const WITHHELD = t("Too few ballots: this contest is not counted, to keep the votes secret.");
@@ -437,7 +437,7 @@ export const struckOut = (name) => t("Struck out: {name}", { name });
 function describeTable(question, cells, blank) {
   const [{ options }, ranked] = [question, isRanked(question)];
   const columns = ranked ? options.map((_, i) => number(i + 1)) : scaleOf(question);
-  const rows = options.map(({ name }, i) => (ranked ? row(`${i + 1}. ${name}`, cells[i].map((count, j) => (i === j ? "–" : count))) : row(name, cells[i])));
+  const rows = options.map(({ name }, i) => (ranked ? row(`${i + 1}. ${isolated(name)}`, cells[i].map((count, j) => (i === j ? "–" : count))) : row(name, cells[i])));
   return [
     ranked
       ? arePeople(options)

@@ -5,7 +5,7 @@ import { questionsOf } from "../../src/questions.js";
 import { isSame } from "../verify/kinds.js";
 import { contestName, describeContest, describeQuestion, describeSettings, rulesOf } from "./describe_election.js";
 import { bullets, element, facts, flow, h2, h3, p, small } from "./dom.js";
-import { t } from "./words.js";
+import { isolated, t } from "./words.js";
 
 /** @typedef {import("../../src/kinds.js").Manifest} Manifest */
 /** @typedef {import("./words.js").Phrase} Phrase */
@@ -29,7 +29,7 @@ function partsOf(manifest) {
     parts.set(contest.id, { title: name, statements: statementsOf(flow(describeContest(manifest, contest))) });
     for (const question of questionsOf(contest)) {
       const statements = statementsOf(flow(describeQuestion(contest, question, rulesOf(manifest, contest, question))));
-      parts.set(`${contest.id}.${question.id}`, { title: question.title === contest.title ? name : `${name} – ${question.title}`, statements });
+      parts.set(`${contest.id}.${question.id}`, { title: question.title === contest.title ? name : `${isolated(name)} – ${isolated(question.title)}`, statements });
     }
   }
   return parts;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Builds elements. A string always becomes a text node, so nothing from the server is ever read as markup (RMT-13).
 
-import { catalogues, grouped, say, t } from "./words.js";
+import { catalogues, grouped, isolated, say, t } from "./words.js";
 
 /** @typedef {import("./words.js").Phrase} Phrase */
 /** @typedef {import("./words.js").Language} Language */
@@ -20,7 +20,7 @@ export function setLanguage(chosen) {
   const walker = document.createTreeWalker(document.documentElement, NodeFilter.SHOW_TEXT);
   while (walker.nextNode()) {
     const phrase = phrases.get(walker.currentNode);
-    if (phrase) walker.currentNode.nodeValue = say(phrase, chosen);
+    if (phrase) walker.currentNode.nodeValue = isolated(say(phrase, chosen));
   }
 }
 
@@ -29,7 +29,7 @@ function nodes(content) {
   if (Array.isArray(content)) return content.flatMap(nodes);
   if (!content) return [];
   if (content instanceof Node) return [content];
-  const node = document.createTextNode(say(content, language()));
+  const node = document.createTextNode(isolated(say(content, language())));
   phrases.set(node, content);
   return [node];
 }

@@ -6,7 +6,7 @@ import { postStatement, statementOnMissing } from "./decisions.js";
 import { button, copyButton, details, element, fill, notice, p, paper, quoted, small, strong, working } from "./dom.js";
 import { explain, sending } from "./problems.js";
 import { Mistake, VERBATIM, ask, field, requireTicked, show, submit, tick } from "./screen.js";
-import { t } from "./words.js";
+import { t, withoutIsolates } from "./words.js";
 
 /** @typedef {import("../verify/index.js").Duty<any>} Duty */
 /** @typedef {import("../verify/receipts.js").Receipt} Receipt */
@@ -156,7 +156,7 @@ export function stopForMissingBallots(visit, signal, share, receipts) {
   const wording = quoted(statement());
   const decided = tick(t("The committee has decided so"), "risk-accepted");
   const reword = () => {
-    if (wording.textContent !== statement()) decided.input.checked = false;
+    if (withoutIsolates(wording.textContent ?? "") !== statement()) decided.input.checked = false;
     fill(wording, statement());
   };
   show(

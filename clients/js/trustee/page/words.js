@@ -27,8 +27,16 @@ const localeOf = (language) => ({ en: "en-GB", fr: "fr-FR" })[language] ?? langu
 /** @param {Phrase} phrase @param {Language} language */
 export const say = (phrase, language) => (typeof phrase === "string" ? phrase : phrase(language));
 
+const RIGHT_TO_LEFT = /[\u0590-\u08ff\ufb1d-\ufdff\ufe70-\ufefc\u{10800}-\u{10fff}\u{1e800}-\u{1efff}]/u;
+
+/** Keep a right-to-left name from changing places with what stands beside it, unless its parts are isolated already. @param {string} text */
+export const isolated = (text) => (RIGHT_TO_LEFT.test(text) && !text.includes("\u2068") ? `\u2068${text}\u2069` : text);
+
+/** Undo `isolated`, for a text that is signed or compared: a record holds no isolates (ENC-4). @param {string} text */
+export const withoutIsolates = (text) => text.replace(/[\u2068\u2069]/g, "");
+
 /**
- * Make a phrase. French gets its no-break spaces, curly apostrophes and elided "de" here; values are inserted unchanged.
+ * Make a phrase. French gets its no-break spaces, curly apostrophes and elided "de" here; values are only isolated.
  *
  * @param {string} english With placeholders such as `{name}`. A text with two translations starts with a context, as in `heading|Sign`.
  * @param {Record<string, Phrase | number | bigint>} [values]
@@ -40,7 +48,7 @@ export const t = (english, values = {}) => (language) =>
     .replace(/(\b[dD]e )?\{(\w+)\}/g, (_, of = "", name) => {
       const value = values[name];
       const text = say(typeof value === "number" || typeof value === "bigint" ? number(value) : value, language);
-      return (language === "fr" && of && /^[aeiou]/i.test(text.normalize("NFD")) ? `${of[0]}’` : of) + text;
+      return (language === "fr" && of && /^[aeiou]/i.test(text.normalize("NFD")) ? `${of[0]}’` : of) + isolated(text);
     });
 
 /** @param {number | bigint} value @returns {Phrase} */
@@ -50,7 +58,7 @@ export const number = (value) => (language) => value.toLocaleString(localeOf(lan
 export const plural = (count, one, other) => (language) => say(count === 1 || (count === 0 && language === "fr") ? one : other, language);
 
 /** "A, B and C". @param {Phrase[]} items @returns {Phrase} */
-export const listed = (items) => (language) => new Intl.ListFormat(localeOf(language)).format(items.map((item) => say(item, language)));
+export const listed = (items) => (language) => new Intl.ListFormat(localeOf(language)).format(items.map((item) => isolated(say(item, language))));
 
 /** @param {(Phrase | false | undefined)[]} parts @returns {Phrase} */
 export const sentences = (...parts) => (language) => parts.flatMap((part) => (part ? [say(part, language)] : [])).join(" ");

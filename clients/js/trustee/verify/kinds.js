@@ -4,7 +4,7 @@
 import { equal } from "../../src/bytes.js";
 import {
   Kind, bytes, canonicalBytes, count, digest, either, empty, flag, identifier, integer, list, matching, object, oneOf, positive, time,
-  words,
+  title, words,
 } from "../../src/documents.js"; // prettier-ignore
 import { BY_REGISTER, CLOSING, SIGNATURES, timeInStepsOf } from "../../src/kinds.js";
 
@@ -75,10 +75,10 @@ const IDS = list(identifier, 0, 255);
 const FRACTION = { numerator: count, denominator: count };
 const DECIDED = {
   blank: count, votes_cast: count, vacant: count, lots: IDS, drawing: list(digest, 0, 1),
-  unions: list(object({ union: words, ...FRACTION }), 0, 5100),
+  unions: list(object({ union: title, ...FRACTION }), 0, 5100),
   lists: list(object({
-    list: identifier, votes: count, by_quotient: count, won: count, seats: count, elected: list(words, 0, 1000),
-  }, { substitutes: list(words, 0, 1000) }), 0, 255),
+    list: identifier, votes: count, by_quotient: count, won: count, seats: count, elected: list(title, 0, 1000),
+  }, { substitutes: list(title, 0, 1000) }), 0, 255),
   steps: list(object({
     seat: count, claims: list(object({ list: identifier, ...FRACTION }), 1, 255), winner: identifier, decided_by: words, tied: IDS,
   }), 0, 1000),

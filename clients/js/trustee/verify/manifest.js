@@ -73,7 +73,7 @@ export function weightsAddUp({ voters, weight, weights }) {
 /**
  * Check the timetable, the counting plan, the roll's commitments, the witnesses and the order of the lists.
  *
- * Spec: MAN-1 to MAN-6, MAN-12 to MAN-14, PAP-1, QST-5, QST-6, WGT-1, WGT-7, WGT-8
+ * Spec: MAN-1 to MAN-6, MAN-12 to MAN-14, MAN-26, PAP-1, QST-5, QST-6, WGT-1, WGT-7, WGT-8
  *
  * @param {Manifest} manifest It passed `Election.read`.
  * @param {import("../../src/questions.js").Sizes} sizes
@@ -89,6 +89,7 @@ export async function verifyManifest(manifest, sizes) {
   for (const roll of manifest.roll) ensure(canWeigh(roll.voters, roll.weight) && weightsAddUp(roll), "MAN-12", roll.unit);
   for (const unit of units)
     ensure(manifest.contests.some((contest) => contest.id === unit.contest) && !RESERVED_UNIT.test(unit.id), "MAN-4", unit.id);
+  verifyJoiners(manifest);
   verifyPaperVoting(manifest);
   for (const contest of manifest.contests) verifyCounting(manifest, countingOf(manifest, sizes, contest));
   await witnessesOf(manifest);
@@ -97,6 +98,19 @@ export async function verifyManifest(manifest, sizes) {
 
 /** @param {import("../../src/kinds.js").Contest} contest */
 export const hasCandidates = (contest) => questionsOf(contest).every(({ options }) => options.length > 0);
+
+/** No two titles or names differ only by joiners. Spec: MAN-26. @param {Manifest} manifest */
+function verifyJoiners({ event, title, contests }) {
+  const questions = contests.flatMap((contest) => questionsOf(contest));
+  const titles = new Set([
+    event,
+    title,
+    ...contests.flatMap((contest) => [contest.title, contest.body, contest.college, ...contest.sections.map(({ name }) => name)]),
+    ...questions.map((question) => question.title),
+    ...questions.flatMap(({ options }) => options).flatMap((option) => [option.name, option.affiliation, ...option.candidates.map(({ name }) => name)]),
+  ]);
+  ensure(isDistinct([...titles].map((text) => text.replace(/\u200c|\u200d/g, ""))), "MAN-26", "manifest.json");
+}
 
 /** Spec: PAP-1. @param {Manifest} manifest */
 function verifyPaperVoting({ paper, timetable, roll, contests }) {

@@ -26,7 +26,7 @@ const identifierOf = (cell) => (/^[a-z0-9-]+$/.test(cell.trim()) ? cell.trim() :
 
 /** Undo what spreadsheets do to a cell. @param {string} cell */
 function tidy(cell) {
-  const text = cell.normalize("NFC").replace(/[\u00ad\u200b\u200e\u200f\u2060\ufeff]/g, "").replace(/\s+/g, " ").trim();
+  const text = cell.normalize("NFC").replace(/[\u00ad\u061c\u200b\u200e\u200f\u202a-\u202d\u2060\u2066-\u2069\ufeff]/g, "").replace(/\s+/g, " ").trim();
   return /^(n\/[acd]|null|nan|\\n|[-?])$/i.test(text) ? "" : text.replace(/^="(.*)"$/, "$1").replace(/^'/, "");
 }
 

@@ -19,7 +19,7 @@ from voting_site.desk.hosted.late_roll_change import RollChange, locked
 from voting_site.desk.prepare import issuer_files
 from voting_site.desk.prepare.optimistic_locking import StaleFormError, digest_of
 from voting_site.desk.rendering import DISPLAYED_ERRORS, election_view, render_page
-from voting_site.desk.roll.voter_table import Row, full_name
+from voting_site.desk.roll.voter_table import NAME_COLUMNS, Row, full_name, tidy_cell
 from voting_site.desk.roll.voter_table_warnings import phone_warnings
 from voting_site.desk.status import ElectionStatus
 from voting_site.form_validation import FormError, as_form_error, as_sentence, clean_line, parse_text
@@ -143,8 +143,9 @@ def _parse_row(change: RollChange, form: Mapping[str, Any]) -> Row:
     for name in (field.name for field in _fields(change)):
         if name not in form:  # the spreadsheet was replaced by one with other columns
             raise StaleFormError("electors")
+        typed = tidy_cell(form[name], name) if name in NAME_COLUMNS else form[name]
         try:
-            cell = clean_cell(clean_line(form[name]) and parse_text(form[name], name, missing=""))
+            cell = clean_cell(clean_line(typed) and parse_text(typed, name, missing=""))
         except BadLine as fault:
             raise FormError(as_sentence(fault.phrase), name) from None
         # An empty cell is not the same as no such column, which is what the other rows have.

@@ -30,7 +30,8 @@ MIDDLEWARE = [
 ]
 TEMPLATES = [
     {
-        "BACKEND": "django.template.backends.django.DjangoTemplates",
+        "BACKEND": "voting_site.presentation.template_backend.PageTemplates",
+        "NAME": "django",
         "DIRS": [HERE / "templates"],
         "OPTIONS": {
             "builtins": [

@@ -10,6 +10,7 @@ from typing import Any, Final
 from django.utils.translation import gettext as _
 
 from evote.frontend.tables import (
+    LAST_NAME,
     POSTAL_NAMES,
     BadLine,
     EligibilityRules,
@@ -23,6 +24,7 @@ from voting_site.accounts.account_numbers import RPPS
 from voting_site.desk.spreadsheet_headings import VOTER_HEADINGS
 
 MAX_TABLE_BYTES: Final = 64 << 20
+NAME_COLUMNS = ("name", "first_name")
 _FOR_MESSAGES: Final = frozenset({*POSTAL_NAMES, "voter_language"})
 Row = dict[str, str]
 
@@ -118,10 +120,10 @@ def roll_cells(row: Row) -> Row:
     return {column: cell for column, cell in row.items() if column not in _FOR_MESSAGES}
 
 
-def tidy_cell(cell: str) -> str:
+def tidy_cell(cell: str, column: str = "") -> str:
     """Return a spreadsheet cell's cleaned text; an unusable cell is only stripped, for the organiser to correct."""
     try:
-        return clean_cell(cell)
+        return LAST_NAME.tidy(cell) if column in NAME_COLUMNS else clean_cell(cell)
     except BadLine:
         return cell.strip()
 
@@ -132,7 +134,9 @@ def apply_corrections(table: VoterTable, form: Mapping[str, Any]) -> None:
     for line in [column for column in table.rows if f"{column}-name" in form]:
         row = table.rows[line]
         row.pop("doubt", None)
-        row |= {column: tidy_cell(form[key]) for column in columns if (key := f"{line}-{column}") in form}
+        row |= {
+            column: tidy_cell(form[key], column) for column in columns if (key := f"{line}-{column}") in form
+        }
         if f"{line}-remove" in form:
             del table.rows[line]
 

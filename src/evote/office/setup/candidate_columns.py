@@ -20,6 +20,7 @@ from evote.office.setup.candidate_cells import file_name_in
 from evote.office.setup.candidate_targets import FULL, PROPOSALS, CandidateTarget
 from evote.tables import FIRST_NAME, LAST_NAME, SEX, Column, Faults, Header, TableReader
 from evote.tables.cell_shapes import ColumnSample, Sample, Shape, cell_at
+from evote.tables.cell_text_cleaning import clean_title
 from evote.tables.header import heading_key, heading_words
 
 MAX_LISTS_BYTES: Final = 16 << 20
@@ -27,18 +28,20 @@ MAX_LISTS_BYTES: Final = 16 << 20
 MAX_CANDIDATES: Final = 20_000
 _UNION: Final = "syndicat|organisation( syndicale)?|etiquette( syndicale)?|(trade )?union"
 LIST_COLUMNS: Final = (
-    Column("contest", ("scrutin",), filled=True, similar=("ballot",), holds="group"),
+    Column("contest", ("scrutin",), filled=True, similar=("ballot",), holds="group", tidy=clean_title),
     Column(
         "list",
         ("liste",),
+        tidy=clean_title,
         filled=True,
         similar=("liste (de candidats|syndicale|presentee)", _UNION),
         holds="group",
     ),
-    Column("name", ("list name", "nom de la liste"), optional=True),
+    Column("name", ("list name", "nom de la liste"), optional=True, tidy=clean_title),
     Column(
         "affiliation",
         ("appartenance",),
+        tidy=clean_title,
         optional=True,
         similar=("(affiliation|appartenance) syndicale", _UNION),
         possible="affili",
@@ -53,11 +56,12 @@ LIST_COLUMNS: Final = (
     Column(
         "candidate",
         ("last name", "nom", "candidat"),
+        tidy=clean_title,
         filled=True,
         similar=(*LAST_NAME.similar, "nom complet|(full|candidate) name|candidate?s|candidat e"),
         holds="name",
     ),
-    FIRST_NAME,
+    replace(FIRST_NAME, tidy=clean_title),
     Column(
         "position",
         ("rank", "order", "ordre", "rang"),
@@ -78,6 +82,7 @@ LIST_COLUMNS: Final = (
     Column(
         "college",
         ("collège",),
+        tidy=clean_title,
         optional=True,
         filled=True,
         similar=("college electoral|((n|no|numero|nom|libelle) )(d[eu] )?college",),
@@ -105,11 +110,18 @@ LIST_COLUMNS: Final = (
     Column(
         "body",
         ("organe", "instance"),
+        tidy=clean_title,
         optional=True,
         similar=("((nom|libelle) de l )?instances?( concernee| representative)?",),
         holds="group",
     ),
-    Column("section", optional=True, similar=("(section )?discipline( section)?",), holds="group"),
+    Column(
+        "section",
+        optional=True,
+        similar=("(section )?discipline( section)?",),
+        holds="group",
+        tidy=clean_title,
+    ),
     Column(
         "profession_de_foi",
         ("campaign statement", "election statement", "profession de foi"),

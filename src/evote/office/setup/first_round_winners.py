@@ -10,6 +10,7 @@ from collections.abc import Iterable, Iterator
 from typing import Final, Literal
 
 from evote.encoding import Document, Part, Text, name_key, plain_words
+from evote.encoding.fields import Title
 from evote.errors import ParameterError
 from evote.manifest import Draft, Election, RegimeId, is_second_round
 from evote.phrases import Joined, Phrase
@@ -31,7 +32,7 @@ class FirstRoundWinner(Part):
     """
 
     question: Text
-    name: Text
+    name: Title
     substitute: bool
 
 

@@ -8,7 +8,8 @@ from enum import Enum, auto
 from functools import lru_cache
 from typing import Final, NamedTuple
 
-from evote.tables import FIRST_NAME, LAST_NAME, VOTER_ID, Column, clean_cell
+from evote.tables import FIRST_NAME, LAST_NAME, VOTER_ID, Column
+from evote.tables.cell_text_cleaning import clean_name
 from evote.tables.header import heading_words
 
 _MANDATE: Final = "(pouvoir|procuration|mandat|proxy)"
@@ -43,7 +44,7 @@ def _of(detail: str, person: str) -> str:
 
 def _tidy_givers(cell: str) -> str:
     """Clean a cell that may list several people, one to a line."""
-    return clean_cell(", ".join(filter(str.strip, cell.splitlines())))
+    return clean_name(", ".join(filter(str.strip, cell.splitlines())))
 
 
 PROXY_COLUMNS: Final = (
@@ -59,6 +60,7 @@ PROXY_COLUMNS: Final = (
         ("prénom du mandant",),
         optional=True,
         similar=(_of(_FIRST_NAME, _GIVER), _FIRST_NAME),
+        tidy=clean_name,
     ),
     Column(
         "giver_number", ("numéro du mandant",), optional=True, similar=(_of(_NUMBER, _GIVER),), holds="id"
@@ -67,10 +69,15 @@ PROXY_COLUMNS: Final = (
         "holder",
         ("proxy", "proxy holder", "représenté par", "mandataire"),
         similar=(_of(_NAME, _HOLDER), _HOLDER),
+        tidy=clean_name,
         holds="name",
     ),
     Column(
-        "holder_first_name", ("prénom du mandataire",), optional=True, similar=(_of(_FIRST_NAME, _HOLDER),)
+        "holder_first_name",
+        ("prénom du mandataire",),
+        optional=True,
+        similar=(_of(_FIRST_NAME, _HOLDER),),
+        tidy=clean_name,
     ),
     Column("holder_number", ("numéro du mandataire",), optional=True, similar=(_of(_NUMBER, _HOLDER),)),
     Column("received_from", optional=True, tidy=_tidy_givers),

@@ -12,8 +12,9 @@ from typing import Final
 from evote.encoding.text_decoding import name_key
 from evote.office.setup.proxy_headings import Side, meaning_of
 from evote.office.setup.voter_index import VoterIndex
-from evote.tables import VOTER_ID, BadLine, clean_cell
+from evote.tables import VOTER_ID, BadLine
 from evote.tables.cell_shapes import ColumnSample, Sample, Shape, cell_at
+from evote.tables.cell_text_cleaning import clean_name
 from evote.tables.formats.sheet import MAX_COLUMNS
 from evote.tables.header import heading_words
 from evote.tables.voter_files import may_be_weights
@@ -28,7 +29,7 @@ _OPEN_SIDES: Final = (Side.UNKNOWN, Side.MEMBER)
 def plain_cell(cells: Sequence[str], place: int | None) -> str:
     """Return a cleaned cell; "" if it is damaged."""
     with suppress(BadLine):
-        return clean_cell(", ".join(cell_at(cells, place)[:400].splitlines()))
+        return clean_name(", ".join(cell_at(cells, place)[:400].splitlines()))
     return ""
 
 

@@ -7,20 +7,29 @@ from dataclasses import replace
 from typing import Final
 
 from evote.tables import FIRST_NAME, LAST_NAME, SEX, VOTER_ID, Column
+from evote.tables.cell_text_cleaning import clean_title
 
 ROLL_COLUMNS: Final = (
     replace(VOTER_ID, optional=True),
     LAST_NAME,
     FIRST_NAME,
-    Column("contests", ("contest", "scrutin", "scrutins"), optional=True, filled=True, similar=("ballots?",)),
+    Column(
+        "contests",
+        ("contest", "scrutin", "scrutins"),
+        optional=True,
+        filled=True,
+        similar=("ballots?",),
+        tidy=clean_title,
+    ),
     Column(
         "college",
         ("collège",),
         unless="contests",
+        tidy=clean_title,
         optional=True,
         similar=("((n|no|numero|code|libelle)( d[eu])? )?college( electoral| cse)?",),
     ),
-    Column("section", optional=True, similar=("discipline",)),
+    Column("section", optional=True, similar=("discipline",), tidy=clean_title),
     Column(
         "weight",
         ("poids",),

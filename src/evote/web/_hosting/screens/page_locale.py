@@ -17,6 +17,7 @@ from zoneinfo import ZoneInfo
 
 from markupsafe import Markup
 
+from evote.documents.text_direction import isolated
 from evote.languages import CATALOGUES, Language, translate
 from evote.phrases import Phrase
 from evote.storage.files import is_file, paths_in
@@ -120,7 +121,8 @@ def screen_languages() -> dict[str, str]:
 
 
 def as_written(title: str) -> str:
-    """Wrap an untranslated title in `<span lang>` for screen readers if the election's language is not the page's."""
+    """Isolate an untranslated title, and name its language for screen readers if that is not the page's."""
+    title = isolated(title)
     written_in = _locale().title_language
     if not title or written_in == active_language():
         return title

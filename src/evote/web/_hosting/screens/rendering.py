@@ -12,12 +12,15 @@ from typing import Any, Final, Protocol
 import jinja2
 from markupsafe import Markup
 
+from evote.documents.text_direction import Isolator, isolated
+from evote.manifest.contests import AnyContest, titles_of
 from evote.web._hosting.screens import assets, number_formatting, page_locale, question_text, time_formatting
 from evote.web._hosting.screens.voter_contests import VoterContest
 
 TEMPLATES: Final = Path(__file__).parent / "templates"
 TEXT_SIZES: Final = ("1", "2", "3")
 FILTERS: Final = (
+    isolated,
     number_formatting.bar_of,
     number_formatting.grouped_hex,
     number_formatting.hundredths,
@@ -73,7 +76,13 @@ class Host(Protocol):
 
 def render_screen(template: str, host: Host, context: Mapping[str, Any]) -> Markup:
     """Render a template in the active locale."""
-    return Markup(_environment().get_template(template).render(context, host=host))  # noqa: S704 - escaped by Jinja
+    return isolate_names(_environment().get_template(template).render(context, host=host))
+
+
+def isolate_names(html: str, contest: AnyContest | None = None) -> Markup:
+    """Isolate the right-to-left text of rendered HTML; a contest's titles and names each stay whole."""
+    isolate = Isolator(titles_of(contest) if contest else (), html=True)
+    return Markup(isolate(str(html)))  # noqa: S704 - escaped by its template
 
 
 @cache
@@ -87,7 +96,9 @@ def _environment() -> jinja2.Environment:
         undefined=jinja2.ChainableUndefined,  # a part serves several screens, which have different variables
     )
     environment.install_gettext_callables(page_locale.gettext, page_locale.ngettext, newstyle=True)  # type: ignore[attr-defined]
-    environment.filters.update({function.__name__: function for function in FILTERS}, seconds=_seconds)
+    environment.filters.update(
+        {function.__name__: function for function in FILTERS}, isolate_names=isolate_names, seconds=_seconds
+    )
     environment.globals.update(
         active_language=page_locale.active_language,
         active_zone=page_locale.active_zone,
