@@ -8,7 +8,7 @@ from pathlib import Path
 import pytest
 
 from evote.errors import EvoteError
-from evote.manifest import Draft
+from evote.manifest import Draft, Question, Threshold
 from evote.manifest.templates import QUESTION_TEMPLATES, invent_candidates, small_list_election
 from evote.tables import TableReader
 from support.desk_client import NOW
@@ -220,6 +220,16 @@ def test_quorum_is_saved_once_for_the_ballot(tmp_path: Path, typed: tuple[str, .
     assert with_ballots(tmp_path, changed, page) == changed
     page[0].quorum, page[0].other_quorum = "0/1", ""
     assert with_ballots(tmp_path, changed, page) == draft
+
+
+def test_saving_keeps_a_declared_meaning_and_a_fixed_quorum(tmp_path: Path) -> None:
+    draft = QUESTION_TEMPLATES["association"](NOW)
+    motion = Question.of_motion(
+        "Plan", ["Tak", "Nie", "Pas"], adopting="Tak", abstaining="Pas", quorum=Threshold.of_number(7)
+    )
+    draft = draft.replace(contests=[draft.contests[0].replace(questions=[motion])])
+    (saved,) = with_ballots(tmp_path, draft, page_of(draft)).questions.values()
+    assert saved.result == motion.result
 
 
 def test_motion_offers_abstention_or_a_blank_vote_unless_stored_with_both(tmp_path: Path) -> None:

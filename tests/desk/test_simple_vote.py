@@ -65,6 +65,20 @@ def test_one_page_makes_an_ordinary_draft_that_opens_when_it_is_submitted(site: 
     assert (desk.alert, desk.office.draft.timetable.opens) == ("", START + DAY)
 
 
+def test_quorum_is_more_than_half_or_a_number(site: Site) -> None:
+    desk = begin(site, MEETING | {"quorum": ">1/2"}).press(REVIEW)
+    for words in (
+        "more than half of the electors",
+        "7 of 12 must vote",
+        "2 candidates for 1 seat",
+        "“Yes” is a vote",
+    ):
+        assert words in desk.text
+    assert errors(desk.follow("Change").fill(other_quorum="eight").press(REVIEW)) == {"other_quorum"}
+    assert "8 of 12 must vote" in desk.fill(other_quorum="8").press(REVIEW).text
+    assert desk.follow("Change").field("other_quorum")["value"] == "8"
+
+
 def test_mistakes_stand_beside_their_fields_and_a_file_is_not_asked_for_twice(site: Site) -> None:
     wrong = {
         "motions": "Comptes ?\nComptes ?",

@@ -96,7 +96,7 @@ class SimpleVoteForm:
             if not self.is_leaving:
                 raise
             if (
-                has_any(self.request, "motions", "candidates", "seats")
+                has_any(self.request, "motions", "candidates", "seats", "other_quorum")
                 or self.form.get("quorum") != simple_vote.NO_QUORUM
             ):
                 desk_election.leave_unfinished("ballots", simple_vote.full_page_fields(draft, self.form))

@@ -57,7 +57,7 @@ def ballot_fields(draft: Draft) -> dict[str, str]:
     """Return the page's values for the ballot of a simple vote."""
     (ballot,) = ballot_form.from_draft(draft)
     motions = [_motion_text(question) for question in ballot.parts if not question.has_seats]
-    fields = {"motions": "\n".join(motions), "quorum": ballot.quorum}
+    fields = {"motions": "\n".join(motions), "quorum": ballot.quorum, "other_quorum": ballot.other_quorum}
     offices = [question for question in ballot.parts if question.has_seats]
     if len(offices) == 1 and offices[0].title in (draft.event, _("Election of the candidates")):
         return fields | {"candidates": offices[0].lines, "seats": offices[0].seats}
@@ -77,7 +77,7 @@ def _office_text(office: QuestionForm) -> str:
 def with_ballot(desk_election: DeskElection, draft: Draft, form: Mapping[str, Any]) -> Draft:
     """Return the draft with the page's motions, candidates and quorum, as the full page of ballots would read them."""
     elections: list[QuestionForm] = []
-    quorum, known = form.get("quorum", NO_QUORUM), [question.title for question in draft.questions.values()]
+    quorum, known = _quorum(form), [question.title for question in draft.questions.values()]
 
     def read_elections() -> None:
         for typed in _elections(form):
@@ -111,7 +111,7 @@ def _motion_form(motion: TypedMotion) -> QuestionForm:
 def full_page_fields(draft: Draft, form: Mapping[str, Any]) -> dict[str, str]:
     """Return the form of the full page of ballots, with whatever was typed on the simple page."""
     questions = [ballot_form.new_question("answers"), *_elections(form)]
-    ballot = _ballot(draft, questions, form.get("quorum", NO_QUORUM))
+    ballot = _ballot(draft, questions, _quorum(form))
     motion_box.add_boxes([ballot])
     ballot.motions = form.get("motions", "")
     return ballot_form.to_form([ballot])
@@ -125,12 +125,18 @@ def _elections(form: Mapping[str, Any]) -> list[QuestionForm]:
     return [QuestionForm(kind="names", title=_("Election of the candidates"), lines=lines, seats=seats)]
 
 
-def _ballot(draft: Draft, questions: list[QuestionForm], quorum: str) -> BallotForm:
+def _quorum(form: Mapping[str, Any]) -> tuple[str, str]:
+    """Return the chosen quorum, and the typed one that overrides it."""
+    return form.get("quorum", NO_QUORUM), form.get("other_quorum", "")
+
+
+def _ballot(draft: Draft, questions: list[QuestionForm], quorum: tuple[str, str]) -> BallotForm:
     ballot = BallotForm(
         like=draft.contests[0].id,
         title=draft.event,
         college=_("All voters"),
-        quorum=quorum,
+        quorum=quorum[0],
+        other_quorum=quorum[1],
         quorum_of="people",  # the page speaks of electors, and a spreadsheet may give them weights
         parts=questions,
     )
@@ -138,12 +144,12 @@ def _ballot(draft: Draft, questions: list[QuestionForm], quorum: str) -> BallotF
 
 
 def _with_questions(
-    desk_election: DeskElection, draft: Draft, questions: list[QuestionForm], quorum: str
+    desk_election: DeskElection, draft: Draft, questions: list[QuestionForm], quorum: tuple[str, str]
 ) -> Draft:
     if not questions:
         raise FormError(_("Enter a motion, or some candidates."), "motions")
     ballot = _ballot(draft, questions, quorum)
-    fields = {f"{ballot.key}-other_quorum": "quorum"}
+    fields = {f"{ballot.key}-other_quorum": "other_quorum"}
     for question in questions:
         if question.has_seats:
             fields |= {f"{question.key}-lines": "candidates", f"{question.key}-seats": "seats"}
