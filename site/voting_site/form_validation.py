@@ -13,7 +13,14 @@ from django.utils.translation import gettext as _
 
 from evote.errors import EvoteError
 from evote.frontend.tables import BadLine, Faults
-from evote.frontend.text import Phrase, describe_error, is_visible, strip_invisible_marks, translate
+from evote.frontend.text import (
+    Phrase,
+    describe_error,
+    is_visible,
+    is_visible_title,
+    strip_invisible_marks,
+    translate,
+)
 from evote.web._hosting.screens.page_locale import language
 
 MAX_TEXT_LENGTH: Final = 200
@@ -73,10 +80,19 @@ def clean_line(typed: str) -> str:
 
 
 def parse_text(typed: str, field_id: str, *, missing: str, most: int = MAX_TEXT_LENGTH) -> str:
-    """Clean and validate a typed name or title; raise a FormError, with the message `missing` if it is empty."""
+    """Clean and validate a typed line; raise a FormError, with the message `missing` if it is empty."""
+    return _parse_line(typed, field_id, missing, most, is_visible)
+
+
+def parse_title(typed: str, field_id: str, *, missing: str, most: int = MAX_TEXT_LENGTH) -> str:
+    """Like `parse_text`, for a title or a name on the ballot, which may hold joiners (ENC-4)."""
+    return _parse_line(typed, field_id, missing, most, is_visible_title)
+
+
+def _parse_line(typed: str, field_id: str, missing: str, most: int, is_allowed: Callable[[str], bool]) -> str:
     if not (text := clean_line(typed)):
         raise FormError(missing, field_id)
-    if len(text) > most or not is_visible(text):
+    if len(text) > most or not is_allowed(text):
         words = _("This is longer than %(most)s characters, or contains an invisible one.")
         raise FormError(words % {"most": most}, field_id)
     return text

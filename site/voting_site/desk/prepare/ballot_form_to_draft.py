@@ -47,6 +47,7 @@ from voting_site.form_validation import (
     collect_errors,
     parse_number,
     parse_text,
+    parse_title,
 )
 
 _MAX_SEATS: Final = 1000
@@ -154,8 +155,10 @@ class _ContestParser:
         olds = [before.get(part.was) or _default_question(part) for part in ballot.parts]
         pairs, key = zip(olds, ballot.parts, strict=True), ballot.key
         title, college, quorum, *read = collect_errors(
-            partial(parse_text, ballot.title, f"{key}-title", missing=_("Give this ballot a title.")),
-            partial(parse_text, ballot.college, f"{key}-college", missing=_("Say who votes on this ballot.")),
+            partial(parse_title, ballot.title, f"{key}-title", missing=_("Give this ballot a title.")),
+            partial(
+                parse_title, ballot.college, f"{key}-college", missing=_("Say who votes on this ballot.")
+            ),
             partial(
                 majority_quorum_fields.parse_quorum, ballot.quorum, ballot.other_quorum, f"{key}-other_quorum"
             ),
@@ -199,7 +202,7 @@ class _ContestParser:
         )
         missing = _("Say what is elected.") if question_form.has_people else _("Write the question.")
         heading = partial(
-            parse_text,
+            parse_title,
             question_form.title,
             f"{question_form.key}-title",
             missing=missing,

@@ -30,7 +30,7 @@ from voting_site.desk.prepare.ballot_form import (
 from voting_site.desk.prepare.birth_dates_to_age_ranks import CandidateAge, age_ranks, is_age
 from voting_site.desk.prepare.draft_pdf_attachments import attachment_entry
 from voting_site.desk_names import slug
-from voting_site.form_validation import FormError, clean_line, collect_errors, parse_text
+from voting_site.form_validation import FormError, clean_line, collect_errors, parse_text, parse_title
 
 _BLANK: Final = frozenset({"blank", "blank vote", "blanc", "vote blanc", "bulletin blanc"})
 _MAX_UNIONS: Final = 20
@@ -124,7 +124,7 @@ def _parse_line(
         for option in old.options
     }
     was = known.get(typed)
-    name = parse_text(
+    name = parse_title(
         was.name if was else (" " + _("and") + " ").join(typed), field_id, missing=_("A line has no name.")
     )
     if not question_form.has_people and " ".join(plain_words(name)) in _BLANK:
@@ -144,9 +144,9 @@ def _parse_line(
 def _parse_list(question_form: QuestionForm, entry: OptionForm, names: SpecialNames) -> ParsedOption:
     key = entry.key
     name, people, affiliation, unions = collect_errors(
-        partial(parse_text, entry.name, f"{key}-name", missing=_("Give this list a name.")),
+        partial(parse_title, entry.name, f"{key}-name", missing=_("Give this list a name.")),
         partial(people_of_list, question_form, entry, names),
-        partial(parse_text, clean_line(entry.affiliation) or "?", f"{key}-affiliation", missing=""),
+        partial(parse_title, clean_line(entry.affiliation) or "?", f"{key}-affiliation", missing=""),
         partial(_parse_unions, entry),
     )
     more = {"affiliation": affiliation if clean_line(entry.affiliation) else name, "unions": unions}
@@ -195,7 +195,7 @@ def _verify_person(
 
     Errors that tend to affect a whole list share a `subject`, so that they are shown only once.
     """
-    parse_text(name, field_id, missing=_("A line has no name."))
+    parse_title(name, field_id, missing=_("A line has no name."))
     if contains_date(name):
         subject = "semicolon"
         words = _("“%(name)s” contains a date. Put a semicolon between the name and the date.")

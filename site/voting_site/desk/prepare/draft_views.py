@@ -48,7 +48,7 @@ from voting_site.form_validation import (
     as_form_error,
     clean_line,
     collect_errors,
-    parse_text,
+    parse_title,
     read_upload,
 )
 from voting_site.serving.downloads import download
@@ -130,12 +130,12 @@ def _organiser(form: Mapping[str, Any]) -> str:
     The minutes print it beside the election's name.
     """
     typed = backend().organiser(form)
-    return parse_text(typed, "organiser", missing="") if clean_line(typed) else ""
+    return parse_title(typed, "organiser", missing="") if clean_line(typed) else ""
 
 
 def parse_names(form: Mapping[str, Any]) -> list[str]:
     """Validate a submitted form and return the name of the election and the name of the organisation that holds it."""
-    title = partial(parse_text, form.get("title", ""), "title", missing=_("Give the election a name."))
+    title = partial(parse_title, form.get("title", ""), "title", missing=_("Give the election a name."))
     return collect_errors(title, partial(_organiser, form))
 
 

@@ -12,7 +12,7 @@ from dataclasses import dataclass, field
 from itertools import zip_longest
 from typing import Final
 
-from evote.encoding.allowed_characters import is_visible
+from evote.encoding.allowed_characters import is_visible_title
 from evote.notices import notice
 from evote.office.setup.typed_lines import (
     MAX_TITLE_LENGTH,
@@ -80,7 +80,7 @@ def read_typed_motions(text: str, faults: Faults, *, known: Collection[str] = ()
         line, first = motion.line, first_lines.setdefault(motion.title.casefold(), motion.line)
         if len(motion.title) > MAX_TITLE_LENGTH:
             faults.add(line, too_long(line, motion.title))
-        elif not is_visible(motion.title):
+        elif not is_visible_title(motion.title):
             faults.add(
                 line, BadLine("Line {line} contains an invisible character. Type it again.", line=line)
             )
