@@ -103,7 +103,7 @@ def verify_distinct(named: Sequence[tuple[str, str]]) -> None:
     keys = [name.casefold() for name, _place in named]
     again = [pair for index, pair in enumerate(named) if keys[index] in keys[:index]]
     if again:
-        words = _("%(name)s appears twice.")
+        words = _("%(name)s appears twice. Remove one, or add something that tells them apart.")
         raise FormError.combine([FormError(words % {"name": name}, place, name) for name, place in again])
 
 
