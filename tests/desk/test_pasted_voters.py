@@ -9,13 +9,16 @@ from unittest.mock import Mock
 
 import pytest
 
+from evote.errors import ParameterError
 from evote.manifest.templates import QUESTION_TEMPLATES
+from evote.tables import TableReader
 from support.desk_client import NOW, Laptop, server
 from support.form_client import text_of
 from voting_site.desk.election_folders import DeskElection
-from voting_site.desk.roll import address_list, pasted_voters, voter_import, voter_upload
+from voting_site.desk.roll import pasted_voters, voter_import, voter_upload
 from voting_site.desk.roll.import_obstacles import obstacles
 from voting_site.desk.roll.voter_row_checks import check_rows
+from voting_site.desk.roll.voter_spreadsheet_parsing import read_table
 from voting_site.form_validation import FormError
 
 MOTION = QUESTION_TEMPLATES["referendum"](NOW)
@@ -25,15 +28,28 @@ FORMS_ALONE = [*FORMS, "{name} {address}", "{name}, {address}", "{name}\t{addres
 NOISE = [*" ,;\t\n\"<>()@.\\\xa0\u200b\0'", "mailto:", "Roy", "roy", "\r\n"]
 
 
+def read(text):
+    reader = TableReader(text.encode(), keep_lines=range(100))
+    table = read_table("", reader, MOTION)
+    table.pasted, table.kept = text, []
+    return table, reader
+
+
 def entries(text):
-    return list(address_list.read_list(address_list.clean_lines(text)))
+    table = read(text)[0]
+    return [
+        (int(table.line_shown(line)), row["name"].replace(row["email"], ""), row["email"])
+        for line, row in table.rows.items()
+    ]
 
 
 def mistakes(text):
-    table = pasted_voters.read_list(address_list.clean_lines(text), MOTION, "")
-    assert len(table.rows) == len(entries(text)), text
-    table.pasted = text
-    return [int(table.line_shown(error.line)) for error in check_rows(table, MOTION)[1]]
+    """Return the lines that are refused, left out, or asked about for their addresses."""
+    table, reader = read(text)
+    lines = {error.line for error in check_rows(table, MOTION)[1]}
+    lines |= {str(noted.line) for noted in reader.lines.left_out}
+    lines |= {str(noted.line) for noted in reader.lines.kept if noted.reason == "several_addresses"}
+    return sorted(int(table.line_shown(line)) for line in lines)
 
 
 def generated(chance):
@@ -41,9 +57,11 @@ def generated(chance):
     lines, people = [], []
     for _ in range(chance.randint(1, 5)):
         lines += [""] * chance.randint(0, 1)
-        count, parts = chance.choice([1, 1, 3]), []
+        count, parts = chance.choice([1, 1, 5]), []
         for _ in range(count):
             form, name = chance.choice(FORMS if count > 1 else FORMS_ALONE), chance.choice(NAMES)
+            if form == "{name}, {address}":  # another comma would make three columns
+                name = name.replace(",", "")
             address = f"v{len(people)}z@x.org"
             parts.append(form.format(name=name, address=address))
             people.append((len(lines) + 1, name if "name" in form else "", address))
@@ -57,12 +75,15 @@ def test_list_is_read_exactly_and_damage_loses_nobody_silently(english, rounds):
         chance = random.Random(seed)
         text, people = generated(chance)
         assert (entries(text), mistakes(text)) == (people, []), text
-        assert not address_list.is_table(address_list.clean_lines(text)), text
         for _ in range(chance.randint(1, 4)):
             place = chance.randrange(len(text))
             text = text[:place] + chance.choice(NOISE) + text[place + chance.randint(0, 1) :]
-        if entries(text) and not mistakes(text):
-            read = " ".join(entry.address for entry in entries(text))
+        try:
+            is_accepted = entries(text) and not mistakes(text)
+        except (FormError, ParameterError):
+            continue
+        if is_accepted:
+            read = " ".join(entry[2] for entry in entries(text))
             # An address in the place of a name, before another in brackets, is that person's.
             intact = re.findall(r'v[0-9]+z@x\.org(?!\S*" ?<)', text)
             assert [address for address in intact if address not in read] == [], text
@@ -98,7 +119,7 @@ def test_mail_programs_and_typed_lists_are_read(text, people):
     ],
 )
 def test_mistake_is_reported_with_its_line_of_the_box(english, line):
-    assert mistakes(f"a@x.org, z@x.org\n\n{line}\ny@x.org") == [3]
+    assert mistakes(f"a@x.org, Yu <u@x.org>, Zoé <z@x.org>\n\n{line}\ny@x.org") == [3]
 
 
 def test_roll_is_pasted_corrected_and_given_names_in_the_box(at: Laptop) -> None:
@@ -113,6 +134,15 @@ def test_roll_is_pasted_corrected_and_given_names_in_the_box(at: Laptop) -> None
     assert "Take 1 elector off the roll? Not in “List of electors”: cy@x.org." in at.text
     at.press("Take them off").follow("Print the roll")
     assert list(map(text_of, at.page.select(".posted-roll li"))) == ["Ada Roy", "B•••@x.org"]
+
+
+def test_member_with_two_addresses_gets_one_vote_after_one_question(at: Laptop) -> None:
+    at.open("club", MOTION)
+    at.step("electors/").fill(voters="Ada Roy a@x.org / r@y.org\nBo Duc b@x.org").press("Save the list")
+    assert "several email addresses" in at.text
+    assert not at.office.voters()
+    at.press("Use these lines")
+    assert [voter.name for voter in at.office.voters()] == ["Ada Roy", "Bo Duc"]
 
 
 def test_cells_are_read_like_a_file_and_shown_again_unless_that_loses_something(at: Laptop, english) -> None:

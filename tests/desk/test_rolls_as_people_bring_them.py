@@ -39,10 +39,8 @@ def lines(*ticked: int) -> tuple[str, dict[str, object]]:
 CASES = {
     "roll-no-header.csv": Case(FOUR, "voter file of Helios"),
     "roll-no-header-longer-line.csv": Case(
-        [*FOUR, "Gisèle Evrard", "Hugo Fabre"],
-        "--column name=A --column first_name=B",
-        "--column name=A --column first_name=B",
-        (columns(at0="name", at1="first_name"),),
+        ["Aubert Maëlle", "Benali Yanis", "Carrel Odile", "Dumas Félix", "Evrard Gisèle", "Fabre Hugo"],
+        "'A + B' as name",
     ),
     "roll-no-header-addresses.txt": Case(ADDRESSES, "shown under their email addresses"),
     "roll-one-line-per-purchase.csv": Case(

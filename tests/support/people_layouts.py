@@ -125,6 +125,14 @@ def random_layout(
     return layout
 
 
+def random_typed_list(dice: random.Random) -> Layout:
+    """Write people one to a line, without columns."""
+    people = random_people(dice)
+    forms = dice.sample(("{0} {1}", "{1} {0}", "{0} <{1}>", "- {0} ({1})", "{0}, {1}", '"{0}" <{1}>;'), 2)
+    lines = [dice.choice(forms).format(person.name, person.email) for person in people]
+    return Layout("\n".join(lines).encode(), people, ["whole", "email"], has_headings=False, titles=[])
+
+
 def assert_exactly_or_named(
     layout: Layout,
     read: Callable[[TableReader], Iterable[str]],

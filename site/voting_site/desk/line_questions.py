@@ -4,13 +4,15 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Mapping, Sequence
-from typing import Any, NamedTuple
+from typing import Any, Final, NamedTuple
 
 from django.utils.translation import gettext as _
 
 from evote.errors import ParameterError
 from evote.frontend.tables import LineReason, NotedLine, format_lines, group_by_reason, parse_lines
 from voting_site.form_validation import FormError, translated
+
+_MOSTLY_PEOPLE: Final = frozenset({LineReason.UNLIKE, LineReason.NAMESAKE, LineReason.SEVERAL_ADDRESSES})
 
 
 class Box(NamedTuple):
@@ -33,8 +35,7 @@ def questions(
     doubts: Sequence[NotedLine], *, skipped: Sequence[NotedLine], kept: Sequence[NotedLine]
 ) -> list[Question]:
     """Return the boxes for the lines that are in doubt, and for those already decided, which can be changed."""
-    # A line that is merely unlike the others is more often a person than not.
-    ticked = {noted.line for noted in (*doubts, *skipped) if noted.reason is not LineReason.UNLIKE}
+    ticked = {noted.line for noted in (*doubts, *skipped) if noted.reason not in _MOSTLY_PEOPLE}
     lines = {noted.line: noted for noted in (*kept, *skipped, *doubts)}
     return [
         Question(translated(reason.describe(len(group))), list(_boxes(reason, group, ticked)))

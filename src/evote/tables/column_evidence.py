@@ -22,6 +22,9 @@ _SOMEBODY_ELSES: Final = re.compile(
 )
 _ANY_NAME: Final = re.compile("name|naam|nombre|nome")
 _LAST_NAME: Final = re.compile(f"surname|(last|family) ?name|{OTHER_LAST_NAMES}")
+_SHORT_FIRST: Final = re.compile("first|given")
+_SHORT_LAST: Final = re.compile("last|family|sn")
+_DISPLAY_NAME: Final = re.compile("display ?name|nom (d affichage|affiche)")
 _PART_OF_LAST_NAME: Final = re.compile(
     "tussenvoegsels?( s)?|particule|namenszusatz|segundo apellido|apellido 2"
 )
@@ -36,8 +39,10 @@ def judge_columns(
         judge.apply_layout(layout)
     judge.find_addresses()
     if header.has_headings:
+        judge.read_short_headings()
         judge.tell_names_apart()
         judge.drop_false_doubts()
+        judge.accept_user_ids()
     elif not layout:
         judge.find_columns_without_headings()
     judge.find_missing_name()
@@ -100,6 +105,19 @@ class _Judge:
         places = [header.place_of("email"), header.address_place, *by_heading, *own]
         header.address_place = next((place for place in places if place is not None), None)
 
+    def read_short_headings(self) -> None:
+        """«First» and «Last» mean names only beside each other, and above names. A display name is the last resort."""
+        header, names = self._header, self._free(*NAMES, Shape.LOGIN)
+        first, last, shown = (
+            [place for place in self._headed(pattern) if place in names]
+            for pattern in (_SHORT_FIRST, _SHORT_LAST, _DISPLAY_NAME)
+        )
+        has_first = header.place_of("first_name") is not None
+        if self._is_open("name") and header.place_of("name") is None:
+            self._offer("name", last if last and (first or has_first) else shown)
+        if self._is_open("first_name") and not has_first and header.place_of("name") is not None:
+            self._offer("first_name", first)
+
     def tell_names_apart(self) -> None:
         """Beside «Surname», «Name» is the first name. A particle or a second surname belongs to the last name."""
         header = self._header
@@ -156,6 +174,12 @@ class _Judge:
                 ]:
                     header.doubts[name] = places
 
+    def accept_user_ids(self) -> None:
+        """Read «User ID» as the id if its cells can be ids, and no other column's can."""
+        places = self._header.doubts.get(self._columns["id"].name, []) if self._is_open("id") else []
+        if len(places) == 1 and self._words[places[0]] == "user id":
+            self._offer("id", places)
+
     def find_columns_without_headings(self) -> None:
         header = self._header
         if self._is_open("phone"):
@@ -172,9 +196,16 @@ class _Judge:
             self._offer("id", [place for place in ids if place not in weights])
         if self._is_open("name"):
             places = [place for place in self._free(*NAMES) if self._may_name_people(place)]
+            if header.address_place is not None and self._are_parts_of_names(places):
+                header.parts[places[0]], places = places, places[:1]
             self._offer("name", places)
             if not places and header.address_place is None and (texts := self._free(Shape.TEXT, Shape.LOGIN)):
                 header.doubts[self._columns["name"].name] = texts  # the file may be no table at all
+
+    def _are_parts_of_names(self, places: list[int]) -> bool:
+        """Tell whether two columns hold first and last names. Beside whole names, the other is rather a role."""
+        are_neighbours = len(places) == 2 and places[0] + 1 == places[1]
+        return are_neighbours and all(self._cells[place].shape is Shape.NAME for place in places)
 
     def _is_mostly_filled(self, place: int) -> bool:
         return 2 * len(self._cells[place].cells) > len(self._sample)

@@ -73,9 +73,10 @@ LAST_NAME: Final = Column(
     ("last name", "full name", "nom complet", "nom et prénom", "nom"),
     similar=(
         "nom (d ?usage|usuel)",
-        f"(noms?( (et )?prenoms?( s)?)?|prenom (et )?nom)({_OF} {_PERSON})?|surname|(family|employee|member) name",
+        f"(noms?( (et )?prenoms?( s)?)?|prenom (et )?nom)({_OF} {_PERSON})?|surname|(family|employee|member) ?name",
         _BIRTH_NAME,
         f"{OTHER_LAST_NAMES}|naam|nome( completo)?|nombre (completo|y apellidos)",
+        "l ?name",
     ),
     fallback=_BIRTH_NAME,  # payroll software leaves the «nom d'usage» empty where it is the same
     substitutes=(f"{_MAIL}s?{_USE}({_OF} {_PERSON})?", r".*\b(tel|telephone|portable|mobile|phone)\b.*"),
@@ -87,7 +88,7 @@ FIRST_NAME: Final = Column(
     ("prénom", "prénoms"),
     optional=True,
     similar=(
-        f"prenoms?( s)? (usuel|d usage)|prenom{_OF} {_PERSON}|(given|first) names?|forenames?",
+        f"prenoms?( s)? (usuel|d usage)|prenom{_OF} {_PERSON}|(given|first|christian) ?names?( s)?|f ?name|forenames?",
         "vorname|roepnaam",
         "voornaam",
     ),

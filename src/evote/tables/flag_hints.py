@@ -41,11 +41,11 @@ def _column_hint(reader: TableReader, header: Header) -> Phrase:
     columns = {column.name: column for column in reader.columns}
     first_name = next((column.name for column in reader.columns if column.holds == "first_name"), "")
     if name in columns and columns[name].holds == "name" and others and first_name:
+        # Which of the two holds the last names is unknown, so they are joined in the file's order.
         return Phrase(
-            "choose the columns of last and first names, as in --column {column}={letter} --column {first}={other}",
+            "choose the column of names, or join first and last names, as in --column {column}={letter}+{other}",
             column=name,
             letter=column_letter(place),
-            first=first_name,
             other=column_letter(others[0]),
         )
     if name in header.doubts and name in columns and columns[name].optional:

@@ -45,6 +45,9 @@ class LineReason(StrEnum):
     NO_ELECTOR = auto()
     SAME_PROXY = auto()
     OTHER_NAME = auto()
+    NAMESAKE = auto()
+    SAME_BIRTH = auto()
+    SEVERAL_ADDRESSES = auto()
 
     def describe(self, lines: int) -> Phrase:
         """Give the reason in words, to stand before a list of so many lines."""
@@ -103,11 +106,36 @@ class LineReason(StrEnum):
                 "On these lines, a name only resembles the one that the roll has for its number",
                 lines,
             ),
+            LineReason.NAMESAKE: Phrase(
+                "This line repeats a name with another email address; check that it is another person",
+                "These lines repeat a name with another email address; check that they are other people",
+                lines,
+            ),
+            LineReason.SAME_BIRTH: Phrase(
+                "This line repeats a name and a date of birth",
+                "These lines repeat a name and a date of birth",
+                lines,
+            ),
+            LineReason.SEVERAL_ADDRESSES: Phrase(
+                "This line has several email addresses, and only the first is used; "
+                "if they are different people's, give each person a line",
+                "These lines have several email addresses, and only the first is used; "
+                "if they are different people's, give each person a line",
+                lines,
+            ),
         }[self]
 
 
 READ_IN_DOUBT: Final = frozenset(
-    {LineReason.DOUBLE, LineReason.STRUCK, LineReason.OTHER_NAME, LineReason.UNLIKE}
+    {
+        LineReason.DOUBLE,
+        LineReason.STRUCK,
+        LineReason.OTHER_NAME,
+        LineReason.NAMESAKE,
+        LineReason.SAME_BIRTH,
+        LineReason.SEVERAL_ADDRESSES,
+        LineReason.UNLIKE,
+    }
 )
 """Such a line may well be a person, so it is read until somebody decides otherwise."""
 

@@ -69,6 +69,8 @@ class TableReader:
         hidden_rows: How many hidden rows were met.
         lines: What became of the lines of a table of people.
         after_gap: The lines that follow an empty one.
+        source_lines: In a list of addresses, each person counts as a line. Where that number differs from the line
+            of the text, this gives the latter.
     """
 
     data: bytes = field(repr=False)
@@ -88,6 +90,7 @@ class TableReader:
     hidden_rows: int = field(default=0, init=False)
     lines: LineReport = field(default_factory=LineReport, init=False, repr=False)
     after_gap: set[int] = field(default_factory=set, init=False, repr=False)
+    source_lines: dict[int, int] = field(default_factory=dict, init=False, repr=False)
 
     def open(
         self,
@@ -105,6 +108,7 @@ class TableReader:
         self.verify_size(faults, limit)
         self.columns, self.hidden_rows, self.lines, self.after_gap = columns, 0, LineReport(), set()
         choices = self._choices_by_name(faults)
+        may_be_list = find is None and any(column.holds == "name" for column in columns)
         find = partial(
             find or find_header,
             columns=columns,
@@ -115,15 +119,22 @@ class TableReader:
         try:
             sheets = read_workbook(self.data, limit)
             self.header, sheet = (
-                self._choose_sheet(sheets, find) if sheets else read_csv(self.data, find, faults)
+                self._choose_sheet(sheets, find)
+                if sheets
+                else read_csv(self.data, find, faults, may_be_list=may_be_list)
             )
         except Unreadable as error:
             raise faults.error(error.phrase) from None
         faults.column_names = names_in_file(columns, self.header)
+        self.source_lines = sheet.source_lines
         self._note_start()
         rows = self._rows(sheet, faults)
         first = list(islice(rows, _PREVIEW_ROWS))
         self.preview = [[printable(" ".join(cell[:60].split())) for cell in cells] for _line, cells in first]
+        if not any(
+            "<" in cell for _line, cells in first for cell in cells
+        ):  # as in «Ada Roy <ada@example.org>»
+            self._note_missing_names()
         return chain(first, rows)
 
     def verify_size(self, faults: Faults, limit: int) -> None:
@@ -141,6 +152,9 @@ class TableReader:
                 "The table has no headings, and was read as a voter file of {program}.",
                 program=header.program,
             )
+
+    def _note_missing_names(self) -> None:
+        header = self.header
         if header.substituted and header.has_headings:
             notice(
                 "The table has no names, so people are shown under their {heading!r}.",

@@ -81,7 +81,7 @@ def test_list_of_addresses_may_give_some_names(content, expected):
 def test_first_member_of_a_list_is_no_heading_or_title():
     with pytest.raises(ParameterError, match=r"line 1: 'a\.x\.org' is not one email address"):
         read("a.x.org\nb@x.org\nc@x.org\n")
-    assert doubts("a@x.org\nBo Rey,b@x.org\nCy Li,c@x.org\n") == [(1, "person_above")]
+    assert names("a@x.org\nBo Rey,b@x.org\nCy Li,c@x.org\n") == ["a@x.org", "Bo Rey", "Cy Li"]
 
 
 def test_weight_far_down_a_list_of_addresses_is_read():
@@ -124,7 +124,7 @@ def test_unknown_headings_stay_headings_with_a_note(caplog):
     [
         ("Id;Nom;Mail\n1;Ada Roy;a@x.org\n2;ROY ADA;A@x.org\n", [3]),
         ("Id;Nom;Mail\n1;Ada Roy;a@x.org\n2;Bo Roy;a@x.org\n3;Ada Roy;c@x.org\n4;Ada Roy;\n", []),
-        ("Nom;Mail\nAda Roy;a@x.org\nAda Roy;b@x.org\nAda Roy;\n", [4]),
+        ("Nom;Mail\nAda Roy;a@x.org\nBo Roy;b@x.org\nAda Roy;\n", [4]),
         ("Nom\nAda Roy\nBo Rey\nAda Roy\n", [4]),
     ],
 )
@@ -136,6 +136,53 @@ def test_double_is_named_and_read_until_it_is_decided(content, doubles):
         == len(names(content, skip_lines=doubles)) + len(doubles)
         == content.count("\n") - 1
     )
+
+
+@pytest.mark.parametrize(
+    "line",
+    [
+        "Ada Roy a@x.org / r@y.org",
+        "Ada Roy a@x.org/r@y.org",
+        "Ada Roy a@x.org (r@y.org)",
+        "Ada Roy (a@x.org, r@y.org)",
+        "Ada Roy <a@x.org>, <r@y.org>",
+        "Ada Roy a@x.org ou r@y.org",
+        "Ada Roy a@x.org (home), Work: r@y.org",
+        "Ada Roy\ta@x.org\tr@y.org",
+        "a@x.org r@y.org Ada Roy",
+    ],
+)
+def test_member_with_two_addresses_is_one_elector_in_doubt(line):
+    text = f"{line}\nBo Duc b@x.org"
+    assert (names(text), doubts(text)) == (["Ada Roy", "Bo Duc"], [(1, "several_addresses")])
+
+
+@pytest.mark.parametrize(
+    ("content", "reasons"),
+    [
+        ("Name,Email\nAda Roy,a@x.org\nROY Ada,r@y.org", ["namesake"]),
+        ("Id,Name,DOB\n1,Ada Roy,10/03/1980\n2,ROY Ada,1980-3-10", ["same_birth"]),
+        ("Id,Name,DOB\n1,Ada Roy,unknown\n2,Ada Roy,unknown", []),
+        ("Name,Email,DOB\nAda Roy,a@x.org,1/3/1980\nAda Roy,r@y.org,1/3/1955", []),
+    ],
+)
+def test_namesakes_are_read_but_in_doubt_unless_the_table_tells_them_apart(content, reasons):
+    assert (len(names(content)), doubts(content)) == (2, [(3, reason) for reason in reasons])
+
+
+@pytest.mark.parametrize(
+    "content",
+    [
+        "User ID,First,Last,Email\n7,Ada,Roy,a@x.org\n9,Bo,Duc,b@x.org",
+        "Contact s@x.org\n\nNom;Prénom\nRoy;Ada\nDuc;Bo",
+        "ar,a@x.org,Ada Roy\nbd,b@x,Bo Duc",
+        "displayName,surname,mail,givenName\nAda Roy,Roy,a@x.org,Ada\nBo Duc,Duc,b@x.org,Bo",
+        "sn,givenName,mail\nRoy,Ada,a@x.org\nDuc,Bo,b@x.org",
+        "a@x.org Ada Roy\nb@x.org Bo Duc",
+    ],
+)
+def test_whole_names_are_found_without_a_question(content):
+    assert (names(content), read(content)[1].is_unclear) == (["Ada Roy", "Bo Duc"], False)
 
 
 def test_review_warns_of_a_double_until_it_is_decided():

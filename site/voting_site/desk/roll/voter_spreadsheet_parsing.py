@@ -5,6 +5,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterator, Mapping, Sequence
+from contextlib import suppress
 from typing import Final
 
 from django.utils.translation import gettext as _
@@ -27,8 +28,10 @@ from evote.frontend.tables import (
     RollBuilder,
     TableReader,
     find_postal_columns,
+    mail_address,
     rpps_place,
     tidy_postal_cell,
+    whole_name,
     write_table,
 )
 from evote.frontend.text import plain_words
@@ -82,6 +85,7 @@ def read_table(
         faults.refuse_if_any()
         if people.settle(_excluded_lines(table, election)).doubts:
             table.rows.clear()
+        table.box_lines = {str(row): line for row, line in reader.source_lines.items()}
         table.asks_weights = any(row.get("weight", "1") != "1" for row in table.rows.values())
     # From here on, the reader only serves the preview and its menus.
     reader.columns, reader.choices = [*reader.columns, *POSTAL_COLUMNS], {**reader.choices, **postal_choices}
@@ -124,6 +128,9 @@ def _read_rows(table: VoterTable, people: PeopleReader, postal: Mapping[str, int
             column: tidy_cell(cells[index]) if index < len(cells) else ""
             for column, index in header.positions.items()
         }
+        if row.get("email") == row["name"]:  # as in «Ada Roy <ada@example.org>»
+            with suppress(ValueError):
+                row |= {"name": whole_name("", row["name"]), "email": mail_address(row["email"])}
         row |= {name: tidy_postal_cell(cells[index]) for name, index in postal.items() if index < len(cells)}
         if rpps is not None and rpps != header.place_of("id") and rpps < len(cells):
             row["rpps"] = tidy_cell(cells[rpps])

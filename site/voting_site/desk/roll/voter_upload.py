@@ -9,13 +9,15 @@ from __future__ import annotations
 from dataclasses import replace
 from typing import Any, Final
 
+from django.utils.translation import gettext as _
+
 from evote.errors import ParameterError
 from evote.frontend.files import is_file, make_folder, read_bounded, remove_file, write_durably
-from evote.frontend.tables import MAX_ROLL_BYTES, EligibilityRules, TableReader
+from evote.frontend.tables import MAX_ROLL_BYTES, EligibilityRules, LineReason, TableReader
 from voting_site.desk.column_menus import TablePreview
 from voting_site.desk.election_folders import DeskElection, read_json, write_json
 from voting_site.desk.election_templates import TEMPLATES
-from voting_site.desk.roll import address_list, pasted_voters
+from voting_site.desk.roll import pasted_voters
 from voting_site.desk.roll.voter_spreadsheet_parsing import read_table
 from voting_site.desk.roll.voter_table import VoterTable
 from voting_site.form_validation import FormError, as_form_error, verify_no_codes
@@ -50,30 +52,29 @@ def read(desk_election: DeskElection, name: str, data: bytes, **options: Any) ->
 
 
 def read_pasted(desk_election: DeskElection, text: str, field_id: str = pasted_voters.FIELD) -> VoterTable:
-    """Read the box of voters: a list of names and addresses, or cells, which are kept and read like a file.
+    """Read the box of voters like a file, and keep its text.
 
     Raises a `FormError` for the field `field_id` if the text is too long or names nobody.
     """
     try:
         if len(text.replace("\r\n", "\n")) > pasted_voters.MAX_CHARACTERS:
             raise FormError(pasted_voters.too_long())
-        data = pasted_voters.cells_as_file(lines := address_list.clean_lines(text))
-        verify_no_codes(data)
-        if address_list.is_table(lines):
-            pasted_voters.verify_unmixed(lines)
-            table = _read_cells(desk_election, data)
-        else:
-            table = pasted_voters.read_list(lines, desk_election.election, rules(desk_election))
-            discard(desk_election)
+        if not text.strip():
+            raise FormError(_("Paste the voters’ email addresses, or choose a file."))
+        verify_no_codes(data := pasted_voters.as_file(text))
+        table = _read_for_correction(desk_election, data)
     except (FormError, ParameterError) as error:
         raise FormError(str(as_form_error(error)), field_id) from None
     return replace(table, pasted=text)
 
 
-def _read_cells(desk_election: DeskElection, data: bytes) -> VoterTable:
+def _read_for_correction(desk_election: DeskElection, data: bytes) -> VoterTable:
+    """Keep mistyped and repeated addresses as invalid rows: in the box, they are corrected rather than left out."""
     table, shown = read(desk_election, "", data), preview(desk_election)
-    if shown and not shown.has_headings and (letters := pasted_voters.name_columns(shown.doubts, shown.rows)):
-        return read(desk_election, "", data, choices={"name": letters})
+    doubts = shown.report.doubts if shown else []
+    if doubts and all(noted.reason in (LineReason.NO_ADDRESS, LineReason.SAME_ADDRESS) for noted in doubts):
+        table = replace(read(desk_election, "", data, keep_lines=[noted.line for noted in doubts]), kept=[])
+        discard(desk_election)
     return table
 
 

@@ -7,13 +7,13 @@ import csv
 import io
 import re
 from collections.abc import Callable, Iterable, Sequence
-from itertools import islice
+from itertools import chain, islice
 from typing import Final
 
 from evote.encoding.text_decoding import decode_text, encoding_of
 from evote.notices import notice
 from evote.phrases import Phrase
-from evote.tables.cell_shapes import is_address
+from evote.tables.formats.address_list import is_address_list, read_address_list
 from evote.tables.formats.sheet import MAX_ROWS, Rows, Sheet, Unreadable
 from evote.tables.header import Header
 from evote.tables.header_search import TITLE_LINES
@@ -27,17 +27,18 @@ _MAX_WIDTH: Final = 1 << 14  # the limit of spreadsheets
 _MAX_EMPTY_CELLS: Final = 16_000_000
 _NO_SEPARATOR: Final = "\x1f"
 _NO_PUNCTUATION: Final = re.compile(r";(?=\S)|(?<=\D),(?=\d)|[,;](?= ?[^\s,;@]+@)")
-# Where semicolons separate recipients, a comma may be part of a name, as in «Roy, Ada <ada@example.org>».
-_RECIPIENTS: Final = (re.compile(r'(?:"[^"]*"|[^,;])++'), re.compile(r'(?:"[^"]*"|[^;])++'))
-_NAMED_ADDRESS: Final = re.compile(r'([^\W\d_][^\d@,;|\t<>":]{0,150}?)(,? |,)([^\s@,;|<>"]+@[^\s@,;|<>"]+)')
-_QUOTED_RECIPIENT: Final = re.compile(r'(?m)^"[^"\n]{1,200}" <[^\s"<>]{3,254}>$')
 
 
-def read_csv(data: bytes, find_header: Callable[[Rows], Header], faults: Faults) -> tuple[Header, Sheet]:
+def read_csv(
+    data: bytes, find_header: Callable[[Rows], Header], faults: Faults, *, may_be_list: bool
+) -> tuple[Header, Sheet]:
     """Detect the separator and the header; return the header and the rows below it."""
     text = _decode(data, faults)
     _verify_size(text)
-    text = _with_one_voter_to_a_line(text)
+    if re.match(r"\s*\[\s*\{", text):
+        text = belenios_json_as_csv(text)
+    elif may_be_list and is_address_list(text):
+        return _below_header(read_address_list(text), find_header)
     lines = io.StringIO(text)
     top = [line[:_LONGEST_HEADER] for line in islice(lines, TITLE_LINES)]
 
@@ -77,51 +78,11 @@ def read_csv(data: bytes, find_header: Callable[[Rows], Header], faults: Faults)
     return header, Sheet(_rows_below(header, below, separator, faults), text.count("\n") + 1)
 
 
-def _with_one_voter_to_a_line(text: str) -> str:
-    """Unfold the lists that are no tables: the JSON of Belenios, and addresses copied from a message's recipients."""
-    if re.match(r"\s*\[\s*\{", text):
-        return belenios_json_as_csv(text)
-    if text.find("\n", 0, len(text) - 1) < 0 and text.count("@") > 1:
-        for recipient in _RECIPIENTS:
-            addresses = [item.strip() for item in recipient.findall(text) if item.strip()]
-            if all(map(is_address, addresses)):
-                return "\n".join(map(_recipient_as_cell, addresses))
-    if _is_mixed_list(text):
-        return "".join(map(_with_bracketed_address, io.StringIO(text)))
-    if '" <' in text:
-        return _QUOTED_RECIPIENT.sub(lambda line: _recipient_as_cell(line[0]), text)
-    return text
-
-
-def _is_mixed_list(text: str) -> bool:
-    """Tell whether each line is one address, some after a name, in a way that makes no columns."""
-    has_names = is_irregular = False
-    for number, line in enumerate(filter(None, map(str.strip, io.StringIO(text)))):
-        named = _named_address(line)
-        if not (named or (is_address(line) and not re.search('[,;|\t"]', line))):
-            return False
-        has_comma = named is not None and "," in named[2]
-        # The first line alone proves nothing: a title may give the secretary's address.
-        has_names |= has_comma or (named is not None and number > 0)
-        is_irregular |= number > 0 and not has_comma
-    return has_names and is_irregular
-
-
-def _named_address(line: str) -> re.Match[str] | None:
-    """Match «Ada Roy ada@example.org», but not «ada roy@example.org», which may be one mistyped address."""
-    found = _NAMED_ADDRESS.fullmatch(line) if line[:1].isupper() else None
-    return found if found and is_address(found[3]) else None
-
-
-def _with_bracketed_address(line: str) -> str:
-    named = _named_address(line.strip())
-    return f"{named[1].strip()} <{named[3]}>\n" if named else line
-
-
-def _recipient_as_cell(recipient: str) -> str:
-    """Mail programs put quotation marks around the name alone, whereas CSV needs them around the whole cell."""
-    text = recipient.replace('"', "")
-    return f'"{text}"' if "," in text or ";" in text else text
+def _below_header(sheet: Sheet, find_header: Callable[[Rows], Header]) -> tuple[Header, Sheet]:
+    top = list(islice(sheet.rows, TITLE_LINES))
+    header = find_header(iter(top))
+    sheet.rows = chain(top[header.line :], sheet.rows)
+    return header, sheet
 
 
 def _in_single_column(line: str) -> str:

@@ -49,6 +49,12 @@ class Struck(str):
     __slots__ = ()
 
 
+class SeveralAddresses(str):
+    """A person with their first email address, from a line that has several."""
+
+    __slots__ = ()
+
+
 @dataclass(slots=True)
 class Sheet:
     """The rows of one visible sheet.
@@ -56,11 +62,13 @@ class Sheet:
     Attributes:
         length: About how many lines it has, for showing progress.
         hidden: The lines that are hidden, by hand or by a filter; a line is known once it has been read.
+        source_lines: As in `TableReader`.
     """
 
     rows: Rows
     length: int
     hidden: set[int] = field(default_factory=set)
+    source_lines: dict[int, int] = field(default_factory=dict)
 
 
 @contextmanager

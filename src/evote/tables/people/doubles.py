@@ -3,16 +3,23 @@
 
 from __future__ import annotations
 
+import re
 from array import array
 from collections import defaultdict
-from collections.abc import Collection, Iterator
-from functools import cached_property
+from collections.abc import Collection, Iterator, Sequence
+from functools import cached_property, lru_cache
 from itertools import pairwise
 from typing import Final, NamedTuple
 
 from evote.encoding.text_decoding import name_key
+from evote.tables.header import Header, heading_words
 
 _SEPARATOR: Final = "\x1f"
+_BIRTH_HEADING: Final = re.compile(
+    "(date (de )?)?naiss(ance)?|ne( ?e)? le|ddn|date of birth|birth ?(date|day)|born( on)?|d ?o ?b"
+    "|geburts(datum|tag)|geboortedatum|fecha (de )?nacimiento|data (di nascita|de nascimento)"
+)
+_DATE_PART: Final = re.compile(r"[1-9][0-9]*|[^\W\d]{3,}")
 
 
 class Entry(NamedTuple):
@@ -21,6 +28,7 @@ class Entry(NamedTuple):
     line: int
     voter_id: str
     address: str
+    birth: str
     name: str
 
 
@@ -29,36 +37,59 @@ def person_key(name: str, address: str) -> tuple[tuple[str, ...], str]:
     return name_key(name), address.strip().lower()
 
 
+def birth_place(header: Header) -> int | None:
+    """Return the index of the dates of birth, even if the import does not read them."""
+    words = map(heading_words, header.headings)
+    return next((place for place, each in enumerate(words) if _BIRTH_HEADING.fullmatch(each)), None)
+
+
+def _birth_key(cell: str) -> str:
+    """Return what «10/03/1980» and «1980-3-10» have in common; "" for a cell such as «unknown»."""
+    key = " ".join(sorted(_DATE_PART.findall(cell[:40].lower())))
+    return key if key[:1].isdigit() else ""
+
+
 class Doubles:
     """Collects the people of a table, and then tells who is there twice.
 
     The same name and address twice is a double, with or without ids. Without ids, so is the same name where one of the
-    lines has no address. Namesakes with different addresses are two people, and so are relatives who share one.
+    lines has no address. Relatives who share an address are two people.
     """
 
     def __init__(self, *, has_ids: bool) -> None:
         self._has_ids = has_ids
         # Most people have no double, so they are packed: an object for each would add a fifth to an import's memory.
         self._hashes, self._ends, self._texts = array("q"), array("Q", [0]), bytearray()
+        self._birth_hashes = array("q")
+        self._birth_key = lru_cache(1 << 14)(_birth_key)  # in a large roll, many share a date
 
-    def add(self, line: int, voter_id: str, address: str, name: str) -> None:
-        """Note one line's person. In a table with ids, only those who have an address are to be added."""
-        address = address.lower()
-        self._hashes.append(hash(address if self._has_ids else name_key(name)))
-        self._texts += f"{line}{_SEPARATOR}{voter_id}{_SEPARATOR}{address}{_SEPARATOR}{name}".encode(
-            errors="replace"
-        )
+    def add(self, line: int, voter_id: str, address: str, name: str, birth: str = "") -> None:
+        """Note one line's person."""
+        address, birth = address.lower(), birth and self._birth_key(birth)
+        if self._has_ids and not (address or birth):
+            return
+        key = name_key(name) if birth or not self._has_ids else ()
+        self._hashes.append(hash(address if self._has_ids else key) if address or not self._has_ids else 0)
+        self._birth_hashes.append(hash((key, birth)) if birth else 0)
+        self._texts += _SEPARATOR.join((str(line), voter_id, address, birth, name)).encode(errors="replace")
         self._ends.append(len(self._texts))
 
     @cached_property
     def _groups(self) -> list[list[Entry]]:
-        """The entries that have the same hash as another, together."""
-        repeated = {one for one, following in pairwise(sorted(self._hashes)) if one == following}
+        return self._grouped(self._hashes)
+
+    @cached_property
+    def _birth_groups(self) -> list[list[Entry]]:
+        return self._grouped(self._birth_hashes)
+
+    def _grouped(self, hashes: Sequence[int]) -> list[list[Entry]]:
+        """Return the entries that have the same hash as another, together. 0 stands for none."""
+        repeated = {one for one, following in pairwise(sorted(filter(None, hashes))) if one == following}
         groups = defaultdict(list)
-        for index, key in enumerate(self._hashes):
+        for index, key in enumerate(hashes):
             if key in repeated:
                 line, *cells = (
-                    self._texts[self._ends[index] : self._ends[index + 1]].decode().split(_SEPARATOR, 3)
+                    self._texts[self._ends[index] : self._ends[index + 1]].decode().split(_SEPARATOR, 4)
                 )
                 groups[key].append(Entry(int(line), *cells))
         return list(groups.values())
@@ -66,7 +97,7 @@ class Doubles:
     @property
     def has_any(self) -> bool:
         """Whether any two lines may be one person's. Like the methods below, it is for after the last `add`."""
-        return bool(self._groups)
+        return bool(self._groups or self._birth_groups)
 
     def find(self, ignored: Collection[int]) -> Iterator[tuple[Entry, int]]:
         """Yield each double, with the first line of that person. The same id twice is left for the import to refuse."""
@@ -81,13 +112,24 @@ class Doubles:
                 elif not self._has_ids or first.voter_id.casefold() != entry.voter_id.casefold():
                     yield entry, first.line
 
-    def namesakes(self, ignored: Collection[int]) -> list[str]:
-        """Return the names that, in a table without ids, are on several lines with different addresses."""
-        return [
-            entries[0].name
-            for entries in self._namesakes(ignored)
-            if len({entry.address for entry in entries} - {""}) > 1 and "@" not in entries[0].name
-        ]
+    def same_births(self, ignored: Collection[int]) -> Iterator[tuple[Entry, int]]:
+        """Yield each entry with the name and the date of birth of an earlier line, and that line."""
+        for group in self._birth_groups:
+            entries = [entry for entry in group if entry.line not in ignored]
+            for entry in entries[1:]:
+                if not self._has_ids or entry.voter_id.casefold() != entries[0].voter_id.casefold():
+                    yield entry, entries[0].line
+
+    def namesakes(self, ignored: Collection[int]) -> Iterator[tuple[Entry, int]]:
+        """Yield each entry that only its address tells from an earlier line, and that line."""
+        for first, *others in self._namesakes(ignored):
+            for entry in others:
+                if (
+                    entry.address != first.address
+                    and "@" not in entry.name
+                    and not (entry.birth and first.birth)
+                ):
+                    yield entry, first.line
 
     def _namesakes(self, ignored: Collection[int]) -> Iterator[list[Entry]]:
         for group in self._groups:

@@ -13,7 +13,6 @@ from collections.abc import Callable, Container, Iterable, Iterator, Sequence
 from itertools import pairwise
 from typing import Final
 
-from evote.encoding.text_decoding import name_key
 from evote.phrases import Phrase
 from evote.tables.cell_shapes import cell_at
 from evote.tables.cell_text_cleaning import clean_cell
@@ -28,7 +27,6 @@ _NUMBER_HEADING: Final = re.compile(
     f"{VOTER_ID.similar[0]}|{ORDRE_HEADING}|id|identifiant( national)?"
     "|((n|no|num|numero) (de )?)?(adeli|nir|ss|secu|securite sociale)"
 )
-_BIRTH_HEADING: Final = re.compile("(date (de )?)?naissance|ne( ?e)? le|date of birth|birth date")
 _SIGNS: Final = re.compile(r"[.,]0$|[\W_]")
 _NOT_DIGITS: Final = re.compile("[^0-9]")
 _PHONE_DIGITS: Final = 8  # the shortest number; so many at the end are the same with any prefix
@@ -68,15 +66,12 @@ class PersonalColumns:
         self._header, words = header, list(map(heading_words, header.headings))
         self._names = header.place_of("name"), header.place_of("first_name")
         phone = Header(0, header.headings, [PHONE]).positions.get(PHONE.name)
-        births = [place for place, each in enumerate(words) if _BIRTH_HEADING.fullmatch(each)]
         numbers = [place for place, each in enumerate(words) if _NUMBER_HEADING.fullmatch(each)]
         readers: dict[int | None, Callable[[str], str]] = dict.fromkeys(
-            [header.place_of("id"), *numbers, *births], _number
+            [header.place_of("id"), *numbers], _number
         )
         readers |= {phone: _phone, header.address_place: _address, rpps_place(header): _rpps}
-        # Different people share a switchboard or a birthday, so these count only under the same name.
-        self._with_name = {phone, *births} - {None}
-        self._name_key: Callable[[str], object] = name_key if births else str.lower  # which is much faster
+        self._phone = phone  # different people share a switchboard, so it counts only under the same name
         # Hashes take a tenth of the memory of the cells.
         self._columns = [(place, read, array("q")) for place, read in readers.items() if place is not None]
         self._lines = array("q")
@@ -87,16 +82,14 @@ class PersonalColumns:
         last, first = self._names
         for line, cells in rows:
             self._lines.append(line)
-            name = (
-                self._name_key(f"{cell_at(cells, last)} {cell_at(cells, first)}") if self._with_name else ()
-            )
+            name = "" if self._phone is None else f"{cell_at(cells, last)} {cell_at(cells, first)}".lower()
             for place, read, hashes in self._columns:
                 try:
                     key = read(cell_at(cells, place))
                 except (ValueError, BadLine):
                     key = ""
                     self._invalid[place].append(line)
-                hashes.append(hash((key, name) if place in self._with_name else key) if key else 0)
+                hashes.append(hash((key, name) if place == self._phone else key) if key else 0)
             yield line, cells
 
     def _heading(self, place: int) -> str:

@@ -11,17 +11,17 @@ from itertools import chain
 from typing import Final
 
 from evote.notices import notice
-from evote.tables.cell_shapes import cell_at
+from evote.tables.cell_shapes import cell_at, is_address
+from evote.tables.formats.sheet import SeveralAddresses
 from evote.tables.header import Column, Header
 from evote.tables.line_report import READ_IN_DOUBT, LineReason, LineReport, NotedLine, format_lines
-from evote.tables.people.doubles import Doubles
+from evote.tables.people.doubles import Doubles, birth_place
 from evote.tables.people.names import split_whole_name, whole_name
 from evote.tables.people.stray_rows import NO_PERSON, RowShapes, is_total_row, may_be_total
 from evote.tables.people.table_end import TableEnd
 from evote.tables.reading import TableReader
 from evote.tables.row_errors import BadLine, Faults
 
-_MAX_NAMESAKES_SHOWN: Final = 30
 _BY_SHAPE: Final = frozenset({None, LineReason.UNLIKE, LineReason.FOOTER})
 _REFUSED: Final = frozenset(
     {LineReason.TOTAL, LineReason.COUNT, LineReason.NO_ADDRESS, LineReason.SAME_ADDRESS}
@@ -73,6 +73,7 @@ class PeopleReader:
         )
         self._strays = RowShapes(header)
         self._doubles = Doubles(has_ids=self._id is not None) if doubles else None
+        self._birth = birth_place(header)
         self._doubts: dict[int, NotedLine] = {}
         self._nameless: list[int] = []
         self._is_elector, self._electors = is_elector, set[int]()
@@ -118,8 +119,9 @@ class PeopleReader:
             if not own[1] or header.has_whole_names:
                 cells = self._with_name(line, cells, own, address)  # noqa: PLW2901
                 own = own[0], cell_at(cells, self._name), cell_at(cells, self._first_name)
-            if self._doubles and own[1] and (address or self._id is None):
-                self._doubles.add(line, own[0], address, whole_name(own[2], own[1]))
+            if self._doubles and own[1]:
+                bare = address.rpartition("<")[2].removesuffix(">")
+                self._doubles.add(line, own[0], bare, whole_name(own[2], own[1]), cell_at(cells, self._birth))
             report.people += 1
             yield line, cells
 
@@ -141,8 +143,10 @@ class PeopleReader:
         has_first_name = first_name[:1].isalpha() and not name[:1].isdigit()
         if not (has_first_name or "@" in address) and may_be_total(cells) and self._is_total(cells):
             return LineReason.TOTAL
-        if header.substituted and name.count("@") != 1 and (name or not voter_id):
+        if header.substituted and not _may_be_address(name) and (name or not voter_id):
             return LineReason.NO_ADDRESS
+        if type(cells[0]) is SeveralAddresses:
+            return LineReason.SEVERAL_ADDRESSES
         return LineReason.STRUCK if self._reader.is_struck(cells) else None
 
     def _is_total(self, cells: list[str]) -> bool:
@@ -196,18 +200,17 @@ class PeopleReader:
             if line not in ignored and self.doubt(line, reason, cells):
                 report.people -= is_sure
         if self._doubles:
-            # Where an address is all that is known of a person, it cannot be two people's.
-            is_sure = bool(self.header.substituted) and self._id is None
-            nobody = ignored | self._doubts.keys()
-            for entry, first in self._doubles.find(nobody):
-                reason = LineReason.SAME_ADDRESS if is_sure else LineReason.DOUBLE
-                if self.doubt(entry.line, reason, [entry.name], first):
-                    report.people -= is_sure
-            if self._id is None and (namesakes := self._doubles.namesakes(nobody)):
-                notice(
-                    "Check that these names, each on several rows, are different people: {names}.",
-                    names=", ".join(namesakes[:_MAX_NAMESAKES_SHOWN]),
-                )
+            self._doubt_doubles(
+                self._doubles,
+                {
+                    *ignored,
+                    *(
+                        line
+                        for line, noted in self._doubts.items()
+                        if noted.reason is not LineReason.SEVERAL_ADDRESSES
+                    ),
+                },
+            )
         if (nameless := [line for line in self._nameless if line not in ignored]) and not self.header.program:
             notice(
                 "These lines have no name, so their people are shown under their email addresses: {lines}.",
@@ -215,6 +218,19 @@ class PeopleReader:
             )
         report.doubts = sorted(noted for line, noted in self._doubts.items() if line not in ignored)
         return report
+
+    def _doubt_doubles(self, doubles: Doubles, nobody: set[int]) -> None:
+        # Where an address is all that is known of a person, it cannot be two people's.
+        is_sure = bool(self.header.substituted) and self._id is None
+        for reason, find in (
+            (LineReason.SAME_ADDRESS if is_sure else LineReason.DOUBLE, doubles.find),
+            (LineReason.SAME_BIRTH, doubles.same_births),
+            (LineReason.NAMESAKE, doubles.namesakes),
+        ):
+            for entry, first in list(find(nobody)):
+                nobody.add(entry.line)
+                if self.doubt(entry.line, reason, [entry.name], first):
+                    self._reader.lines.people -= reason is LineReason.SAME_ADDRESS
 
     def finish(self, ignored: Collection[int] = (), *, strict: bool = True) -> None:
         """Settle the report without asking: add the lines that are surely nobody to the faults, and note the others.
@@ -231,6 +247,11 @@ class PeopleReader:
         others = LineReport(doubts=[noted for noted in report.doubts if noted.reason not in reasons])
         for sentence in (*report.describe_left_out(), *others.describe_doubts()):
             notice("{remark}", remark=sentence)
+
+
+def _may_be_address(cell: str) -> bool:
+    """Tell whether a cell is one email address, even a mistyped one, and hides no other."""
+    return cell.count("@") == 1 and (not ("," in cell or ";" in cell) or is_address(cell))
 
 
 def _fault_of(noted: NotedLine) -> BadLine:

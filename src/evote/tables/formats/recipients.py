@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Splits pasted text into names and email addresses, and tells such a list from a spreadsheet's cells.
+"""Splitting a line of text into names and email addresses.
 
 `email.utils.getaddresses` is not given whole lines: it drops or repairs what it does not understand, and here every
 such part must be reported. It only reads the names that mail programs quote.
@@ -8,91 +8,88 @@ such part must be reported. It only reads the names that mail programs quote.
 from __future__ import annotations
 
 import re
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator
 from email.utils import getaddresses
-from itertools import groupby, islice
+from itertools import groupby
 from typing import Final, NamedTuple
 
-from evote.frontend.tables import EMAIL, LAST_NAME, PHONE, ROLL_COLUMNS, Header
-from evote.frontend.text import plain_words, strip_invisible_marks
+from evote.encoding.text_decoding import plain_words, strip_invisible_marks
 
 _LONGEST: Final = 400  # more than any name or address that is accepted
-_SAMPLE_LINES: Final = 100
-_LINE_END: Final = re.compile(r"\r\n?|\n")
 _SPACE: Final = re.compile(r"[^\S\t]")
 _MAILTO: Final = re.compile(r"(?i)\bmailto:")
-_LABEL: Final = re.compile(r"(?i)^ *+(?:(?:to|cc|bcc|cci|à|a|pour) ?:|[-–*•·] |[0-9]{1,4}[.)] )")
+LABEL: Final = re.compile(r"(?i)^ *+(?:(?:to|cc|bcc|cci|à|a|pour) ?:|[-–*•·] |[0-9]{1,4}[.)] )")
 _TOKEN: Final = re.compile(r'"(?:[^"\\]|\\.){0,200}+"|<[^<>,;]{0,300}+>|[,;\t]| +|[^ ,;\t<>"]+|.')
 _SEPARATOR: Final = re.compile("[,;\t]")
 _BRACKETS: Final = ("<>", "()", "[]", '""', "''", "“”")
 _OUTLOOK_LINK: Final = re.compile(r"<([^<> ]{1,254}+)<\1>>")
-_PUNCTUATION: Final = " ,;\t:-–—"
-_LIKE_DOMAIN: Final = re.compile(r"\w\.[a-z]{2,}\b")
+_PUNCTUATION: Final = " ,;\t:-–—/|&"
+LIKE_DOMAIN: Final = re.compile(r"\w\.[a-z]{2,}\b")
+_MOST_ADDRESSES: Final = 4  # of one person
+_USUAL: Final = re.compile(r"((?:[^\W\d_][\w’-]*+ )*+)(<)?([\w.+-]++@[\w.-]++)(?(2)>)")
+_JOINED_ADDRESSES: Final = re.compile(r"(@[\w.-]++)([/|(])")
+_ALTERNATIVE: Final = re.compile(r"[/(\[]|\b(?:or|ou|oder|of|o)\b")
+_REMARK: Final = re.compile(r"\([^()]*\)|\w+ ?:|(?i:\b(?:or|ou|work|home|office|bureau|pro|perso)\b)")
 
 
-class Entry(NamedTuple):
-    """One person of a list. What is not understood is given whole as the `address`, which is then invalid."""
+class Recipient(NamedTuple):
+    """One person of a line. What is not understood is given whole as the `address`, which is then invalid."""
 
-    line: int
     name: str
     address: str
 
-
-def clean_lines(text: str) -> list[str]:
-    """Return the lines of a text box, with plain spaces and without `mailto:` or invisible marks."""
-    return [_MAILTO.sub("", strip_invisible_marks(_SPACE.sub(" ", line))) for line in _LINE_END.split(text)]
-
-
-def is_table(lines: Sequence[str]) -> bool:
-    """Tell whether lines have columns that say more than one name and one address."""
-    sample = [line[: 10 * _LONGEST] for line in islice(filter(str.strip, lines), _SAMPLE_LINES)]
-    for line in sample[:5]:  # a title may stand above the headings
-        if "@" not in line and not _is_list_heading(line):
-            header = Header(1, _cells(line), [*ROLL_COLUMNS, EMAIL, PHONE])
-            if len(header.headings) > 1 and len(header.positions) >= (1 if "\t" in line else 2):
-                return True
-    return 2 * sum(map(_has_more_columns, sample)) >= len(sample) > 0
+    @property
+    def cell(self) -> str:
+        """Both in one cell, as `name_parts` and `mail_address` read it."""
+        name = self.name.replace('"', "")
+        return f"{name} <{self.address}>" if name and name != self.address else self.address
 
 
-def _cells(line: str) -> list[str]:
-    return [cell.strip() for cell in _SEPARATOR.split(line) if cell.strip()]
+def clean_line(line: str) -> str:
+    """Return a line with plain spaces, and without a bullet, «To:», `mailto:` or invisible marks."""
+    return LABEL.sub("", _MAILTO.sub("", strip_invisible_marks(_SPACE.sub(" ", line)))).strip(" ")
 
 
-def _is_list_heading(line: str) -> bool:
-    """Tell whether a line only has the headings of addresses and, perhaps, of names."""
-    if "@" in line or len(line) > _LONGEST or _LIKE_DOMAIN.search(line):
-        return False
-    header = Header(1, _cells(line), [LAST_NAME, EMAIL])
-    return "email" in header.positions and not header.unread
+def read_recipients(line: str) -> list[Recipient]:
+    """Return everybody on a clean line."""
+    if (usual := _USUAL.fullmatch(line)) and (usual[2] or not usual[1] or usual[1].istitle()):
+        return [Recipient(usual[1].rstrip(), usual[3])]  # the same result, several times faster
+    found = map(_name_and_address, _recipients(_tokens(line)))
+    return [Recipient(name[:_LONGEST], address[:_LONGEST]) for name, address in found]
 
 
-def _has_more_columns(line: str) -> bool:
-    cells = _cells(line)
-    if "\t" not in line and ("<" in line or line.count("@") != 1):
-        return False
-    others = [cell for cell in cells if "@" not in cell and not _LIKE_DOMAIN.search(cell)]
-    if len(cells) > 1 and any(character.isdigit() for cell in others for character in cell):
-        return True
-    columns = [cell for cell in re.split("[\t;]", line) if cell.strip() and "@" not in cell]
-    return len(columns) > 1 or len(others) > 2
-
-
-def read_list(lines: Sequence[str]) -> Iterator[Entry]:
-    """Yield everybody in the lines of `clean_lines`. Only punctuation and a heading give no entry."""
-    is_first = True
-    for number, line in enumerate(lines, 1):
-        if not line.strip():
-            continue
-        if not (is_first and _is_list_heading(line)):
-            for tokens in _recipients(_tokens(_LABEL.sub("", line))):
-                name, address = _name_and_address(tokens)
-                yield Entry(number, name[:_LONGEST], address[:_LONGEST])
-        is_first = False
+def sole_owner(line: str, *, is_one_to_a_line: bool) -> Recipient | None:
+    """If a clean line seems to give several addresses of one person, return that person with the first."""
+    if line.count("@") < 2 or len(line) > _LONGEST:
+        return None
+    tokens = _tokens(line)
+    places = [place for place, token in enumerate(tokens) if _is_address(token)]
+    if not 1 < len(places) <= _MOST_ADDRESSES:
+        return None
+    before, *after = (
+        "".join(tokens[start + 1 : end])
+        for start, end in zip([-1, *places], [*places, len(tokens)], strict=True)
+    )
+    if any("@" in text or LIKE_DOMAIN.search(text) for text in (before, *after)):
+        return None
+    texts = [before, *(text for text in (_REMARK.sub("", text) for text in after) if not text.islower())]
+    names = [text.strip(f"{_PUNCTUATION}([") for text in texts if any(map(str.isalpha, text))]
+    # Mail programs put an address in angle brackets after a name, and leave out the names that they do not know.
+    is_typed = bool(names) and "<" not in line
+    is_alternative = any(map(_ALTERNATIVE.search, after[:-1])) or tokens[places[1]][0] in "(["
+    is_second_named = not before and bool(names) and "<" in line
+    if len(names) > 1 or is_second_named or not (is_one_to_a_line or is_typed or is_alternative):
+        return None
+    address = _unwrapped(tokens[places[0]])
+    if address == tokens[places[0]] and _may_be_cut(before, address, ""):
+        return Recipient("", line)
+    return Recipient(_plain_name(names[0]) if names else "", address.strip("()[]"))
 
 
 def _tokens(line: str) -> list[str]:
     """Split a line into quoted names, addresses, words and separators."""
     tokens: list[str] = []
+    line = _JOINED_ADDRESSES.sub(lambda found: f"{found[1]} {found[2]} ".replace("( ", "("), line)
     for token in _TOKEN.findall(_OUTLOOK_LINK.sub(r"<\1>", line)):
         # For somebody without a name, mail programs write «ada@example.org <ada@example.org>».
         if token[0] == "<" and "@" in token:
@@ -129,7 +126,7 @@ def _recipients(tokens: list[str], separators: str = ";\t,") -> Iterator[list[st
     # In «Bo Roy; Cy Roy <cy@example.org>», the first has no address.
     is_one = len(addresses) == 1 and not (";" in tokens and tokens[addresses[0]][0] == "<")
     if is_one or not addresses:
-        if "".join(tokens).strip(" ,;\t"):
+        if "".join(tokens).strip(_PUNCTUATION):
             yield tokens
     elif separators:
         for is_separator, run in groupby(tokens, key=separators[0].__eq__):
@@ -166,7 +163,7 @@ def _hides_address(tokens: list[str], place: int, *, is_delimited: bool) -> bool
         start -= 1  # as in «ada.roy <ada@example.org>»
     if "@" in "".join(tokens[start:place]).replace(f"({_unwrapped(tokens[place])})", ""):
         return True
-    return any(_LIKE_DOMAIN.search(token) or "@" in token for token in tokens[:start] + tokens[place + 1 :])
+    return any(LIKE_DOMAIN.search(token) or "@" in token for token in tokens[:start] + tokens[place + 1 :])
 
 
 def _may_be_cut(before: str, address: str, after: str) -> bool:
@@ -184,12 +181,3 @@ def _plain_name(name: str) -> str:
         if len(quoted) == 1 and quoted[0][0] and '"' not in name[1:-1].replace('\\"', ""):
             name = quoted[0][0]
     return " ".join(_unwrapped(name).split())
-
-
-def as_line(name: str, address: str) -> str:
-    """Write a person as `read_list` reads them."""
-    if name == address:
-        return address
-    if re.search(r'[,;"<>]', name):
-        name = '"' + re.sub(r'(["\\])', r"\\\1", name) + '"'
-    return f"{name} <{address}>"
