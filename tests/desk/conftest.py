@@ -3,6 +3,8 @@
 
 from __future__ import annotations
 
+import logging
+import traceback
 from collections.abc import Callable, Iterator
 from pathlib import Path
 
@@ -24,6 +26,23 @@ def no_error_is_logged(caplog: pytest.LogCaptureFixture) -> Iterator[None]:
     """A page can look right although a session crashed behind it. A test that provokes an error clears the log."""
     yield
     assert [one.getMessage() for one in caplog.get_records("call") if one.levelname == "ERROR"] == []
+
+
+@pytest.fixture(autouse=True)
+def no_notice_is_lost() -> Iterator[None]:
+    """The library logs a notice that nobody collects. If a page caused it, the organiser never sees it."""
+    lost: list[str] = []
+
+    def note(record: logging.LogRecord) -> bool:
+        modules = (frame.f_globals.get("__name__", "") for frame, _line in traceback.walk_stack(None))
+        if record.module == "notices" and "django.core.handlers.base" in modules:
+            lost.append(record.getMessage())
+        return True
+
+    logging.getLogger("evote").addFilter(note)
+    yield
+    logging.getLogger("evote").removeFilter(note)
+    assert lost == []
 
 
 @pytest.fixture

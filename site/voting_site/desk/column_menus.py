@@ -56,13 +56,19 @@ class TablePreview:
     noted: dict[str, list[Any]] = field(default_factory=dict)
     people: int = 0
     added_places: list[int] = field(default_factory=list)
+    unread_values: list[tuple[int, str, int]] = field(default_factory=list)
 
     @classmethod
     def of(cls, reader: TableReader) -> Self:
         """Describe a reader that has been opened."""
         header, width = reader.header, len(reader.header.headings)
         name_place = header.place_of("name")
-        lines = {"skip_lines": sorted(reader.skip_lines), "keep_lines": sorted(reader.keep_lines)}
+        # Those who were left out for a value get a box like any other line, by which they can be taken back.
+        skipped = {noted.line for noted in reader.lines.left_out if noted.reason is LineReason.SKIPPED}
+        lines = {
+            "skip_lines": sorted({*reader.skip_lines, *skipped}),
+            "keep_lines": sorted(reader.keep_lines),
+        }
         return cls(
             [column.name for column in reader.columns],
             header.headings,
@@ -83,6 +89,7 @@ class TablePreview:
             {name: getattr(reader.lines, name) for name in ("left_out", "doubts", "kept")},
             reader.lines.people,
             header.added_places,
+            unread_values=reader.lines.unread_values,
         )
 
     @property
@@ -102,6 +109,22 @@ class TablePreview:
         report = self.report
         skipped = [noted for noted in report.left_out if noted.reason is LineReason.SKIPPED]
         return line_questions.questions(report.doubts, skipped=skipped, kept=report.kept)
+
+    @property
+    def value_boxes(self) -> list[tuple[str, list[tuple[str, str, int]]]]:
+        """Each unread column that has few values: its heading, and each value's field, text and number of people."""
+        boxes: dict[int, list[tuple[str, str, int]]] = {}
+        for number, (place, value, people) in enumerate(self.unread_values):
+            boxes.setdefault(place, []).append((f"skip-value-{number}", value, people))
+        return [(self.headings[place] or column_letter(place), own) for place, own in boxes.items()]
+
+    def ticked_values(self, form: Mapping[str, Any]) -> list[tuple[int, str]]:
+        """Return the `skip_values` that the submitted `value_boxes` stand for."""
+        return [
+            (place, value)
+            for number, (place, value, _people) in enumerate(self.unread_values)
+            if f"skip-value-{number}" in form
+        ]
 
     @property
     def is_unclear(self) -> bool:

@@ -44,6 +44,7 @@ if TYPE_CHECKING:
     from evote.tables.people.names import name_parts, whole_name
     from evote.tables.people.reader import PeopleReader
     from evote.tables.people.stray_rows import StrayRows
+    from evote.tables.people.unread_values import counting_unread_values
 
 __all__ = [
     "EMAIL",
@@ -96,6 +97,7 @@ __all__ = [
     "clean_cell",
     "column_letter",
     "contains_date",
+    "counting_unread_values",
     "find_postal_columns",
     "flag_hints",
     "format_lines",

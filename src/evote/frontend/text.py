@@ -40,6 +40,7 @@ if TYPE_CHECKING:
     from evote.seats.majority_and_motion_results import run_off_options
     from evote.seats.undecided_questions import is_undecided
     from evote.notices import Notices, collect_notices, notice
+    from evote.office.setup.doubts import collect_doubts, read_doubts, save_doubts
     from evote.phrases import Phrase, printable
 
 __all__ = [
@@ -63,6 +64,7 @@ __all__ = [
     "awards_prize",
     "channel_tables",
     "chooses_proposals",
+    "collect_doubts",
     "collect_notices",
     "contest_name",
     "council_contests",
@@ -110,12 +112,14 @@ __all__ = [
     "printable",
     "quorum_needed",
     "read_contest_result",
+    "read_doubts",
     "read_provisional_results",
     "render_candidate_lists",
     "render_documents",
     "role_name",
     "rounded_percent",
     "run_off_options",
+    "save_doubts",
     "standings",
     "strip_invisible_marks",
     "translate",

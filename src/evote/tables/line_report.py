@@ -174,6 +174,7 @@ class LineReport:
         kept: The lines that would be in doubt, but are among `keep_lines`.
         repeated_ids: The lines that are refused because their id is on an earlier one.
         is_of_proxies: Whether `people` counts the lines that give a proxy.
+        unread_values: For the unread columns of a roll that have few values: index, value and number of people.
     """
 
     people: int = 0
@@ -182,6 +183,7 @@ class LineReport:
     kept: list[NotedLine] = field(default_factory=list)
     is_of_proxies: bool = False
     repeated_ids: list[int] = field(default_factory=list)
+    unread_values: list[tuple[int, str, int]] = field(default_factory=list)
     _times: Counter[LineReason] = field(default_factory=Counter, init=False, repr=False)
 
     def noted(self, line: int, reason: LineReason, cells: Iterable[str], first: int = 0) -> NotedLine:

@@ -12,7 +12,7 @@ from functools import partial
 from itertools import chain, islice
 from typing import Final
 
-from evote.notices import notice
+from evote.notices import notice, plain_notice
 from evote.phrases import Joined, Phrase, printable
 from evote.tables.cell_shapes import cell_at
 from evote.tables.column_names import ColumnName, documented_name, names_in_file
@@ -24,6 +24,7 @@ from evote.tables.header import Column, Header, column_letter, heading_key
 from evote.tables.header_search import TITLE_LINES, find_header
 from evote.tables.line_report import LineReason, LineReport, quoted
 from evote.tables.row_errors import BadLine, Faults
+from evote.tables.skipped_values import SkippedValues
 
 _PREVIEW_ROWS: Final = 3
 _MAX_HEADINGS_SHOWN: Final = 60
@@ -61,6 +62,7 @@ class TableReader:
         progress: Called now and then with ("lines", done, total).
         keep_lines: Lines to read as people, although they are in doubt.
         no_header: Whether the table has no headings, so that its first line is a person; by default that is inferred.
+        skip_values: Pairs of a column, named as in `choices`, and a value. The rows that have one are left out.
         columns: The columns that the import looked for.
         header: The header that was found.
         sheets: The names of a workbook's visible sheets, the one that was read first.
@@ -82,6 +84,7 @@ class TableReader:
     progress: Callable[[str, int, int], None] | None = None
     keep_lines: Collection[int] = ()
     no_header: bool = False
+    skip_values: Collection[tuple[str | int, str]] = ()
     columns: Sequence[Column] = field(default=(), init=False)
     header: Header = field(default_factory=lambda: Header(0, (), ()), init=False)
     sheets: list[str] = field(default_factory=list, init=False)
@@ -148,20 +151,24 @@ class TableReader:
             if line not in header.people_above:
                 report.left_out.append(report.noted(line, LineReason.ABOVE, cells))
         if header.program:
-            notice(
-                "The table has no headings, and was read as a voter file of {program}.",
-                program=header.program,
+            plain_notice(
+                Phrase(
+                    "The table has no headings, and was read as a voter file of {program}.",
+                    program=header.program,
+                )
             )
 
     def _note_missing_names(self) -> None:
         header = self.header
         if header.substituted and header.has_headings:
-            notice(
-                "The table has no names, so people are shown under their {heading!r}.",
-                heading=header.heading_of(header.substituted[0]),
+            plain_notice(
+                Phrase(
+                    "The table has no names, so people are shown under their {heading!r}.",
+                    heading=header.heading_of(header.substituted[0]),
+                )
             )
         elif header.substituted:
-            notice("The table has no names, so people are shown under their email addresses.")
+            plain_notice(Phrase("The table has no names, so people are shown under their email addresses."))
 
     def _choices_by_name(self, faults: Faults) -> dict[str, str | int]:
         """Return the choices under the columns' own names; a person may use any accepted heading for one."""
@@ -199,10 +206,11 @@ class TableReader:
         return headers[best], sheets[best]
 
     def _rows(self, sheet: Sheet, faults: Faults) -> Rows:
-        header, skipped, used = self.header, frozenset(self.skip_lines), set[int]()
+        header, skipped, used = self.header, set(self.skip_lines), set[int]()
         previous: tuple[int, list[str]] | None = None
         is_after_gap = False
         try:
+            values = SkippedValues(header, self.skip_values)
             for line, cells in sheet.rows:
                 if self.progress and line % 1000 == 0:
                     self.progress("lines", line, sheet.length)
@@ -211,6 +219,8 @@ class TableReader:
                 if previous and line > previous[0] + 1:  # in a text file, a wrapped cell takes several lines
                     is_after_gap |= line > previous[0] + 1 + "".join(previous[1]).count("\n")
                 previous = line, cells
+                if self.skip_values and values.matches(self._with_merged(cells)):
+                    skipped.add(line)
                 if reason := self._reason_to_skip(line, cells, sheet, skipped):
                     self.lines.left_out.append(self.lines.noted(line, reason, cells))
                     is_after_gap &= reason is not LineReason.HEADINGS
@@ -226,6 +236,8 @@ class TableReader:
                 yield line, header.complete(row) if header.complete else row
         except Unreadable as error:
             raise faults.error(error.phrase) from None
+        for remark in values.describe_unused():
+            notice("{remark}", remark=remark)
 
     def _reason_to_skip(
         self, line: int, cells: list[str], sheet: Sheet, skipped: Collection[int]
@@ -276,10 +288,12 @@ class TableReader:
             if not cells[place].strip() and cells[other].strip():
                 cells[place], headings = cells[other], self.header.headings
                 if place not in used:
-                    notice(
-                        "Where {heading!r} is empty, {other!r} was read.",
-                        heading=headings[place],
-                        other=headings[other],
+                    plain_notice(
+                        Phrase(
+                            "Where {heading!r} is empty, {other!r} was read.",
+                            heading=headings[place],
+                            other=headings[other],
+                        )
                     )
                 used.add(place)
         return cells
@@ -331,7 +345,7 @@ class TableReader:
         if header.is_start_unclear:
             notice("{remark}", remark=self.describe_start())
         if header.unread:
-            notice("These columns were ignored: {columns}.", columns=", ".join(header.unread))
+            plain_notice(Phrase("These columns were ignored: {columns}.", columns=", ".join(header.unread)))
         for name, places in header.doubts.items():
             notice(
                 "No column was read as {column}; it may be among: {found}.",

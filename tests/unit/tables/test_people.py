@@ -113,9 +113,9 @@ def test_status_that_reads_like_a_heading_makes_no_header():
     assert names("12;Ada Roy;Membre\n13;Bo Rey;Membre\n", choices={"name": "B"}) == ["Ada Roy", "Bo Rey"]
 
 
-def test_unknown_headings_stay_headings_with_a_note(caplog):
+def test_unknown_headings_stay_headings_with_a_note(said):
     assert names("Qui;Quoi\nRoy;a\nRey;b\n", choices={"name": "A"}) == ["Roy", "Rey"]
-    assert "Line 1 was read as headings, not as a person: Qui Quoi." in caplog.text
+    assert "Line 1 was read as headings, not as a person: Qui Quoi." in said()
     assert names("Duc;c\nRoy;a\n", choices={"name": "A"}, no_header=True) == ["Duc", "Roy"]
 
 

@@ -13,7 +13,7 @@ from django.shortcuts import redirect
 from django.utils.translation import gettext as _
 
 from evote.frontend.files import hold_lock
-from evote.frontend.text import collect_notices
+from evote.frontend.text import collect_doubts, collect_notices, save_doubts
 from voting_site.desk.backend import backend
 from voting_site.desk.election_folders import STEPS, DeskElection
 from voting_site.desk.hosted import contact_form, key_holder_form, simple_vote
@@ -91,7 +91,8 @@ class SimpleVoteForm:
     def _save_ballot(self) -> None:
         desk_election, draft = self.desk_election, self.desk_election.office.draft
         try:
-            changed = simple_vote.with_ballot(desk_election, draft, self.form)
+            with collect_notices(), collect_doubts() as doubts:  # the review shows them
+                changed = simple_vote.with_ballot(desk_election, draft, self.form)
         except FormError:
             if not self.is_leaving:
                 raise
@@ -102,7 +103,9 @@ class SimpleVoteForm:
                 desk_election.leave_unfinished("ballots", simple_vote.full_page_fields(draft, self.form))
             return
         awaits_check = "electors" in self.status.to_do
-        save_ballots(desk_election, draft, changed)
+        with collect_notices():  # it may import the same electors again, which stores their doubts
+            save_ballots(desk_election, draft, changed)
+        save_doubts(desk_election.folder, "ballots", doubts)
         if awaits_check:  # importing the table again does not answer what the page of electors has to ask
             desk_election.mark_step("electors", done=False)
         desk_election.mark_step("ballots", done=True)
@@ -122,9 +125,12 @@ class SimpleVoteForm:
             if is_edited:
                 raise FormError(_("Paste the electors or choose a spreadsheet, but not both."), "table")
             data = read_upload(file, MAX_TABLE_BYTES, "table")
-            self._import(voter_upload.read(desk_election, file.name or "", data), agreed=False)
+            with collect_notices():  # the table keeps its doubts for the review
+                table = voter_upload.read(desk_election, file.name or "", data)
+            self._import(table, agreed=False)
         elif is_edited or (text.strip() and voter_import.pending_table(desk_election)):
-            table = voter_upload.read_pasted(desk_election, text)
+            with collect_notices():
+                table = voter_upload.read_pasted(desk_election, text)
             self._import(table, agreed=shown is not None)  # whoever is missing was deleted from the box
             if not self.is_leaving and (errors := obstacles(desk_election, table, _VOTERS).errors):
                 raise FormError.combine(errors)

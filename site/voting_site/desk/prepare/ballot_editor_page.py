@@ -13,7 +13,14 @@ from django.utils.translation import gettext as _
 
 from evote.errors import ParameterError
 from evote.frontend.drafts import MAX_PROFESSION_BYTES, WorksCouncil, is_invented
-from evote.frontend.text import CouncilDetails, collect_notices, council_contests, missing_fonts
+from evote.frontend.text import (
+    CouncilDetails,
+    collect_doubts,
+    collect_notices,
+    council_contests,
+    missing_fonts,
+    save_doubts,
+)
 from evote.manifest import Draft
 from voting_site.desk import birth_dates
 from voting_site.desk.election_folders import DeskElection
@@ -95,11 +102,12 @@ def _edit(request: HttpRequest, status: ElectionStatus, context: dict[str, Any])
             context["focus"] = ballot_buttons.rearrange(ballots, form["do"])
             preference_form.verify_single_unit(draft, ballot_form.assign_keys(ballots))
         elif form:
-            *_none, changed = collect_errors(
-                partial(motion_box.read_boxes, ballots),
-                partial(read_candidate_boxes, ballots, draft),
-                partial(_changed, desk_election, draft, ballots, names, is_one=bool(only)),
-            )
+            with collect_doubts() as doubts:
+                *_none, changed = collect_errors(
+                    partial(motion_box.read_boxes, ballots),
+                    partial(read_candidate_boxes, ballots, draft),
+                    partial(_changed, desk_election, draft, ballots, names, is_one=bool(only)),
+                )
             if changed != draft:
                 verify_current(request, desk_election, "ballots")
             removed = removed_candidates(status, draft, changed)
@@ -107,6 +115,8 @@ def _edit(request: HttpRequest, status: ElectionStatus, context: dict[str, Any])
                 context |= {"leaving": removed, "agreed": digest_of(removed), "focus": "leaving"}
                 return False
             save_ballots(desk_election, draft, changed)
+            if doubts or changed != draft:
+                save_doubts(desk_election.folder, "ballots", doubts)
             birth_dates.keep(desk_election, {**names.born, **typed_dates(ballot_form.questions_of(ballots))})
             if council_contests(changed):
                 council.save(_with_sexes(council, changed, ballots))
@@ -147,7 +157,7 @@ def _read_table(
     ballots[:], trial = ballot_form.from_form(upload.fields), ballot_form.from_form(upload.fields)
     reader = upload.reader
     try:
-        with collect_notices(alone=True) as noticed:
+        with collect_notices(alone=True) as noticed, collect_doubts() as doubts:
             filled = fill_from_table(
                 trial,
                 reader,
@@ -161,6 +171,7 @@ def _read_table(
             context["asks_about_independents"] = True
         elif not (reader.is_unclear or reader.lines.doubts):
             ballots[:] = trial
+            save_doubts(desk_election.folder, "candidates", doubts)
             context |= {
                 "filled": filled,
                 "fonts": missing_fonts(filled.names),

@@ -18,7 +18,7 @@ from evote.errors import ParameterError
 from evote.frontend.drafts import MAX_PROFESSION_BYTES, awaiting_candidates, carry_list_details
 from evote.frontend.files import ElectionFolder, is_file, read_bounded, write_durably
 from evote.frontend.tables import MAX_LISTS_BYTES, CandidateTarget, Faults, TableReader, read_candidates
-from evote.frontend.text import Phrase, collect_notices
+from evote.frontend.text import Phrase, collect_notices, read_doubts, save_doubts
 from evote.manifest import Draft
 from evote.storage import Location, MemoryStorage, StoragePath
 from voting_site.desk.election_folders import DeskElection, read_json, write_json
@@ -124,6 +124,7 @@ def _read_table(request: HttpRequest, status: ElectionStatus, context: dict[str,
             write_durably(ElectionFolder(desk_election.folder).professions / name, data)
     carry_list_details(trial.folder, desk_election.folder)
     save_ballots(desk_election, draft, changed)
+    save_doubts(desk_election.folder, "candidates", read_doubts(trial.folder, "candidates"))
     desk_election.mark_step("ballots", done=True)
     context |= {
         "is_imported": True,

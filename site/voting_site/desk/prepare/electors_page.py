@@ -83,6 +83,8 @@ def _handle(request: HttpRequest, desk_election: DeskElection) -> bool:
             desk_election.mark_step("electors", done=False)
     elif preview and "columns" in form:
         table = voter_upload.read_again(desk_election, preview.options_from(form))
+    elif preview and (values := preview.ticked_values(form)):
+        table = voter_upload.read_again(desk_election, preview.options | {"skip_values": values})
     elif table and not table.asks_weights and "unweighted" in form:  # a ranking was added since
         for row in table.rows.values():
             row.pop("weight", None)

@@ -30,6 +30,7 @@ from evote.frontend.tables import (
     postal_address,
     read_id,
 )
+from evote.frontend.text import collect_doubts
 from evote.record import MAX_VOTER_ID_LENGTH
 from voting_site.accounts.account_numbers import doctor_numbers
 from voting_site.accounts.countries import country_in
@@ -96,7 +97,8 @@ def import_table(desk_election: DeskElection, table: VoterTable, *, agreed: bool
     table = issued_numbers.renumbered(desk_election, table)
     write_json(desk_election.desk_path(_PENDING_FILE), table.to_json())
     try:
-        prepared, errors = check_rows(table, desk_election.election)
+        with collect_doubts() as doubts:
+            prepared, errors = check_rows(table, desk_election.election)
     except ParameterError:  # the page of electors says which rule no longer fits the ballots
         return False
     if errors or table.asks_weights or prepared.date_doubts or not prepared.roll.entries:
@@ -109,7 +111,7 @@ def import_table(desk_election: DeskElection, table: VoterTable, *, agreed: bool
     if not agreed and removed_voters(desk_election, table):
         return False
     before = weights_of(Office(desk_election.folder).voters())
-    desk_election.office.import_roll(prepared)
+    desk_election.office.import_roll(replace(prepared, doubts=(*table.doubts, *doubts)))
     withdraw_consent(desk_election, before, weights_of(prepared.roll.entries))
     write_json(desk_election.desk_path(IMPORTED_FILE), table.to_json())
     remove_file(desk_election.desk_path(_PENDING_FILE))
@@ -191,7 +193,7 @@ def carry_over(first: DeskElection, second: DeskElection) -> None:
         row["contests"] = ";".join(
             sorted(f"{slot.contest}:{slot.section}:{slot.weight}" for slot in slots[row["voter_id"]])
         )
-    table = replace(table, rows=rows, rules="", excluded=[])
+    table = replace(table, rows=rows, rules="", excluded=[], doubts=[])
     write_json(second.desk_path(IMPORTED_FILE), table.to_json())
 
 

@@ -27,6 +27,7 @@ from evote.frontend.tables import (
     PersonalColumns,
     RollBuilder,
     TableReader,
+    counting_unread_values,
     find_postal_columns,
     mail_address,
     rpps_place,
@@ -73,7 +74,7 @@ def read_table(
     ordre_choice = reader.choices.get(_ORDRE.name)
     reader.choices = {column: choice for column, choice in reader.choices.items() if column in columns}
     people, header = PeopleReader(reader, list(columns.values()), faults, MAX_ROLL_BYTES), reader.header
-    if not (reader.preview or reader.skip_lines or header.people_above):
+    if not (reader.preview or reader.skip_lines or reader.skip_values or header.people_above):
         faults.refuse_if_any()
         raise FormError(_("This table names nobody."), "table")
     header.missing += ["college"] * builder.lacks_colleges(reader)
@@ -81,7 +82,7 @@ def read_table(
     postal = find_postal_columns(reader, postal_choices, always_country=True)
     ordre = _ordre_places(header, ordre_choice)
     if not reader.is_unclear:
-        _read_rows(table, people, postal, ordre)
+        _read_rows(table, reader, people, postal, ordre)
         faults.refuse_if_any()
         if people.settle(_excluded_lines(table, election)).doubts:
             table.rows.clear()
@@ -116,14 +117,17 @@ def _excluded_lines(table: VoterTable, election: Election) -> Iterator[int]:
         yield from (person.line for person in check_rows(table, election)[0].excluded)
 
 
-def _read_rows(table: VoterTable, people: PeopleReader, postal: Mapping[str, int], ordre: list[int]) -> None:
+def _read_rows(
+    table: VoterTable, reader: TableReader, people: PeopleReader, postal: Mapping[str, int], ordre: list[int]
+) -> None:
     header = people.header
     table.numbered = "voter_id" not in header.positions
     heading = plain_words(header.heading_of("voter_id"))
     table.number_name = next((_NUMBER_NAMES[word] for word in _NUMBER_NAMES if word in heading), "")
     language = language_column(header.headings)
     personal, rpps = PersonalColumns(header), rpps_place(header)
-    for number, (line, cells) in enumerate(personal.watching(people.rows()), FIRST_VOTER_NUMBER):
+    rows = counting_unread_values(reader, people.rows(), [*postal.values(), *ordre, language, rpps])
+    for number, (line, cells) in enumerate(personal.watching(rows), FIRST_VOTER_NUMBER):
         row = {
             column: tidy_cell(cells[index]) if index < len(cells) else ""
             for column, index in header.positions.items()

@@ -46,6 +46,7 @@ class VoterTable:
         pasted: The text of the box that it was read from, until it is imported. Its `file` is then empty.
         box_lines: For a pasted list, the line of the box that each row comes from: one line may name many people.
         repeats: The file's `PersonalColumns.repeats`.
+        doubts: What `collect_doubts` found while it was read.
     """
 
     file: str
@@ -61,6 +62,7 @@ class VoterTable:
     pasted: str = ""
     box_lines: dict[str, int] = field(default_factory=dict)
     repeats: dict[str, list[list[int]]] = field(default_factory=dict)
+    doubts: list[dict[str, str]] = field(default_factory=list)
 
     @classmethod
     def from_json(cls, stored: dict[str, Any]) -> VoterTable:

@@ -14,6 +14,7 @@ from django.utils.translation import gettext as _
 from evote.errors import ParameterError
 from evote.frontend.files import is_file, make_folder, read_bounded, remove_file, write_durably
 from evote.frontend.tables import MAX_ROLL_BYTES, EligibilityRules, LineReason, TableReader
+from evote.frontend.text import collect_doubts
 from voting_site.desk.column_menus import TablePreview
 from voting_site.desk.election_folders import DeskElection, read_json, write_json
 from voting_site.desk.election_templates import TEMPLATES
@@ -36,13 +37,15 @@ def read(desk_election: DeskElection, name: str, data: bytes, **options: Any) ->
         data, progress=lambda _what, done, total: write_json(progress_file, done / total), **options
     )
     try:
-        table = read_table(
-            name,
-            reader,
-            desk_election.election,
-            rules(desk_election),
-            for_doctors=is_for_doctors(desk_election),
-        )
+        with collect_doubts() as doubts:
+            table = read_table(
+                name,
+                reader,
+                desk_election.election,
+                rules(desk_election),
+                for_doctors=is_for_doctors(desk_election),
+            )
+        table.doubts = doubts
     finally:
         remove_file(progress_file)
     discard(desk_election)  # so that no crash leaves a preview beside another file

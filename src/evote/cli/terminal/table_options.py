@@ -15,9 +15,9 @@ from evote.cli.terminal.i18n import translated
 from evote.cli.terminal.options import combined
 from evote.errors import ParameterError
 from evote.notices import notice
-from evote.phrases import Joined
+from evote.phrases import Joined, printable, quote_argument
 from evote.storage.files import read_bounded
-from evote.tables import TableReader
+from evote.tables import TableReader, column_letter
 from evote.tables.flag_hints import flag_hints
 from evote.tables.line_report import parse_lines
 
@@ -26,6 +26,14 @@ def _parse_choices(_context: click.Context, _option: click.Parameter, given: Seq
     if not all("=" in choice for choice in given):
         raise click.BadParameter(translated("Write NAME=HEADING, such as name=B."))
     return {name.strip(): heading.strip() for name, _, heading in (choice.partition("=") for choice in given)}
+
+
+def _parse_values(
+    _context: click.Context, _option: click.Parameter, given: Sequence[str]
+) -> list[tuple[str, str]]:
+    if not all("=" in choice for choice in given):
+        raise click.BadParameter(translated("Write HEADING=VALUE, such as Status=Lapsed."))
+    return [(heading.strip(), value) for heading, _, value in (choice.partition("=") for choice in given)]
 
 
 def _parse_lines(_context: click.Context, _option: click.Parameter, given: Sequence[str]) -> list[int]:
@@ -45,6 +53,8 @@ table_options = combined(
     click.option("--no-header", is_flag=True, help="The table has no headings: its first line is a person."),
     click.option("--skip-line", "skip_lines", multiple=True, callback=_parse_lines, metavar="LINES",
                  help="Leave out these lines, such as 5,8-12. May be repeated."),
+    click.option("--skip-value", "skip_values", multiple=True, callback=_parse_values, metavar="HEADING=VALUE",
+                 help="Leave out the rows with this value under this heading or letter. May be repeated."),
     click.option("--keep-line", "keep_lines", multiple=True, callback=_parse_lines, metavar="LINES",
                  help="Read these lines as people, although they are in doubt. May be repeated."),
     click.option("--skip-hidden", is_flag=True, help="Leave out the rows that are hidden or struck through."),
@@ -71,5 +81,11 @@ def reading_table(file: Path, limit: int, **options: Any) -> Iterator[TableReade
         say(reader.lines.describe_people())
     for hint in flag_hints(reader):
         notice("{remark}", remark=hint)
+    if reader.lines.unread_values:
+        place, value, _people = reader.lines.unread_values[-1]
+        example = quote_argument(printable(f"{column_letter(place)}={value}"))
+        notice(
+            "To leave out those who have some value, add for example: --skip-value {example}", example=example
+        )
     if reader.hidden_rows and not reader.skip_hidden:
         notice("To leave hidden rows out, add: --skip-hidden")

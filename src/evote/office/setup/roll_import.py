@@ -48,6 +48,7 @@ from evote.tables.people.personal_columns import PersonalColumns
 from evote.tables.people.reader import PeopleReader
 from evote.tables.people.rpps import RepeatedRpps, RppsNumbers, preferring_rpps, rpps_place
 from evote.tables.people.stray_rows import is_total_row
+from evote.tables.people.unread_values import counting_unread_values
 from evote.tables.row_errors import NoneOf, RepeatedId
 
 MAX_ROLL_BYTES: Final = 256 << 20
@@ -454,7 +455,8 @@ def _read_file(
         columns = [replace(column, tidy=lambda cell: Verbatim(cell.strip())) for column in builder.columns]
         cells = reader.open(columns, faults, MAX_ROLL_BYTES)
     else:
-        cells = _noting(personal.watching(people.rows()), rpps_place(reader.header), rpps)
+        rows = counting_unread_values(reader, people.rows(), [rpps_place(reader.header)])
+        cells = _noting(personal.watching(rows), rpps_place(reader.header), rpps)
     header = reader.header
     is_numbered = "voter_id" not in header.positions
     header.missing += ["voter_id"] * (is_numbered and (not numbering or "voter_id" in header.doubts))

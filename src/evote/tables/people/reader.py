@@ -10,7 +10,7 @@ from collections.abc import Callable, Collection, Iterable, Iterator, Sequence
 from itertools import chain
 from typing import Final
 
-from evote.notices import notice
+from evote.notices import notice, plain_notice
 from evote.tables.cell_shapes import cell_at, is_address
 from evote.tables.formats.sheet import SeveralAddresses
 from evote.tables.header import Column, Header
@@ -245,7 +245,9 @@ class PeopleReader:
         for noted in refused:
             faults.add(noted.line, _fault_of(noted))
         others = LineReport(doubts=[noted for noted in report.doubts if noted.reason not in reasons])
-        for sentence in (*report.describe_left_out(), *others.describe_doubts()):
+        for sentence in report.describe_left_out():
+            plain_notice(sentence, has_names=True)
+        for sentence in others.describe_doubts():
             notice("{remark}", remark=sentence)
 
 
