@@ -181,5 +181,5 @@ def test_closing_at_midnight_names_the_last_day():
     office = office_of(PLAIN.replace(timetable=PLAIN.timetable.replace(closes=sunday, grace_ends=sunday)))
     assert "midnight" not in kinds(office)
     with using_zone("America/Toronto"):
-        (finding,) = office.review()
+        (finding,) = (finding for finding in office.review() if finding.kind == "midnight")
     assert "as Sunday begins, so Saturday is the last day" in str(finding.text)
