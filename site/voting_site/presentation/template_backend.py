@@ -13,7 +13,10 @@ from evote.web._hosting.screens.rendering import isolate_names
 
 class _Page(Template):
     def render(self, context: Any = None, request: Any = None) -> SafeString:
-        return SafeString(str(isolate_names(super().render(context, request))))
+        page = super().render(context, request)
+        # A desk page's status caches its election once read. Reading it here could fail, on a page about a damaged one.
+        cached = getattr((context or {}).get("status"), "__dict__", {})
+        return SafeString(str(isolate_names(page, cached.get("election"))))
 
 
 class PageTemplates(DjangoTemplates):

@@ -11,6 +11,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterable
+from html import escape as escape_html
 from typing import Final
 
 from markupsafe import escape
@@ -36,7 +37,9 @@ class Isolator:
     """Isolates within finished sentences: each of `titles` as a whole, and any other run of right-to-left words."""
 
     def __init__(self, titles: Iterable[str] = (), *, html: bool = False) -> None:
-        known = {str(escape(title)) if html else title for title in titles if _LETTER.search(title)}
+        known = set(filter(_LETTER.search, titles))
+        if html:  # Jinja and Django write quotation marks differently
+            known = {text for title in known for text in (str(escape(title)), escape_html(title))}
         # A title that only begins a longer run of words, such as an elector's name, must not divide it.
         whole = "|".join(map(re.escape, sorted(known, key=len, reverse=True)))
         wanted = f"(?:{whole})(?![ \u200c\u200d-]?[{_LETTERS}])|{_WORDS}" if known else _WORDS

@@ -7,6 +7,7 @@ import re
 from dataclasses import dataclass
 from typing import Final
 
+from evote.encoding.allowed_characters import is_visible_title, without_joiners
 from evote.errors import ParameterError
 from evote.languages import LANGUAGES, Language, hour_in_words, translate
 from evote.phrases import Phrase
@@ -42,7 +43,8 @@ class LetterText:
         if self.language not in LANGUAGES:
             raise ParameterError("Letters are written in French (fr) or English (en).")
         optional = (self.phone, self.email, self.checker, self.election_id)
-        for value in (self.title, self.site, *filter(None, optional)):
+        title = without_joiners(self.title) if is_visible_title(self.title) else self.title
+        for value in (title, self.site, *filter(None, optional)):
             if (
                 len(value) > _MAX_LENGTH
                 or len(value.strip().splitlines()) != 1

@@ -5,6 +5,7 @@ from __future__ import annotations
 
 from typing import Final, Literal
 
+from evote.tables.cell_text_cleaning import clean_name
 from evote.tables.header import Column, heading_words
 
 _PERSON: Final = (
@@ -81,6 +82,7 @@ LAST_NAME: Final = Column(
     fallback=_BIRTH_NAME,  # payroll software leaves the «nom d'usage» empty where it is the same
     substitutes=(f"{_MAIL}s?{_USE}({_OF} {_PERSON})?", r".*\b(tel|telephone|portable|mobile|phone)\b.*"),
     holds="name",
+    tidy=clean_name,
 )
 """The column of last names, or of whole names."""
 FIRST_NAME: Final = Column(
@@ -94,6 +96,7 @@ FIRST_NAME: Final = Column(
     ),
     possible="^prenom",
     holds="first_name",
+    tidy=clean_name,
 )
 """An optional column for first names."""
 EMAIL: Final = Column(

@@ -129,7 +129,7 @@ def _read_rows(
     rows = counting_unread_values(reader, people.rows(), [*postal.values(), *ordre, language, rpps])
     for number, (line, cells) in enumerate(personal.watching(rows), FIRST_VOTER_NUMBER):
         row = {
-            column: tidy_cell(cells[index]) if index < len(cells) else ""
+            column: tidy_cell(cells[index], column) if index < len(cells) else ""
             for column, index in header.positions.items()
         }
         if row.get("email") == row["name"]:  # as in «Ada Roy <ada@example.org>»

@@ -14,6 +14,7 @@ from markupsafe import Markup
 
 from evote.documents.text_direction import Isolator, isolated
 from evote.manifest.contests import AnyContest, titles_of
+from evote.manifest.model import Election, all_titles
 from evote.web._hosting.screens import assets, number_formatting, page_locale, question_text, time_formatting
 from evote.web._hosting.screens.voter_contests import VoterContest
 
@@ -79,9 +80,14 @@ def render_screen(template: str, host: Host, context: Mapping[str, Any]) -> Mark
     return isolate_names(_environment().get_template(template).render(context, host=host))
 
 
-def isolate_names(html: str, contest: AnyContest | None = None) -> Markup:
-    """Isolate the right-to-left text of rendered HTML; a contest's titles and names each stay whole."""
-    isolate = Isolator(titles_of(contest) if contest else (), html=True)
+def isolate_names(html: str, subject: Election | AnyContest | None = None) -> Markup:
+    """Isolate the right-to-left text of rendered HTML; the titles and names of `subject` each stay whole."""
+    titles: list[str] = []
+    if isinstance(subject, Election):
+        titles = all_titles(subject)
+    elif subject:
+        titles = titles_of(subject)
+    isolate = Isolator(titles, html=True)
     return Markup(isolate(str(html)))  # noqa: S704 - escaped by its template
 
 

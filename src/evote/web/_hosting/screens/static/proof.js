@@ -59,7 +59,7 @@ async function factsOf(one, ballot) {
   const facts = text("facts");
   for (const [name, textContent] of Object.entries({ event: manifest.event, title, college, section })) {
     const row = find(`[data-fact="${name}"]`, facts);
-    if (textContent) Object.assign(find("dd", row), { textContent, lang: manifest.languages[0] });
+    if (textContent) Object.assign(find("dd", row), { textContent, dir: "auto", lang: manifest.languages[0] });
     else row.remove();
   }
   return facts;
