@@ -5,6 +5,7 @@ from __future__ import annotations
 
 import random
 import re
+from functools import lru_cache
 from unittest.mock import Mock
 
 import pytest
@@ -28,6 +29,7 @@ FORMS_ALONE = [*FORMS, "{name} {address}", "{name}, {address}", "{name}\t{addres
 NOISE = [*" ,;\t\n\"<>()@.\\\xa0\u200b\0'", "mailto:", "Roy", "roy", "\r\n"]
 
 
+@lru_cache(1)
 def read(text):
     reader = TableReader(text.encode(), keep_lines=range(100))
     table = read_table("", reader, MOTION)
