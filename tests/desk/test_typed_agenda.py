@@ -35,13 +35,16 @@ def test_simple_page_takes_several_offices_and_shows_them_again(site: Site) -> N
     assert ballot(draft := desk.office.draft) == MEANT
     assert "Committee (2 seats):" in desk.follow("Change").field("candidates").text
     assert (desk.press(REVIEW).alert, desk.office.draft) == ("", draft)
+    assert "“2 Femmes” was left off the ballot" in desk.text
     desk.follow("Change").fill(motions="", candidates="Chair:\nAda Roy\nBo Duc").press(REVIEW)
     assert ballot(desk.office.draft) == [MEANT[2]]
+    assert "2 Femmes" not in desk.text
 
 
 def test_editor_reads_the_same_text_and_a_file_of_it(at: Laptop) -> None:
     at.begin("association").save({"b0-motions": MOTIONS, "b0-abstention": True, "b0-1-lines": OFFICES})
     assert ballot(at.office.draft) == MEANT
+    assert "“2 Femmes” was left off the ballot" in at.step("review/").text
     at.step("ballots/").read(OFFICES.replace("Bo Duc", "Bo Duc\nEve Ray").encode()).save()
     assert ballot(at.office.draft)[2:] == [("Chair", 1, ["Ada Roy", "Bo Duc", "Eve Ray"]), MEANT[3]]
 

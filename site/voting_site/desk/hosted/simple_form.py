@@ -105,7 +105,8 @@ class SimpleVoteForm:
         awaits_check = "electors" in self.status.to_do
         with collect_notices():  # it may import the same electors again, which stores their doubts
             save_ballots(desk_election, draft, changed)
-        save_doubts(desk_election.folder, "ballots", doubts)
+        if doubts or changed.questions != draft.questions:  # text that is shown again raises no doubt
+            save_doubts(desk_election.folder, "ballots", doubts)
         if awaits_check:  # importing the table again does not answer what the page of electors has to ask
             desk_election.mark_step("electors", done=False)
         desk_election.mark_step("ballots", done=True)

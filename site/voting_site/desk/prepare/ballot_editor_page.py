@@ -44,7 +44,7 @@ from voting_site.desk.prepare.candidates_upload import CandidatesUpload, earlier
 from voting_site.desk.prepare.draft_pdf_attachments import is_stored, save_pdf
 from voting_site.desk.prepare.optimistic_locking import digest_of, verify_current
 from voting_site.desk.prepare.setup_step_decorator import setup_step
-from voting_site.desk.prepare.typed_agenda import read_candidate_boxes
+from voting_site.desk.prepare.typed_agenda import with_offices
 from voting_site.desk.status import ElectionStatus
 from voting_site.form_validation import FormError, collect_errors, read_upload
 
@@ -95,7 +95,8 @@ def _edit(request: HttpRequest, status: ElectionStatus, context: dict[str, Any])
         if "table" in request.FILES or form.get("do") in ("read", "columns"):
             if _read_table(request, desk_election, ballots, invented, context):
                 _verify_imported(draft, ballot_form.assign_keys(ballots), names)
-                with suppress(FormError):  # until the form is complete, the review does this check
+                # Until the form is complete, the review does this check.
+                with suppress(FormError), collect_notices(alone=True):
                     unsaved = _changed(desk_election, draft, ballots, names, is_one=False)
                     context["balance"] = council.balance(unsaved, _with_sexes(council, unsaved, ballots))
         elif form.get("do"):
@@ -103,9 +104,8 @@ def _edit(request: HttpRequest, status: ElectionStatus, context: dict[str, Any])
             preference_form.verify_single_unit(draft, ballot_form.assign_keys(ballots))
         elif form:
             with collect_doubts() as doubts:
-                *_none, changed = collect_errors(
+                _none, changed = collect_errors(
                     partial(motion_box.read_boxes, ballots),
-                    partial(read_candidate_boxes, ballots, draft),
                     partial(_changed, desk_election, draft, ballots, names, is_one=bool(only)),
                 )
             if changed != draft:
@@ -117,6 +117,8 @@ def _edit(request: HttpRequest, status: ElectionStatus, context: dict[str, Any])
             save_ballots(desk_election, draft, changed)
             if doubts or changed != draft:
                 save_doubts(desk_election.folder, "ballots", doubts)
+            with collect_notices(alone=True):  # the same doubts again
+                ballots[:] = with_offices(ballots, draft)
             birth_dates.keep(desk_election, {**names.born, **typed_dates(ballot_form.questions_of(ballots))})
             if council_contests(changed):
                 council.save(_with_sexes(council, changed, ballots))
@@ -136,10 +138,11 @@ def _changed(
     is_one: bool,
 ) -> Draft:
     """Return the draft that the form describes, or raise a FormError. With `is_one`, it holds one of its ballots."""
+    apply = with_one_ballot if is_one else with_ballots
     with motion_box.without_boxes(ballots) as whole:
         changed: Draft = collect_errors(
             *(partial(_verify_file, desk_election, part) for part in ballot_form.attachable_parts(whole)),
-            partial(with_one_ballot if is_one else with_ballots, desk_election.folder, draft, whole, names),
+            lambda: apply(desk_election.folder, draft, with_offices(whole, draft), names),
         )[-1]
     return changed
 

@@ -13,7 +13,7 @@ from django.utils.translation import gettext as _
 
 from evote.frontend.tables import TypedMotion, read_typed_candidates, read_typed_motions, whole_number
 from evote.manifest import Draft
-from voting_site.desk.prepare.ballot_form import BallotForm, QuestionForm, assign_keys, from_question
+from voting_site.desk.prepare.ballot_form import BallotForm, QuestionForm, from_question
 from voting_site.form_validation import FaultsByLine, FormError, collect_errors, translated
 
 MAX_QUESTIONS: Final = 50
@@ -67,14 +67,15 @@ def read_offices(typed: QuestionForm, field_id: str, draft: Draft) -> list[Quest
     return (found[:1] or [replace(typed, lines="")]) + [replace(each, was="", parts=[]) for each in found[1:]]
 
 
-def read_candidate_boxes(ballots: list[BallotForm], draft: Draft) -> None:
-    """Make each ballot's questions follow its boxes of candidates. If one box is refused, all stay as typed."""
+def with_offices(ballots: list[BallotForm], draft: Draft) -> list[BallotForm]:
+    """Return copies of the ballots with a question for each office. It has its box's key, so errors point there."""
 
     def read(part: QuestionForm) -> list[QuestionForm]:
         has_box = part.has_people and part.kind != "lists"
         return read_offices(part, f"{part.key}-lines", draft) if has_box else [part]
 
     found = iter(collect_errors(*(partial(read, part) for ballot in ballots for part in ballot.parts)))
-    for ballot in ballots:
-        ballot.parts = [office for _part in ballot.parts for office in next(found)]
-    assign_keys(ballots)
+    return [
+        replace(ballot, parts=[office for _part in ballot.parts for office in next(found)])
+        for ballot in ballots
+    ]

@@ -36,7 +36,8 @@ _NOT_VOTED_ON: Final = re.compile(
 _WRAPPED_LENGTH: Final = 50  # no mail program or word processor wraps a shorter line
 _SPONSOR: Final = re.compile(r"(?i)\(?(propose[dr]|seconde[dr]) ?:")
 _UNFINISHED: Final = re.compile(
-    r"([,:]| (the|an?|of|to|for|and|or|by|at|on|in|its|our|until|from|with|that|as|be|ended|ending|l[ea]|les|d[eu]|des|à|aux?|et|ou|pour"
+    r"([,:]| (the|an?|of|to|for|and|or|by|at|on|in|its|our|until|from|with|that|as|be|ended|ending"
+    r"|l[ea]|les|d[eu]|des|à|aux?|et|ou|pour"
     r"|par|sur|une?|en))$"
 )
 _DECISION: Final = re.compile(
