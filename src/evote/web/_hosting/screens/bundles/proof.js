@@ -177,10 +177,14 @@ var writeNumber = (value, width) => readHex(value.toString(16).padStart(2 * widt
 // clients/js/src/characters.js
 var HIDDEN = "0-1F 7F-9F AD 600-605 61C 6DD 70F 890-891 8E2 180E 200B-200F 2028-202E 2060-2064 2066-206F D800-F8FF FEFF FFF9-FFFB 110BD 110CD 13430-13438 1BCA0-1BCA3 1D173-1D17A E0001 E0020-E007F F0000-FFFFD 100000-10FFFD";
 var SPACES = "20 A0 1680 2000-200A 202F 205F 3000";
+var JOINING = "620-65F 66E-6D3 6D5 6EE-6EF 6FA-6FC 6FF 710-77F 8A0-8C9 900-963 971-9E3 9F0-9F1 A01-A5E A70-AE3 B01-B63 B71 B82-BD7 C00-C63 C80-CE3 D00-D57 D5F-D63 D7A-DDF DF2-DF3 1000-103F 1780-17B3 17B6-17D3";
+var EMOJI = "2194-2195 2600-2767 27A1 2B1B 1F300-1FAFF";
 var PLUS = "2B";
 var outside = (table) => `[^${table.replace(/[^- ]+/g, "\\u{$&}").replaceAll(" ", "")}]`;
 var TEXT = `${outside(HIDDEN)}{1,1000}`;
 var KEY_NAME = `${outside(`${HIDDEN} ${SPACES} ${PLUS}`)}{1,255}`;
+var [LETTER, PICTURE] = [JOINING, EMOJI].map((table) => outside(table).replace("^", ""));
+var JOINED = `${LETTER}[\\u200c\\u200d](?=${LETTER})|${PICTURE}\\ufe0f?\\u200d(?=${PICTURE})`;
 
 // clients/js/src/documents.js
 var canonicalBytes = (value) => utf8(JSON.stringify(sorted(value)));
@@ -251,6 +255,8 @@ var time = integer(0, 253118303999);
 var digest = bytes(32);
 var identifier = matching(/^[a-z0-9]([a-z0-9-]{0,62}[a-z0-9])?$/);
 var words = matching(new RegExp(`^${TEXT}$`, "u"));
+var JOINERS = new RegExp(JOINED, "gu");
+var title = (value) => typeof value === "string" && words(value.replace(JOINERS, (found) => `${found.slice(0, -1)} `));
 
 // clients/js/src/vendor/noble-ed25519.js
 var freeze = Object.freeze;
@@ -273,18 +279,18 @@ var LEN = 32;
 var isBytes = (a) => {
   return a instanceof Uint8Array || ArrayBuffer.isView(a) && a.constructor.name === "Uint8Array" && a.BYTES_PER_ELEMENT === 1;
 };
-var abytes = (value, length, title = "") => {
+var abytes = (value, length, title2 = "") => {
   if (isBytes(value) && (length === void 0 || value.length === length))
     return value;
   const bytes2 = isBytes(value);
   const ofLen = length !== void 0 ? ` of length ${length}` : "";
   const got = bytes2 ? `length=${value.length}` : `type=${typeof value}`;
-  const message = (title ? `"${title}" ` : "") + "expected Uint8Array" + ofLen + ", got " + got;
+  const message = (title2 ? `"${title2}" ` : "") + "expected Uint8Array" + ofLen + ", got " + got;
   if (!bytes2)
     throw new TypeError(message);
   throw new RangeError(message);
 };
-var snapshotBytes = (value, title = "", length) => Uint8Array.from(abytes(value, length, title));
+var snapshotBytes = (value, title2 = "", length) => Uint8Array.from(abytes(value, length, title2));
 var padh = (n, pad) => n.toString(16).padStart(pad, "0");
 var bytesToHex = (bytes2) => {
   let hex2 = "";
@@ -1093,11 +1099,11 @@ var sumOf = (forms) => forms.reduce((total, form) => plus(total, form, 1n), ZERO
 var isRanked = ({ result, options }) => result.rule === "ranking" && options.length > 0;
 var scaleOf = ({ result, options }) => result.rule === "judgment" && options.length ? result.grades : [];
 var isPreferential = (question2) => isRanked(question2) || scaleOf(question2).length > 0;
-function questionsOf({ questions: questions2, id, title, lists, seats, method, tie_rule, incomplete, substitutes_per_seat }) {
+function questionsOf({ questions: questions2, id, title: title2, lists, seats, method, tie_rule, incomplete, substitutes_per_seat }) {
   if (questions2) return questions2;
   const result = { rule: "seats", seats, method, tie_rule, incomplete, quorum: { numerator: 0, denominator: 1 }, struck: "" };
   if (substitutes_per_seat) result.substitutes_per_seat = substitutes_per_seat;
-  return [{ id, title, options: lists, least: 1, most: 1, blank: true, strike: false, result }];
+  return [{ id, title: title2, options: lists, least: 1, most: 1, blank: true, strike: false, result }];
 }
 function readChoice(contest, choice) {
   const questions2 = questionsOf(contest);
@@ -1119,7 +1125,7 @@ function readAnswer(question2, answer3, unknown) {
   const isList = typeof answer3 === "object" && !Array.isArray(answer3);
   const { list: list2, struck = [], ...rest } = isList && answer3 || { list: answer3 };
   require2(Array.isArray(struck) && Object.keys(rest).length === 0, "QST-8", wrong);
-  const ids = options.map((option) => option.id);
+  const ids = options.map((option2) => option2.id);
   const given = answer3 === "blank" ? [] : Array.isArray(answer3) ? [...answer3] : [list2];
   const marked = given.map((one) => ids.indexOf(one) + 1);
   require2(!marked.includes(0), unknown, `There is no such choice: question ${id} offers ${[...blank ? ["blank"] : [], ...ids].join(", ")}.`);
@@ -1132,7 +1138,7 @@ function readAnswer(question2, answer3, unknown) {
 }
 var isRecord = (value) => Object.prototype.toString.call(value) === "[object Object]";
 function readLevels(question2, answer3, wrong) {
-  const [ids, scale, ranked] = [question2.options.map((option) => option.id), scaleOf(question2), isRanked(question2)];
+  const [ids, scale, ranked] = [question2.options.map((option2) => option2.id), scaleOf(question2), isRanked(question2)];
   const blank = ids.map(() => 0);
   if (answer3 === "blank" || Array.isArray(answer3) && answer3.length === 0) return blank;
   const values = answer3?.[ranked ? "ranks" : "grades"];
@@ -1148,7 +1154,7 @@ function readLevels(question2, answer3, wrong) {
 function placesOf({ levels = [] }) {
   const ranks = levels.map((rank) => rank || levels.length + 1);
   const order = range(ranks.length).sort((i, j) => ranks[i] - ranks[j] || i - j);
-  return { order, ties: order.map((option, t) => ranks[option] === ranks[order[t + 1]]) };
+  return { order, ties: order.map((option2, t) => ranks[option2] === ranks[order[t + 1]]) };
 }
 function verifyQuestions(questions2) {
   require2(new Set(questions2.map((one) => one.id)).size === questions2.length, "QST-1", "Two questions have the same id.");
@@ -1206,7 +1212,7 @@ var Plan = class {
   #lists(options) {
     require2(options <= this.#room, "MAN-6", "The contest has more options than can be counted.");
     const vote = this.#choose(ONE, this.#powers(range(options)), (answers) => answers[0].marked[0] ?? 0);
-    this.#count(vote, range(options).map((option) => [0, option]));
+    this.#count(vote, range(options).map((option2) => [0, option2]));
   }
   /** @param {number} q @param {Question} question */
   #oneMark(q, { options, blank, strike }) {
@@ -1224,20 +1230,20 @@ var Plan = class {
       this.#count(block, range(size).map((i) => [q, Math.min(page * size + i, places - 1) + first]));
       left = plus(left, block, -1n);
     }
-    const lengths = [0, ...options.map((option) => option.candidates.length)];
+    const lengths = [0, ...options.map((option2) => option2.candidates.length)];
     for (const name of range(strike ? Math.max(...lengths) : 0)) {
       const struck = this.#choose(vote, NO_OR_YES, (answers) => Number(answers[q].struck.includes(name + 1)));
-      this.#count(struck, lengths.map((length, option) => name < length ? [q, option, name] : []));
+      this.#count(struck, lengths.map((length, option2) => name < length ? [q, option2, name] : []));
     }
   }
   /** @param {number} q @param {Question} question */
   #marks(q, { options, least, most, blank }) {
     let total = ZERO;
-    for (let option = blank ? 0 : 1; option <= options.length; option++) {
-      const isMarked = ({ marked }) => option ? marked.includes(option) : marked.length === 0;
+    for (let option2 = blank ? 0 : 1; option2 <= options.length; option2++) {
+      const isMarked = ({ marked }) => option2 ? marked.includes(option2) : marked.length === 0;
       const mark = this.#choose(ONE, NO_OR_YES, (answers) => Number(isMarked(answers[q])));
-      this.#count(mark, [[q, option]]);
-      total = plus(total, mark, option ? 1n : BigInt(most));
+      this.#count(mark, [[q, option2]]);
+      total = plus(total, mark, option2 ? 1n : BigInt(most));
     }
     if (!blank && least === 0 && most === options.length) return;
     const forms = range(most - least + 1).map((i) => plus(total, ONE, -BigInt(least + i)));
@@ -1366,29 +1372,31 @@ var drawing = (version, contest) => object({
   order: list(identifier, 2, 255)
 });
 var DRAWN = list(either(drawing(1, identifier), drawing(2, QUESTION_NAME)), 0, 1);
-var PERSON = { name: words, age_rank: positive };
+var titleIn = (version) => version >= 6 ? title : words;
+var person = (version) => ({ name: titleIn(version), age_rank: positive });
 var FILE = object({ file: matching(/^[a-z0-9][a-z0-9._-]{0,99}$/), digest });
-var OPTION = {
+var option = (version) => ({
   id: identifier,
-  name: words,
-  affiliation: words,
+  name: titleIn(version),
+  affiliation: titleIn(version),
   unions: list(object({ name: words, parts: integer(1, 1e6) }), 0, 20),
   professions: list(FILE, 0, 1)
-};
-var LIST = object({ ...OPTION, candidates: list(object(PERSON), 1, 1e3) });
+});
+var ballotList = (version) => object({ ...option(version), candidates: list(object(person(version)), 1, 1e3) });
 var SEATS = {
   seats: integer(1, 1e3),
   method: oneOf("highest-average", "largest-remainder"),
   tie_rule: list(oneOf("most-votes", "most-candidates", "oldest-candidate", "lot"), 1, 4),
   incomplete: oneOf("vacant", "second")
 };
-var THRESHOLD = object({ numerator: integer(0, 1e3), denominator: integer(1, 1e3) });
+var FRACTION = { numerator: integer(0, 1e3), denominator: integer(1, 1e3) };
+var threshold = (version) => object(FRACTION, version >= 6 ? { strict: (value) => value === true, minimum: integer(1, 1e9) } : {});
 var SUBSTITUTES = { substitutes_per_seat: integer(1, 10) };
 function question(version) {
   const [third, fourth] = [version >= 3, version >= 4];
   const none = fourth ? { none_of_the_above: identifier } : void 0;
-  const majority = { majority: THRESHOLD, of: oneOf("valid", "registered", ...third ? ["voters"] : []) };
-  const candidates = list(object(PERSON, third ? { category: words } : {}), 0, 1e3);
+  const majority = { majority: threshold(version), of: oneOf("valid", "registered", ...third ? ["voters"] : []) };
+  const candidates = list(object(person(version), third ? { category: words } : {}), 0, 1e3);
   const reserved = list(object({ category: words, seats: SEATS.seats }), 1, 20);
   const tie = { tie_rule: list(oneOf("oldest-candidate", "lot", ...fourth ? ["run-off"] : []), 1, 1) };
   const preferential = [
@@ -1397,36 +1405,36 @@ function question(version) {
   ];
   return object({
     id: identifier,
-    title: words,
-    options: list(object({ ...OPTION, candidates }), third ? 0 : 1, 255),
+    title: titleIn(version),
+    options: list(object({ ...option(version), candidates }), third ? 0 : 1, 255),
     drawing: DRAWN,
     least: integer(0, 255),
     most: integer(1, 255),
     blank: flag,
     strike: flag,
     result: either(
-      object({ rule: oneOf("seats"), ...SEATS, quorum: THRESHOLD, struck: oneOf("behind", "by-votes", "") }, third ? { reserved, ...fourth && { reserved_to: oneOf("oldest-candidate", "most-votes") }, ...version >= 6 && SUBSTITUTES } : {}),
+      object({ rule: oneOf("seats"), ...SEATS, quorum: threshold(version), struck: oneOf("behind", "by-votes", "") }, third ? { reserved, ...fourth && { reserved_to: oneOf("oldest-candidate", "most-votes") }, ...version >= 6 && SUBSTITUTES } : {}),
       object({ rule: oneOf("most-votes"), seats: SEATS.seats, ...majority, ...tie }, none),
-      object({ rule: oneOf("answer"), ...majority, quorum: THRESHOLD }, third ? { abstentions: list(identifier, 1, 254), ...fourth && { quorum_of: oneOf("people") } } : {}),
+      object({ rule: oneOf("answer"), ...majority, quorum: threshold(version) }, third ? { abstentions: list(identifier, 1, 254), ...fourth && { quorum_of: oneOf("people") }, ...version >= 6 && { adopting: identifier } } : {}),
       object({ rule: oneOf("counts"), grades: flag }),
       ...third ? preferential : []
     )
   }, third ? { details: list(words, 1, 100), attachment: FILE } : {});
 }
-var CONTEST = {
+var anyContest = (version) => ({
   id: identifier,
-  title: words,
-  body: words,
-  college: words,
+  title: titleIn(version),
+  body: titleIn(version),
+  college: titleIn(version),
   accept_small: flag,
-  sections: list(object({ id: identifier, name: words }), 1, 1e3)
-};
-var OF_LISTS = { ...CONTEST, ballot: oneOf("list"), lists: list(LIST, 1, 255), drawing: DRAWN, ...SEATS };
+  sections: list(object({ id: identifier, name: titleIn(version) }), 1, 1e3)
+});
+var listContest = (version) => ({ ...anyContest(version), ballot: oneOf("list"), lists: list(ballotList(version), 1, 255), drawing: DRAWN, ...SEATS });
 function contests(version) {
   const paired = version >= 3 ? { substitutes_of: identifier } : void 0;
-  const ofQuestions = { ...CONTEST, ballot: oneOf("questions"), questions: list(question(version), 1, 50) };
-  const optional = version >= 5 ? { ...paired, quorum: THRESHOLD, quorum_of: oneOf("people") } : paired;
-  const ofLists = object(OF_LISTS, version >= 6 ? { ...paired, ...SUBSTITUTES } : paired);
+  const ofQuestions = { ...anyContest(version), ballot: oneOf("questions"), questions: list(question(version), 1, 50) };
+  const optional = version >= 5 ? { ...paired, quorum: threshold(version), quorum_of: oneOf("people") } : paired;
+  const ofLists = object(listContest(version), version >= 6 ? { ...paired, ...SUBSTITUTES } : paired);
   return list(either(ofLists, object(ofQuestions, optional)), 1, 1e3);
 }
 var GROUP = object({
@@ -1485,14 +1493,14 @@ var DECLARED = { regime: oneOf("own-rules", "fr-works-council", "fr-civil-servic
 var OPTIONAL_FROM_5 = { ...OPTIONAL, ...VOTING_OPTIONS, ...DECLARED, ...SHUFFLING };
 var MANIFEST = new Kind(
   "evote/manifest",
-  { ...ELECTION, contests: list(object(OF_LISTS), 1, 1e3), roll: list(object(ROLL), 0, 1e3) },
+  { ...ELECTION, contests: list(object(listContest(1)), 1, 1e3), roll: list(object(ROLL), 0, 1e3) },
   4 << 20,
   {
     2: { ...ELECTION, contests: contests(2), roll: WEIGHED_ROLL },
     3: { ...ELECTION, contests: contests(3), roll: WEIGHED_ROLL, eligibility: oneOf("register", "letters") },
     4: { ...ELECTION, contests: contests(4), roll: WEIGHED_ROLL, eligibility: oneOf("register", "letters") },
     5: { ...ELECTION, contests: contests(5), roll: WEIGHED_ROLL, eligibility: oneOf("register", "letters") },
-    6: { ...ELECTION, contests: contests(6), roll: WEIGHED_ROLL, eligibility: oneOf("register", "letters") }
+    6: { ...ELECTION, event: title, title, contests: contests(6), roll: WEIGHED_ROLL, eligibility: oneOf("register", "letters") }
   },
   { 3: OPTIONAL, 4: { ...OPTIONAL, ...VOTING_OPTIONS }, 5: OPTIONAL_FROM_5, 6: OPTIONAL_FROM_5 }
 );
@@ -3400,8 +3408,8 @@ async function unitAt(one, manifest, index) {
   return manifest.counting.units[units?.[index]];
 }
 async function sectionOf(one, manifest, { contest, index, section }) {
-  const { title, sections = [] } = manifest.contests.find(({ id }) => id === contest) ?? {};
-  if (sections.length === 1 && sections[0].name === title) return "";
+  const { title: title2, sections = [] } = manifest.contests.find(({ id }) => id === contest) ?? {};
+  if (sections.length === 1 && sections[0].name === title2) return "";
   if (section) return section;
   const units = manifest.counting.units.filter((unit2) => unit2.contest === contest);
   const unit = units.length === 1 ? units[0] : index >= 0 && await unitAt(one, manifest, index);
@@ -3411,12 +3419,12 @@ async function sectionOf(one, manifest, { contest, index, section }) {
 async function factsOf(one, ballot) {
   const manifest = await manifestOf(one);
   const contest = ballot.contest ?? (await unitAt(one, manifest, ballot.index))?.contest;
-  const { title, college } = manifest.contests.find(({ id }) => id === contest) ?? {};
+  const { title: title2, college } = manifest.contests.find(({ id }) => id === contest) ?? {};
   const section = contest && await sectionOf(one, manifest, { ...ballot, contest });
   const facts = text("facts");
-  for (const [name, textContent] of Object.entries({ event: manifest.event, title, college, section })) {
+  for (const [name, textContent] of Object.entries({ event: manifest.event, title: title2, college, section })) {
     const row = find(`[data-fact="${name}"]`, facts);
-    if (textContent) Object.assign(find("dd", row), { textContent, lang: manifest.languages[0] });
+    if (textContent) Object.assign(find("dd", row), { textContent, dir: "auto", lang: manifest.languages[0] });
     else row.remove();
   }
   return facts;
