@@ -20,6 +20,7 @@ from evote.frontend.text import (
     is_visible_title,
     strip_invisible_marks,
     translate,
+    without_joiners,
 )
 from evote.web._hosting.screens.page_locale import language
 
@@ -82,6 +83,11 @@ def clean_line(typed: str) -> str:
 def parse_text(typed: str, field_id: str, *, missing: str, most: int = MAX_TEXT_LENGTH) -> str:
     """Clean and validate a typed line; raise a FormError, with the message `missing` if it is empty."""
     return _parse_line(typed, field_id, missing, most, is_visible)
+
+
+def parse_name(typed: str, field_id: str, *, missing: str) -> str:
+    """Like `parse_text`, for a person who is not on the ballot: joiners are dropped, as in a table."""
+    return parse_text(without_joiners(typed), field_id, missing=missing)
 
 
 def parse_title(typed: str, field_id: str, *, missing: str, most: int = MAX_TEXT_LENGTH) -> str:

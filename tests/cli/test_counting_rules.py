@@ -5,6 +5,7 @@ from __future__ import annotations
 
 from pathlib import Path
 
+from evote.manifest import Threshold
 from evote.manifest.questions import HALF
 from support.questions import contest, named, ranking
 from vectors.cases.format_version_3 import _lists, _reserving
@@ -48,3 +49,10 @@ def test_reserved_seat_and_quorum_rules_are_set_only_where_they_apply(tmp_path: 
     council, motion = office.draft.questions.values()
     assert council.reserved_to == "most-votes"
     assert motion.quorum_counts_people
+
+
+def test_fixed_quorum_can_count_people_and_sealing_states_what_adopts(tmp_path: Path) -> None:
+    office = election(tmp_path, contest(named("Yes", "No", quorum=Threshold.of_number(7))))
+    succeed("lists", "rules", office.folder, "--quorum-of", "people")
+    assert office.draft.questions["one.q"].quorum_counts_people
+    assert "“Yes” is a vote to adopt." in said("seal", office.folder)

@@ -6,6 +6,7 @@ from __future__ import annotations
 from desk.test_hosted_election import site  # noqa: F401 - a fixture
 from desk.test_simple_vote import MEETING, REVIEW, begin
 from support.hosted_desk import Site
+from voting_site.form_validation import parse_name
 
 # ruff: noqa: F811 - the fixture
 
@@ -27,3 +28,7 @@ def test_simple_vote_takes_joiners_and_isolates_right_to_left_text(site: Site) -
     assert f"\u2068{NAME}\u2069" in desk.text
     assert desk.text.count(f"\u2068{MOTION}\u2069") == desk.text.count("Riverside") > 0
     assert desk.follow("Change").field("title")["value"] == typed["title"]
+
+
+def test_typed_name_of_a_trustee_loses_its_joiners() -> None:
+    assert parse_name(NAME, "name", missing="") == "سارا نیکنام"

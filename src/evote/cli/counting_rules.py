@@ -135,6 +135,6 @@ def _with_reserved_to(name: str, question: Question, reserved_to: str) -> Questi
 
 def _with_quorum_of(name: str, question: Question, quorum_of: str) -> Question:
     rule = question.result
-    if not (isinstance(rule, AnswerRule) and rule.quorum.numerator):
+    if not isinstance(rule, AnswerRule) or rule.quorum.is_zero:
         raise ParameterError("{question} is not a motion with a quorum.", question=name, check="QST-7")
     return question.replace(result=rule.replace(quorum_of=None if quorum_of == "votes" else quorum_of))

@@ -39,7 +39,7 @@ from evote.office.setup.second_round import create_second_round
 from evote.office.setup.small_electorates import FEW_RANKING_VOTERS
 from evote.phrases import Phrase
 from evote.storage.files import write_durably
-from evote.wizard.draft_display import show_body_rules
+from evote.wizard.draft_display import show_body_rules, show_consequences
 from evote.wizard.prompts import confirm, show_lines
 from evote.wizard.sealing import show_check_list, show_review
 
@@ -180,8 +180,10 @@ def seal(directory: Path, reason: str, actor: str, *, only_check: bool, signed: 
         items = Office(directory).check_list()
         show_check_list(items)
         raise SystemExit(0 if items else 1)
-    findings = Office(directory).review()
-    show_body_rules(Office(directory).draft)
+    office = Office(directory)
+    findings = office.review()
+    show_body_rules(office.draft)
+    show_consequences(office.draft, office.voters())
     show_review(findings)
     with showing_unsigned_act(directory, SEAL, shown=changes):
         election = Office(directory, actor, signed).seal(reason=reason)

@@ -28,7 +28,7 @@ if TYPE_CHECKING:
         render_documents, role_name, rounded_percent, standings, translate_event_detail, valid_votes_label,
         winning_options,
     )  # fmt: skip
-    from evote.encoding.allowed_characters import is_visible_title
+    from evote.encoding.allowed_characters import is_visible_title, without_joiners
     from evote.encoding import (
         decode_text, decode_text_file, is_visible, name_key, plain_words, strip_invisible_marks,
     )  # fmt: skip
@@ -128,6 +128,7 @@ __all__ = [
     "valid_votes_label",
     "voters_for_quorum",
     "winning_options",
+    "without_joiners",
     "zone_by_name",
     "zone_in_words",
 ]  # fmt: skip

@@ -163,7 +163,9 @@ def with_options(question: Question, options: tuple[Option, ...]) -> Question:
     blank = question.blank or (least > 0 and least >= len(options))
     if question.none_of_the_above not in {option.id for option in options}:
         question = question.with_none_of_the_above(None)
-    if question.adopting and question.adopting not in {option.id for option in options}:
+    # Names without Latin letters get their ids by position, so the same id may now be the opposite answer.
+    adopting = {(option.id, option.name) for option in question.options if option.id == question.adopting}
+    if question.adopting and adopting.isdisjoint((option.id, option.name) for option in options):
         question = question.replace(result=question.result.replace(adopting=None))
     return question.replace(options=options, drawing=(), least=least, most=most, blank=blank)
 

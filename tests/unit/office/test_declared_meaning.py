@@ -11,6 +11,7 @@ import pytest
 
 from evote.errors import ParameterError
 from evote.manifest import AnswerRule, Question, QuestionContest, Threshold, motion_answers
+from evote.manifest.candidate_checks import with_options
 from evote.manifest.explicit_rule_defaults import complete_draft
 from evote.office.setup.consequences import describe_consequences
 from evote.office.setup.review import CHECKS, SetUp
@@ -80,6 +81,12 @@ def test_motion_that_was_sealed_without_a_meaning_gains_none() -> None:
 @pytest.mark.parametrize("answers", ["Tak Nie", "Tak Nie Pas", "Yes No Pass Abstention"])
 def test_review_warns_of_answers_without_a_meaning(answers: str) -> None:
     assert warns("motion-answers", planned(Question.of_motion("Budget", answers.split())))
+
+
+def test_meaning_does_not_pass_to_another_answer_with_the_same_id() -> None:
+    motion = Question.of_motion("Budget", ["賛成", "反対"], adopting="賛成")
+    assert with_options(motion, motion.options[::-1]).adopting == "option-1"
+    assert with_options(motion, Question.of_motion("Budget", ["反対", "賛成"]).options).adopting is None
 
 
 def test_declared_answer_must_be_on_the_ballot() -> None:

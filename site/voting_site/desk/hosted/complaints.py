@@ -15,7 +15,7 @@ from voting_site.desk.hosted.election import HostedElection
 from voting_site.desk.hosted.minutes_notes import read_complaints, set_complaint
 from voting_site.desk.rendering import DISPLAYED_ERRORS, election_view, render_page
 from voting_site.desk.status import ElectionStatus
-from voting_site.form_validation import FormError, as_form_error, parse_text
+from voting_site.form_validation import FormError, as_form_error, parse_name
 
 _STAGES: Final = ("voting", "closing", "paper", "decryption", "tie")
 
@@ -56,5 +56,5 @@ def _record(request: HttpRequest, status: ElectionStatus, *, may_record: bool) -
     if "withdraw" in request.POST:
         set_complaint(status.desk_election, request.POST["withdraw"], withdrawn=True)
     else:
-        name = parse_text(request.POST.get("person", ""), "person", missing=_("Enter the person’s name."))
+        name = parse_name(request.POST.get("person", ""), "person", missing=_("Enter the person’s name."))
         set_complaint(status.desk_election, name)

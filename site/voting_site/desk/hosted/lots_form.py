@@ -21,7 +21,7 @@ from evote.manifest import Drawing, DrawingSubject, Election
 from evote.web._hosting.screens.page_locale import language
 from voting_site.desk.election_folders import DeskElection
 from voting_site.desk.election_templates import titles_of
-from voting_site.form_validation import FormError, collect_errors, parse_text
+from voting_site.form_validation import FormError, collect_errors, parse_name
 
 _MAX_TITLES: Final = 8
 
@@ -151,4 +151,4 @@ def _orders(draws: Sequence[Draw], form: Mapping[str, Any]) -> dict[str, list[st
 def _witnesses(form: Mapping[str, Any]) -> list[str]:
     missing = _("Enter who drew the lots and who watched.")
     typed = [name for name in re.split("[,;]", form.get("witnesses", "")) if name.strip()] or [""]
-    return list(dict.fromkeys(parse_text(name, "witnesses", missing=missing) for name in typed))
+    return list(dict.fromkeys(parse_name(name, "witnesses", missing=missing) for name in typed))

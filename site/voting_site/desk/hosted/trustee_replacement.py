@@ -21,7 +21,7 @@ from voting_site.desk.hosted.status import HostedStatus
 from voting_site.desk.rendering import DISPLAYED_ERRORS, election_view, render_page
 from voting_site.desk.status import ElectionStatus
 from voting_site.desk_names import slug
-from voting_site.form_validation import FormError, collect_errors, parse_text
+from voting_site.form_validation import FormError, collect_errors, parse_name
 
 
 @election_view
@@ -50,7 +50,7 @@ def _needs_reason(status: ElectionStatus) -> bool:
 def _parse(status: ElectionStatus, old: Member, form: Form) -> tuple[Member, str, str]:
     """Return the new trustee, their address, and the reason for sealing again."""
     members, notes = [member for _group, member in status.election.policy.members], status.notes
-    name = parse_text(form.get("name", ""), "name", missing=_("Enter the trustee’s name."))
+    name = parse_name(form.get("name", ""), "name", missing=_("Enter the trustee’s name."))
     if any(name_key(member.name) == name_key(name) for member in members if member != old):
         raise FormError(_("%(name)s appears twice.") % {"name": name}, "name")
     taken = [address for trustee, address in notes.trustee_emails.items() if trustee != old.id]

@@ -13,7 +13,7 @@ from django.utils.translation import gettext as _
 
 from evote.demo import sample_key_policy
 from evote.frontend.drafts import MAX_GROUP_SIZE, civil_service_policy
-from evote.frontend.text import describe_quorum, name_key, role_name
+from evote.frontend.text import describe_quorum, name_key, role_name, without_joiners
 from evote.manifest import Group, KeyPolicy, Member
 from voting_site.desk.election_folders import claim_unique_name
 from voting_site.desk.election_templates import TEMPLATES
@@ -22,8 +22,8 @@ from voting_site.form_validation import (
     FormError,
     clean_line,
     collect_errors,
+    parse_name,
     parse_number,
-    parse_text,
     translated,
 )
 
@@ -165,7 +165,7 @@ def to_policy(bureau: BureauForm, old: KeyPolicy) -> KeyPolicy:
 
 
 def _verify_name(bureau: BureauForm, row: int) -> None:
-    name = parse_text(bureau.people[row][0], f"name-{row}", missing="")
+    name = parse_name(bureau.people[row][0], f"name-{row}", missing="")
     if any(name_key(earlier) == name_key(name) for earlier, _role in bureau.people[:row] if earlier.strip()):
         raise FormError(_("%(name)s appears twice.") % {"name": name}, f"name-{row}")
 
@@ -179,7 +179,7 @@ def _members(bureau: BureauForm, old: KeyPolicy) -> tuple[list[Member], list[Mem
     for row, (typed, role) in enumerate(bureau.people):
         if not typed.strip():
             continue
-        name = clean_line(typed)
+        name = clean_line(without_joiners(typed))
         if role != "substitute":
             group = officers if bureau.rule == "officer" and role in _OFFICERS else others
         elif not group:
