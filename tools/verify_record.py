@@ -282,7 +282,7 @@ contest  id id; title title body college; =list ballot; list*1-255 lists; evote/
 contest:questions  id id; title title body college; =questions ballot; question*1-50 questions; section*1-1000
     sections; bool accept_small; id substitutes_of; ratio quorum; =people quorum_of
 question  id id; title title; option*0-255 options; evote/drawing*0-1 drawing; 0-255 least; 1-255 most; bool
-    blank strike; decision result; text*1-100 details; profession attachment
+    blank strike; decision result; title*1-100 details; profession attachment
 decision:seats  =seats rule; 1-1000 seats; =highest-average|largest-remainder method; tie*1-4 tie_rule;
     =vacant|second incomplete; ratio quorum; =behind|by-votes? struck; reserve*1-20 reserved;
     =oldest-candidate|most-votes reserved_to; 1-10 substitutes_per_seat
@@ -294,7 +294,7 @@ decision:answer  =answer rule; ratio majority quorum; =valid|voters|registered o
 decision:counts  =counts rule; bool grades
 decision:ranking  =ranking rule; =schulze|borda method; 1-255 seats; =oldest-candidate|lot|run-off*1-1 tie_rule;
     id none_of_the_above
-decision:judgment  =judgment rule; text*2-10 grades; 1-255 seats; =oldest-candidate|lot|run-off*1-1 tie_rule;
+decision:judgment  =judgment rule; title*2-10 grades; 1-255 seats; =oldest-candidate|lot|run-off*1-1 tie_rule;
     id none_of_the_above
 ratio  0-1000 numerator; 1-1000 denominator; bool strict; 1-1000000000 minimum
 option  id id; title name affiliation; union*0-20 unions; candidate*0-1000 candidates; profession*0-1
@@ -1347,6 +1347,8 @@ class Verifier:
         fields = ("event", "title", "body", "college", "affiliation")
         titles = {item[field] for item in titled for field in fields if field in item}
         titles |= {item.name for item in titled if "name" in item and "options" not in item}
+        for q in self.questions:
+            titles |= {*q.get("details", ()), *(q.result.grades if q.result.rule == "judgment" else ())}
         plain = {re.sub("[\u200c\u200d]", "", title) for title in titles}
         check(m.version >= 6 or plain == titles, "ENC-5 manifest.json (needs version 6)")
         check(len(plain) == len(titles), "MAN-26 manifest.json")

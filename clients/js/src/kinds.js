@@ -90,7 +90,7 @@ function question(version) {
   const tie = { tie_rule: list(oneOf("oldest-candidate", "lot", ...(fourth ? ["run-off"] : [])), 1, 1) };
   const preferential = [
     object({ rule: oneOf("ranking"), method: oneOf("schulze", "borda"), seats: integer(1, 255), ...tie }, none),
-    object({ rule: oneOf("judgment"), grades: list(words, 2, 10), seats: integer(1, 255), ...tie }, none),
+    object({ rule: oneOf("judgment"), grades: list(titleIn(version), 2, 10), seats: integer(1, 255), ...tie }, none),
   ];
   return object({
     id: identifier, title: titleIn(version), options: list(object({ ...option(version), candidates }), third ? 0 : 1, 255), drawing: DRAWN,
@@ -102,7 +102,7 @@ function question(version) {
       object({ rule: oneOf("counts"), grades: flag }),
       ...(third ? preferential : []),
     ),
-  }, third ? { details: list(words, 1, 100), attachment: FILE } : {}); // prettier-ignore
+  }, third ? { details: list(titleIn(version), 1, 100), attachment: FILE } : {}); // prettier-ignore
 }
 
 /** @param {number} version */

@@ -26,6 +26,7 @@ from evote.encoding.fields import Title
 from evote.errors import ParameterError
 from evote.manifest.ballot_options import CandidateList, Option
 from evote.manifest.lot_drawing_model import Drawing, DrawingSubject
+from evote.manifest.preference_rules import JudgmentRule
 from evote.manifest.questions import (
     Method,
     Question,
@@ -318,10 +319,12 @@ AnyContest = Contest | QuestionContest
 
 
 def titles_of(contest: AnyContest) -> list[str]:
-    """Return a contest's titles and the names on its ballot, which are the texts that may hold joiners (ENC-4)."""
+    """Return a contest's titles and the texts of its ballot, which may hold joiners (ENC-4)."""
     found = [contest.title, contest.body, contest.college, *(section.name for section in contest.sections)]
     for question in contest.questions:
-        found.append(question.title)
+        found += [question.title, *(question.details or ())]
+        if isinstance(question.result, JudgmentRule):
+            found += question.result.grades
         for option in question.options:
             found += [option.name, option.affiliation, *(candidate.name for candidate in option.candidates)]
     return found

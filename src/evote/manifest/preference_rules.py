@@ -9,7 +9,8 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Annotated, Any, ClassVar, Final, Literal
 
-from evote.encoding import Count, Field, Identifier, Part, Text
+from evote.encoding import Count, Field, Identifier, Part
+from evote.encoding.fields import Title
 from evote.params import MAX_OPTIONS
 
 MAX_GRADES: Final = 10
@@ -44,7 +45,7 @@ class JudgmentRule(Part):
     optional: ClassVar[frozenset[str]] = frozenset({"none_of_the_above"})
 
     rule: Literal["judgment"]
-    grades: Annotated[tuple[Text, ...], Field(min_length=2, max_length=MAX_GRADES)]
+    grades: Annotated[tuple[Title, ...], Field(min_length=2, max_length=MAX_GRADES)]
     seats: _Seats
     tie_rule: _TieRule
     none_of_the_above: Identifier | None = None

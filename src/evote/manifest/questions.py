@@ -262,7 +262,7 @@ class Question(Part):
 
     id: Identifier
     title: Title
-    details: Annotated[tuple[Text, ...], Field(min_length=1, max_length=100)] | None = None
+    details: Annotated[tuple[Title, ...], Field(min_length=1, max_length=100)] | None = None
     attachment: Profession | None = None
     options: Annotated[tuple[Option, ...], Field(max_length=MAX_OPTIONS - 1)]
     drawing: Annotated[tuple[Drawing, ...], Field(max_length=1)]

@@ -8,6 +8,7 @@ from fractions import Fraction
 
 from evote.manifest import Question, QuestionContest, Threshold
 from support.doctors_examples import EXAMPLES
+from support.questions import judgment
 from vectors.cases.elections import TOY
 from vectors.cases.file import VectorFile
 from vectors.cases.format_version_3 import FULL, _lists, _manifest, _sealed
@@ -130,6 +131,19 @@ def _quorum_outcomes(file: VectorFile) -> None:
 def _joiners(elections: VectorFile, manifests: VectorFile) -> None:
     manifests.rules = (*manifests.rules, "MAN-26")
     persian, sinhala, emoji = "نیک\u200cنام", "ප්\u200dරියා", "🚴\u200d♀\ufe0f 🏳\ufe0f\u200d🌈"
+    graded = judgment(2)
+    for where, asked in {
+        "a paragraph": graded.replace(details=[persian]),
+        "a grade": graded.replace(result=graded.result.replace(grades=[persian, sinhala])),
+    }.items():
+        name, manifest = (
+            f"version 6, with a joiner in {where}",
+            _manifest(_lists("one", "P").replace(questions=[asked])),
+        )
+        elections.accept(name, **_sealed(manifest, TOY.election.keys))
+        manifests.accept(name, manifest=plain(manifest))
+        for file in (elections, manifests):
+            file.reject("ENC-5", "it claims version 5", VERSION, 5)
     contest = _lists("one", "PQ", "RS")
     (asked,) = contest.questions
     first, second = asked.options

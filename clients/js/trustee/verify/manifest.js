@@ -106,7 +106,7 @@ function verifyJoiners({ event, title, contests }) {
     event,
     title,
     ...contests.flatMap((contest) => [contest.title, contest.body, contest.college, ...contest.sections.map(({ name }) => name)]),
-    ...questions.map((question) => question.title),
+    ...questions.flatMap(({ title, details = [], result }) => [title, ...details, ...(result.rule === "judgment" ? result.grades : [])]),
     ...questions.flatMap(({ options }) => options).flatMap((option) => [option.name, option.affiliation, ...option.candidates.map(({ name }) => name)]),
   ]);
   ensure(isDistinct([...titles].map((text) => text.replace(/\u200c|\u200d/g, ""))), "MAN-26", "manifest.json");

@@ -13,7 +13,7 @@ from django.utils.translation import gettext as _
 
 from evote.frontend.drafts import abstention_options, in_drawn_order, with_reserved_seats, without_candidates
 from evote.frontend.tables import MAX_TITLE_LENGTH, BadLine, parse_reserved_seats
-from evote.frontend.text import is_visible, plain_words
+from evote.frontend.text import is_visible_title, plain_words
 from evote.manifest import (
     AnswerRule,
     AnyContest,
@@ -255,7 +255,7 @@ class _ContestParser:
 def _paragraphs(question_form: QuestionForm) -> list[str] | None:
     found = list(filter(None, map(clean_line, question_form.details.splitlines())))
     if len(found) > _MAX_PARAGRAPHS or any(
-        len(paragraph) > _MAX_PARAGRAPH_LENGTH or not is_visible(paragraph) for paragraph in found
+        len(paragraph) > _MAX_PARAGRAPH_LENGTH or not is_visible_title(paragraph) for paragraph in found
     ):
         words = _(
             "At most 100 paragraphs of 1,000 characters, none invisible. Attach a longer text as a PDF."

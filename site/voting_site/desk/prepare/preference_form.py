@@ -15,14 +15,14 @@ from evote.frontend.tables import whole_number
 from evote.manifest import AnyContest, Draft, JudgmentRule, ParameterSet, RankingRule
 from voting_site.desk.prepare.ballot_form import OLDEST, BallotForm, QuestionForm, emptied
 from voting_site.desk.prepare.ballot_option_parsing import verify_distinct
-from voting_site.form_validation import FormError, clean_line, collect_errors, parse_text
+from voting_site.form_validation import FormError, clean_line, collect_errors, parse_title
 
 
 def parse_grades(question_form: QuestionForm) -> list[str]:
     """Return a judgment's grades, best first, or raise a FormError."""
     field_id = f"{question_form.key}-grades"
     grades = [
-        parse_text(line, field_id, missing="")
+        parse_title(line, field_id, missing="")
         for line in question_form.grades.splitlines()
         if clean_line(line)
     ]
