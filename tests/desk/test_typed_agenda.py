@@ -15,7 +15,7 @@ from voting_site.form_validation import FormError
 
 # ruff: noqa: F811 - the fixture
 
-LONG = "To approve the accounts" + " and the report" * 20
+LONG = "To approve by a 2/3 majority the accounts" + " and the report" * 20
 MOTIONS = f"Agenda\n1. {LONG}\nfor 2026\n2. Shirts\n   a) Blue\n   b) Green"
 OFFICES = "Chair:\nAda Roy <ada@example.org>\nBo Duc\n\nCommittee (2 seats):\n- Ada Roy\n- Cy Lys\n- Di Val\n2 Femmes"
 MEANT = [
@@ -36,6 +36,7 @@ def test_simple_page_takes_several_offices_and_shows_them_again(site: Site) -> N
     assert "Committee (2 seats):" in desk.follow("Change").field("candidates").text
     assert (desk.press(REVIEW).alert, desk.office.draft) == ("", draft)
     assert "“2 Femmes” was left off the ballot" in desk.text
+    assert "may need a special majority" in desk.text
     desk.follow("Change").fill(motions="", candidates="Chair:\nAda Roy\nBo Duc").press(REVIEW)
     assert ballot(desk.office.draft) == [MEANT[2]]
     assert "2 Femmes" not in desk.text

@@ -19,6 +19,7 @@ from evote.frontend.tables import (
     read_typed_motions,
 )
 from evote.notices import collect_notices
+from evote.office.setup.majority_words import majority_doubt
 
 PLAIN = "/0: Ada Roy, Bo Duc"
 TWO = "Chair/1: Ada Roy, Bo Duc | Treasurer/1: Cy Lys"
@@ -189,3 +190,33 @@ def test_markers_are_dropped_and_what_only_looks_like_one_is_kept() -> None:
 )
 def test_what_cannot_be_guessed_is_asked(reader: Callable, text: str, words: str) -> None:
     assert words in read(reader, text)[0]
+
+
+@pytest.mark.parametrize("seats", ["up to 2", "up to two seats", "jusqu’à 2 postes", "2 max", "maximum 2"])
+def test_seats_may_be_given_as_a_limit(seats: str) -> None:
+    assert read(read_typed_candidates, f"Board ({seats}):\nAda Roy") == ("Board/2: Ada Roy", False)
+
+
+def test_line_of_several_candidates_is_not_also_said_to_be_one() -> None:
+    with collect_notices() as noticed:
+        read_typed_candidates("Ada Roy, Bo Duc et Cy Lys", Faults("{reason}", "", ""))
+    assert ["several" in str(sentence) for sentence in noticed.sentences] == [True]
+
+
+@pytest.mark.parametrize(
+    ("text", "is_noted"),
+    [
+        ("Amend rule 4 (two-thirds majority required)", True),
+        ("Statuts (majorité des 2/3)", True),
+        ("Special resolution 1: Amend rule 4", True),
+        ("Fees (simple majority)", False),
+        ("Sell two thirds of the land", False),
+    ],
+)
+def test_words_that_call_for_a_majority_are_pointed_out(text: str, is_noted: bool) -> None:
+    assert bool(majority_doubt(text)) == is_noted
+
+
+@pytest.mark.parametrize("heading", ["Special resolutions\n1.", "À titre extraordinaire\n1."])
+def test_heading_that_calls_for_a_majority_is_not_dropped_in_silence(heading: str) -> None:
+    assert read(read_typed_motions, f"{heading} Amend rule 4") == ("Amend rule 4", True)

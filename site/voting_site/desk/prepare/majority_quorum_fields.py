@@ -72,6 +72,11 @@ def parse(chosen: str, typed: str, field_id: str) -> Threshold:
 def parse_quorum(chosen: str, typed: str, field_id: str) -> Threshold:
     """Parse the quorum of a ballot or motion: as `parse` does, or a number of electors, or ">" and a fraction."""
     text = "".join(typed.split()) or chosen
+    text = re.sub(
+        r"(?i)(?<=[0-9%])(of(the)?|des)?(members|electors|voters|membres|[ée]lecteurs|adh[ée]rents)$",
+        "",
+        text,
+    )
     if re.fullmatch(r"[0-9]{1,9}", text):
         return Threshold.of_number(int(text)) if int(text) else Threshold.make(numerator=0, denominator=1)
     with suppress(FormError):

@@ -24,12 +24,16 @@ _UNIT: Final = r"(?:seats?|places?|posts?|positions?|vacanc(?:y|ies)|si[eè]ges?
 _TO_FILL: Final = (
     r"(?:to (?:be )?(?:fill|elect)(?:ed)?|available|vacants?|[aà] (?:pourvoir|[eé]lire|renouveler))"
 )
+_AT_MOST: Final = r"(?:up to|at most|jusqu['’][aà]|au plus|(?:au )?max(?:imum|\.)?)"
 _SEATS: Final = re.compile(
-    rf"(?i)[(\[]?(?:{_NUMBER}\s(?:{_UNIT}(?:\s{_TO_FILL})?|(?:\w+\s)?{_TO_FILL}|memb(?:er|re)s?(?=\)))"
+    rf"(?i)[(\[]?(?:\b{_AT_MOST}\s)?"
+    rf"(?:{_NUMBER}\s(?:{_UNIT}(?:\s{_TO_FILL})?|(?:\w+\s)?{_TO_FILL}|memb(?:er|re)s?(?=\)))"
     rf"|\b(?:(?:number of |nombre de )?{_UNIT}(?:\s{_TO_FILL})?\s?:|(?:vote for|elect|choose)(?: up to)?)"
     rf"\s?{_NUMBER}(?=\W*$))[)\]]?"
 )
-_BARE_NUMBER: Final = re.compile(rf"(?i)\({_NUMBER}\)|\s\(?[x×]\s?([0-9]{{1,2}})\b\)?")
+_BARE_NUMBER: Final = re.compile(
+    rf"(?i)\((?:{_AT_MOST}\s)?{_NUMBER}(?:\s{_AT_MOST})?\)|\s\(?[x×]\s?([0-9]{{1,2}})\b\)?"
+)
 _NUMBER_IN_TITLE: Final = re.compile(rf"(?:election (?:of|des?) |to elect )?{_NUMBER} ")
 _ONE: Final = (
     "chair(man|woman|person)?|presiden(te?|ce)|treasurer|secretary|captain|auditor|officer|webmaster|coordinator"

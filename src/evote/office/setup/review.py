@@ -66,6 +66,7 @@ from evote.office.setup.first_round_winners import (
     round_errors,
 )
 from evote.office.setup.list_composition import list_length_warnings, list_parity_warnings
+from evote.office.setup.majority_words import majority_warnings
 from evote.office.setup.midnight_closing import midnight_closing_warnings
 from evote.office.setup.paper_checks import paper_ballot_errors, paper_hours_errors, short_station_warnings
 from evote.office.setup.roll_details import read_doubtful_lines
@@ -490,6 +491,7 @@ CHECKS: Final = (
     Check("joint-list-shares", "ballots", _joint_list_shares),
     Check("some-professions", "ballots", _some_professions),
     Check("motion-answers", "ballots", _unrecognised_answers),
+    Check("special-majority", "ballots", lambda set_up: majority_warnings(set_up.questions.values())),
     Check("reserved-seats", "ballots", lambda set_up: reserved_seat_warnings(set_up.questions)),
     Check("none-of-the-above", "ballots", lambda set_up: none_of_the_above_warnings(set_up.questions)),
     Check("not-an-elector", "ballots", lambda set_up: ineligibility_warnings(set_up.draft, set_up.voters)),

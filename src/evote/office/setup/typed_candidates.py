@@ -207,7 +207,8 @@ class _Reader:
             self._head(line, title, seats)
         else:
             is_prose = shape_of(text.partition("(")[0]) is Shape.TEXT and not re.search("[;\t+]", text)
-            if (
+            names = names_in(text)
+            if len(names) == 1 and (
                 is_above_list
                 or (is_new_group and self._office(line).candidates)
                 or (is_prose and _is_long(line))
@@ -215,7 +216,7 @@ class _Reader:
                 notice(
                     "“{text}” was read as one candidate. If it is an office, put a colon after it.", text=text
                 )
-            self._add(line, names_in(text))
+            self._add(line, names)
 
     def _head(self, line: TypedLine, title: str, seats: int | None) -> None:
         title = "" if _HEADING.fullmatch(words_of(title)) else title

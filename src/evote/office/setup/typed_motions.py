@@ -14,6 +14,7 @@ from typing import Final
 
 from evote.encoding.allowed_characters import is_visible_title
 from evote.notices import notice
+from evote.office.setup.majority_words import majority_doubt
 from evote.office.setup.typed_lines import (
     MAX_TITLE_LENGTH,
     Marker,
@@ -73,7 +74,11 @@ def read_typed_motions(text: str, faults: Faults, *, known: Collection[str] = ()
         faults: Collects the bad lines, each with a whole sentence.
         known: The titles that the draft already has. Such a line is one motion, whatever it looks like.
     """
-    items = _items(_without_headings(typed_lines(text, faults, known)))
+    lines = typed_lines(text, faults, known)
+    for line in lines:  # headings stay off the ballot, so the review cannot check them
+        if _HEADING.fullmatch(line.words) and (doubt := majority_doubt(line.text)):
+            notice("{doubt}.", doubt=doubt)
+    items = _items(_without_headings(lines))
     _verify_start(items, faults)
     motions = [motion for item in items for motion in _motions_of(item)]
     first_lines: dict[str, int] = {}
