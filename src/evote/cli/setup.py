@@ -279,7 +279,7 @@ def _import_lists(office: Office[Path], file: Path, folder: Path | None) -> None
             )
             break
         except ParameterError:
-            if not (ask_about_columns(reader) or ask_about_lines(reader)):
+            if not (ask_about_columns(reader) or ask_about_lines(reader, is_piped=not is_interactive())):
                 raise
     lists = [option for options in found.contests.values() for option in options]
     say(reader.describe_columns())
@@ -300,7 +300,7 @@ def _import_rules(office: Office[Path], file: Path) -> None:
 
 
 def _import_roll(office: Office[Path], file: Path) -> None:
-    prepared = read_roll_asking(office, file, asks_labels=is_interactive())
+    prepared = read_roll_asking(office, file, is_piped=not is_interactive())
     with spinner("Saving the roll"):
         counted = office.import_roll(prepared)
     ballots = ballots_in_words(ballots_to_cast(office.draft, roll_commitments(office.folder)))

@@ -161,6 +161,11 @@ class Header:
             column.name for column in columns if not column.optional and column.name not in positions
         ]
         self._read = [(column, positions[column.name]) for column in columns if column.name in positions]
+        # Ids aside, most cells of a large table repeat one above them.
+        self._cleaners = [
+            (column.name, place, column.tidy if column.holds == "id" else lru_cache(1024)(column.tidy))
+            for column, place in self._read
+        ]
         self._empty = dict.fromkeys(positions, "")
 
     def assign(self, name: str, place: int) -> None:
@@ -322,7 +327,8 @@ class Header:
                 "it has more cells than the header; give every column a heading, and put a cell that holds the "
                 "separator in quotation marks"
             )
-        row = {column.name: column.tidy(cells[place]) for column, place in self._read if place < len(cells)}
+        width = len(cells)
+        row = {name: tidy(cells[place]) for name, place, tidy in self._cleaners if place < width}
         if sum(map(bool, row.values())) < least:
             raise BadLine("its columns are not filled in; if it is a note or a total, delete it")
         for column, _ in self._read:

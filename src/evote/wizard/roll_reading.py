@@ -19,17 +19,17 @@ from evote.wizard.prompts import choose, confirm, tell, tell_each
 from evote.wizard.table_questions import ask_about_columns, ask_about_lines
 
 
-def read_roll_asking(office: Office, file: Path, *, asks_labels: bool = True) -> PreparedRoll:
+def read_roll_asking(office: Office, file: Path, *, is_piped: bool = False) -> PreparedRoll:
     """Read a roll and show its effect. Ask about whatever is unclear, and before weighting votes."""
     reader, draft = table_reader(file, MAX_ROLL_BYTES), office.draft
-    labels = LabelQuestions(default_rules(office.folder, reader, draft), office.folder, asks_labels)
+    labels = LabelQuestions(default_rules(office.folder, reader, draft), office.folder, not is_piped)
     month_first = None
     while True:
         try:
             with collect_notices(alone=True) as notices:  # those of a reading that is given up would mislead
                 prepared = read_roll(reader, draft, labels.rules, numbering=True, month_first=month_first)
         except ParameterError as error:
-            if ask_about_columns(reader) or ask_about_lines(reader):
+            if ask_about_columns(reader) or ask_about_lines(reader, is_piped=is_piped):
                 continue
             try:
                 if not isinstance(error, UnknownLabelsError):
@@ -39,7 +39,7 @@ def read_roll_asking(office: Office, file: Path, *, asks_labels: bool = True) ->
                 _pass_on(notices)  # so that one correction of the file is enough
                 raise
             continue
-        if ask_about_lines(reader):
+        if ask_about_lines(reader, is_piped=is_piped):
             continue
         if dates := prepared.describe_dates():
             tell(dates)

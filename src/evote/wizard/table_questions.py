@@ -4,12 +4,18 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
+from typing import Final
 
 from evote.phrases import Phrase, printable
 from evote.tables import NotedLine, TableReader
 from evote.tables.column_names import documented_name
-from evote.tables.line_report import group_by_reason, listed
+from evote.tables.line_report import LineReason, group_by_reason, listed
 from evote.wizard.prompts import choose, confirm, tell
+
+_ONLY_IN_TERMINAL: Final = frozenset(
+    {LineReason.NAMESAKE, LineReason.SAME_BIRTH, LineReason.SEVERAL_ADDRESSES}
+)
+"""Scripts that pipe their answers expect no question on these, so they get a notice."""
 
 
 def ask_about_columns(reader: TableReader) -> bool:
@@ -45,7 +51,7 @@ def _choose_column(reader: TableReader, name: str, labels: dict[int, str]) -> No
     reader.choices = {**reader.choices, name: list(labels)[chosen] if chosen < len(labels) else ""}
 
 
-def ask_about_lines(reader: TableReader) -> bool:
+def ask_about_lines(reader: TableReader, *, is_piped: bool = False) -> bool:
     """Ask whether the first line and the lines in doubt are people; return whether anything was asked."""
     header = reader.header
     if header.is_start_unclear:
@@ -53,12 +59,13 @@ def ask_about_lines(reader: TableReader) -> bool:
         reader.no_header = confirm(Phrase("Is line {line} a person?", line=header.first_line))
         reader.header_line = 0 if reader.no_header else header.first_line
         return True
-    for reason, lines in group_by_reason(reader.lines.doubts).items():
+    doubts = [noted for noted in reader.lines.doubts if not (is_piped and noted.reason in _ONLY_IN_TERMINAL)]
+    for reason, lines in group_by_reason(doubts).items():
         tell("{reason}: {lines}.", reason=reason.describe(len(lines)), lines=listed(lines))
         skipped = _lines_to_skip(lines)
         reader.skip_lines = {*reader.skip_lines, *skipped}
         reader.keep_lines = {*reader.keep_lines, *(noted.line for noted in lines)} - reader.skip_lines
-    return bool(reader.lines.doubts)
+    return bool(doubts)
 
 
 def _lines_to_skip(lines: Sequence[NotedLine]) -> list[int]:

@@ -193,6 +193,7 @@ def test_review_warns_of_a_double_until_it_is_decided():
     office.import_roll(data)
     (finding,) = (finding for finding in office.review() if finding.kind == "doubtful-lines")
     assert "no people: 5." in str(finding.text)
+    assert [each.kind for each in office.review() if "line 5" in str(each.text)] == ["doubtful-lines"]
     assert office.import_roll(TableReader(data, skip_lines=[5])).voters == 3
     assert "doubtful-lines" not in [finding.kind for finding in office.review()]
 
@@ -405,3 +406,24 @@ def test_heading_or_count_among_first_names_is_not_read_in_silence():
 def test_only_columns_that_the_file_has_are_said_to_be_read():
     described = read("a@x.org,ar,3\nb@x.org,br,2\n")[1].describe_columns()
     assert str(described).endswith("'B' as voter_id, 'C' as weight.")
+
+
+@pytest.mark.parametrize("above", ["", "c@x.org", "Cy Li <c@x.org>", "Cy Li c@x.org"])
+def test_address_above_the_headings_is_a_doubt_but_french_accents_are_none(above):
+    text = f"{above}\nId;Nom;Prénom;Mail\n1;Roy;Hélène;a@x.org\n2;Duc;Ève;b@x.org"
+    found = read_roll(text.encode("cp1252"), MOTION).doubts
+    assert [above in doubt["en"] for doubt in found] == ([True] if above else [])
+
+
+@pytest.mark.parametrize(
+    "text",
+    [
+        "Ada Roy <a@x.org>\nAda Roy <b@x.org>",
+        "Ada Roy a@x.org / r@y.org\nBo Duc b@x.org",
+        "Id;Name;Born\n1;Ada Roy;1980-03-10\n2;Ada Roy;1980-03-10",
+    ],
+)
+def test_script_is_not_asked_about_namesakes_or_second_addresses(text):
+    _, reader = read(text)
+    assert reader.lines.doubts
+    assert not table_questions.ask_about_lines(reader, is_piped=True)

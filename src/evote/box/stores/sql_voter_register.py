@@ -87,6 +87,12 @@ _WHOLE_ROLL: Final = (
     .select_from(_NAMED_RIGHTS)
     .order_by(_RIGHTS.c.voter, _RIGHTS.c.contest)
 )
+# The constants are part of the statement, since binding them for each row slows a large import.
+_NEW_RIGHT: Final = sa.insert(_RIGHTS).values(
+    state=sa.literal_column(str(Attendance.NONE.value)),
+    connected_at=sa.literal_column("0"),
+    voted_at=sa.literal_column("0"),
+)
 _COUNT: Final = sa.select(sa.func.count()).select_from(_RIGHTS).where(_VOTED)
 _CONFIRMED: Final = sa.select(_COUNT.scalar_subquery() - _COUNT.where(_IS_IN_FLIGHT).scalar_subquery())
 # Built once, since building costs more than running. `_change` names the columns to set.
@@ -144,7 +150,7 @@ class SqlRegister(Database):
                     sa.insert(_VOTERS), [{"voter": voter.id, "name": voter.name} for voter in batch]
                 )
                 rights = [_new_entitlement_row(voter, slot) for voter in batch for slot in voter.slots]
-                connection.execute(sa.insert(_RIGHTS), rights)
+                connection.execute(_NEW_RIGHT, rights)
             connection.execute(sa.insert(_SALTS).values(name=_ROLL_SALT, salt=salt))
 
     def roll_salt(self) -> bytes:
@@ -153,13 +159,20 @@ class SqlRegister(Database):
 
     def voters(self) -> Iterator[RegisteredVoter]:
         @cache  # most voters have the same few, and sharing them saves both time and memory
-        def slot(
-            contest: str, section: str, unit: str, weight: int, key: str | None, letter: str | None
-        ) -> Slot:
-            return Slot(contest, section, unit, weight, key=key or "", letter=letter or "")
+        def slots(*rights: tuple[str, str, str, int, str | None, str | None]) -> tuple[Slot, ...]:
+            return tuple(
+                Slot(contest, section, unit, weight, key=key or "", letter=letter or "")
+                for contest, section, unit, weight, key, letter in rights
+            )
 
-        for (voter, name), rows in groupby(self.rows(_WHOLE_ROLL), itemgetter(0, 1)):
-            yield RegisteredVoter(voter, name, tuple([slot(*row[2:]) for row in rows]))
+        right_of = itemgetter(slice(2, None))
+        # Holding all rows at once would take much memory, and keep the garbage collector busy.
+        with self._converting_errors(), self._readers.connect() as connection:
+            by_voter = groupby(connection.execute(_WHOLE_ROLL).yield_per(100), itemgetter(0, 1))
+            voters = [
+                RegisteredVoter(voter, name, slots(*map(right_of, rows))) for (voter, name), rows in by_voter
+            ]
+        yield from voters
 
     def assign_units(self, units: Sequence[Unit]) -> None:
         with self.transaction() as connection:
@@ -263,16 +276,13 @@ class SqlRegister(Database):
 
 
 def _new_entitlement_row(voter: RegisteredVoter, slot: Slot) -> dict[str, object]:
-    """Return the database row for a voter's right to vote in a contest, before they have connected or voted."""
+    """Return the values of `_NEW_RIGHT` for a voter's right to vote in a contest."""
     return {
         "contest": slot.contest,
         "voter": voter.id,
         "section": slot.section,
         "unit": slot.unit,
         "weight": slot.weight,
-        "state": Attendance.NONE.value,
-        "connected_at": 0,
-        "voted_at": 0,
         "ticket": b"",
         "voter_key": slot.key or None,
         "letter": slot.letter or None,

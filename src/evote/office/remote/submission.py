@@ -58,7 +58,7 @@ def submit_draft(office: Office[Location], snapshot: Snapshot, reason: str) -> N
     set_state(office.folder, submission="pending", submitted_at=now, draft=digest, reason=reason, failures=())
     set_frozen(office.folder, frozen=True)
     for finding in findings:
-        if finding.kind == "reading":
+        if finding.kind in ("reading", "doubtful-lines"):  # they hold names
             unlogged_notice(finding.text)
         else:
             notice("{remark}", remark=finding.text)

@@ -24,6 +24,7 @@ from evote.storage.files import is_file, read_bounded, remove_file, write_durabl
 _MAX_BYTES: Final = 64 << 20
 _SOURCES: Final = {
     "roll": Phrase("List of electors"),
+    "roll-lines": Phrase("List of electors"),
     "candidates": Phrase("Table of candidates"),
     "ballots": Phrase("Text of the ballot"),
     "committee": Phrase("Table of the committee"),
@@ -42,9 +43,7 @@ def collect_doubts() -> Iterator[list[dict[str, str]]]:
         yield doubts
     # Unlike a template, a finished text stays translated when a later release rewords the message.
     doubts.extend(
-        {language: translate(language, phrase) for language in LANGUAGES}
-        for text, phrase in noticed.sentences.items()
-        if text not in noticed.plain
+        in_all_languages(phrase) for text, phrase in noticed.sentences.items() if text not in noticed.plain
     )
     nameless = [text for text, may_log in noticed.plain.items() if may_log]
     for text in nameless:
@@ -56,9 +55,14 @@ def collect_doubts() -> Iterator[list[dict[str, str]]]:
         )
 
 
+def in_all_languages(doubt: Phrase) -> dict[str, str]:
+    """Return a doubt as it is stored."""
+    return {language: translate(language, doubt) for language in LANGUAGES}
+
+
 def save_doubts(
     directory: Location,
-    source: Literal["roll", "candidates", "ballots", "committee", "proxies"],
+    source: Literal["roll", "roll-lines", "candidates", "ballots", "committee", "proxies"],
     doubts: Sequence[Mapping[str, str]],
 ) -> None:
     """Keep the result of `collect_doubts` for the review, in place of that source's; "ballots" is typed text."""
@@ -79,7 +83,7 @@ def read_doubts(directory: Location, source: str) -> list[dict[str, str]]:
         return [{language: str(doubt[language]) for language in LANGUAGES} for doubt in json.loads(data)]
     except (ValueError, LookupError, TypeError, RecursionError):
         damaged = Phrase("The notes on its reading are damaged. Import it again.")
-        return [{language: translate(language, damaged) for language in LANGUAGES}]
+        return [in_all_languages(damaged)]
 
 
 def describe_doubts(directory: Location, *sources: str) -> Iterator[Phrase]:

@@ -94,13 +94,14 @@ def report_roll_changes(before: Sequence[RegisteredVoter], after: Sequence[Regis
 _Rights = frozenset[tuple[str, str, int]]
 
 
-def _electors(voters: Iterable[RegisteredVoter]) -> dict[str, tuple[str, _Rights]]:
+def _electors(voters: Sequence[RegisteredVoter]) -> dict[str, tuple[str, _Rights]]:
     """Return each elector's name and rights, without the keys and counting units that no table gives."""
-    electors, shared = {}, dict[_Rights, _Rights]()  # most voters have the same few
-    for voter in voters:
-        rights = frozenset([(slot.contest, slot.section, slot.weight) for slot in voter.slots])
-        electors[voter.id] = voter.name, shared.setdefault(rights, rights)
-    return electors
+    distinct = {id(voter.slots): voter.slots for voter in voters}  # most voters share the same few tuples
+    rights = {
+        key: frozenset((slot.contest, slot.section, slot.weight) for slot in slots)
+        for key, slots in distinct.items()
+    }
+    return {voter.id: (voter.name, rights[id(voter.slots)]) for voter in voters}
 
 
 def report_committee_changes(before: KeyPolicy, after: KeyPolicy) -> None:

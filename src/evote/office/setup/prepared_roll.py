@@ -50,6 +50,7 @@ class PreparedRoll:
         doubtful_lines: The lines of the table of which nobody has said whether they are people.
         unknown_labels: The questions that keep rows off the roll of a `RollBuilder`.
         doubts: What the review will say of the reading, each as language -> text.
+        line_doubts: Those of the `doubts` that describe the `doubtful_lines`.
     """
 
     roll: Roll
@@ -61,6 +62,7 @@ class PreparedRoll:
     doubtful_lines: tuple[int, ...] = ()
     unknown_labels: tuple[UnknownLabel, ...] = ()
     doubts: tuple[Mapping[str, str], ...] = field(default=(), compare=False)
+    line_doubts: tuple[Mapping[str, str], ...] = field(default=(), compare=False)
 
     def describe_colleges(self, election: Election) -> Iterator[Phrase]:
         """Say how many electors each college has, empty ones included."""

@@ -76,7 +76,7 @@ from evote.office.setup.small_electorates import (
     small_ranking_warnings,
 )
 from evote.office.setup.works_council import WorksCouncil
-from evote.phrases import Phrase, Sentence
+from evote.phrases import Joined, Phrase, Sentence
 from evote.record.roll import RegisteredVoter
 from evote.storage.file_location_type import Location
 
@@ -442,11 +442,12 @@ def _council_under_own_rules(set_up: SetUp) -> Iterator[Phrase]:
 
 def _doubtful_lines(set_up: SetUp) -> Iterator[Phrase]:
     if lines := read_doubtful_lines(set_up.directory):
-        yield Phrase(
+        advice = Phrase(
             "The roll was imported with lines in doubt, which may be doubles or no people: {lines}. Import it again, "
             "and decide on them with --skip-line or --keep-line",
             lines=lines,
         )
+        yield Joined(" ", [*describe_doubts(set_up.directory, "roll-lines"), advice])
 
 
 def _invented_trustees(set_up: SetUp) -> Iterator[Phrase]:

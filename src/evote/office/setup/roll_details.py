@@ -47,6 +47,7 @@ class _Electorate(Document):
 def forget_details(directory: Location) -> None:
     """Remove the details of a roll that is about to be replaced, so that they never describe another."""
     save_doubts(directory, "roll", ())
+    save_doubts(directory, "roll-lines", ())
     for name in (RULES_FILE, _SEXES_FILE, _DOUBTS_FILE, LAST_NAMES_FILE):
         if is_file(path := ElectionFolder(directory).private / name):
             remove_file(path)
@@ -56,7 +57,8 @@ def save_details(directory: Location, prepared: PreparedRoll) -> None:
     """Keep the details of the roll that was just imported."""
     private = ElectionFolder(directory).private
     save_last_names(private, prepared.last_names)
-    save_doubts(directory, "roll", prepared.doubts)
+    save_doubts(directory, "roll", [doubt for doubt in prepared.doubts if doubt not in prepared.line_doubts])
+    save_doubts(directory, "roll-lines", prepared.line_doubts)
     if prepared.doubtful_lines:
         write_durably(private / _DOUBTS_FILE, format_lines(prepared.doubtful_lines).encode(), mode=0o600)
     if prepared.rules:

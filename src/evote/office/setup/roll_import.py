@@ -28,7 +28,7 @@ from evote.office.setup.contest_names import (
     unknown_contest,
 )
 from evote.office.setup.date_order import DateOrder
-from evote.office.setup.doubts import collect_doubts
+from evote.office.setup.doubts import collect_doubts, in_all_languages
 from evote.office.setup.eligibility_rules import EligibilityRule, EligibilityRules, Uncovered
 from evote.office.setup.prepared_roll import Exclusion, PreparedRoll
 from evote.office.setup.program_rows import ProgramRows
@@ -127,6 +127,7 @@ class RollBuilder:
         self._tested = {column: Counter[str]() for column in (rules.headings if rules else ())}
         self._sexes = Counter[tuple[str, str]]()
         self._read_sex = lru_cache(maxsize=64)(read_sex)  # the column has few values
+        self._says_retired = lru_cache(maxsize=64)(says_retired)
         self._last_names: dict[str, str] = {}
         self._slots = lru_cache(1 << 14)(self._slots_by_label)  # most voters have the same as many others
 
@@ -190,9 +191,14 @@ class RollBuilder:
             self._rpps.add(line, row["rpps"])
         elif self._for_doctors and not exact_id:
             self._rpps.add(line, row["voter_id"], "voter_id")
-        if rule and "position" in row and "position" not in rule.conditions and says_retired(row["position"]):
+        if (
+            rule
+            and "position" in row
+            and "position" not in rule.conditions
+            and self._says_retired(row["position"])
+        ):
             self._retired.append(line)
-        voter_id = self._new_id(line, row, exact_id=exact_id)
+        voter_id = self._new_id(line, row, name, exact_id=exact_id)
         self._voters.append(voter := RegisteredVoter(voter_id, name, self._slots_of(row, rule)))
         if first_name := row.get("first_name"):
             self._last_names[voter_id] = name.removeprefix(first_name).strip()
@@ -202,8 +208,8 @@ class RollBuilder:
                 self._sexes[slot.contest, sex] += 1
         return voter
 
-    def _new_id(self, line: int, row: Mapping[str, str], *, exact_id: bool) -> str:
-        voter_id = person_id(row, person_name(row))
+    def _new_id(self, line: int, row: Mapping[str, str], name: str, *, exact_id: bool) -> str:
+        voter_id = person_id(row, name)
         if (first := self._lines.setdefault(voter_id if exact_id else voter_id.casefold(), line)) != line:
             raise RepeatedId(voter_id, first)
         return voter_id
@@ -220,7 +226,7 @@ class RollBuilder:
                 yield from self._rules.other_unknown_values(row, but=first.column)
                 if row["voter_id"]:  # somebody who proves to be no elector needs none
                     try:
-                        self._new_id(line, row, exact_id=exact_id)
+                        self._new_id(line, row, person_name(row), exact_id=exact_id)
                     except BadLine as fault:
                         yield fault
                 return
@@ -478,7 +484,11 @@ def _read_file(
     prepared = builder.result()
     if people:
         people.finish([person.line for person in prepared.excluded])
-        prepared = replace(prepared, doubtful_lines=tuple(noted.line for noted in reader.lines.doubts))
+        prepared = replace(
+            prepared,
+            doubtful_lines=tuple(noted.line for noted in reader.lines.doubts),
+            line_doubts=tuple(map(in_all_languages, reader.lines.describe_doubts())),
+        )
         _note_personal_columns(personal, reader, prepared)
     _verify_result(prepared, faults)
     if is_numbered:

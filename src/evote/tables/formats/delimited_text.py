@@ -11,7 +11,7 @@ from itertools import chain, islice
 from typing import Final
 
 from evote.encoding.text_decoding import decode_text, encoding_of
-from evote.notices import notice
+from evote.notices import notice, plain_notice
 from evote.phrases import Phrase
 from evote.tables.formats.address_list import is_address_list, read_address_list
 from evote.tables.formats.sheet import MAX_ROWS, Rows, Sheet, Unreadable
@@ -20,6 +20,7 @@ from evote.tables.header_search import TITLE_LINES
 from evote.tables.row_errors import BadLine, Faults
 from evote.tables.voter_files import belenios_json_as_csv
 
+_FRENCH_SIGNS: Final = frozenset("àâäçéèêëîïôöùûüÿœ«»“”‘’–—…°€")
 _SEPARATORS: Final = ",;\t|"
 _HEADER_LINES: Final = 15  # headings may be wrapped
 _LONGEST_HEADER: Final = 1 << 13
@@ -119,18 +120,17 @@ def _decode(data: bytes, faults: Faults) -> str:
             Phrase("line {line}: not UTF-8; in the spreadsheet, save it as 'CSV UTF-8'", line=line)
         ) from None
     if not (encoding := encoding_of(data)).startswith("utf"):
-        notice(
+        signs = sorted(sign for sign in set(text) if sign.isprintable() and not sign.isascii())
+        remark = Phrase(
             "The file was read as {encoding}, with these accents: {signs}. If they are wrong, save it as "
             "'CSV UTF-8' and load it again.",
             encoding=encoding,
-            signs=" ".join(
-                sorted(
-                    character
-                    for character in set(text)
-                    if character.isprintable() and not character.isascii()
-                )
-            ),
+            signs=" ".join(signs),
         )
+        if encoding == "Windows-1252" and _FRENCH_SIGNS.issuperset(map(str.lower, signs)):
+            plain_notice(remark)
+        else:
+            notice("{remark}", remark=remark)
     return text
 
 

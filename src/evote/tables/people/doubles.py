@@ -5,10 +5,9 @@ from __future__ import annotations
 
 import re
 from array import array
-from collections import defaultdict
+from collections import Counter, defaultdict
 from collections.abc import Collection, Iterator, Sequence
 from functools import cached_property, lru_cache
-from itertools import pairwise
 from typing import Final, NamedTuple
 
 from evote.encoding.text_decoding import name_key
@@ -49,6 +48,11 @@ def _birth_key(cell: str) -> str:
     return key if key[:1].isdigit() else ""
 
 
+def repeated_hashes(hashes: Sequence[int]) -> set[int]:
+    """Return the hashes that occur more than once, except 0, which stands for none."""
+    return {key for key, times in Counter(hashes).items() if times > 1} - {0}
+
+
 class Doubles:
     """Collects the people of a table, and then tells who is there twice.
 
@@ -83,8 +87,8 @@ class Doubles:
         return self._grouped(self._birth_hashes)
 
     def _grouped(self, hashes: Sequence[int]) -> list[list[Entry]]:
-        """Return the entries that have the same hash as another, together. 0 stands for none."""
-        repeated = {one for one, following in pairwise(sorted(filter(None, hashes))) if one == following}
+        """Return the entries that have the same hash as another, together."""
+        repeated = repeated_hashes(hashes)
         groups = defaultdict(list)
         for index, key in enumerate(hashes):
             if key in repeated:

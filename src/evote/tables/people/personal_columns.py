@@ -10,7 +10,6 @@ import re
 from array import array
 from collections import defaultdict
 from collections.abc import Callable, Container, Iterable, Iterator, Sequence
-from itertools import pairwise
 from typing import Final
 
 from evote.phrases import Phrase
@@ -19,6 +18,7 @@ from evote.tables.cell_text_cleaning import clean_cell
 from evote.tables.common_columns import PHONE, VOTER_ID
 from evote.tables.header import Header, column_letter, heading_words
 from evote.tables.line_report import format_lines
+from evote.tables.people.doubles import repeated_hashes
 from evote.tables.people.email_addresses import mail_address
 from evote.tables.people.rpps import ORDRE_HEADING, read_rpps, rpps_place
 from evote.tables.row_errors import BadLine
@@ -99,7 +99,7 @@ class PersonalColumns:
         """Return, by heading, the groups of lines that have the same value; `but` has indices of columns to omit."""
         found = {}
         for place, _, hashes in self._columns:
-            repeated = {one for one, following in pairwise(sorted(hashes)) if one == following} - {0}
+            repeated = repeated_hashes(hashes)
             if repeated and place not in but:
                 groups = defaultdict(list)
                 for line, key in zip(self._lines, hashes, strict=True):

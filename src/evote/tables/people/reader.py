@@ -14,7 +14,7 @@ from evote.notices import notice, plain_notice
 from evote.tables.cell_shapes import cell_at, is_address
 from evote.tables.formats.sheet import SeveralAddresses
 from evote.tables.header import Column, Header
-from evote.tables.line_report import READ_IN_DOUBT, LineReason, LineReport, NotedLine, format_lines
+from evote.tables.line_report import READ_IN_DOUBT, LineReason, LineReport, NotedLine, format_lines, quoted
 from evote.tables.people.doubles import Doubles, birth_place
 from evote.tables.people.names import split_whole_name, whole_name
 from evote.tables.people.stray_rows import NO_PERSON, RowShapes, is_total_row, may_be_total
@@ -119,7 +119,7 @@ class PeopleReader:
             if not own[1] or header.has_whole_names:
                 cells = self._with_name(line, cells, own, address)  # noqa: PLW2901
                 own = own[0], cell_at(cells, self._name), cell_at(cells, self._first_name)
-            if self._doubles and own[1]:
+            if self._doubles and own[1] and (address or self._id is None or self._birth is not None):
                 bare = address.rpartition("<")[2].removesuffix(">")
                 self._doubles.add(line, own[0], bare, whole_name(own[2], own[1]), cell_at(cells, self._birth))
             report.people += 1
@@ -216,8 +216,21 @@ class PeopleReader:
                 "These lines have no name, so their people are shown under their email addresses: {lines}.",
                 lines=format_lines(nameless),
             )
+        self._note_addresses_above()
         report.doubts = sorted(noted for line, noted in self._doubts.items() if line not in ignored)
         return report
+
+    def _note_addresses_above(self) -> None:
+        """Doubt an address above the table: it may be the secretary's, or an elector's who fits no column."""
+        for line, cells in self.header.above:
+            is_settled = line in self.header.people_above or line in self._reader.skip_lines
+            if not is_settled and any("@" in cell for cell in cells):
+                notice(
+                    "Line {line} has an address, but is above the table and was left out: {text}. "
+                    "If it is a person, move it into the table.",
+                    line=line,
+                    text=quoted(cells),
+                )
 
     def _doubt_doubles(self, doubles: Doubles, nobody: set[int]) -> None:
         # Where an address is all that is known of a person, it cannot be two people's.
