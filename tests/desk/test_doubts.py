@@ -6,14 +6,15 @@ from __future__ import annotations
 import pytest
 from click.testing import CliRunner
 
-from desk.test_hosted_election import site  # noqa: F401 - a fixture
+from desk.test_hosted_election import SUBMIT, site  # noqa: F401 - a fixture
 from desk.test_simple_vote import MEETING, REVIEW, begin
 from evote import Office
 from evote.cli import main
+from evote.cli.setup import _import_bureau
 from evote.encoding.text_decoding import decode_text
 from evote.errors import ParameterError
 from evote.languages import translate
-from evote.manifest import small_list_election
+from evote.manifest import QUESTION_TEMPLATES, small_list_election
 from evote.tables import TableReader
 from support.small_election import OPENS
 
@@ -94,6 +95,60 @@ def test_simple_vote_shows_doubts_in_its_review(site):
 def test_simple_vote_leaves_out_a_ticked_value(site):
     desk = begin(site, MEETING | {"voters": "", "table": ("a.csv", MEMBERS)}).press(REVIEW)
     assert "Paid (2), Lapsed (1)" in doubts(desk.office)
-    assert "Cy Lys" in desk.fill({"skip-value-1": True}).press("Continue").text
-    assert desk.press("Take them off the roll").press("Continue").path.endswith("/review/")
+    assert "2 electors" in desk.fill({"skip-value-1": True}).press("Continue").text
+    assert desk.press("Continue").path.endswith("/review/")
     assert (len(desk.office.voters()), doubts(desk.office)) == (2, "")
+
+
+def test_roll_with_an_open_question_is_neither_counted_nor_submitted(site):
+    desk = begin(site, MEETING).press(REVIEW).follow("Change").fill(table=("a.csv", MEMBERS)).press(REVIEW)
+    assert "off the roll?" in desk.text
+    desk.go("elections/assemblee/simple/").press(REVIEW).go("elections/assemblee/review/")
+    assert "not confirmed yet" in desk.text
+    assert "must vote" not in desk.text
+    assert "not finished" in desk.press(SUBMIT).alert
+
+
+def test_remark_after_an_address_is_named(site):
+    voters = "Ada Roy a@example.org\nBo Duc b@example.org (resigned)"
+    assert "Remove “(resigned)”" in begin(site, MEETING | {"voters": voters}).press(REVIEW).text
+
+
+def test_doubts_of_the_agenda_last_until_their_subject_changes(site):
+    typed = {"candidates": "Chair\nAda Roy\nTreasurer\nBo Duc\nSecretary:", "seats": "2"}
+    desk = begin(site, MEETING | typed).press(REVIEW)
+    assert "“Secretary” has no candidate" in desk.text
+    first = doubts(desk.office)
+    assert "Chair (1), Treasurer (1)." in first
+    desk.follow("Change").fill(motions="Comptes ?").press(REVIEW)
+    assert doubts(desk.office) == first
+    desk.follow("Change").fill(candidates="Chair (1 seat):\nAda Roy\nSecretary (1 seat):\nBo Duc").press(
+        REVIEW
+    )
+    desk.go("elections/assemblee/ballots/").save({"b0-motions": "Budget ?"})
+    assert desk.office.draft.contests[0].questions[0].title == "Budget ?"
+    assert doubts(desk.office).split("Text of the ballot – ")[1:] == [
+        "“Chair” was read as an office, not as a candidate. ",
+        "Check the number of seats of each office: Chair (1).",
+    ]
+
+
+def test_doubts_of_the_committee_and_the_proxies_reach_the_review(tmp_path):
+    office = Office.create(tmp_path / "vote", QUESTION_TEMPLATES["referendum"](OPENS))
+    office.import_roll(CZECH)
+    office.allow_proxies(1)
+    office.import_proxies("giver;holder\nJiří Dvořák;Anna Černá\n".encode("cp1250"))
+    members = "name;role\nJiří Dvořák;president\nAnna Černá;secretary\nAda Roy;delegate\n"
+    members += "Bo Duc;delegate\nCy Lys;delegate\nDi Fox;delegate\n"
+    (file := tmp_path / "committee.csv").write_bytes(members.encode("cp1250"))
+    _import_bureau(office, file)
+    for source in ("proxies", "the committee"):
+        assert f"Table of {source} – The file was read as" in doubts(office)
+
+
+def test_values_ticked_one_after_the_other_all_stay_out(site):
+    table = MEMBERS.replace(b"City", b"Status").replace(b"Nice", b"Active").replace(b"Lyon", b"Active")
+    table += b"4,Di Fox,d@example.org,Paid,Resigned\n"
+    desk = begin(site, MEETING | {"voters": "", "table": ("a.csv", table)}).press(REVIEW)
+    desk.fill({"skip-value-1": True}).press("Continue").fill({"skip-value-1": True}).press("Continue")
+    assert [voter.name for voter in desk.office.voters()] == ["Ada Roy", "Bo Duc"]

@@ -74,8 +74,9 @@ def test_quorum_is_more_than_half_or_a_number(site: Site) -> None:
         "“Yes” is a vote",
     ):
         assert words in desk.text
-    assert errors(desk.follow("Change").fill(other_quorum="eight").press(REVIEW)) == {"other_quorum"}
-    assert "8 of 12 must vote" in desk.fill(other_quorum="8 members").press(REVIEW).text
+    assert errors(desk.follow("Change").fill(other_quorum="two thirds").press(REVIEW)) == {"other_quorum"}
+    assert "9 of 12 must vote" in desk.fill(other_quorum="Neuf membres").press(REVIEW).text
+    assert "8 of 12 must vote" in desk.follow("Change").fill(other_quorum="8 members").press(REVIEW).text
     assert desk.follow("Change").field("other_quorum")["value"] == "8"
 
 

@@ -14,6 +14,7 @@ if TYPE_CHECKING:
     )  # fmt: skip
     from evote.office.setup.body_names import ContestName
     from evote.office.setup.import_changes import report_changes
+    from evote.office.setup.office_headings import number_in_words
     from evote.office.setup.profession_files import ProfessionFiles
     from evote.office.setup.proxy_table import read_proxy_table
     from evote.office.setup.typed_candidates import TypedOffice, read_typed_candidates
@@ -107,6 +108,7 @@ __all__ = [
     "mail_address",
     "masked_email",
     "name_parts",
+    "number_in_words",
     "option_kind",
     "parse_birth_date",
     "parse_lines",

@@ -40,6 +40,7 @@ if TYPE_CHECKING:
     from evote.seats.majority_and_motion_results import run_off_options
     from evote.seats.undecided_questions import is_undecided
     from evote.notices import Notices, collect_notices, notice
+    from evote.office.setup.ballot_doubts import update_ballot_doubts
     from evote.office.setup.doubts import collect_doubts, read_doubts, save_doubts
     from evote.phrases import Phrase, printable
 
@@ -124,6 +125,7 @@ __all__ = [
     "strip_invisible_marks",
     "translate",
     "translate_event_detail",
+    "update_ballot_doubts",
     "using_zone",
     "valid_votes_label",
     "voters_for_quorum",

@@ -292,8 +292,7 @@ class QuestionContest(Part):
         """
         made = cls.make(id=id_of(title) or "contest", title=title, questions=questions)
         made = made.replace(questions=_with_unique_ids(made.questions))
-        room = LONGEST_NAME - max(len(f".{question.id}") for question in made.questions)
-        return made.replace(id=made.id[:room].rstrip("-"))
+        return made.replace(id=_derived_id(made))
 
     @property
     def has_candidates(self) -> bool:
@@ -316,6 +315,26 @@ class QuestionContest(Part):
 
 
 AnyContest = Contest | QuestionContest
+
+
+def _derived_id(contest: AnyContest, suffix: str = "") -> str:
+    room = min(64, *(LONGEST_NAME - len(name) + len(contest.id) for name in contest.by_name))  # ENC-5, QST-1
+    return (id_of(contest.title) or "contest")[: room - len(suffix)].rstrip("-") + suffix
+
+
+def with_unique_contest_ids(contests: Sequence[AnyContest]) -> list[AnyContest]:
+    """Number the derived ids that collide. A repeated title, or an id that the caller chose, is left to be refused."""
+    taken = {contest.id for contest in contests}
+    titles: dict[str, set[str]] = {}
+    found = list(contests)
+    for place, contest in enumerate(contests):
+        earlier = titles.setdefault(contest.id, set())
+        if earlier and contest.title not in earlier and contest.id == _derived_id(contest):
+            numbered = (_derived_id(contest, f"-{number}") for number in count(2))
+            taken.add(new_id := next(each for each in numbered if each not in taken))
+            found[place] = contest.replace(id=new_id)
+        earlier.add(contest.title)
+    return found
 
 
 def titles_of(contest: AnyContest) -> list[str]:

@@ -15,7 +15,7 @@ from evote.encoding.text_decoding import plain_words
 from evote.errors import verify_type
 from evote.manifest.ballot_options import Candidate, CandidateList, Option, Partner
 from evote.manifest.civil_service_policy import policy_of_groups
-from evote.manifest.contests import AnyContest, Contest, QuestionContest, Section
+from evote.manifest.contests import AnyContest, Contest, QuestionContest, Section, with_unique_contest_ids
 from evote.manifest.model import Draft, Publication, Timetable
 from evote.manifest.preference_rules import JudgmentRule, RankingRule
 from evote.manifest.questions import (
@@ -211,7 +211,7 @@ def toy_draft(*contests: AnyContest) -> Draft:
         origin="vote.example.org/toy",
         parameters="toy-512",
         timetable=Timetable.make(opens=_TOY_OPENS, closes=_TOY_CLOSES),
-        contests=[contest.replace(accept_small=True) for contest in contests],
+        contests=[contest.replace(accept_small=True) for contest in with_unique_contest_ids(contests)],
         policy=KeyPolicy.of({name: name.title() for name in ("chair", "clerk", "observer")}, threshold=2),
     )
 

@@ -10,7 +10,15 @@ from types import SimpleNamespace
 import pytest
 
 from evote.errors import ParameterError
-from evote.manifest import AnswerRule, Question, QuestionContest, Threshold, motion_answers
+from evote.manifest import (
+    AnswerRule,
+    Question,
+    QuestionContest,
+    Threshold,
+    motion_answers,
+    real_draft,
+    toy_draft,
+)
 from evote.manifest.candidate_checks import with_options
 from evote.manifest.explicit_rule_defaults import complete_draft
 from evote.office.setup.consequences import describe_consequences
@@ -119,6 +127,23 @@ def test_consequences_follow_the_roll() -> None:
 def test_different_titles_get_different_ids() -> None:
     titles = [f"{'That the accounts be approved ' * 3}{year}" for year in (2025, 2026)] + ["予算", "決算"]
     assert len(sealed(planned(*map(Question.of_motion, titles))).questions) == 4
+
+
+@pytest.mark.parametrize("titles", [("予算", "決算"), ("Accounts " * 9 + "2025", "Accounts " * 9 + "2026")])
+def test_contests_with_different_titles_get_different_ids(titles: tuple[str, str]) -> None:
+    first, second = (QuestionContest.of_questions(title, [MOTION]) for title in titles)
+    toy = toy_draft(first, second)
+    rest = {
+        "title": "AGM",
+        "origin": toy.origin,
+        "opens": toy.timetable.opens,
+        "closes": toy.timetable.closes,
+        "policy": toy.policy,
+    }
+    assert len(real_draft(first, second, **rest).questions) == len(toy.questions) == 2
+    for refused in ((first, first), (first.replace(id="own"), second.replace(id="own"))):
+        with pytest.raises(ParameterError, match="twice"):
+            real_draft(*refused, **rest)
 
 
 def test_namesakes_must_be_told_apart() -> None:

@@ -13,7 +13,7 @@ from django.shortcuts import redirect
 from django.utils.translation import gettext as _
 
 from evote.frontend.files import hold_lock
-from evote.frontend.text import collect_doubts, collect_notices, save_doubts
+from evote.frontend.text import collect_doubts, collect_notices, update_ballot_doubts
 from voting_site.desk.backend import backend
 from voting_site.desk.election_folders import STEPS, DeskElection
 from voting_site.desk.hosted import contact_form, key_holder_form, simple_vote
@@ -105,8 +105,7 @@ class SimpleVoteForm:
         awaits_check = "electors" in self.status.to_do
         with collect_notices():  # it may import the same electors again, which stores their doubts
             save_ballots(desk_election, draft, changed)
-        if doubts or changed.questions != draft.questions:  # text that is shown again raises no doubt
-            save_doubts(desk_election.folder, "ballots", doubts)
+        update_ballot_doubts(desk_election.folder, draft, changed, doubts)
         if awaits_check:  # importing the table again does not answer what the page of electors has to ask
             desk_election.mark_step("electors", done=False)
         desk_election.mark_step("ballots", done=True)

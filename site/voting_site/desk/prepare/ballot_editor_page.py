@@ -20,6 +20,7 @@ from evote.frontend.text import (
     council_contests,
     missing_fonts,
     save_doubts,
+    update_ballot_doubts,
 )
 from evote.manifest import Draft
 from voting_site.desk import birth_dates
@@ -115,8 +116,7 @@ def _edit(request: HttpRequest, status: ElectionStatus, context: dict[str, Any])
                 context |= {"leaving": removed, "agreed": digest_of(removed), "focus": "leaving"}
                 return False
             save_ballots(desk_election, draft, changed)
-            if doubts or changed != draft:
-                save_doubts(desk_election.folder, "ballots", doubts)
+            update_ballot_doubts(desk_election.folder, draft, changed, doubts)
             with collect_notices(alone=True):  # the same doubts again
                 ballots[:] = with_offices(ballots, draft)
             birth_dates.keep(desk_election, {**names.born, **typed_dates(ballot_form.questions_of(ballots))})

@@ -67,7 +67,7 @@ def _handle(request: HttpRequest, desk_election: DeskElection) -> bool:
     form, preview = request.POST, voter_upload.preview(desk_election)
     if not request.FILES:
         verify_current(request, desk_election, "electors")
-    table = voter_import.pending_table(desk_election)
+    table, agreed = voter_import.pending_table(desk_election), "agreed" in form
     if "table" in request.FILES or "read" in form:
         data = read_upload(file := request.FILES.get("table"), MAX_TABLE_BYTES, "table")
         table = voter_upload.read(desk_election, getattr(file, "name", ""), data)
@@ -84,6 +84,8 @@ def _handle(request: HttpRequest, desk_election: DeskElection) -> bool:
     elif preview and "columns" in form:
         table = voter_upload.read_again(desk_election, preview.options_from(form))
     elif preview and (values := preview.ticked_values(form)):
+        agreed = table is None  # the roll is this file's, so only those with a ticked value leave it
+        values += preview.options.get("skip_values", ())  # those ticked earlier stay out
         table = voter_upload.read_again(desk_election, preview.options | {"skip_values": values})
     elif table and not table.asks_weights and "unweighted" in form:  # a ranking was added since
         for row in table.rows.values():
@@ -110,7 +112,7 @@ def _handle(request: HttpRequest, desk_election: DeskElection) -> bool:
     else:
         raise FormError(_("First choose a file."), "table")
     if table:
-        voter_import.import_table(desk_election, table, agreed="agreed" in form)
+        voter_import.import_table(desk_election, table, agreed=agreed)
     return False
 
 

@@ -11,6 +11,7 @@ from typing import Final
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
+from evote.frontend.tables import number_in_words
 from evote.manifest import Threshold
 from voting_site.form_validation import FormError
 
@@ -73,10 +74,11 @@ def parse_quorum(chosen: str, typed: str, field_id: str) -> Threshold:
     """Parse the quorum of a ballot or motion: as `parse` does, or a number of electors, or ">" and a fraction."""
     text = "".join(typed.split()) or chosen
     text = re.sub(
-        r"(?i)(?<=[0-9%])(of(the)?|des)?(members|electors|voters|membres|[ée]lecteurs|adh[ée]rents)$",
+        r"(?i)(of(the)?|des)?(member|elector|voter|membre|[ée]lecteur|adh[ée]rent)s?$",
         "",
         text,
     )
+    text = str(number_in_words(text) or text)
     if re.fullmatch(r"[0-9]{1,9}", text):
         return Threshold.of_number(int(text)) if int(text) else Threshold.make(numerator=0, denominator=1)
     with suppress(FormError):

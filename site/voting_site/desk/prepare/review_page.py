@@ -134,7 +134,8 @@ def _summary(status: ElectionStatus, draft: Draft, left: list[str]) -> dict[str,
             summary["summary"] = contest_summary.summary_of(draft)
         else:
             summary["ballots"] = ballot_summary.summarise(draft, weighted_contests(voters))
-            summary["consequences"] = list(map(translated, desk_election.office.consequences()))
+            if not (voters and "electors" in left):  # or quorums would count a roll that is about to change
+                summary["consequences"] = list(map(translated, desk_election.office.consequences()))
     return summary
 
 

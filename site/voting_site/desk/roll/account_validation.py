@@ -3,6 +3,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Mapping
 from typing import Final
 
@@ -36,11 +37,21 @@ def validate_account(row: Mapping[str, str], *, doctors: bool) -> str:
         words = {
             "voter_id": _("The number is missing."),
             "ordre_number": _("An Ordre registration number has 4 to 6 digits."),
-            "email": _("This is not an email address."),
+            "email": _email_fault(row["email"]),
             "phone": _("This is not a phone number."),
         }
         raise FormError(words[column], column) from None
     return number
+
+
+def _email_fault(cell: str) -> str:
+    """Return why a cell is no address. A remark after one is never dropped: it may say that the person has left."""
+    if found := re.search(r"@[\w-]+(?:\.[\w-]+)+>?(?:\s+|(?=\())([^@\s][^@]*)$", cell):
+        words = _(
+            "Only the email address belongs here. Remove “%(text)s”, or the whole line if this person does not vote."
+        )
+        return words % {"text": found[1]}
+    return _("This is not an email address.")
 
 
 def sign_in_number(cell: str, *, doctors: bool) -> str:

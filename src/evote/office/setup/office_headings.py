@@ -56,6 +56,11 @@ _HEAD_COUNT: Final = re.compile(r"(?i)\(?\b[0-9]{1,3} (candidate?|nominee|nomina
 _FRAME: Final = " \xa0\u202f:,;-–—"
 
 
+def number_in_words(word: str) -> int | None:
+    """Return the number from one to twelve that an English or French word names, or None."""
+    return _NUMBERS.get(word.casefold())
+
+
 def is_office(text: str) -> bool:
     """Tell whether a text has only the words of an office: "Vice-Chair" has, and "Ada Board" has not."""
     words = [word for word in words_of(text).split() if not re.fullmatch(_QUALIFIER, word)]
