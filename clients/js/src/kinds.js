@@ -43,9 +43,9 @@ const PARTICIPANT = object({ name: words, commitment: digest, revealed: list(SEC
 /** @type {import("./documents.js").Shape} */
 const QUESTION_NAME = (value) => typeof value === "string" && list(identifier, 1, 2)(value.split("."));
 
-/** @param {number} version @param {import("./documents.js").Shape} contest */
-const drawing = (version, contest) => object({
-  type: oneOf("evote/drawing"), version: integer(version, version), method: oneOf("commit-reveal", "by-hand"),
+/** @param {import("./documents.js").Shape} contest */
+const drawing = (contest) => ({
+  method: oneOf("commit-reveal", "by-hand"),
   subject: object({
     purpose: oneOf("lists", "tie"), origin: ORIGIN, election: either(digest, empty), contest,
     items: list(identifier, 2, 255),
@@ -53,7 +53,9 @@ const drawing = (version, contest) => object({
   attempts: list(object({ participants: list(PARTICIPANT, 2, 50) }), 0, 20), witnesses: list(words, 0, 50),
   remark: either(words, empty), order: list(identifier, 2, 255),
 }); // prettier-ignore
-const DRAWN = list(either(drawing(1, identifier), drawing(2, QUESTION_NAME)), 0, 1);
+/** @type {Kind<unknown>} */
+export const DRAWING = new Kind("evote/drawing", drawing(identifier), 1 << 20, { 2: drawing(QUESTION_NAME) });
+const DRAWN = list(DRAWING.shape, 0, 1);
 
 /** Titles and candidates' names may hold joiners from version 6 of the manifest. @param {number} version */
 const titleIn = (version) => (version >= 6 ? title : words);

@@ -5,6 +5,7 @@ import { hex, readBase64url } from "../../src/bytes.js";
 import { isRanked, questionsOf, scaleOf } from "../../src/questions.js";
 import { hasDisjointQuorums } from "../keys/policy.js";
 import { paperCountOf } from "../verify/paper.js";
+import { askBeforeSigning, describeAges, describeCombinedAnnouncement, describeDrawing, listDrawings } from "./describe_ties.js";
 import { bullets, details, digest, element, facts, h2, h3, notice, p, paper, small, strong } from "./dom.js";
 import { REGIMES } from "./regime.js";
 import { isolated, listed, moment, number, period, plural, say, sentences, t } from "./words.js";
@@ -94,8 +95,9 @@ export function describeElection(manifest) {
     describeSettings(manifest),
     shared.length > 0 && paper(h2(t("Rules for every question below")), small(sentences(...shared))),
     ...manifest.contests.map((contest) =>
-      paper(...describeContest(manifest, contest), ...questionsOf(contest).map((question) => describeQuestion(contest, question, ownRules(contest, question)))),
+      paper(...describeContest(manifest, contest), ...questionsOf(contest).map((question) => describeQuestion(manifest, contest, question, ownRules(contest, question)))),
     ),
+    describeCombinedAnnouncement(listDrawings(manifest)),
   ];
 }
 
@@ -218,8 +220,9 @@ export function rulesOf(manifest, contest, question) {
   return [voting, ...describeRule(question.result, options, weight !== voters)].filter(Boolean);
 }
 
-/** @param {Contest} contest @param {import("../../src/kinds.js").Question} question @param {Phrase[]} rules A paragraph each. */
-export function describeQuestion(contest, question, rules) {
+/** @param {Manifest} manifest @param {Contest} contest @param {import("../../src/kinds.js").Question} question @param {Phrase[]} rules A paragraph each. */
+export function describeQuestion(manifest, contest, question, rules) {
+  const [drawing] = /** @type {any} */ (contest.questions ? question : contest).drawing;
   const [{ options }, { seats }] = [question, /** @type {{ seats?: number }} */ (question.result)];
   return [
     question.title !== contest.title && h3(question.title),
@@ -228,21 +231,9 @@ export function describeQuestion(contest, question, rules) {
     seats && p(plural(seats, t("One seat is to be filled."), t("{seats} seats are to be filled.", { seats }))),
     ...rules.map((rule) => small(rule)),
     options.length ? bullets(options.map(describeOption), "ol") : p(t("There are no candidates.")),
-    .../** @type {any} */ (contest.questions ? question : contest).drawing.map(describeDrawing),
+    describeAges(question),
+    drawing && describeDrawing(manifest, drawing),
   ];
-}
-
-/** How the order of the lists was drawn (LOT-8). @param {any} drawing */
-function describeDrawing({ method, attempts, witnesses, remark }) {
-  const names = (/** @type {{ name: string }[]} */ people) => listed(people.map(({ name }) => name));
-  if (method === "by-hand") return small(sentences(t("This order was drawn by hand, before {names}.", { names: listed(witnesses) }), remark));
-  const told = attempts.map((/** @type {{ participants: { name: string, revealed: unknown[] }[] }} */ { participants }) => {
-    const silent = participants.filter(({ revealed }) => !revealed.length);
-    return silent.length
-      ? t("A drawing failed, because {names} revealed no secret.", { names: names(silent) })
-      : t("This order was drawn from the secrets of {names}.", { names: names(participants) });
-  });
-  return small(sentences(...told, remark));
 }
 
 /** @param {import("../../src/kinds.js").Threshold} threshold */
@@ -359,10 +350,11 @@ function describeExposure({ ballots, fewest }) {
 /**
  * The verified counts, each followed by the outcome that the minutes state, if that is given.
  *
- * @param {Pick<import("../verify/index.js").Proposal & { kind: "minutes" }, "election" | "box" | "results"> & { stated?: import("../verify/kinds.js").Seats[] }} minutes
+ * @param {Pick<import("../verify/index.js").Proposal & { kind: "minutes" }, "election" | "box" | "results"> & { stated?: import("../verify/kinds.js").Seats[], drawings?: import("../verify/drawing.js").Drawing[] }} minutes
+ * @param {{ toSign?: boolean }} [purpose]
  */
-export const describeResults = ({ election: { manifest, paperActs }, box, results, stated }) =>
-  results.map((result, order) => {
+export const describeResults = ({ election: { manifest, paperActs }, box, results, stated, drawings = [] }, { toSign } = {}) => [
+  ...results.map((result, order) => {
     const contest = contestOf(manifest, result.contest);
     const { registered, ballots, weight: cast } = box.contests.filter((one) => one.contest === contest.id)[0];
     const questions = questionsOf(contest);
@@ -380,14 +372,18 @@ export const describeResults = ({ election: { manifest, paperActs }, box, result
         small(t("The totals for each choice count votes, not people. Turnout in votes: {cast} of {weight}.", { cast: result.weight, weight })),
       ...result.questions.map((counts, place) => {
         const question = questions[place];
+        const drawing = drawings.find(({ subject }) => subject.contest === (contest.questions ? `${contest.id}.${question.id}` : contest.id));
         return [
           question.title !== contest.title && h3(question.title),
           counts.table ? describeTable(question, counts.table, counts.blank) : onPaper ? describeChannels(question, counts, onPaper.questions[place]) : describeVotes(question, counts),
           stated && describeOutcome(contest, question, stated[order].questions?.[place] ?? stated[order]),
+          drawing && [describeDrawing(manifest, drawing), toSign && askBeforeSigning()],
         ];
       }),
     );
-  });
+  }),
+  describeCombinedAnnouncement(drawings),
+];
 
 /** The quorum for all the questions, from the verified turnout and not from the minutes (SEA-26). @param {Contest} contest @param {boolean} weighted @param {number[]} figures */
 function describeQuorum({ quorum, quorum_of: quorumOf }, weighted, [present, roll]) {

@@ -28,7 +28,7 @@ function partsOf(manifest) {
     const name = contestName(manifest, contest.id);
     parts.set(contest.id, { title: name, statements: statementsOf(flow(describeContest(manifest, contest))) });
     for (const question of questionsOf(contest)) {
-      const statements = statementsOf(flow(describeQuestion(contest, question, rulesOf(manifest, contest, question))));
+      const statements = statementsOf(flow(describeQuestion(manifest, contest, question, rulesOf(manifest, contest, question))));
       parts.set(`${contest.id}.${question.id}`, { title: question.title === contest.title ? name : `${isolated(name)} – ${isolated(question.title)}`, statements });
     }
   }
@@ -65,7 +65,6 @@ const UNDESCRIBED = [
   [({ manifest }) => manifest.mode, t("One of the two is a test, and the other is not.")],
   [({ manifest }) => manifest.roll.map(({ root }) => root), t("The list of voters was made again, and may name other people.")],
   [(sealed) => questionsIn(sealed).flatMap(({ attachment, options }) => [attachment ?? [], ...options.map(({ professions }) => professions)].flat()), t("The attached files differ.")],
-  [(sealed) => questionsIn(sealed).flatMap(({ options }) => options.flatMap(({ candidates }) => candidates.map((one) => one.age_rank))), t("The candidates' order of age, which can settle a tie, differs.")],
 ];
 
 /** @param {Sealed} former @param {Sealed} proposed */

@@ -80,7 +80,7 @@ export async function signMinutes(visit, signal) {
     testNotice(election),
     describePaperTrust(election, proposal.box),
     describeCorrections(election),
-    describeResults(proposal),
+    describeResults(proposal, { toSign: true }),
     small(t("This page does not check how the votes give seats and winners. Anybody can, from the published record.")),
     describeRemarks(act.remarks),
     duty.droppedRemarks.length > 0 &&

@@ -9,6 +9,7 @@ import { sizeOf } from "../keys/policy.js";
 import { Wrong, verifyFinished } from "../verify/index.js";
 import { describeResults, electionName } from "./describe_election.js";
 import { describeCorrections, describePaperTrust } from "./describe_paper.js";
+import { describeListDrawings } from "./describe_ties.js";
 import { bullets, byId, details, digest, element, h2, lead, notice, p, paper, quoted, small, strong } from "./dom.js";
 import { explain } from "./problems.js";
 import { showProgress } from "./progress.js";
@@ -139,12 +140,12 @@ function describeFinished(finished, isCompared, ignored) {
     const told = lead(t("The record of “{name}” has not ended, so no result could be checked. Nothing wrong was found so far.", { name }));
     return { name: "record-unfinished", title: t("This record is not finished"), content: [told, why, opening, paper(id)] };
   }
-  const closing = [describeAmendments(finished), describeLimits(ignored)];
+  const closing = [describeListDrawings(election.manifest), describeAmendments(finished), describeLimits(ignored)];
   if (finished.ending === "cancelled") {
     const told = lead(t("The committee has cancelled “{title}”. This page has checked that.", { title: name }));
     return { name: "record-right", title: t("The vote was cancelled: there is no result"), content: [told, opening, paper(id), closing] };
   }
-  const { act, box, results } = finished;
+  const { act, box, results, drawings } = finished;
   const signers = election.keys.groups.flatMap((group) => group.trustees).filter((one) => act.signatures.some(({ trustee }) => trustee === one.id));
   const paperTrust = describePaperTrust(election, box);
   return {
@@ -164,7 +165,7 @@ function describeFinished(finished, isCompared, ignored) {
       ),
       paperTrust,
       describeCorrections(election),
-      describeResults({ election, box, results }),
+      describeResults({ election, box, results, drawings }),
       act.remarks && paper(h2(t("Remarks and complaints")), quoted(act.remarks)),
       closing,
     ],
@@ -198,7 +199,7 @@ const describeLimits = (ignored) =>
     { id: "not-checked", class: "paper flow" },
     h2(t("What this page did not check")),
     bullets([
-      t("How the votes give seats, winners and rankings, and the drawings of lots that break ties."),
+      t("How the votes give seats, winners and rankings."),
       t("Some rules on the election's definition, such as that its way of breaking ties is complete. Those that protect secrecy and the votes were checked."),
       ignored > 0 && t("Files that are not part of the record, such as printed minutes or those that your computer added: {ignored}.", { ignored }),
     ]),

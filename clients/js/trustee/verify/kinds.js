@@ -89,7 +89,7 @@ const QUESTION = object({
 }, { table: list(list(count, 2, 255), 2, 255), order: list(list(identifier, 1, 255), 1, 255) }); // prettier-ignore
 const OUTCOME = { election: digest, contest: identifier, withheld: flag };
 
-/** @typedef {{ blank: number, votes_cast: number, lists: { list: string, votes: number }[] }} StatedVotes */
+/** @typedef {{ blank: number, votes_cast: number, lists: { list: string, votes: number }[], lots: string[], drawing: string[] }} StatedVotes */
 
 /**
  * The counts that a seats record states: in version 1 its own, in version 2 those of its `questions`.

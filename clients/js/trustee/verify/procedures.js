@@ -12,6 +12,7 @@ import { boxFingerprint, marksOf, signedDigest, verifyClosingAct, verifyMarks, v
 import { estimateBallots, verifyBallots } from "./ballots.js";
 import { trackingCodes } from "./checking-list.js";
 import { verifyCount } from "./count.js";
+import { readTieDrawings } from "./drawing.js";
 import { withRereading } from "./files.js";
 import { CLOSING, MINUTES_ACT, OPENING, PAPER_ACT, isSame, total } from "./kinds.js";
 import { readLog } from "./log.js";
@@ -330,7 +331,8 @@ async function verifyOutcome(record, act, name, context) {
   const { box, totals } = await verifyBox(record, record.closing, context);
   verifyCosigned(record);
   const count = await verifyCount(record, record.closed, await computeSums(record, totals, context), context);
-  return { box, results: count.results, stated: await verifyMinutes(record, count, act, name) };
+  const stated = await verifyMinutes(record, count, act, name);
+  return { box, results: count.results, stated, drawings: await readTieDrawings(record, stated) };
 }
 
 /** Spec: ACT-6. @param {ClosedRecord} record */
