@@ -32,7 +32,7 @@ pytestmark = pytest.mark.e2e
 
 NO_MEMORY = "This browser has no memory of this election"
 RESULT = r"Together\s+2\s+Renewal\s+1\s+Blank\s+0"
-RELEASE = ROOT / "tests" / "released" / "9c32cdc2"
+RELEASES = ROOT / "tests" / "released"
 RESTORE_MEMORY = """const bytes = (_, value) => (value?.bytes ? Uint8Array.from(value.bytes) : value);
 const opening = indexedDB.open("evote-trustee");
 return new Promise((resolve) => (opening.onsuccess = () => {
@@ -114,14 +114,15 @@ def test_instructions_are_styled_and_accessible_in_both_languages_on_a_phone(
     assert not axe_faults(alice.tab.page, axe)
 
 
-def test_page_of_release_9c32cdc2_counts_on_the_upgraded_server_what_it_sealed(
-    serve: Callable, visitor: Visitor, tmp_path: Path
+@pytest.mark.parametrize("release", ["44e14316", pytest.param("9c32cdc2", marks=pytest.mark.exhaustive)])
+def test_released_page_counts_on_the_upgraded_server_what_it_sealed(
+    release: str, serve: Callable, visitor: Visitor, tmp_path: Path
 ) -> None:
     """That release's server and page made the key and the seal: see `seal_with_page.py` in its folder."""
     page = tmp_path / "trustee.html"
-    page.write_bytes(lzma.decompress((RELEASE / "trustee.html.xz").read_bytes()))
+    page.write_bytes(lzma.decompress((RELEASES / release / "trustee.html.xz").read_bytes()))
     assert sha256(page.read_bytes()).hexdigest() in (ROOT / "CHANGELOG.md").read_text(encoding="utf-8")
-    with tarfile.open(RELEASE / "sealed-with-page.tar.xz") as archive:
+    with tarfile.open(RELEASES / release / "sealed-with-page.tar.xz") as archive:
         archive.extractall(tmp_path, **DATA_ONLY)
     kept = json.loads((tmp_path / "trustees.json").read_text())
     hosted = HostedElection(tmp_path / "server")

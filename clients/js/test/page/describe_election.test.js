@@ -3,7 +3,8 @@
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { describeContest, describeResults } from "../../trustee/page/describe_election.js";
+import { describeContest, describeResults, rulesOf } from "../../trustee/page/describe_election.js";
+import { say, sentences } from "../../trustee/page/words.js";
 
 /** As much of the DOM as it takes to read the text back. */
 class Node {
@@ -47,6 +48,14 @@ test("a contest's quorum is stated, and checked against the verified turnout", (
     assert.match(counted({ quorum: QUARTER, withheld }).results, /not reached, so nothing is decided\. Voters: 2 of 12, 3 needed\./);
   }
   assert.match(counted({ quorum: QUARTER, ballots: 3 }).results, /The quorum is reached\. Voters: 3 of 12, 3 needed\./);
+});
+
+test("the rules say which answer abstains, and whether a median is taken", () => {
+  const options = ["Yes", "No", "Pass"].map((name) => ({ id: name, name, candidates: [] }));
+  const read = (result) => say(sentences(...rulesOf({ counting: { units: [] } }, {}, { least: 1, most: 1, options, result })), "en");
+  assert.match(read({ rule: "answer", abstentions: ["No"] }), /No\W+counts as an abstention/);
+  assert.match(read({ rule: "counts", grades: true }), /median/);
+  assert.doesNotMatch(read({ rule: "counts", grades: false }), /median/);
 });
 
 test("a contest without candidates blames neither the quorum nor the turnout", () => {

@@ -253,7 +253,7 @@ function fixedQuorum({ minimum }, ofVotes) {
 const majorityOf = (threshold) => (2 * threshold.numerator === threshold.denominator ? t("more than half") : shareOf(threshold));
 
 /** @param {any} result A question's `result`, or a contest of lists. @param {import("../../src/kinds.js").BallotList[]} options @param {boolean} weighted */
-function describeRule({ rule, seats, method, tie_rule: ties, majority, of, quorum, struck, incomplete, substitutes_per_seat: substitutes, abstentions, adopting, reserved = [], reserved_to: reservedTo, quorum_of: quorumOf, none_of_the_above: noneId }, options, weighted) {
+function describeRule({ rule, seats, method, tie_rule: ties, majority, of, quorum, struck, incomplete, substitutes_per_seat: substitutes, abstentions, adopting, grades, reserved = [], reserved_to: reservedTo, quorum_of: quorumOf, none_of_the_above: noneId }, options, weighted) {
   const [bases, people] = [weighted ? WEIGHTED_BASES : RULES, arePeople(options)];
   const none = options.find(({ id }) => id === noneId);
   return [
@@ -270,10 +270,10 @@ function describeRule({ rule, seats, method, tie_rule: ties, majority, of, quoru
     rule === "judgment" && !people && t("Majority judgment: the options are ordered by the best grade that more than half of the valid votes reach."),
     ["ranking", "judgment"].includes(rule) && seats > 1 && t("This method is not proportional."),
     none && t("Only those who come ahead of “{name}” can win.", { name: none.name }),
-    rule === "counts" && t("The votes are only counted."),
+    rule === "counts" && (grades ? t("The result is the median grade.") : t("The votes are only counted.")),
     majority?.numerator > 0 && t("Winning takes {part} {base}.", { part: majorityOf(majority), base: bases[of] }),
     adopting && t("“{answer}” is a vote to adopt.", { answer: options.find(({ id }) => id === adopting)?.name ?? adopting }),
-    abstentions && t("Abstentions are counted apart."),
+    ...options.filter(({ id }) => abstentions?.includes(id)).map(({ name }) => t("“{answer}” counts as an abstention.", { answer: name })),
     quorum && fixedQuorum(quorum, weighted && !quorumOf),
     quorum?.numerator > 0 &&
       (rule === "seats" // SEA-15

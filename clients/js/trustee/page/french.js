@@ -34,7 +34,6 @@ export default {
   "A tie was broken by lot, in this order: {order}": "Une égalité a été départagée par tirage au sort, dans cet ordre : {order}",
   "A works council's count must remain repeatable until any dispute is settled (code du travail, R2314-17). Keep your share and your activation code under seal. Ask the independent expert before destroying them.": "Le dépouillement d'un CSE doit pouvoir être refait jusqu'au règlement de tout litige (code du travail, R2314-17). Conservez sous scellés votre fragment et votre code d'activation. Consultez l'expert indépendant avant toute destruction.",
   "Absent trustees": "Détenteurs absents",
-  "Abstentions are counted apart.": "Les abstentions sont comptées à part.",
   "Accept no paper ballot where the box says “Voted online”. If the elector denies having voted, record that in the remarks for the minutes.": "N'acceptez aucun bulletin papier lorsque la case indique « A voté en ligne ». Si l'électeur conteste avoir voté, consignez-le dans les observations du procès-verbal.",
   "According to the minutes": "Selon le procès-verbal",
   "According to the server, too few trustees have signed the minutes, and the result stays provisional. This page has not checked that, and signs nothing.": "Selon le serveur, trop peu de détenteurs ont signé le procès-verbal et le résultat reste provisoire. Cette page ne l'a pas vérifié et ne signe rien.",
@@ -571,6 +570,7 @@ export default {
   "The record": "Le dossier public",
   "The record's folder": "Le répertoire du dossier",
   "The remarks have changed, so everybody signs again.": "Les observations ont changé : tout le monde signe de nouveau.",
+  "The result is the median grade.": "Le résultat est la mention majoritaire.",
   "The rules are those of the question above.": "Les règles sont celles de la question précédente.",
   "The rules of French civil service elections": "Les règles des élections de la fonction publique",
   "The rules of French works council elections": "Les règles des élections du comité social et économique",
@@ -874,6 +874,7 @@ export default {
   "{name} signed {act}, which is not in this record (rule RMT-24, act {digest}).": "{name} a signé {act}, qui ne figure pas dans ce dossier (règle RMT-24, acte {digest}).",
   "{seats} seats are to be filled.": "{seats} sièges sont à pourvoir.",
   "{threshold} of {names}": "{threshold} parmi {names}",
+  "“{answer}” counts as an abstention.": "La réponse « {answer} » vaut abstention.",
   "“{answer}” is a vote to adopt.": "La réponse « {answer} » vaut approbation.",
   "“{grade}”": "« {grade} »",
 };
