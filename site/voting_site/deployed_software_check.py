@@ -1,8 +1,9 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Checks that a live site serves the sealed software: `evote-site compare https://vote.example.org ELECTION-ID`.
+"""Compares a live site's program files with the seal: `evote-site compare https://vote.example.org ELECTION-ID`.
 
-Anybody can run it, from anywhere. With a voter's session cookie it checks the ballot pages too. The site's scripts
-are compared with those of this installation, and this installation with the seal.
+Anybody can run it, from anywhere. With a voter's session cookie it also checks which scripts the ballot pages load.
+The site's scripts are compared with those of this installation, and this installation with the seal. The pages' markup
+is not compared, and it is enough to read or change a vote.
 """
 
 from __future__ import annotations
@@ -207,7 +208,7 @@ def _approved_software(fetch: Callable[[str], bytes], election: str) -> Software
 
 
 def main(address: str, election: str, session: str = "") -> None:
-    """Check that a live site serves the approved software, print the verdict, and exit with its status.
+    """Compare a live site's program files with the approved ones, print the verdict, and exit with its status.
 
     The status is 0 (identical), 1 (altered) or 3 (inconclusive). If `session` is `-`, the cookie is prompted for.
     """
@@ -223,6 +224,7 @@ def main(address: str, election: str, session: str = "") -> None:
         reason = f"{address} does not answer as a voting site of this version does."
     else:
         print(f"{count} files are those of the published program.")
+        print("Only program files were compared. The site can still read or change votes through its pages.")
         return
     print(f"Could not be checked. {reason}", file=sys.stderr)
     sys.exit(3)

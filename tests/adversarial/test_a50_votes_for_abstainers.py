@@ -1,19 +1,22 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """A50: the server votes for people who abstain.
 
-The abstainer's proof says «marked», or does not check; a closing that counts a mark and gives it to nobody, and a roll
-that has somebody twice, do not open with the bureau's list.
+A proof speaks of one place: a marked abstainer's says so, but ballots for which nobody is marked leave every proof valid.
+Only the committee's list exposes those, or a roll that has somebody twice. No check exposes a marked abstainer's ballot.
 """
 
 from __future__ import annotations
 
 import random
+import re
 from collections import Counter
 from dataclasses import replace
 from pathlib import Path
 
 import pytest
 
+from cli.conftest import run, succeed
+from evote.board.record_folder import RecordFolder
 from evote.box.attendance_and_turnout import export_attendance, prove_attendance, verify_roll_file
 from evote.box.shared_box_resources import BoxContext
 from evote.crypto.merkle import inclusion_proof
@@ -32,6 +35,7 @@ from evote.verify.claims.attendance_proof_checks import (
     verify_roll,
 )
 from support.honest_server import ROLL, close_office, encrypt, enter, open_office
+from support.hosted import HostedElection
 from support.sealed_roll import SALT, attendance_proof, close, crowd, held, line, marked, seal
 from support.simulator import OPENS
 
@@ -184,6 +188,48 @@ def test_closing_that_counts_one_extra_voter_fails_against_every_attendance_list
     for scapegoat in range(20):
         blamed = marked(truth, f"v{scapegoat}", OPENS + 600)
         refused("ATT-9", verify_attendance_list, election, crooked_closing, blamed)
+
+
+def held_with_five_added_ballots(root: Path) -> tuple[Path, Path]:
+    """Voters 1 to 4 of twelve vote, and the server casts for 5 to 9. Return the record and the list of nine."""
+    hosted = HostedElection.create(root / "server", voters=12)
+    hosted.run_until("ended", votes=["together"] * 4 + ["renewal"] * 5)
+    record, listed = hosted.folder / "record", root / "nine.csv"
+    succeed("attendance", "export", hosted.folder, "--out", listed, "--reason", "check")
+    return record, listed
+
+
+def test_added_ballots_pass_verification_and_every_proof_of_absence(tmp_path: Path) -> None:
+    """Only the list shows ballots for which nobody is marked (ATT-9), and it passes if abstainers are marked instead."""
+    mark = AttendanceLine.mark
+
+    def unmarked(entry: AttendanceLine) -> AttendanceLine:
+        return replace(entry, minute=0) if int(entry.voter) > 4 else entry
+
+    with pytest.MonkeyPatch.context() as server:
+        server.setattr(AttendanceLine, "mark", lambda entry, *rest: mark(unmarked(entry), *rest))
+        record, nine = held_with_five_added_ballots(tmp_path / "unmarked")
+    assert audit_record(record).verified
+    four = tmp_path / "four.csv"
+    four.write_bytes(re.sub(rb"(?m)^([5-9],.*,)[-0-9T:]+Z,", rb"\1,", nine.read_bytes()))
+    election = RecordFolder(record).election()
+    closing = read_closing(RecordFolder(record), election)
+    (trees,) = unit_trees(election.manifest, read_attendance_list(four.read_bytes())).values()
+    for abstainer in range(5, 13):
+        proof = attendance_proof(trees, election.id, str(abstainer))
+        verify_attendance(election, closing, proof)
+        assert not proof.present
+    for listed, marks in ((four, 4), (nine, 9)):
+        assert sum(entry.voted for entry in read_attendance_list(listed.read_bytes())) == marks
+        result = run("attendance", "check-list", listed, "--record", record)
+        assert result.exit_code == 1
+        assert "[ATT-9]" in result.stderr
+
+    record, nine = held_with_five_added_ballots(tmp_path / "marked")
+    assert audit_record(record).verified
+    said = succeed("attendance", "check-list", nine, "--record", record)
+    assert "12 voters on the roll, 9 marked" in said
+    assert said.rstrip().endswith("This does not show that these people voted. Ask them.")
 
 
 def test_roll_check_detects_voter_listed_twice_in_sealed_roll() -> None:

@@ -135,7 +135,8 @@ def test_exported_attendance_list_is_private_and_verifies_against_closing(at) ->
         out.write_text(text)
         refused(check, *arguments)
     out.write_text(honest.replace(",Ada,", ",Ida,"))
-    succeed(*arguments)
+    assert "Names were not checked" in succeed(*arguments)
+    assert "Names were not checked" not in said
     refused("ATT-10", *arguments, "--roll", roll)
 
 
@@ -161,6 +162,7 @@ def test_attendance_list_check_before_opening_reports_that_no_attendance_was_che
     out, _ = export(folder)
     said = succeed("attendance", "check-list", out, "--record", folder / "record")
     assert "not closed, so no mark was checked" in said
+    assert "Ask them" not in said
 
 
 @pytest.mark.parametrize(

@@ -443,7 +443,9 @@ def test_commands_import_keys_vote_and_check_the_list(tmp_path):
         Office(folder).close_vote()
     succeed("attendance", "export", folder, "--out", listed, "--reason", "check")
     check = ("attendance", "check-list", listed, "--record", folder / "record", "--roll", roll)
-    assert "voting code: 1 of 1" in succeed(*check, "--letters", letters)
+    said = succeed(*check, "--letters", letters)
+    assert "voting code: 1 of 1" in said
+    assert "does not show that these people voted" not in said
     assert "voting code: 1 of 1" in succeed(*check, "--keys", letters / "keys.csv")
     assert [run(*check, *mistake).exit_code for mistake in ((), ("--keys", roll), ("--letters", folder))] == [
         2

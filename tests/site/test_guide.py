@@ -285,6 +285,33 @@ def test_compare_command_detects_altered_site_files(
         )
 
 
+def test_compare_command_passes_exchanged_lists_and_says_what_it_left_out(
+    site: LocalSite, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    hugo, behind = signed_in(site, PEOPLE["hugo"]), AsgiTransport(site.application)
+    choice, exchanged = re.compile('(?<=name="choice" value=")(?!blank")[^"]+'), []
+
+    def altered(request: httpx.Request) -> httpx.Response:
+        """Give each of the first two lists the other's button."""
+        request.headers["Accept-Encoding"] = "identity"
+        answer = behind.handle_request(request)
+        body = answer.read().decode()
+        if len(lists := choice.findall(body)[:2]) == 2:
+            exchanged.append(request.url.path)
+            body = choice.sub(lambda _: lists.pop(), body, count=2)
+        return httpx.Response(answer.status_code, headers=answer.headers, text=body)
+
+    monkeypatch.setattr("voting_site.deployed_software_check.getpass", lambda _: hugo.cookie("sessionid"))
+    with requests_answered_by(altered):
+        verdict, limit = evote_site("compare", site.url, site.election_id, "--session").splitlines()
+    assert exchanged
+    assert verdict.endswith("files are those of the published program.")
+    assert (
+        limit
+        == "Only program files were compared. The site can still read or change votes through its pages."
+    )
+
+
 def test_compare_command_is_inconclusive_for_unreachable_site_or_malformed_id(site: LocalSite) -> None:
     with requests_answered_by(Mock(side_effect=requests.ConnectionError)):
         for given, reason in ((site.election_id, "does not answer"), ("12ab", "has 64 digits")):

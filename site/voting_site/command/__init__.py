@@ -490,12 +490,17 @@ def forget_server(folder: Path, server: str) -> None:
 @click.argument("address")
 @click.argument("election_id", metavar="ELECTION_ID...", nargs=-1, required=True)
 @click.option(
-    "--session", is_flag=True, help="Ask for a voter's session cookie, to check their ballot pages too."
+    "--session",
+    is_flag=True,
+    help="Ask for a voter's session cookie, to check which scripts their ballot pages load.",
 )
 def compare(address: str, election_id: tuple[str, ...], session: bool) -> None:
-    """Check that the site at ADDRESS serves the published program.
+    """Compare the program files of the site at ADDRESS with the published ones.
 
-    Exits with 0 if it does, 1 if it does not, and 3 if that could not be checked.
+    A site that passes can still read or change votes through its pages. A site that uses the class Elections
+    cannot be checked.
+
+    Exits with 0 if the files match, 1 if they do not, and 3 if they could not be compared.
     """
     from voting_site import deployed_software_check
 

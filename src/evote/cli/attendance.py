@@ -229,6 +229,8 @@ def check_list(
     )
     if roll_file is not None:
         say("Every line matches {path}.", path=printable(roll_file))
+    else:
+        say("Names were not checked. Give the committee's own roll with --roll.")
     say("{marked}:", marked=marked)
     for contest in election.manifest.contests:
         marks = [line.voted for line in lines if line.contest == contest.id]
@@ -240,6 +242,8 @@ def check_list(
         )
     say_each([ONLINE_ONLY] if closing and election.manifest.paper else ())
     say_each(report.describe() if report else ())
+    if not election.manifest.issuer and any(line.voted for line in lines):
+        say("This does not show that these people voted. Ask them.")
 
 
 def _read_issuer_files(
