@@ -84,7 +84,8 @@ def vote(address: str, folder: Path, texts: Path, number: int) -> dict[str, floa
             browser.get(f"{api}/{name}").raise_for_status()
         slot = browser.post(f"{api}/slot", json={"contest": CONTEST}).raise_for_status().json()
         done("read")
-        ballot = encrypt_ballot(election, Slot(**slot), Choice("blank"), powers=powers)
+        own = Slot.from_answer(slot, contest=CONTEST, voter=str(number))
+        ballot = encrypt_ballot(election, own, Choice("blank"), powers=powers)
         done("encrypt")
         headers = {"Content-Type": "application/json"}
         answer = (

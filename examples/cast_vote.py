@@ -24,7 +24,8 @@ with httpx.Client(base_url=given.site, event_hooks={"response": [stop_if_refused
     election = PublicElection.from_bytes(*files, election=given.election_id)  # refuses any other election
 
     http.post("/login", data={"member": given.member})  # sets the session cookie
-    slot = Slot(**http.post(f"{api}/slot", json={"contest": given.contest}).json())
+    answer = http.post(f"{api}/slot", json={"contest": given.contest}).json()
+    slot = Slot.from_answer(answer, contest=given.contest, voter=given.member)  # refuses any other slot
     ballot = encrypt_ballot(election, slot, Choice.list(given.choice))
     headers = {"Content-Type": "application/json"}
     answer = http.post(f"{api}/ballot", content=ballot.to_bytes(), headers=headers).json()

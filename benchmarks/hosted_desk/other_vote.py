@@ -81,7 +81,8 @@ class OtherVoters:
             contest = self._election.manifest.contests[0].id
             headers = {"Evote-Voter": settings["voter"], "Content-Type": "application/json"}
             slot = self._ask(browser, f"{settings['api']}/slot", json={"contest": contest}, headers=headers)
-            ballot = encrypt_ballot(self._election, Slot(**slot.json()), Choice.blank())
+            own = Slot.from_answer(slot.json(), contest=contest, voter=settings["voter"])
+            ballot = encrypt_ballot(self._election, own, Choice.blank())
             self._ask(browser, f"{settings['api']}/ballot", content=ballot.to_bytes(), headers=headers)
             self.ballots += 1
         for _ in range(_PAGES_PER_VOTER):

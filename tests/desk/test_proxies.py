@@ -51,7 +51,8 @@ def test_organiser_registers_proxies_holder_votes_and_giver_revokes(tmp_path: Pa
             ballots.replace("scrutins/", f"vote/{election.id.hex()[:12]}/v1"),
             {"Evote-For": "2", "Content-Type": "application/json"},
         )
-        slot = Slot(**holder.http.post(f"{api}/slot", json={"contest": contest.id}, headers=headers).json())
+        answer = holder.http.post(f"{api}/slot", json={"contest": contest.id}, headers=headers).json()
+        slot = Slot.from_answer(answer, contest=contest.id, voter="2")
         ballot = encrypt_ballot(
             election, slot, Choice.from_text("comptes=yes comite=bo-duc", contest)
         ).to_bytes()

@@ -144,6 +144,28 @@ def test_hosts_rollback_does_not_undo_a_ballot_and_django_logs_no_vote(voting, c
     assert "/votes/" not in caplog.text
 
 
+@pytest.mark.parametrize("framework", FRAMEWORKS)
+def test_every_adapter_refuses_another_origin_a_members_paths(client) -> None:
+    """The refusal comes before the vote is looked for, so 404 means that a request passed."""
+
+    def status(page: str, site: str, mode: str = "cors", dest: str = "empty", send=client.get) -> int:
+        headers = {"Sec-Fetch-Site": site, "Sec-Fetch-Mode": mode, "Sec-Fetch-Dest": dest}
+        return send(f"/votes/agm/{page}", headers=headers).status_code
+
+    for site in ("same-site", "cross-site"):
+        for page in ("", "ballot/council/", "v1/voter", "v1/voter/attendance/council"):
+            assert status(page, site) == status(page, site, "no-cors") == 403
+            assert status(page, site, "navigate", "object") == 403
+            assert status(page, site, "navigate", "document") == 404
+        for page in ("v1/slot", "v1/ballot", "revoke-proxy", "copied/"):
+            assert status(page, site, send=client.post) == 403
+            assert status(page, site, "navigate", "document", client.post) == 403
+        for page in ("results/", "v1/record/checkpoint", "trustee/"):
+            assert status(page, site) == 404
+    assert status("v1/voter", "same-origin") == status("v1/voter", "none") == 404
+    assert client.get("/votes/agm/v1/voter").status_code == 404
+
+
 def ordinary_lines(source: str) -> int:
     """Count the lines that are not blank, a comment or a docstring."""
     return sum(not re.match(r'\s*($|#|""")', line) for line in source.splitlines())
@@ -151,7 +173,7 @@ def ordinary_lines(source: str) -> int:
 
 def test_guide_quotes_the_examples_which_need_at_most_35_lines() -> None:
     printed = blocks(GUIDE)
-    assert len(printed) == 13  # a new block needs a test in this file
+    assert len(printed) == 14  # a new block needs a test
     host, shared = ((CLUB / name).read_text().partition('"""\n\n')[2] for name in ("club.py", "voting.py"))
     assert printed[:2] == [host, shared]
     for framework, quoted in zip(FRAMEWORKS, printed[2:5], strict=True):

@@ -208,7 +208,17 @@ def test_one_ballot_for_two_voters_is_caught_after_the_closing(voter: Voter, bro
     other.phone.shows("log-right")
 
 
-def test_changed_choice_and_copied_ballot_raise_no_alarm(voter: Voter) -> None:
+def test_copy_is_no_excuse_for_another_receipt(voter: Voter) -> None:
+    voter.choose("another ballot sent")
+    voter.phone.fix_coin("cast")
+    voter.show(COMMITMENT)
+    voter.page.click(".confirm")
+    voter.show(RECEIPT)
+    voter.phone.press("had been copied")
+    voter.phone.shows("refused", "CHK-7")
+
+
+def test_changed_choice_and_copied_ballot_are_not_refused(voter: Voter) -> None:
     def cast_a_copy_first(route) -> None:
         with BallotBox.open(voter.site.election) as box:
             box.cast(PEOPLE[SECOND]["voter"], route.request.post_data_buffer)
@@ -228,6 +238,7 @@ def test_changed_choice_and_copied_ballot_raise_no_alarm(voter: Voter) -> None:
     voter.page.wait_for_selector(".notice.wait:visible")
     voter.show(COMMITMENT)
     phone.press("had been copied")
+    phone.shows("cast", "Call 01 99 00 12 34")
     voter.page.click(".confirm")
     voter.show(RECEIPT)
     phone.shows("matched")

@@ -28,6 +28,7 @@ export default {
   "Do not vote on that computer. Leave its page open, and keep any receipt.": "Ne votez pas sur cet ordinateur. Laissez sa page ouverte et conservez tout accusé de réception.",
   "Election id, to compare with the one that the election committee announced:": "Identifiant de l'élection, à comparer avec celui annoncé par le bureau de vote :",
   "Erase the digests": "Effacer les empreintes",
+  "Give the election committee the tracking code of the copied ballot, which the computer shows. Somebody may be interfering with your vote.": "Communiquez au bureau de vote le code de vérification du bulletin copié, que l'ordinateur affiche. Quelqu'un cherche peut-être à altérer votre vote.",
   "I changed my choice or left the page, without being asked to": "J'ai modifié mon choix ou quitté la page, de ma propre initiative",
   "I confirmed my vote, and the computer said that the ballot had been copied": "J'ai confirmé mon vote, et l'ordinateur a signalé que le bulletin avait été copié",
   "I pressed “Audit”": "J'ai appuyé sur « Contrôler »",

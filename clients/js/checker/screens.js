@@ -25,6 +25,7 @@ export const UNCHECKED = t("Could not be checked");
 const WRONG = t("Something is wrong");
 const SCAN_COMMITMENT = t("Scan the commitment code");
 const BACK = t("Back to the start");
+const COPIED = t("Give the election committee the tracking code of the copied ballot, which the computer shows. Somebody may be interfering with your vote.");
 
 /** @type {Record<import("./states.js").Refusal, Phrase>} */
 const REASONS = {
@@ -96,6 +97,7 @@ export function viewOf(screen, context) {
   const { election, phone, input, apply, restart } = context;
   const noCode = button(t("The computer shows an error, no QR code, or asks to start again"), () => apply({ type: "refuse", reason: "no-code" }), "link");
   const rescan = small(t("If the commitment code changes, scan it again before you press anything."));
+  const reportCopy = "afterCopy" in screen && screen.afterCopy ? [notice("wait", COPIED), phone !== "" && help(phone)] : [];
   switch (screen.name) {
     case "start":
     case "recorded":
@@ -118,6 +120,7 @@ export function viewOf(screen, context) {
         title: t("Press “Audit” on the computer"),
         body: [
           offerLog(context),
+          ...reportCopy,
           lead(t("This ballot will be opened, and will not count. You vote afterwards.")),
           input(t("Scan the opening code")),
           rescan,
@@ -129,6 +132,7 @@ export function viewOf(screen, context) {
         title: t("If this is your real choice, press “Confirm my vote”"),
         body: [
           offerLog(context),
+          ...reportCopy,
           lead(t("Then scan the QR code of the receipt.")),
           p(t("You may always press “Audit” instead, and scan the opening code.")),
           input(t("Scan the next QR code")),
@@ -177,7 +181,7 @@ export function viewOf(screen, context) {
         body: [
           lead(t("What happened since your last scan?")),
           button(t("I changed my choice or left the page, without being asked to"), () => apply({ type: "explained" })),
-          button(t("I confirmed my vote, and the computer said that the ballot had been copied"), () => apply({ type: "explained" })),
+          button(t("I confirmed my vote, and the computer said that the ballot had been copied"), () => apply({ type: "copied" })),
           button(t("Neither of these"), () => apply({ type: "unexplained" })),
           button(t("I scanned an old QR code by mistake"), restart, "link"),
         ],

@@ -9,7 +9,8 @@
  *
  * @typedef {object} Memory
  * @property {Record<string, "scanned" | "opened" | "cast">} ballots
- * @property {{ leaf: string, coin?: Coin }} [pending] The commitment that awaits its opening or receipt.
+ * @property {{ leaf: string, coin?: Coin, afterCopy?: boolean }} [pending] The commitment that awaits its opening or
+ *   receipt. With `afterCopy`, it replaces a ballot that the computer said was copied.
  */
 
 /** Why the phone refuses, and the rule behind it. The last four rest on what the voter saw. */
@@ -30,7 +31,8 @@ export const REFUSALS = {
 /** @typedef {"no-commitment" | "not-rescanned" | "unknown-key"} Doubt */
 
 /**
- * @typedef {{ name: "start" | "recorded" | Coin | "audited" | "matched" }
+ * @typedef {{ name: "start" | "audited" | "matched" }
+ *   | { name: "recorded" | Coin, afterCopy?: boolean }
  *   | { name: "opened", content: import("./codes.js").Content }
  *   | { name: "differs" | "which-button", code: Code }
  *   | { name: "refused", reason: Refusal }
@@ -43,11 +45,14 @@ export const REFUSALS = {
  * @typedef {Code
  *   | { type: "coin", coin: Coin }
  *   | { type: "refuse", reason: Refusal }
- *   | { type: "my-choice" | "explained" | "unexplained" }} Input
+ *   | { type: "my-choice" | "copied" | "explained" | "unexplained" }} Input
  */
 
 /** Return the state of a page that was just loaded. A reload gives no second toss. @param {Memory} memory @returns {State} */
-export const resume = (memory) => ({ memory, screen: { name: memory.pending ? (memory.pending.coin ?? "recorded") : "start" } });
+export function resume(memory) {
+  const { pending } = memory;
+  return { memory, screen: pending ? { name: pending.coin ?? "recorded", afterCopy: pending.afterCopy } : { name: "start" } };
+}
 
 /** Return the next state. An input that does not apply changes nothing. @param {State} state @param {Input} input @returns {State} */
 export function next(state, input) {
@@ -60,6 +65,8 @@ export function next(state, input) {
       return refuse(memory, input.reason);
     case "my-choice":
       return screen.name === "opened" ? { memory, screen: { name: "audited" } } : state;
+    case "copied":
+      return screen.name === "differs" ? replaceCopied(memory, screen.code) : state;
     case "explained":
       if (screen.name === "which-button") return conclude(memory, screen.code);
       if (screen.name !== "differs") return state;
@@ -86,6 +93,18 @@ function scan(memory, code) {
   if (code.type === "opening") return { memory: settle(memory, code), screen: { name: "opened", content: code.content } };
   // A page that casts an altered ballot whichever button is pressed would otherwise pass on both branches.
   return pending?.coin === "audit" ? { memory, screen: { name: "which-button", code } } : conclude(memory, code);
+}
+
+/**
+ * That a ballot was copied is only the computer's word. It excuses a new commitment, which can still be audited (CHK-4).
+ *
+ * @param {Memory} memory @param {Code} code @returns {State}
+ */
+function replaceCopied(memory, code) {
+  if (code.type !== "commitment") return refuse(memory, `other-${code.type}`);
+  const state = scan({ ballots: memory.ballots }, code);
+  const { ballots, pending } = state.memory;
+  return pending ? resume({ ballots, pending: { ...pending, afterCopy: true } }) : state;
 }
 
 /** Judge the receipt of the ballot that was scanned. @param {Memory} memory @param {Code} code @returns {State} */

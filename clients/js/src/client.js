@@ -298,6 +298,7 @@ export class Client {
     const slot = /** @type {Slot} */ (await service.json("slot", { contest }, this.#voter, this.#holder));
     const own = this.#voter === undefined || [undefined, this.#voter].includes(slot.voter);
     require(own, "WGT-4", "The service returned another voter's entry on the roll.");
+    require([undefined, contest].includes(slot.contest), "WGT-4", "The service returned an entry of another contest.");
     if (this.#opened.manifest.version > 1) await verifyPlace(this.#opened, slot);
     this.#verifySameAsSent(contest, slot);
     return { ...slot, contest };

@@ -614,6 +614,15 @@ test("a device encrypts for its own voter's place on the roll alone, and says wh
   await assert.rejects((await open("bea")).prepare("council", "together"), { name: "Refused", check: "WGT-4" });
 });
 
+test("a slot for another contest is refused", async () => {
+  const service = await Service.open();
+  service.instead("slot", () => ({ contest: "committee", section: "north", unit: "mainland", weight: 1 }));
+  const client = new Client(API, service.fetch);
+  await client.open();
+  await assert.rejects(client.place("council"), { name: "Refused", check: "WGT-4" });
+  await assert.rejects(client.prepare("council", "together"), { name: "Refused", check: "WGT-4" });
+});
+
 test("what a voter was shown, and what a copied ballot counted as, is what is encrypted for", async () => {
   const places = JSON.parse(readFileSync(new URL("../../../tests/vectors/places.json", import.meta.url))).accepted;
   const [ada, eve] = places.map(({ given }) => given.slot); // both are on the roll

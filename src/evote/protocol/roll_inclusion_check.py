@@ -27,8 +27,8 @@ def verify_slot(election: PublicElection, slot: Slot) -> None:
 
     The slot that states them comes from the voting service, and is untrusted.
 
-    This runs on the voter's device before encryption. The caller must pin the election by its id and check that
-    `slot.voter` is the person voting.
+    This runs on the voter's device before encryption. The caller must pin the election by its id, and the contest
+    and the voter with `Slot.from_answer`.
 
     Spec: WGT-4
     """

@@ -6,13 +6,14 @@ Spec: BAL
 
 from __future__ import annotations
 
+from collections.abc import Mapping
 from dataclasses import dataclass, field
-from typing import Annotated, ClassVar, Final, Literal, Self
+from typing import Annotated, Any, ClassVar, Final, Literal, Self
 
 from evote.crypto.big_integer_arithmetic import decode_number, encode_number, mpz
 from evote.crypto.paillier_public_key import PublicKey
 from evote.encoding import Bytes, Digest, Document, Field, Identifier, Part
-from evote.errors import EncodingError
+from evote.errors import EncodingError, VerificationError
 from evote.params import MAX_CIPHERTEXTS, MAX_FORMS, MAX_OPTIONS
 from evote.proofs.ballot_validity import SelectionProof, SelectionStatement
 
@@ -123,7 +124,7 @@ class Slot:
 
     The fields from `voter` on are the voter's private entry on the sealed roll, hidden from `repr`. They are empty
     if the election seals no weights. Otherwise `encrypt_ballot` needs them, unless all voters of the contest share
-    one unit and one weight, so pass on the service's whole answer: `Slot(**answer)`.
+    one unit and one weight. Read a service's answer with `Slot.from_answer`.
 
     Attributes:
         contest: Contest id.
@@ -148,3 +149,33 @@ class Slot:
     roll_path: tuple[str, ...] = field(default=(), repr=False)
     key: str = field(default="", repr=False)
     letter: str = field(default="", repr=False)
+
+    @classmethod
+    def from_answer(cls, answer: Mapping[str, Any], *, contest: str, voter: str) -> Self:
+        """Read a service's answer to `slot`, and check that it is for the contest and voter that were asked for.
+
+        `encrypt_ballot` then checks it against the sealed roll, where any other genuine entry would pass too.
+
+        Args:
+            answer: The decoded JSON; untrusted.
+            contest: The contest in which the voter means to vote.
+            voter: The id on the roll of the person whose ballot this is: for a proxy, the one who gave it.
+
+        Raises:
+            VerificationError: The answer lacks a slot's fields, or names another contest or voter (WGT-4).
+
+        Spec: WGT-4
+        """
+        try:
+            slot = cls(**{**answer, "roll_path": tuple(answer.get("roll_path", ()))})
+        except TypeError:
+            slot = None
+        # An election that seals no weights names no voter. `encrypt_ballot` knows where one is needed.
+        if slot is None or slot.contest != contest or slot.voter not in ("", voter):
+            raise VerificationError(
+                "The voting service did not answer for this voter and this contest. Nothing was encrypted; "
+                "report it.",
+                check="WGT-4",
+                subject=contest,
+            )
+        return slot

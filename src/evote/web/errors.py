@@ -96,6 +96,14 @@ class AnotherVoter(RequestRefused):
     sentence = "Somebody else is signed in here now, so nothing was done. Sign in again."
 
 
+class AnotherOrigin(RequestRefused):
+    """A page of another origin asked `Elections` for something that is a member's own; nothing was done."""
+
+    status = HTTPStatus.FORBIDDEN
+    rule = "WEB-4"
+    sentence = "A page of another origin may only link to this address."
+
+
 class BureauOnly(RequestRefused):
     """The requested resource is restricted to the election committee; raised by the application's `bureau` hook."""
 

@@ -28,7 +28,7 @@ async function codesOf(choice) {
   return { ...ballot, leaf: hex(ballot.leafHash), opening: await client.audit(ballot), receipt };
 }
 const [A, B] = [await codesOf("renewal"), await codesOf("blank")];
-const [EXPLAINED, UNEXPLAINED] = [{ type: "explained" }, { type: "unexplained" }];
+const [EXPLAINED, UNEXPLAINED, COPIED] = [{ type: "explained" }, { type: "unexplained" }, { type: "copied" }];
 
 /** Flip the highest bit of one byte of a code. */
 const altered = (code, place) => code.replace(/[\w-]+$/, (text) => base64url(readBase64url(text).map((byte, i) => (i === place ? byte ^ 128 : byte))));
@@ -54,7 +54,10 @@ const CASES = [
   ["an honest cast", [A.commitment, A.receipt], "matched"],
   ["the ballot after an audit is audited too", [A.commitment, A.opening, B.commitment, B.opening], "opened"],
   ["one commitment scanned twice", [A.commitment, A.commitment, A.receipt], "matched"],
-  ["a changed choice or a copied ballot (CHK-4)", [A.commitment, B.commitment, EXPLAINED, B.receipt], "matched"],
+  ["a copied ballot (CHK-4)", [A.commitment, B.commitment, COPIED, B.receipt], "matched"],
+  ["a copy as the excuse for another receipt", [A.commitment, B.receipt, COPIED], "CHK-7"],
+  ["a copy as the excuse for another opening", [A.commitment, B.opening, COPIED], "CHK-6"],
+  ["a changed choice", [A.commitment, B.commitment, EXPLAINED, B.receipt], "matched"],
   ["a changed choice, cast without a new scan", [A.commitment, B.receipt, EXPLAINED], "not-rescanned"],
   ["a changed choice, audited without a new scan", [A.commitment, B.opening, EXPLAINED], "not-rescanned"],
   ["an opening without a commitment (CHK-5)", [A.opening], "no-commitment"],
@@ -78,7 +81,7 @@ const CASES = [
   ["another ballot's receipt by an unknown key", [A.commitment, service.refer(B.leafHash, "council", newKey), UNEXPLAINED], "CHK-7"],
   ["a commitment that changed by itself", [A.commitment, B.commitment, UNEXPLAINED], "CHK-2"],
   ["no opening code", [A.commitment, { type: "refuse", reason: "no-code" }], "CHK-3"],
-  ["answers to questions that were not asked", [{ type: "my-choice" }, EXPLAINED, UNEXPLAINED], "start"],
+  ["answers to questions that were not asked", [{ type: "my-choice" }, EXPLAINED, UNEXPLAINED, COPIED], "start"],
 ];
 for (const [name, steps, expected] of CASES)
   test(`${name}: ${expected}, whatever the coin says`, async () => {
@@ -87,6 +90,14 @@ for (const [name, steps, expected] of CASES)
 
 test("a receipt where the voter asked for an opening is refused", async () => {
   assert.equal(await play(new Session("id", storageWith(), () => "audit"), A.commitment, A.receipt, UNEXPLAINED), "CHK-3");
+});
+
+test("a copy is to be reported, even after a reload, and a changed choice is not", async () => {
+  for (const answer of [COPIED, EXPLAINED]) {
+    const storage = storageWith();
+    await play(new Session("id", storage), A.commitment, B.commitment, answer);
+    assert.equal(Boolean(new Session("id", storage).state.screen.afterCopy), answer === COPIED);
+  }
 });
 
 test("the coin is tossed once, after the commitment is stored", async () => {

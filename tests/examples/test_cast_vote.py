@@ -1,0 +1,61 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""WGT-4: a Python client encrypts only for the contest and the voter that it asked for."""
+
+from __future__ import annotations
+
+import runpy
+from collections.abc import Iterator
+from functools import partial
+
+import httpx
+import pytest
+
+from evote import BallotBox, KeyPolicy, Slot
+from evote.errors import VerificationError
+from evote.manifest import Contest
+from support.embedded import ORIGIN, Host, hosting
+from support.hosted import OPENS, START, hosted_draft
+from support.web_api import EXAMPLES
+
+CONTESTS = ("members", "substitutes")
+
+
+@pytest.fixture
+def host(tmp_path) -> Iterator[Host]:
+    contests = [
+        Contest.of_lists(name.title(), {"Ash": [f"Ann {name}"], "Elm": [f"Eve {name}"]}, seats=1)
+        for name in CONTESTS
+    ]
+    with hosting(tmp_path) as host:
+        draft = hosted_draft(KeyPolicy.server_held("The club"), contests=contests)
+        vote = host.votes.create("council", draft)
+        vote.office.import_roll({"voter_id": voter, "contests": ";".join(CONTESTS)} for voter in "123")
+        vote.submit()
+        host.at(START)
+        host.at(OPENS)
+        yield host
+
+
+def test_example_refuses_a_genuine_slot_that_it_did_not_ask_for(host: Host, monkeypatch, capsys) -> None:
+    box = host.votes.box("council")
+    client = partial(httpx.Client, transport=httpx.WSGITransport(host.app), cookies={"member": "1"})
+    monkeypatch.setattr(httpx, "Client", client)
+    monkeypatch.setattr("sys.argv", ["", ORIGIN, box.public.id.hex(), "1", "members", "ash"])
+    for other in (box.slot("1", "substitutes"), box.slot("2", "members")):
+        with monkeypatch.context() as service:
+            service.setattr(BallotBox, "slot", lambda *_, other=other: other)
+            with pytest.raises(VerificationError, match="for this voter and this contest"):
+                runpy.run_path(str(EXAMPLES / "cast_vote.py"))
+    assert not any(box.turnout().values())
+    runpy.run_path(str(EXAMPLES / "cast_vote.py"))
+    assert "The receipt is valid" in capsys.readouterr().out
+    assert box.status("1")["members"] == "voted"
+
+
+def test_answer_needs_a_slots_fields_but_no_voter() -> None:
+    answer = {"contest": "one", "section": "all", "unit": "one-all", "weight": 1}
+    assert Slot.from_answer(answer, contest="one", voter="ada") == Slot("one", "all", "one-all", 1)
+    for malformed in (None, [], {}, {"error": "NotOpen"}, answer | {"roll_path": 1}):
+        with pytest.raises(VerificationError) as refusal:
+            Slot.from_answer(malformed, contest="one", voter="ada")
+        assert refusal.value.check == "WGT-4"
