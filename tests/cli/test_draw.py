@@ -351,7 +351,10 @@ def test_tie_is_broken_by_commit_reveal_drawing_that_verifies(tied: Path) -> Non
     assert (seats.lots, seats.drawing) == (drawing.order, (drawing.digest(),))
     assert [one.list for one in seats.lists if one.seats] == [drawing.order[0]]
     assert drawing.announced_digests()[0].hex(" ", 2) in said  # for comparison with the paper
-    assert succeed("verify", record.path).count("Lots for the tie in one were drawn from the secrets of") == 1
+    assert (
+        succeed("verify", record.path).count("Lots for the tie in Contest one were drawn from the secrets of")
+        == 1
+    )
 
 
 @pytest.mark.e2e
@@ -362,7 +365,8 @@ def test_tie_broken_by_manual_drawing_of_lots_is_shown_to_signers_and_recorded(t
     assert "[LOT-1]" in refusal(*hand, "--contest", "one", "--order", "a,b")
     succeed(*hand, "--contest", "one", "--order", "c,a")
     told = (
-        "Lots for the tie in one were drawn by hand: c, a. Drawn and witnessed by: Anne Lefèvre, Samir Roux."
+        "Lots for the tie in Contest one were drawn by hand: List c, List a. "
+        "Drawn and witnessed by: Anne Lefèvre, Samir Roux."
     )
     waiting = run("tally", "finish", tied, "--signed")
     assert "[ACT-8]" in waiting.stderr
@@ -389,7 +393,7 @@ def test_started_commit_reveal_drawing_must_be_cancelled_before_manual_drawing(t
     assert "[LOT-6]" in refusal(*hand)
     succeed(*step(tied, "void"))
     succeed(*hand)
-    assert f"A drawing for the tie in one from the secrets of {', '.join(PEOPLE)} is void" in succeed(
+    assert f"A drawing for the tie in Contest one from the secrets of {', '.join(PEOPLE)} is void" in succeed(
         "tally", "finish", tied
     )
 

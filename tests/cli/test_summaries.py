@@ -166,7 +166,10 @@ def test_manual_drawing_of_lots_is_recorded_only_after_confirmation(at, terminal
     person.answer("came out of the hat? (yes/no)", answer)
     assert person.end() == (answer == "no")
     assert [one.id for one in read_draft(folder).contest("one").lists] == order
-    assert ("1. c\n2. a\n3. b\n" in person.text, contents(folder) != before) == (answer == "yes",) * 2
+    assert (
+        "1. List c\n2. List a\n3. List b\nEverybody notes" in person.text,
+        contents(folder) != before,
+    ) == (answer == "yes",) * 2
 
 
 @pytest.mark.parametrize("length", [6, 7])

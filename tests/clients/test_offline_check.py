@@ -17,8 +17,8 @@ from evote.verify import audit_record
 from records.selftest_archive import unpacked
 from support.offline_check import answers_to
 
-LEFT_OUT = {"SEA-8", "SEA-9", "LOT-4"}
-"""The rules that alone are broken by the forged records that the page accepts: seats, winners, and lots that break ties."""
+LEFT_OUT = {"SEA-9"}
+"""The rules that alone are broken by the forged records that the page accepts: seats and winners."""
 OTHER_RULE = {"SEA-9": {"RES-4", "PAP-6"}, "ENC-5": {"MIN-1"}}
 """The page finds wrong votes among the seats before it would derive them, and compares minutes without parsing them."""
 SAMPLE = ("plain", "cancelled-closed", "forged-destruction", "another-election", "link")
@@ -65,7 +65,7 @@ def test_sample_of_the_selftest_is_judged_rightly(selftest, tmp_path: Path) -> N
 
 
 @pytest.mark.exhaustive
-def test_selftest_is_judged_rightly_apart_from_seats_and_lots(selftest, tmp_path: Path) -> None:
+def test_selftest_is_judged_rightly_apart_from_seats(selftest, tmp_path: Path) -> None:
     folder, specimens = selftest
     accepted = judge(folder, [one for one in specimens if one.name != "real"], tmp_path)
     findings = [finding for one in accepted for finding in audit_record(folder / one.name).failures]

@@ -179,8 +179,6 @@ LEFT_OUT = {
             "other-base",
             "other-order",
             "other-judgment",
-            "needless-lots",
-            "crooked-lots",
             "schulze-for-borda",
             "reserved-seat-filled",
             "reserved-seats-ignored",
@@ -190,7 +188,7 @@ LEFT_OUT = {
             "behind-none-of-the-above",
             "elected-without-run-off",
         ),
-        "seats, winners and lots are not derived",
+        "seats and winners are not derived",
     ),
     **dict.fromkeys(("forged-destruction", "unfinished"), "the fault comes after the last act"),
 }

@@ -21,7 +21,8 @@ from evote.office.lots.manual_drawing_correction import correct_drawing
 from evote.office.lots.same_order_across_contests import copy_drawn_order
 from evote.office.setup.candidate_list_editing import apply_drawing, drawing_tables
 from evote.storage.files import read_bounded
-from evote.wizard.manual_lots import confirm_order
+from evote.verify.lot_drawing_summary import list_names
+from evote.wizard.manual_lots import confirm_order, election_of
 from evote.wizard.prompts import confirm
 
 _MAX_STEP_BYTES = 1 << 20
@@ -309,12 +310,17 @@ def by_hand(
 
 def _record_drawings(directory: Path, drawings: list[Drawing], *, same_order: bool) -> None:
     """Apply finished drawings of lots to the election, and print the orders drawn and the next command."""
+    election = election_of(directory, drawings[0].subject)
     for drawing in (*drawings, *(copy_drawn_order(directory, drawings) if same_order else ())):
         apply_drawing(directory, drawing)
         say("The order drawn for {contest}:", contest=drawing.subject.contest)
-        for place, name in enumerate(drawing.order, 1):
-            say("{place}. {list}", place=place, list=name)
+        names = list_names(election, drawing.subject)
+        for place, list_id in enumerate(drawing.order, 1):
+            say("{place}. {list}", place=place, list=names[list_id])
     if drawings[0].subject.purpose == "lists":
+        say(
+            "Everybody notes these names in this order, beside any fingerprint read aloud, to compare with the seal."
+        )
         say("manifest.json now holds the drawing, and the lists in the order drawn.")
         say("Next: evote status {directory}", directory=directory)
     else:

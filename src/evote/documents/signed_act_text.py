@@ -42,6 +42,7 @@ from evote.manifest import (
     Contest,
     KeyPolicy,
     Manifest,
+    Question,
     QuestionContest,
     namesake_warnings,
 )
@@ -74,6 +75,8 @@ from evote.verify.lot_drawing_summary import describe_drawings
 
 Lines = Iterator[Phrase | bytes]
 """Sentences, and digests to compare aloud."""
+_BY_AGE: Final = "oldest-candidate"
+"""A question with reserved seats has this tie rule too (QST-11)."""
 _SCREEN_LINES: Final = 40
 _FEW_BALLOTS: Final = 5
 """Below this, a count is worth a warning even if the sealed minimum allows it."""
@@ -175,6 +178,9 @@ def _describe_seal(act: Seal, election: PublicElection, circle: CircleRecord | N
         yield Phrase("Their lists, in the order of the ballot:")
         for line in lists:
             yield Phrase("  {line}", line=line)
+        by_age = [contest for contest in contests if _BY_AGE in contest.tie_rule]
+        if by_age:  # contests with the same lists have the same ages
+            yield from _describe_ages(by_age[0].questions[0])
     for asked in manifest.contests:
         if isinstance(asked, QuestionContest):
             name, voters = contest_name(manifest, asked.id), manifest.voters_of(asked.id)
@@ -285,6 +291,21 @@ def describe_questions(contest: QuestionContest, *, weighted: bool = False) -> I
         for place, option in enumerate(question.options, 1):
             yield Phrase("  {place}. {option}", place=place, option=option_label(option))
             yield from (Phrase("    {lists}", lists=split) for split in describe_joint_list(option))
+        if _BY_AGE in question.tie_rule:
+            yield from _describe_ages(question)
+
+
+def _describe_ages(question: Question) -> Iterator[Phrase]:
+    """List the candidates by age, which only a reader can check. Namesakes get their list and place (RMT-9)."""
+    people = sorted(
+        (person.age_rank, person.name, option.name, place)
+        for option in question.options
+        for place, person in enumerate(option.candidates, 1)
+    )
+    bearers = Counter(name for _, name, _, _ in people)
+    names = [f"{name} ({party}, {place})" if bearers[name] > 1 else name for _, name, party, place in people]
+    if len(names) > 1:
+        yield Phrase("  {line}", line=Phrase("From oldest to youngest: {names}.", names=", ".join(names)))
 
 
 def _describe_closing(act: Closing, manifest: Manifest) -> Lines:

@@ -82,7 +82,7 @@ def add_notes(report: Report, state: AuditState) -> None:
     _note_small_groups(report, manifest)
     report.remarks += outdated_rule_notes(manifest, state.outcomes)
     for drawings in (manifest.drawings, state.ties):
-        report.remarks += describe_drawings(drawings)
+        report.remarks += describe_drawings(drawings, manifest)
 
 
 def _note_exposed_key(report: Report, state: AuditState) -> None:

@@ -52,6 +52,10 @@ def run_drawings(directory: Path, tables: Sequence[DrawingTable], others: Sequen
         titles = titles_of(election, (drawing.subject for drawing in drawings))
         tell("The order drawn by lot for {contest}:", contest=titles)
         tell_each(f"{place}. {name}" for place, name in enumerate(order, 1))
+    if ordering:
+        tell(
+            "Everybody notes these names in this order, beside any fingerprint read aloud, to compare with the seal."
+        )
 
 
 def _finished(tables: Sequence[DrawingTable]) -> list[Drawing]:

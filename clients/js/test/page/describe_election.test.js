@@ -5,22 +5,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { describeContest, describeResults, rulesOf } from "../../trustee/page/describe_election.js";
 import { say, sentences } from "../../trustee/page/words.js";
-
-/** As much of the DOM as it takes to read the text back. */
-class Node {
-  constructor(text = "") {
-    this.parts = [text];
-  }
-  setAttribute() {}
-  replaceChildren(...nodes) {
-    this.parts.push(...nodes);
-  }
-  toString() {
-    return this.parts.join(" ").replace(/\s+/g, " ");
-  }
-}
-const document = { documentElement: { lang: "en" }, createElement: () => new Node(), createTextNode: (text) => new Node(text) };
-Object.assign(globalThis, { Node, document });
+import "./text_dom.js";
 
 const QUARTER = { numerator: 1, denominator: 4 };
 

@@ -13,8 +13,10 @@ from contextlib import contextmanager, suppress
 from dataclasses import dataclass
 from typing import Annotated, Final, Literal
 
+from evote.board.manifest_draft_file import DRAFT_FILE, read_draft
 from evote.board.record_folder import ElectionFolder
 from evote.encoding import Count, Digest, Document, Field, Text
+from evote.encoding.fields import Title
 from evote.errors import EncodingError, ParameterError, StateError, storage_error
 from evote.manifest import Drawing, DrawingSubject
 from evote.manifest.lot_drawing_model import (
@@ -42,6 +44,7 @@ FOLDER: Final = "draws"
 _ANNOUNCED: Final = "announced.json"
 _VOID: Final = "void.json"
 _DRAWING: Final = "drawing.json"
+_NAMES: Final = "names.json"
 AttemptNumber = Annotated[Count, Field(ge=1, le=MAX_ATTEMPTS)]
 
 
@@ -105,6 +108,14 @@ class TieCall(Document):
     subject: DrawingSubject
 
 
+class DrawnNames(Document):
+    """The names that the lists had when their order was drawn, in the order of the subject's items."""
+
+    type: Literal["evote/drawing-names"] = "evote/drawing-names"
+    version: Literal[1] = 1
+    names: Annotated[tuple[Title, ...], Field(max_length=255)]
+
+
 @dataclass(frozen=True, slots=True)
 class AttemptStatus:
     """The progress of the current attempt at drawing lots. Attempts are numbered from 1, and names are sorted."""
@@ -133,6 +144,8 @@ class DrawingFiles:
 
     def __init__(self, directory: Location, subject: DrawingSubject, own: Location | None = None) -> None:
         name = f"{subject.purpose}-{subject.contest}-{hashlib.sha256(subject.to_bytes()).hexdigest()[:8]}"
+        self._directory, self._subject = directory, subject
+        self._names_path = ElectionFolder(directory).private / FOLDER / name / _NAMES
         self._folder = directory / FOLDER / name
         self.at_office = ElectionFolder(directory).is_office
         self.own = own
@@ -164,6 +177,11 @@ class DrawingFiles:
     def drawing(self) -> Drawing | None:
         """Read the finished drawing of lots without verifying it; None if there is none."""
         return _read_if_present(self._folder / _DRAWING, Drawing)
+
+    def names(self) -> dict[str, str]:
+        """Return the lists' names at this drawing of lots, by id; none if this folder did not keep them."""
+        kept = _read_if_present(self._names_path, DrawnNames)
+        return dict(zip(self._subject.items, kept.names, strict=False)) if kept else {}
 
     def announcement(self, number: int) -> Announcement | None:
         """Return the list of commitments announced in an attempt at drawing lots, or None if there is none yet.
@@ -218,6 +236,7 @@ class DrawingFiles:
 
     def announce(self, announcement: Announcement) -> Location:
         """Write the final list of commitments of an attempt at drawing lots to the shared folder; return its path."""
+        self._keep_names()  # before any secret gives the order away
         return self._write(f"{announcement.attempt}/{_ANNOUNCED}", announcement)
 
     def declare_void(self, void: Announcement) -> None:
@@ -226,7 +245,19 @@ class DrawingFiles:
 
     def finish(self, drawing: Drawing) -> None:
         """Write the finished drawing of lots to `drawing.json`."""
+        self._keep_names()
         self._write(_DRAWING, drawing)
+
+    def _keep_names(self) -> None:
+        """Keep the draft's names of the lists, once: the drawing itself holds only their ids (LOT-8)."""
+        has_draft = self.at_office and is_file(self._directory / DRAFT_FILE)
+        if self._subject.purpose != "lists" or not has_draft or is_file(self._names_path):
+            return
+        question = read_draft(self._directory).questions.get(self._subject.contest)
+        names = {option.id: option.name for option in question.options} if question else {}
+        if names.keys() >= set(self._subject.items):
+            kept = DrawnNames.make(names=[names[item] for item in self._subject.items])
+            self._write_private(self._names_path, kept)
 
     def _write_private(self, path: Location, document: Document) -> None:
         """Write a file of a drawing of lots to the participant's or the office's private folder."""

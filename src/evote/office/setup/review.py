@@ -54,6 +54,7 @@ from evote.manifest.templates import invented_trustees
 from evote.manifest.voting_options import verify_voting_options
 from evote.office.election_facts import ElectionFacts
 from evote.office.key_notice import read_key_notice
+from evote.office.lots.renamed_lists import renamed_list_warnings
 from evote.office.setup.ballot_box_size import large_box_warnings
 from evote.office.setup.body_rules import departing_rule_warnings, unconfirmed_rule_warnings
 from evote.office.setup.candidates_on_roll import ineligibility_warnings
@@ -486,6 +487,9 @@ CHECKS: Final = (
     Check("elected-substitute", "ballots", _elected_substitutes),
     Check("reading", "ballots", lambda set_up: describe_doubts(set_up.directory, "candidates", "ballots")),
     Check("namesakes", "ballots", lambda set_up: namesake_warnings(set_up.questions)),
+    Check(
+        "renamed-list", "ballots", lambda set_up: renamed_list_warnings(set_up.directory, set_up.questions)
+    ),
     Check("no-candidates", "ballots", _no_candidates),
     Check("few-candidates", "ballots", _few_candidates),
     Check("long-list", "ballots", _long_lists),
