@@ -11,6 +11,7 @@ from evote._internal.translatable_count_phrases import ballots_in_words
 from evote.board.record_folder import RecordFolder
 from evote.documents.building_blocks import mode_cautions
 from evote.documents.bureau_members_text import describe_members
+from evote.documents.counting_rule_text import describe_counting_rules
 from evote.documents.credential_text import describe_credentials
 from evote.documents.outcome_text import describe_outcome, describe_weighting
 from evote.documents.paper_act_text import describe_paper_act, describe_paper_warnings, describe_planned_hours
@@ -175,6 +176,8 @@ def _describe_seal(act: Seal, election: PublicElection, circle: CircleRecord | N
             (question,) = contest.questions
             for rule in (*describe_substitutes_rule(question), *describe_tie_rule(question)):
                 yield Phrase("    {lists}", lists=rule)
+            for rule in describe_counting_rules(manifest, contest):
+                yield Phrase("    {lists}", lists=rule)
         yield Phrase("Their lists, in the order of the ballot:")
         for line in lists:
             yield Phrase("  {line}", line=line)
@@ -189,6 +192,7 @@ def _describe_seal(act: Seal, election: PublicElection, circle: CircleRecord | N
                 Phrase("  {line}", line=line)
                 for line in describe_questions(asked, weighted=manifest.is_weighted(asked.id))
             )
+            yield from (Phrase("  {line}", line=rule) for rule in describe_counting_rules(manifest, asked))
     yield from describe_warnings(namesake_warnings(manifest.questions))
     yield from describe_minimum(manifest)
     yield describe_credentials(manifest)
