@@ -68,7 +68,7 @@ def test_drawn_list_order_is_stored_and_sealed(folder: Path) -> None:
     said = draw(folder)
     one = read_draft(folder).contest("one")
     order = [entry.id for entry in one.lists]
-    assert [line.split(". ")[1] for line in said.splitlines() if line[:1].isdigit()] == order
+    assert [line.split(". List ")[1] for line in said.splitlines() if line[:1].isdigit()] == order
     assert one.drawing[0].order == tuple(order)
     assert draw_again_says(folder) == said
     succeed("seal", folder)
