@@ -338,6 +338,7 @@ def _announcement(cases: Cases) -> None:
         copies = cases.elections[election]
         digest = copies.minutes.signed_bytes().hex()
         first = f"L’élection {copies.election.id.hex()} est terminée. L’empreinte de son procès-verbal est {digest}."
+        checked = "Les sièges et les élus ont été vérifiés à partir des voix."
         given = {
             "record": cases.record(election, "ended"),
             "duty": "announce",
@@ -348,7 +349,7 @@ def _announcement(cases: Cases) -> None:
         gives = {
             "digest": digest,
             "lacking": lacking,
-            "text": "\n".join([first, *(f"Réserve\u00a0: {line}" for line in lacking)]),
+            "text": "\n".join([first, checked, *(f"Réserve\u00a0: {line}" for line in lacking)]),
             "has_memory": bool(earlier),
         }
         cases.file.accepted.append({"name": f"announce {name}", "given": given, "gives": gives})

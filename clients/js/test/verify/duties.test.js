@@ -107,7 +107,7 @@ function ruleOf(error) {
 
 async function announce({ record, trustee, now, earlier }) {
   const context = contextOf(filesOf(record), { memory: await afterEarlierDuties(earlier, trustee), pool, now: () => now });
-  const made = ({ hasMemory, ...others }) => ({ ...others, has_memory: hasMemory });
+  const made = ({ text, digest, lacking, hasMemory }) => ({ text, digest, lacking, has_memory: hasMemory });
   return announceEnd(shareOf(trustee), context).then(made, (error) => ({ refused: ruleOf(error) }));
 }
 

@@ -49,7 +49,7 @@ function verifyBallots(election, ...ballots) {
 
 /** Vector file -> what answers its cases, and which rules of its rejected cases that covers. */
 const ANSWERS = {
-  manifests: [/MAN-([2-6]|12|13|14|26)$|PAP|WGT|RNK|QST-[4-6]|ENC-5/, async ({ manifest }) => {
+  manifests: [/MAN-([2-6]|10|1[2-5]|17|24|26)$|PAP|WGT|RNK|QST-([4-7]|1[0-6])|ENC-5/, async ({ manifest }) => {
     const bits = Number(manifest.parameters.split("-")[1]);
     const read = readDocument(canonicalBytes(manifest), MANIFEST);
     for (const contest of read.contests) verifyQuestions(questionsOf(contest)); // as Election.read does

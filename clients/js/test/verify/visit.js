@@ -6,9 +6,13 @@
 import { text } from "node:stream/consumers";
 
 import { hex } from "../../src/bytes.js";
+import french from "../../trustee/page/french.js";
+import { setFrench } from "../../trustee/page/words.js";
 import * as verifier from "../../trustee/verify/index.js";
 import { WorkerPool } from "../../trustee/workers.js";
 import { Storage, contextOf, readFolder, shareOf } from "./support.js";
+
+setFrench(french);
 
 const share = shareOf("");
 
@@ -28,6 +32,7 @@ async function perform(duty) {
 const CALLS = {
   closing: async (context) => perform(await verifier.prepareDecryption(share, context, new verifier.Answers())),
   adoption: verifier.verifyAdoption,
+  announcement: (context) => verifier.announceEnd(share, context),
   ending: verifier.verifyEnding,
   election: verifier.verifyElection,
   preview: async (context) => (await verifier.previewCount(share, context, new verifier.Answers())).subject,

@@ -348,9 +348,9 @@ function describeExposure({ ballots, fewest }) {
 }
 
 /**
- * The verified counts, each followed by the outcome that the minutes state, if that is given.
+ * The verified counts, each followed by the outcome that the minutes state.
  *
- * @param {Pick<import("../verify/index.js").Proposal & { kind: "minutes" }, "election" | "box" | "results"> & { stated?: import("../verify/kinds.js").Seats[], drawings?: import("../verify/drawing.js").Drawing[] }} minutes
+ * @param {Pick<import("../verify/index.js").Proposal & { kind: "minutes" }, "election" | "box" | "results" | "stated"> & { drawings?: import("../verify/drawing.js").Drawing[] }} minutes
  * @param {{ toSign?: boolean }} [purpose]
  */
 export const describeResults = ({ election: { manifest, paperActs }, box, results, stated, drawings = [] }, { toSign } = {}) => [
@@ -376,7 +376,7 @@ export const describeResults = ({ election: { manifest, paperActs }, box, result
         return [
           question.title !== contest.title && h3(question.title),
           counts.table ? describeTable(question, counts.table, counts.blank) : onPaper ? describeChannels(question, counts, onPaper.questions[place]) : describeVotes(question, counts),
-          stated && describeOutcome(contest, question, stated[order].questions?.[place] ?? stated[order]),
+          describeOutcome(contest, question, stated[order].questions?.[place] ?? stated[order]),
           drawing && [describeDrawing(manifest, drawing), toSign && askBeforeSigning()],
         ];
       }),
@@ -448,7 +448,7 @@ function describeTable(question, cells, blank) {
 }
 
 /** @param {Contest} contest @param {import("../../src/kinds.js").Question} question @param {any} outcome A seats record, or one of its questions. */
-function describeOutcome(contest, { options, result }, { lists, winners = [], tied = [], median = [], order, votes_cast: valid, vacant, quorum }) {
+export function describeOutcome(contest, { options, result }, { lists, winners = [], tied = [], median = [], order, votes_cast: valid, vacant, quorum }, caption = t("According to the minutes")) {
   const nameOf = (/** @type {string} */ id) => options.find((option) => option.id === id)?.name ?? id;
   const filled = /** @type {{ list: string, elected: string[], substitutes?: string[] }[]} */ (lists).filter(({ elected }) => elected.length > 0);
   const names = listed(winners.map(nameOf));
@@ -473,5 +473,5 @@ function describeOutcome(contest, { options, result }, { lists, winners = [], ti
   const why =
     vacant > 0 && quorum !== false && options.length > 0 && Boolean(contest.substitutes_of) &&
     small(t("Whoever is elected as a full member cannot also be a substitute, so a list may have too few candidates left for its seats.")); // prettier-ignore
-  return lines.length > 0 && notice("plain", small(t("According to the minutes")), ...lines.map((line) => p(strong(line))), order && valid > 0 && quorum !== false && bullets(order.map(describeTier), "ol"), why);
+  return lines.length > 0 && notice("plain", small(caption), ...lines.map((line) => p(strong(line))), order && valid > 0 && quorum !== false && bullets(order.map(describeTier), "ol"), why);
 }

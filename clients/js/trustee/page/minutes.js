@@ -4,6 +4,7 @@
 import { findingsAgainstCount, prepareSigning } from "../verify/index.js";
 import { earlierSignatures, testNotice, sign } from "./acts.js";
 import { missingStatements, ownRemarks, withStatements } from "./decisions.js";
+import { describeDisagreements } from "./describe_disagreements.js";
 import { describeResults, electionName } from "./describe_election.js";
 import { describeCorrections, describePaperTrust } from "./describe_paper.js";
 import { details, download, h2, language, lead, notice, p, paper, quoted, small, strong } from "./dom.js";
@@ -65,7 +66,7 @@ export async function signMinutes(visit, signal) {
   const proposal = duty.subject;
   if (proposal.kind !== "minutes") throw new TypeError("Another act was verified.");
   const earlier = await earlierSignatures(duty);
-  const { election, act } = proposal;
+  const { election, act, disagreements } = proposal;
   const missing = [...(await missingStatements(share, act.remarks)), ...duty.statements];
   const reminder = describeFindings(await findingsAgainstCount(memory, election));
   signal.throwIfAborted();
@@ -78,10 +79,11 @@ export async function signMinutes(visit, signal) {
       !election.manifest.paper && [" ", t("This page has checked that the votes follow from the ballots.")],
     ),
     testNotice(election),
+    disagreements.length > 0 && describeDisagreements(election.manifest, disagreements),
     describePaperTrust(election, proposal.box),
     describeCorrections(election),
     describeResults(proposal, { toSign: true }),
-    small(t("This page does not check how the votes give seats and winners. Anybody can, from the published record.")),
+    disagreements.length === 0 && small(t("This page has checked that seats, winners and quorums follow from the votes.")),
     describeRemarks(act.remarks),
     duty.droppedRemarks.length > 0 &&
       notice("bad", strong(t("Remarks that you signed are gone")), ...duty.droppedRemarks.map((line) => quoted(line)), t("Sign only if their authors have changed them.")),

@@ -145,14 +145,14 @@ function describeFinished(finished, isCompared, ignored) {
     const told = lead(t("The committee has cancelled “{title}”. This page has checked that.", { title: name }));
     return { name: "record-right", title: t("The vote was cancelled: there is no result"), content: [told, opening, paper(id), closing] };
   }
-  const { act, box, results, drawings } = finished;
+  const { act, box } = finished;
   const signers = election.keys.groups.flatMap((group) => group.trustees).filter((one) => act.signatures.some(({ trustee }) => trustee === one.id));
   const paperTrust = describePaperTrust(election, box);
   return {
     name: "record-right",
     title: paperTrust ? t("The electronic votes are verified") : t("The votes are verified"),
     content: [
-      notice(isCompared ? "good" : "plain", t("The electronic votes of “{name}” follow from the ballots in this record. Seats and winners were not checked.", { name })),
+      notice(isCompared ? "good" : "plain", t("The electronic votes of “{name}” follow from the ballots in this record. The seats and winners follow from the votes.", { name })),
       opening,
       paper(
         id,
@@ -165,7 +165,7 @@ function describeFinished(finished, isCompared, ignored) {
       ),
       paperTrust,
       describeCorrections(election),
-      describeResults({ election, box, results, drawings }),
+      describeResults(finished),
       act.remarks && paper(h2(t("Remarks and complaints")), quoted(act.remarks)),
       closing,
     ],
@@ -199,9 +199,8 @@ const describeLimits = (ignored) =>
     { id: "not-checked", class: "paper flow" },
     h2(t("What this page did not check")),
     bullets([
-      t("How the votes give seats, winners and rankings."),
-      t("Some rules on the election's definition, such as that its way of breaking ties is complete. Those that protect secrecy and the votes were checked."),
+      t("Some rules on the election's definition, such as the form of a witness's address. Those that protect secrecy, the votes and the outcome were checked."),
       ignored > 0 && t("Files that are not part of the record, such as printed minutes or those that your computer added: {ignored}.", { ignored }),
     ]),
-    p(t("The command “evote verify” checks the seats and those rules too. No record can show who was on the roll, or that each ballot came from an elector.")),
+    p(t("The command “evote verify” checks those rules too. No record can show who was on the roll, or that each ballot came from an elector.")),
   );

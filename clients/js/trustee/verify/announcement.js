@@ -18,11 +18,11 @@ import { findUnrecorded, inFirstLanguage, nameOf } from "./unrecorded-acts.js";
  *
  * @param {{ trustee: { id: string } }} share
  * @param {import("./index.js").Context} context
- * @returns {Promise<{ text: string, digest: string, lacking: string[], hasMemory: boolean }>} `lacking` has the text's reservations.
- *   Without a memory of the count, the browser knows of none.
+ * @returns {Promise<{ text: string, digest: string, lacking: string[], hasMemory: boolean, disagrees: boolean }>} `disagrees` is about the
+ *   outcome, and `lacking` has the text's other reservations. Without a memory of the count, the browser knows of none.
  */
 export async function announceEnd({ trustee: { id: trustee } }, context) {
-  const { election, act: adopted, isEnded } = await verifyAdoption(context);
+  const { election, act: adopted, isEnded, disagreements } = await verifyAdoption(context);
   if (!isEnded) throw new NotDue("END-1", "not-closed");
   const [digest, signed] = [hex(await signedDigest(adopted)), await signedActs(context.memory, election, trustee)];
 
@@ -44,8 +44,16 @@ export async function announceEnd({ trustee: { id: trustee } }, context) {
     }
   }
 
-  const first = inFirstLanguage(t("Election {id} has ended. The digest of its minutes is {digest}.", { id: election.id, digest }), election);
+  const disputed = election.manifest.contests
+    .filter(({ id }) => disagreements.some(({ contest }) => contest === id))
+    .map(({ title }) => t("For “{title}”, the trustee's page finds another outcome than the minutes. If “evote verify” accepts the record, this reservation no longer applies.", { title }));
+  const disagrees = disputed.length > 0;
+  const lines = [
+    t("Election {id} has ended. The digest of its minutes is {digest}.", { id: election.id, digest }),
+    ...(disagrees ? [] : [t("The seats and winners were checked against the votes.")]),
+    ...[...disputed, ...reservations].map((sentence) => t("Reservation: {sentence}", { sentence })),
+  ];
   const lacking = reservations.map((sentence) => inFirstLanguage(sentence, election));
   const hasMemory = signed.length > 0 || Boolean(await read(context.memory, entries.fingerprint(election)));
-  return { text: [first, ...lacking.map((sentence) => inFirstLanguage(t("Reservation: {sentence}", { sentence }), election))].join("\n"), digest, lacking, hasMemory };
+  return { text: lines.map((line) => inFirstLanguage(line, election)).join("\n"), digest, lacking, hasMemory, disagrees };
 }

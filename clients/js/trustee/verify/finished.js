@@ -62,6 +62,8 @@ export async function verifyFinished(entries, announced, work) {
   if (opening && closing && closed && log.has("end")) {
     ensure(closed.cosignatures >= record.manifest.witness_quorum, "ACT-6", "record/checkpoints/close");
     const adopted = await verifyAdoptedMinutes({ ...record, opening, closing, closed }, context);
+    const disagreement = adopted.disagreements.at(0);
+    if (disagreement) throw new Wrong(disagreement.check, "invalid", `record/seats/${disagreement.contest}.json`);
     await verifyDestructions(record);
     await verifyEnd(record, context);
     return { ...known, ...adopted, ending: "adopted", digest: hex(await signedDigest(adopted.act)) };

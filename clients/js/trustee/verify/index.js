@@ -119,7 +119,7 @@ export { verifyRollList } from "./roll.js";
  *   | { kind: "close", act: { time: number, early: boolean }, box: Box, closing: ClosingFacts }
  *   | { kind: "paper", act: import("./kinds.js").PaperAct, warnings: import("./paper.js").PaperWarnings }
  *   | { kind: "minutes", act: { time: number, remarks: string }, box: Box, results: ContestResult[],
- *       stated: import("./kinds.js").Seats[], drawings: import("./drawing.js").Drawing[] }
+ *       stated: import("./kinds.js").Seats[], disagreements: import("./seats/index.js").Disagreement[], drawings: import("./drawing.js").Drawing[] }
  * )} Proposal
  */
 

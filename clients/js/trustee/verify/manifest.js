@@ -10,6 +10,7 @@ import { Plan, isPreferential, isRanked, questionsOf } from "../../src/questions
 import { verifyListOrder } from "./drawing.js";
 import { isDistinct, isSame, total } from "./kinds.js";
 import { ensure } from "./outcomes.js";
+import { verifyResultRules } from "./result-rules.js";
 
 /** @typedef {import("./kinds.js").Commitment} Commitment */
 /** @typedef {{ id: string, contest: string, sections: string[], merge_into: string }} Unit */
@@ -71,7 +72,7 @@ export function weightsAddUp({ voters, weight, weights }) {
 }
 
 /**
- * Check the timetable, the counting plan, the roll's commitments, the witnesses and the order of the lists.
+ * Check the timetable, the counting plan, the roll's commitments, the rules for results, the witnesses and the order of the lists.
  *
  * Spec: MAN-1 to MAN-6, MAN-12 to MAN-14, MAN-26, PAP-1, QST-5, QST-6, WGT-1, WGT-7, WGT-8
  *
@@ -91,7 +92,11 @@ export async function verifyManifest(manifest, sizes) {
     ensure(manifest.contests.some((contest) => contest.id === unit.contest) && !RESERVED_UNIT.test(unit.id), "MAN-4", unit.id);
   verifyJoiners(manifest);
   verifyPaperVoting(manifest);
-  for (const contest of manifest.contests) verifyCounting(manifest, countingOf(manifest, sizes, contest));
+  for (const contest of manifest.contests) {
+    const counting = countingOf(manifest, sizes, contest);
+    verifyCounting(manifest, counting);
+    verifyResultRules(manifest, counting);
+  }
   await witnessesOf(manifest);
   await verifyListOrder(manifest);
 }

@@ -1,15 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
-// The minutes, and the act that adopts them (MIN-1, MIN-2). Seats, winners and drawings of lots are not derived here (RMT-9).
+// The minutes, and the act that adopts them (MIN-1, MIN-2).
 
 import { base64url, equal } from "../../src/bytes.js";
 import { canonicalBytes } from "../../src/documents.js";
-import { isPreferential, questionsOf } from "../../src/questions.js";
+import { questionsOf } from "../../src/questions.js";
 import { marksOf } from "./acts.js";
 import { countsOf } from "./count.js";
 import { AT_ONCE, digestOf, mapBounded } from "./files.js";
 import { SEATS, isSame, total } from "./kinds.js";
 import { ensure } from "./outcomes.js";
 import { addPaper, paperCountOf } from "./paper.js";
+import { findDisagreements } from "./seats/index.js";
 import { belongsTo } from "./setup.js";
 
 /** @typedef {import("./manifest.js").Counting} Counting */
@@ -20,7 +21,8 @@ const MAX_MINUTES_BYTES = 32 << 20;
 
 /**
  * Check that an act adopts minutes which state the verified count, apart from the bureau's signatures. Return what they
- * state about each contest's seats and winners, which is not verified.
+ * state about each contest's seats and winners, and where that differs from what follows from the votes. A disagreement is not
+ * thrown: the mistake could be this page's, and a saved page cannot be mended during its election (RMT-9).
  *
  * @param {ClosedRecord} record
  * @param {Count} count
@@ -33,41 +35,42 @@ export async function verifyMinutes(record, { results, machines }, act, name) {
     const { document: seats } = await record.files.read(`record/seats/${id}.json`, SEATS);
     const isOfContest = belongsTo(record, seats) && seats.version === counting.version && seats.contest === id;
     const paper = paperCountOf(record.paperActs.at(-1), id);
-    ensure(isOfContest && statesCounts(seats, counting, addPaper(results[i], paper)), paper ? "PAP-6" : "RES-4", `record/seats/${id}.json`);
+    const { withheld, weight, questions } = addPaper(results[i], paper);
+    const counts = withheld ? countsOf(questionsOf(counting.contest), []) : questions;
+    ensure(isOfContest && seats.withheld === withheld && statesCounts(seats, counting, counts, weight), paper ? "PAP-6" : "RES-4", `record/seats/${id}.json`);
     const minutes = await record.files.bytes(`record/minutes/${id}.json`, MAX_MINUTES_BYTES);
     const electronic = minutesOf(record, counting, seats, machines);
     ensure(equal(minutes, canonicalBytes(paper ? withPaper(electronic, results[i], record.paperActs, paper) : electronic)), "MIN-1", `record/minutes/${id}.json`);
-    return { entry: { contest: id, digest: await digestOf(minutes) }, seats };
+    const turnout = { ballots: electronic.voters + (paper?.envelopes ?? 0), electors: counting.voters, weight, registered: counting.weight };
+    return { entry: { contest: id, digest: await digestOf(minutes) }, contest: counting.contest, counts, turnout, withheld, stated: seats };
   });
   const entries = adopted.map(({ entry }) => entry);
   ensure(belongsTo(record, act) && act.time >= record.closing.time && isSame(act.minutes, entries), "MIN-2", name);
-  return adopted.map(({ seats }) => seats);
+  return { stated: adopted.map(({ stated }) => stated), disagreements: findDisagreements(adopted, record.manifest.version) };
 }
 
 /**
- * Return whether every number of votes in a seats record is the verified one, and any order names each option once.
+ * Return whether every number of votes in a seats record is the verified one.
  *
  * @param {import("./kinds.js").Seats} seats Of the contest's version.
  * @param {Counting} counting
- * @param {import("./index.js").ContestResult} result
+ * @param {import("./index.js").ContestResult["questions"]} counts
+ * @param {number} weight Of the ballots that were counted.
  */
-function statesCounts(seats, { contest }, result) {
+function statesCounts(seats, { contest }, counts, weight) {
   const questions = questionsOf(contest);
-  const counts = result.withheld ? countsOf(questions, []) : result.questions;
   const stated = seats.questions ?? [{ ...seats, question: contest.id, votes: seats.lists.map((list) => list.votes), struck: [] }];
   const expected = questions.map(({ options, result: rule }, q) => {
     const { blank, votes } = counts[q];
     const abstentions = rule.rule === "answer" ? (rule.abstentions ?? []) : [];
     const abstained = total(votes.filter((_, i) => abstentions.includes(options[i].id)));
     const lists = rule.rule === "seats" ? options.map((option, i) => [option.id, votes[i]]) : [];
-    return { ...counts[q], valid: result.weight - blank - abstained, lists };
+    return { ...counts[q], valid: weight - blank - abstained, lists };
   });
   const found = stated.map(({ question, blank, votes, struck, table, votes_cast: valid, lists }) => ({
     question, blank, votes, struck, valid, lists: lists.map((list) => [list.list, list.votes]), ...(table && { table }),
   })); // prettier-ignore
-  const ordersAll = (/** @type {import("../../src/kinds.js").Question} */ question, /** @type {number} */ q) =>
-    isSame(stated[q].order?.flat().sort() ?? [], isPreferential(question) ? question.options.map(({ id }) => id).sort() : []);
-  return seats.withheld === result.withheld && isSame(found, expected) && questions.every(ordersAll);
+  return isSame(found, expected);
 }
 
 /**

@@ -331,8 +331,8 @@ async function verifyOutcome(record, act, name, context) {
   const { box, totals } = await verifyBox(record, record.closing, context);
   verifyCosigned(record);
   const count = await verifyCount(record, record.closed, await computeSums(record, totals, context), context);
-  const stated = await verifyMinutes(record, count, act, name);
-  return { box, results: count.results, stated, drawings: await readTieDrawings(record, stated) };
+  const { stated, disagreements } = await verifyMinutes(record, count, act, name);
+  return { box, results: count.results, stated, disagreements, drawings: await readTieDrawings(record, stated) };
 }
 
 /** Spec: ACT-6. @param {ClosedRecord} record */

@@ -90,7 +90,12 @@ def announce_end(
         "Election {id} has ended. The digest of its minutes is {digest}.", id=election.id.hex(), digest=digest
     )
     lacking = tuple(translate(language, sentence) for sentence in reservations)
-    lines = [first, *(Phrase("Reservation: {sentence}", sentence=sentence) for sentence in reservations)]
+    checked = Phrase("The seats and winners were checked against the votes.")
+    lines = [
+        first,
+        checked,
+        *(Phrase("Reservation: {sentence}", sentence=sentence) for sentence in reservations),
+    ]
     return EndAnnouncement(
         "\n".join(translate(language, line) for line in lines), digest, lacking, has_memory
     )
