@@ -13,15 +13,12 @@ import pytest
 
 from evote.cli.verify.selftest_specimens import Specimen
 from evote.record import MinutesAct
-from evote.verify import audit_record
 from records.selftest_archive import unpacked
 from support.offline_check import answers_to
 
-LEFT_OUT = {"SEA-9"}
-"""The rules that alone are broken by the forged records that the page accepts: seats and winners."""
 OTHER_RULE = {"SEA-9": {"RES-4", "PAP-6"}, "ENC-5": {"MIN-1"}}
 """The page finds wrong votes among the seats before it would derive them, and compares minutes without parsing them."""
-SAMPLE = ("plain", "cancelled-closed", "forged-destruction", "another-election", "link")
+SAMPLE = ("plain", "other-winner", "cancelled-closed", "forged-destruction", "another-election", "link")
 
 
 @pytest.fixture(scope="module")
@@ -65,13 +62,9 @@ def test_sample_of_the_selftest_is_judged_rightly(selftest, tmp_path: Path) -> N
 
 
 @pytest.mark.exhaustive
-def test_selftest_is_judged_rightly_apart_from_seats(selftest, tmp_path: Path) -> None:
+def test_selftest_is_judged_rightly(selftest, tmp_path: Path) -> None:
     folder, specimens = selftest
-    accepted = judge(folder, [one for one in specimens if one.name != "real"], tmp_path)
-    findings = [finding for one in accepted for finding in audit_record(folder / one.name).failures]
-    # Minutes repeat the seats, so Python finds them wrong too.
-    assert {finding.check for finding in findings} - {"MIN-1"} == LEFT_OUT
-    assert {check for one in accepted for check in one.checks} == LEFT_OUT
+    assert judge(folder, [one for one in specimens if one.name != "real"], tmp_path) == []
 
 
 @pytest.mark.exhaustive

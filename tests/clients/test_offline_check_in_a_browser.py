@@ -82,8 +82,8 @@ def test_saved_page_verifies_records_offline(browser: Browser, tmp_path: Path) -
         assert reader.election_id() == election
         assert reader.text("#minutes-digest").split() == [minutes[at : at + 4] for at in range(0, 64, 4)]
         assert "No election id was compared" not in reader.text()
-        assert "seats, winners" in reader.text("#not-checked")
-        assert "Elected" not in reader.text()
+        assert "seats" not in reader.text("#not-checked")
+        assert "Elected" in reader.text()
 
         assert verify(as_zip(files_of(hosted.office.record, "record/"))) == "The votes are verified"
         assert "No election id was compared" in reader.text()

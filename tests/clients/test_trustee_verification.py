@@ -128,6 +128,7 @@ def assert_records_are_accepted(records: Sequence[Path]) -> None:
     calls = ("closing", "adoption")
     found = outcomes_of(*(visit(one, call, browser=str(one)) for one in records for call in calls))
     for record, closing, adoption in zip(records, found[::2], found[1::2], strict=True):
+        assert verdict(adoption) == "right", record
         assert_agrees_with_record(record, closing, adoption)
 
 
@@ -168,30 +169,7 @@ def test_honest_records_with_real_keys_give_pythons_sums_and_counts(selftest) ->
     assert_records_are_accepted([selftest[0] / "real", ROOT / "examples" / "record"])
 
 
-LEFT_OUT = {
-    **dict.fromkeys(
-        (
-            "other-seats",
-            "other-winner",
-            "other-median",
-            "two-mandates",
-            "seats-without-candidates",
-            "other-base",
-            "other-order",
-            "other-judgment",
-            "schulze-for-borda",
-            "reserved-seat-filled",
-            "reserved-seats-ignored",
-            "reserved-seat-by-votes",
-            "quorum-by-votes",
-            "none-of-the-above-wins",
-            "behind-none-of-the-above",
-            "elected-without-run-off",
-        ),
-        "seats and winners are not derived",
-    ),
-    **dict.fromkeys(("forged-destruction", "unfinished"), "the fault comes after the last act"),
-}
+LEFT_OUT = dict.fromkeys(("forged-destruction", "unfinished"), "the fault comes after the last act")
 """The forged records of the self-test that the page accepts, with the reason (RMT-9)."""
 
 OF_THE_COUNT = re.compile(r"(SUM|DEC|SHR|RES|OPN|SEA|MIN|END|KEY-12|LOT).*")
@@ -201,7 +179,7 @@ OTHER_RULE = {
     "abstention-wins": "RES-4",  # the number of valid votes is wrong too
     "other-table": "RES-4",  # the table is compared with the counts
     "endless-minutes": "MIN-1",  # the minutes are compared without being parsed
-    # The totals are compared, and the seats are not derived.
+    # The totals are compared before the seats are derived.
     **dict.fromkeys(("paper-not-added", "paper-former-figures", "paper-void-as-valid"), "PAP-6"),
 }
 

@@ -85,7 +85,7 @@ def test_all_verifiers_accept_ties_weights_units_blank_and_withheld_contests(tmp
 
 
 FORGED = {
-    # question, its false fields, whether the trustee's page checks them: it derives no order or winner (RMT-9)
+    # question, its false fields, whether they are votes: the trustee's page refuses those, and disagrees with others (RMT-9)
     "a pairwise table with the same row sums": (0, {"table": ((0, 1, 1), (1, 0, 0), (0, 0, 0))}, True),
     "another merit profile": (1, {"table": ((0, 1, 0), (0, 0, 1))}, True),
     "a further row": (1, {"table": ((1, 0, 0), (0, 0, 1), (0, 0, 0))}, True),
@@ -107,14 +107,17 @@ def test_forged_table_order_or_winners_are_refused(tmp_path: Path) -> None:
     start.open()
     start.answer({"one-all": ["a=o1>o2>o3 b=o1:Good c=o1"]})
     visits = {}
-    for name, (number, fields, on_page) in {"honest": (0, {}, True), **FORGED}.items():
+    for name, (number, fields, _) in {"honest": (0, {}, True), **FORGED}.items():
         world = start.copy(tmp_path / name)
         world.finish(outcome_with("one", number, **fields)(world))
         assert first_findings(world.record.path) == (["SEA-9"] * 2 if fields else []), name
-        if on_page:
-            visits[name] = visit(world.record.path, "adoption")
+        visits[name] = visit(world.record.path, "adoption")
     found = dict(zip(visits, verdicts_of(*visits.values()), strict=True))
-    assert found == dict.fromkeys(visits, "Wrong RES-4 invalid") | {"honest": "right"}
+    expected = {
+        name: "Wrong RES-4 invalid" if are_votes else "disagrees SEA-9"
+        for name, (*_, are_votes) in FORGED.items()
+    }
+    assert found == expected | {"honest": "right"}
 
 
 @pytest.mark.e2e

@@ -3,6 +3,7 @@
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { describeDisagreements } from "../../trustee/page/describe_disagreements.js";
 import { describeContest, describeResults, rulesOf } from "../../trustee/page/describe_election.js";
 import { say, sentences } from "../../trustee/page/words.js";
 import "./text_dom.js";
@@ -41,6 +42,16 @@ test("the rules say which answer abstains, and whether a median is taken", () =>
   assert.match(read({ rule: "answer", abstentions: ["No"] }), /No\W+counts as an abstention/);
   assert.match(read({ rule: "counts", grades: true }), /median/);
   assert.doesNotMatch(read({ rule: "counts", grades: false }), /median/);
+});
+
+test("a disagreement shows both outcomes, and no winner of a tie that was not drawn", () => {
+  const options = ["Ann", "Ben"].map((name) => ({ id: name, name, candidates: [] }));
+  const questions = [{ id: "chair", title: "Chair", options, result: { rule: "most-votes", seats: 1 } }];
+  const [derived, stated] = options.map(({ id }) => ({ lists: [], winners: [id] }));
+  const shown = (undrawn) =>
+    String(describeDisagreements({ contests: [{ id: "one", title: "Meeting", questions }] }, [{ contest: "one", question: "chair", check: "SEA-9", stated, derived, undrawn }]));
+  assert.match(shown([]), /evote verify.*According to the minutes Elected: \W?Ben.*According to this page Elected: \W?Ann/);
+  assert.match(shown(["Ann", "Ben"]), /According to this page Tied: (?!.*Elected)/);
 });
 
 test("a contest without candidates blames neither the quorum nor the turnout", () => {

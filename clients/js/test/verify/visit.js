@@ -48,7 +48,8 @@ for (const { folder, prefix, call, browser, now } of JSON.parse(await text(proce
   const sign = async () => perform(await verifier.prepareSigning(call, share, context, new verifier.Answers()));
   try {
     const result = await (CALLS[call] ?? sign)(context);
-    outcomes.push({ outcome: "right", result, bundles: context.reads.filter((name) => name.startsWith("record/ballots/")) });
+    const check = result.disagreements?.[0]?.check;
+    outcomes.push({ outcome: check ? "disagrees" : "right", check, result, bundles: context.reads.filter((name) => name.startsWith("record/ballots/")) });
   } catch (error) {
     if (!error.code || error.code === "device") throw error;
     outcomes.push({ outcome: error.name, check: error.check ?? "", code: error.code });
