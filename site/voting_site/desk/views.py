@@ -83,7 +83,7 @@ def results_context(desk_election: DeskElection) -> dict[str, Any]:
     return {
         "documents": {name: words for name, words in _DOCUMENTS.items() if is_file(files / name)},
         "results": contest_results(desk_election),
-        "totals": totals_context(record, public),
+        "body_totals": totals_context(record, public),
         "audience": audience_context(record, public),
         "server_held_key": public.manifest.policy.is_server_held,
         "vacant": vacant,

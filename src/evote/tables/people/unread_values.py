@@ -25,8 +25,11 @@ _PERSONAL_HEADING: Final = re.compile(
     "(code )?sexe?( [hfm] [hfm])?|gender|genre|[hfm] [hfm]|civilite|title|titre|salutation|langue|language"
     "|ville|commune|city|town|pays|country|cp|code postal|post ?code|zip( code)?"
     r"|.*\b(naissance|birth|adresse|address|e?mail|courriel|tel|telephone|phone|mobile|portable|nom|prenom|name)\b.*"
+    r"|.*\b(salaires?|salary|remuneration|primes?|handicap|rqth|disability|syndicat|religion|nationalit[ey])\b.*"
 )
-"""Such a column says who somebody is or how to reach them, and nothing of their right to vote."""
+"""Such a column says who somebody is or how to reach them, or is confidential."""
+_AMOUNT: Final = re.compile(r"(?!(19|20)\d\d$)\d[\d ,.]{3,}\W*")
+"""A large number that is no year. The counts are stored with the draft, and must not keep a salary."""
 
 
 def counting_unread_values(
@@ -55,7 +58,8 @@ def counting_unread_values(
         yield line, cells
     for place, counts in columns:
         values = _merge_spellings(counts)
-        if 1 < len(values) <= _MAX_VALUES and len(values) < values.total():
+        is_short = 1 < len(values) <= _MAX_VALUES and len(values) < values.total()
+        if is_short and not any(map(_AMOUNT.fullmatch, values)):
             reader.lines.unread_values += [(place, *counted) for counted in values.most_common()]
             _note(header.headings[place] or column_letter(place), values)
 
