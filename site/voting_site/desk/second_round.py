@@ -6,16 +6,26 @@ from __future__ import annotations
 import secrets
 from contextlib import suppress
 
+from django.http import HttpRequest
+
 from evote import Office
 from evote.errors import EvoteError
 from evote.frontend.drafts import SECOND_ROUND_SUFFIX
 from evote.frontend.files import ElectionFolder, hold_lock, make_folder
-from evote.frontend.text import QuestionResult, is_undecided, read_contest_result, run_off_options
+from evote.frontend.text import (
+    QuestionResult,
+    collect_notices,
+    is_undecided,
+    read_contest_result,
+    run_off_options,
+)
 from evote.manifest import regime_of
 from evote.web._hosting.result_publishing import is_published
 from voting_site.desk import birth_dates
+from voting_site.desk.backend import backend
 from voting_site.desk.election_folders import DeskElection, free_folder, list_elections
 from voting_site.desk.roll import voter_import
+from voting_site.form_validation import translated
 
 
 def vacant_seats(desk_election: DeskElection) -> int:
@@ -76,15 +86,19 @@ def other_round_of(desk_election: DeskElection) -> DeskElection | None:
     return second_round_of(desk_election)
 
 
-def existing_or_new(first: DeskElection) -> DeskElection | None:
+def existing_or_new(request: HttpRequest, first: DeskElection) -> DeskElection | None:
     """Return an election's second round, creating it if need be; None unless its count left something undecided."""
     if first.is_copy or not is_published(first.folder):
         return None
     if not (vacant_seats(first) or undecided_questions(first)):
         return None
     make_folder(first.desk_path(""), mode=0o700)
-    with hold_lock(first.desk_path("second-round.lock")):  # a double click must not make two
-        return second_round_of(first) or create(first)
+    # The lock keeps a double click from making two.
+    with hold_lock(first.desk_path("second-round.lock")), collect_notices() as noticed:
+        second = second_round_of(first) or create(first)
+    if noticed.sentences:  # the review, too, states the quorum and names candidates who are no electors
+        backend().announce(request, " ".join(map(translated, noticed.sentences.values())))
+    return second
 
 
 def create(first: DeskElection) -> DeskElection:

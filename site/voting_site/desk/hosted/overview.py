@@ -307,7 +307,7 @@ def invite(request: HttpRequest, status: ElectionStatus) -> HttpResponse:
 @election_view
 def begin_second_round(request: HttpRequest, status: ElectionStatus) -> HttpResponse:
     """Create the second round; with `meeting`, open its key meeting while the trustees are together (RMT-22)."""
-    second = second_round.existing_or_new(status.desk_election)
+    second = second_round.existing_or_new(request, status.desk_election)
     if second is None:
         return redirect(status.desk_election.url)
     if "meeting" in request.POST and "key-meeting" in offered_actions(HostedStatus(second)):

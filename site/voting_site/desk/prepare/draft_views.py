@@ -14,7 +14,7 @@ from django.views.decorators.http import require_GET, require_POST
 
 from evote.frontend.drafts import MAX_PROFESSION_BYTES, is_second_round, weighted_contests
 from evote.frontend.files import DRAFT_FILE, ElectionFolder, read_bounded
-from evote.frontend.text import collect_notices, decode_text_file, using_zone
+from evote.frontend.text import decode_text_file, using_zone
 from evote.manifest import Draft, Manifest, verify_election
 from voting_site import time_zones
 from voting_site.desk import second_round
@@ -50,7 +50,6 @@ from voting_site.form_validation import (
     collect_errors,
     parse_title,
     read_upload,
-    translated,
 )
 from voting_site.serving.downloads import download
 
@@ -153,10 +152,7 @@ def begin_second_round(request: HttpRequest, status: ElectionStatus) -> HttpResp
     first = status.desk_election
     if existing := second_round.second_round_of(first):
         return redirect(existing.url)
-    with collect_notices() as noticed:
-        second = second_round.existing_or_new(first)
-    if noticed.sentences:  # the review, too, states the quorum and names candidates who are no electors
-        backend().announce(request, " ".join(map(translated, noticed.sentences.values())))
+    second = second_round.existing_or_new(request, first)
     return redirect(second.page("ballots") if second else first.url)
 
 
