@@ -520,6 +520,25 @@ def test_questions_are_described_in_the_seal_and_in_the_minutes(
         assert outcome in alice.text()
 
 
+def test_corrected_drawing_is_shown_beside_the_winner_and_can_be_signed(
+    hosted: HostedElection, serve: Callable, visitor: Visitor
+) -> None:
+    """LOT-8."""
+    hosted.run_until("voting").cast(("together", "renewal"))
+    hosted.at(GRACE_ENDS)
+    hosted.run_until("tie").office.draw_by_hand("council", ["renewal", "together"], witnesses=["Ada", "Bea"])
+    hosted.run_until("minutes").office.correct_drawing("council", ["together", "renewal"], reason="Misread")
+    hosted.exchange.advance()
+    serve(hosted)
+    alice = visitor(hosted, "alice")
+    alice.unlock()
+    alice.reaches("minutes")
+    for words in ("1. Together, 2. Renewal", "before Ada and Bea", "Misread", "ask these people"):
+        assert words in alice.text()
+    alice.press("sign-minutes")
+    alice.reads("You have signed the minutes")
+
+
 def test_server_cannot_choose_the_election_id_or_whose_fingerprint_is_asked_for(
     tmp_path: Path, hosted: HostedElection, serve: Callable, visitor: Visitor
 ) -> None:
