@@ -80,6 +80,11 @@ def test_page_passes_the_vectors_of_duties_and_fails_one_without_any_check() -> 
 
 
 @pytest.mark.smoke
+def test_page_passes_the_vectors_of_seats() -> None:
+    assert run_node_tests("seats") > 100
+
+
+@pytest.mark.smoke
 def test_format_of_a_later_release_gives_no_verdict() -> None:
     """RMT-13."""
     assert run_node_tests("later-release") > 20
