@@ -17,6 +17,7 @@ from unittest.mock import patch
 import pytest
 from django.core import mail
 from django.core.management import call_command
+from django.http import HttpRequest
 
 from desk import works_council
 from evote import BallotBox
@@ -676,7 +677,7 @@ def test_two_requests_at_once_make_one_second_round(sealed: Site) -> None:
         patch.multiple(second_round, **stubs),
         patch.object(second_round, "create", can_another_request_enter),
     ):
-        assert second_round.existing_or_new(first) is False
+        assert second_round.existing_or_new(HttpRequest(), first) is False
 
 
 def public_page(desk: Desk, path: str = "/e/club/") -> str:

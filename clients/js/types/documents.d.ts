@@ -49,6 +49,8 @@ export const digest: Shape;
 export const identifier: Shape;
 /** Text without characters that can make two texts look alike (ENC-4). */
 export const words: Shape;
+/** A title or a candidate's name, which may hold joiners. They count towards its length (ENC-4). @type {Shape} */
+export const title: Shape;
 /**
  * Whether a JSON value is of a kind.
  */

@@ -1,6 +1,8 @@
 export const SIGNATURES: import("./documents.js").Shape;
 /** @type {Kind<Seal>} */
 export const SEAL: Kind<Seal>;
+/** @type {Kind<unknown>} */
+export const DRAWING: Kind<unknown>;
 /** @type {Kind<Manifest>} */
 export const MANIFEST: Kind<Manifest>;
 /** @typedef {{ index: number, id: string, name: string, role: string, key: string }} Trustee */
@@ -74,6 +76,8 @@ export type BallotList = {
 export type Threshold = {
     numerator: number;
     denominator: number;
+    strict?: true;
+    minimum?: number;
 };
 /**
  * What a majority is a fraction of.
@@ -90,6 +94,7 @@ export type Result = {
     incomplete: "vacant" | "second";
     quorum: Threshold;
     struck: "behind" | "by-votes" | "";
+    substitutes_per_seat?: number;
     reserved?: {
         category: string;
         seats: number;
@@ -107,6 +112,7 @@ export type Result = {
     of: Base;
     quorum: Threshold;
     abstentions?: string[];
+    adopting?: string;
     quorum_of?: "people";
 } | {
     rule: "ranking";
@@ -167,7 +173,7 @@ export type Contest = {
     title: string;
     body: string;
     college: string;
-    ballot?: "list" | "questions" | undefined;
+    ballot?: "questions" | "list" | undefined;
     /**
      * In a contest of lists only.
      */
@@ -188,6 +194,10 @@ export type Contest = {
      * In a contest of lists only.
      */
     incomplete: "vacant" | "second";
+    /**
+     * In a contest of lists only: how many of a list's next names are substitutes, for each seat.
+     */
+    substitutes_per_seat?: number | undefined;
     /**
      * In a contest of questions only.
      */
@@ -223,7 +233,7 @@ export type PaperVoting = {
     ends: number;
 };
 export type Manifest = {
-    version: 1 | 2 | 3 | 4 | 5;
+    version: 1 | 2 | 3 | 4 | 5 | 6;
     /**
      * The rules under which the election is held.
      */

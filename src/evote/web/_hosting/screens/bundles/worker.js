@@ -908,9 +908,7 @@ var SEAL = new Kind("evote/seal", SEALED, 1 << 20, { 3: { ...SEALED, circle: dig
 var SECRET = object({ salt: digest, phrase: either(words, empty) });
 var PARTICIPANT = object({ name: words, commitment: digest, revealed: list(SECRET, 0, 1) });
 var QUESTION_NAME = (value) => typeof value === "string" && list(identifier, 1, 2)(value.split("."));
-var drawing = (version, contest) => object({
-  type: oneOf("evote/drawing"),
-  version: integer(version, version),
+var drawing = (contest) => ({
   method: oneOf("commit-reveal", "by-hand"),
   subject: object({
     purpose: oneOf("lists", "tie"),
@@ -924,7 +922,8 @@ var drawing = (version, contest) => object({
   remark: either(words, empty),
   order: list(identifier, 2, 255)
 });
-var DRAWN = list(either(drawing(1, identifier), drawing(2, QUESTION_NAME)), 0, 1);
+var DRAWING = new Kind("evote/drawing", drawing(identifier), 1 << 20, { 2: drawing(QUESTION_NAME) });
+var DRAWN = list(DRAWING.shape, 0, 1);
 var titleIn = (version) => version >= 6 ? title : words;
 var person = (version) => ({ name: titleIn(version), age_rank: positive });
 var FILE = object({ file: matching(/^[a-z0-9][a-z0-9._-]{0,99}$/), digest });
@@ -954,7 +953,7 @@ function question(version) {
   const tie = { tie_rule: list(oneOf("oldest-candidate", "lot", ...fourth ? ["run-off"] : []), 1, 1) };
   const preferential = [
     object({ rule: oneOf("ranking"), method: oneOf("schulze", "borda"), seats: integer(1, 255), ...tie }, none),
-    object({ rule: oneOf("judgment"), grades: list(words, 2, 10), seats: integer(1, 255), ...tie }, none)
+    object({ rule: oneOf("judgment"), grades: list(titleIn(version), 2, 10), seats: integer(1, 255), ...tie }, none)
   ];
   return object({
     id: identifier,
@@ -972,7 +971,7 @@ function question(version) {
       object({ rule: oneOf("counts"), grades: flag }),
       ...third ? preferential : []
     )
-  }, third ? { details: list(words, 1, 100), attachment: FILE } : {});
+  }, third ? { details: list(titleIn(version), 1, 100), attachment: FILE } : {});
 }
 var anyContest = (version) => ({
   id: identifier,
@@ -2986,6 +2985,7 @@ var Client = class {
     );
     const own = this.#voter === void 0 || [void 0, this.#voter].includes(slot.voter);
     require2(own, "WGT-4", "The service returned another voter's entry on the roll.");
+    require2([void 0, contest].includes(slot.contest), "WGT-4", "The service returned an entry of another contest.");
     if (this.#opened.manifest.version > 1) await verifyPlace(this.#opened, slot);
     this.#verifySameAsSent(contest, slot);
     return { ...slot, contest };
