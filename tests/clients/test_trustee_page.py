@@ -539,6 +539,29 @@ def test_corrected_drawing_is_shown_beside_the_winner_and_can_be_signed(
     alice.reads("You have signed the minutes")
 
 
+def test_tie_drawn_from_secrets_is_shown_with_its_announcement_and_can_be_signed(
+    hosted: HostedElection, serve: Callable, visitor: Visitor
+) -> None:
+    """LOT-8."""
+    hosted.run_until("voting").cast(("together", "renewal"))
+    hosted.at(GRACE_ENDS)
+    lots = hosted.run_until("tie").office.drawing("council")
+    for person in ("Ada", "Bea"):
+        lots.commit(person, "")
+    announced, _ = lots.announce()
+    for person in ("Ada", "Bea"):
+        lots.reveal(person, "")
+    hosted.office.finish_drawing("council")
+    serve(hosted.run_until("minutes"))
+    alice = visitor(hosted, "alice")
+    alice.unlock()
+    alice.reaches("minutes")
+    assert "from the secrets of Ada and Bea" in alice.text()
+    assert announced.announced_digest().hex() in "".join(alice.text().split())
+    alice.press("sign-minutes")
+    alice.reads("You have signed the minutes")
+
+
 def test_server_cannot_choose_the_election_id_or_whose_fingerprint_is_asked_for(
     tmp_path: Path, hosted: HostedElection, serve: Callable, visitor: Visitor
 ) -> None:

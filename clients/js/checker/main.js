@@ -50,6 +50,7 @@ function run(election, { election: id, phone, log, closed }) {
     // An earlier request could tell the voting site who audits.
     checkLog: closed || election.inForce.cancelled || Date.now() / 1000 > election.inForce.graceEnds ? readLog : undefined,
     hasBallots: Object.values(session.state.memory.ballots).some((use) => use !== "scanned"),
+    warning: session.state.memory.warning,
   });
 
   /** @param {() => void} [change] */
@@ -90,7 +91,7 @@ function run(election, { election: id, phone, log, closed }) {
     digest(id, "election"),
     details(
       t("What this phone keeps"),
-      p(t("Only digests of encrypted ballots, for the check after the closing. No choice or picture is stored or sent. Delete any picture that you took of an opening code: it reveals the audited choice.")),
+      p(t("Only digests of encrypted ballots and any warning, for the check after the closing. No choice or picture is stored or sent. Delete any picture that you took of an opening code: it reveals the audited choice.")),
       p(t("Without the digests, this phone cannot make that check.")),
       button(t("Erase the digests"), () => act(() => session.forget())),
     ),

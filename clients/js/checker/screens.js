@@ -19,12 +19,15 @@ import { REFUSALS } from "./states.js";
  * @property {() => void} restart
  * @property {(() => void) | undefined} checkLog Only after the closing.
  * @property {boolean} hasBallots Whether there is anything to look for in the log.
+ * @property {import("./states.js").Warning} [warning]
  */
 
 export const UNCHECKED = t("Could not be checked");
 const WRONG = t("Something is wrong");
 const SCAN_COMMITMENT = t("Scan the commitment code");
 const BACK = t("Back to the start");
+const WARNED = t("This phone warned you earlier");
+const UNSCANNED = t("A ballot was cast whose commitment code you had not scanned. This phone cannot tell whether it holds your choice.");
 const COPIED = t("Give the election committee the tracking code of the copied ballot, which the computer shows. Somebody may be interfering with your vote.");
 
 /** @type {Record<import("./states.js").Refusal, Phrase>} */
@@ -69,6 +72,10 @@ const help = (phone) =>
 
 /** @param {string} rule */
 const cite = (rule) => small(t("Mention this rule: {rule}.", { rule }));
+
+/** @param {import("./states.js").Warning} warning @param {string} phone */
+const recall = (warning, phone) =>
+  warning === "unscanned" ? [notice("wait", UNSCANNED)] : [notice("bad", REASONS[warning]), help(phone), cite(REFUSALS[warning])];
 
 /** @param {Context} context */
 const comeBack = ({ election }) =>
@@ -203,7 +210,7 @@ export function viewOf(screen, context) {
 }
 
 /** @param {import("./closing.js").Finding} finding @param {Context} context @returns {View} */
-export function viewOfLog(finding, { election, phone, restart }) {
+export function viewOfLog(finding, { election, phone, restart, warning }) {
   const back = button(BACK, restart);
   if (finding.answer === "cancelled") return { title: cancelledBy(election), tone: "wait", body: [notice("plain", election.inForce.cancelled), back] };
   if (finding.answer === "unchecked")
@@ -212,9 +219,10 @@ export function viewOfLog(finding, { election, phone, restart }) {
   const unreceipted = finding.unreceipted.length > 0 && p(t("Also in the log, though you did not scan its receipt: {codes}. If the computer said that this ballot was refused as a copy, give its tracking code to the election committee.", { codes: finding.unreceipted.join(", ") }));
   if (finding.answer === "right")
     return {
-      title: t("The public log agrees with this phone"),
-      tone: finding.confirmed ? "good" : "wait",
+      title: warning ? WARNED : t("The public log agrees with this phone"),
+      tone: finding.confirmed && !warning ? "good" : "wait",
       body: [
+        ...(warning ? recall(warning, phone) : []),
         finding.confirmed ? p(CONFIRMED[finding.closingSigner]) : notice("wait", finding.closingSigner === "server" ? AWAITS_CLOSING : AWAITS_TRUSTEES),
         facts(
           [t("Cast ballots, found in the log"), number(finding.cast)],

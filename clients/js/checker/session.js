@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Runs the state machine with the phone's storage and its source of randomness.
 
-import { next, resume } from "./states.js";
+import { REFUSALS, next, resume } from "./states.js";
 
 /** @typedef {import("./states.js").Memory} Memory */
 /** @typedef {import("./states.js").Coin} Coin */
@@ -70,9 +70,10 @@ export class Session {
 /** @param {string | null} text @returns {Memory} */
 function readMemory(text) {
   if (text === null) return { ballots: {} };
-  const { ballots, pending } = JSON.parse(text);
+  const { ballots, pending, warning } = JSON.parse(text);
   const listed = Object.entries(ballots).every(([leaf, use]) => /^[0-9a-f]{64}$/.test(leaf) && ["scanned", "opened", "cast"].includes(use));
   const awaited = !pending || (ballots[pending.leaf] === "scanned" && [undefined, "audit", "cast"].includes(pending.coin));
-  if (!listed || !awaited) throw new TypeError("The stored ballots are damaged.");
-  return { ballots, pending };
+  const known = [undefined, "unscanned", ...Object.keys(REFUSALS)].includes(warning);
+  if (!listed || !awaited || !known) throw new TypeError("The stored ballots are damaged.");
+  return { ballots, pending, warning };
 }

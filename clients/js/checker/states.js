@@ -11,6 +11,7 @@
  * @property {Record<string, "scanned" | "opened" | "cast">} ballots
  * @property {{ leaf: string, coin?: Coin, afterCopy?: boolean }} [pending] The commitment that awaits its opening or
  *   receipt. With `afterCopy`, it replaces a ballot that the computer said was copied.
+ * @property {Warning} [warning] Repeated after the closing, since a correct log does not answer it (CHK-8).
  */
 
 /** Why the phone refuses, and the rule behind it. The last four rest on what the voter saw. */
@@ -28,6 +29,7 @@ export const REFUSALS = {
 };
 
 /** @typedef {keyof typeof REFUSALS} Refusal */
+/** @typedef {Refusal | "unscanned"} Warning `unscanned`: a receipt was for no commitment that the phone awaited. */
 /** @typedef {"no-commitment" | "not-rescanned" | "unknown-key"} Doubt */
 
 /**
@@ -56,6 +58,22 @@ export function resume(memory) {
 
 /** Return the next state. An input that does not apply changes nothing. @param {State} state @param {Input} input @returns {State} */
 export function next(state, input) {
+  const after = decide(state, input);
+  if (after === state) return state;
+  const warning = warningAfter(state.memory, after);
+  return warning ? { ...after, memory: { ...after.memory, warning } } : after;
+}
+
+/** The first refusal stays, so that the computer cannot cover it with a harmless one. @param {Memory} before @param {State} after @returns {Warning | undefined} */
+function warningAfter({ ballots, pending, warning }, { memory, screen }) {
+  if (warning && warning !== "unscanned") return warning;
+  if (screen.name === "refused") return screen.reason;
+  const castUnscanned = Object.entries(memory.ballots).some(([leaf, use]) => use === "cast" && ballots[leaf] !== "cast" && leaf !== pending?.leaf);
+  return castUnscanned ? "unscanned" : warning;
+}
+
+/** @param {State} state @param {Input} input @returns {State} */
+function decide(state, input) {
   const { memory, screen } = state;
   const { ballots, pending } = memory;
   switch (input.type) {

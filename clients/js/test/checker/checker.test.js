@@ -6,11 +6,14 @@ import { mock, test } from "node:test";
 
 import { checkLog } from "../../checker/closing.js";
 import { readScanned } from "../../checker/codes.js";
+import { viewOfLog } from "../../checker/screens.js";
 import { Session, tossCoin } from "../../checker/session.js";
 import { REFUSALS, next, resume } from "../../checker/states.js";
 import { base64url, hex, readBase64url } from "../../src/bytes.js";
 import { Client } from "../../src/client.js";
 import { Election } from "../../src/election.js";
+import { say } from "../../trustee/page/words.js";
+import "../page/text_dom.js";
 import { Service, Signer, damaged } from "../service.js";
 
 mock.method(globalThis, "setTimeout", (go) => queueMicrotask(go)); // pauses between requests
@@ -170,6 +173,24 @@ test("CHK-8 accepts an honest log, also a longer one with later amendments", asy
     for (const what of ["suspend", "resume"]) await host.amend({ what, contests: [] });
   };
   assert.deepEqual(await afterClosing([A], grow), RIGHT);
+});
+
+test("CHK-8 repeats a refusal or an unscanned ballot, instead of saying that the log agrees", async () => {
+  for (const [steps, expected] of [
+    [[A.commitment, B.receipt, COPIED, B.commitment, B.receipt, A.commitment], /warned you.*sent another ballot.*CHK-7/],
+    [[A.commitment, B.receipt, EXPLAINED], /warned you.*cannot tell/],
+    [[A.commitment, A.opening, B.receipt], /warned you.*cannot tell/],
+    [[A.receipt, A.commitment], /warned you.*CHK-5/],
+    [[A.commitment, B.commitment, COPIED, B.receipt], /log agrees/],
+    [[A.commitment, B.commitment, EXPLAINED, B.receipt, B.receipt], /log agrees/],
+  ]) {
+    const storage = storageWith();
+    await play(new Session("id", storage), ...steps);
+    const { warning } = new Session("id", storage).state.memory;
+    const { title, tone, body } = viewOfLog(RIGHT, { election, phone: "", restart() {}, warning });
+    assert.match([say(title, "en"), ...body].join(" "), expected);
+    assert.equal(tone, warning ? "wait" : "good");
+  }
 });
 
 test("CHK-8 refuses a missing ballot, and an opened ballot in the log", async () => {

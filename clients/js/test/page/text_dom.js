@@ -6,6 +6,7 @@ class Node {
     this.parts = [text];
   }
   setAttribute() {}
+  addEventListener() {}
   replaceChildren(...nodes) {
     this.parts.push(...nodes);
   }
