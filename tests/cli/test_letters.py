@@ -174,7 +174,7 @@ def test_attendance_export_prints_a_check_whose_letters_option_is_outside_the_qu
     Office(folder).import_keys(keys())
     evote("seal election")
     said = evote("attendance export election --out list.csv --reason check")
-    assert said.endswith("check-list list.csv --record election/record --letters FOLDER")
+    assert said.endswith("check-list list.csv --record RECORD --roll ROLL --letters FOLDER")
 
 
 def test_mandates_and_lost_letters_are_read_as_people_write_them() -> None:

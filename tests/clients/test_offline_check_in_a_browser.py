@@ -83,7 +83,9 @@ def test_saved_page_verifies_records_offline(browser: Browser, tmp_path: Path) -
         assert reader.text("#minutes-digest").split() == [minutes[at : at + 4] for at in range(0, 64, 4)]
         assert "No election id was compared" not in reader.text()
         assert "seats" not in reader.text("#not-checked")
+        assert "that the drawing took place" in reader.text("#not-checked")
         assert "Elected" in reader.text()
+        assert "Result checked by this page" in reader.text()
 
         assert verify(as_zip(files_of(hosted.office.record, "record/"))) == "The votes are verified"
         assert "No election id was compared" in reader.text()

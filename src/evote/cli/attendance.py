@@ -9,7 +9,6 @@ from pathlib import Path
 import click
 
 from evote._internal.translatable_count_phrases import voters_in_words
-from evote.board.record_folder import ElectionFolder
 from evote.box.attendance_and_turnout import export_attendance, prove_attendance
 from evote.box.shared_box_resources import BoxContext
 from evote.cli.terminal import options
@@ -151,10 +150,10 @@ def export(directory: Path, out: Path, reason: str, actor: str) -> None:
         "This list is SECRET: it shows who voted, who did not, and what opens every mark. "
         "It is for the committee alone."
     )
+    # Not this folder's record: whoever made the list could have made a record to match it.
+    say("The committee checks it on its own computer, against the published record and its own roll.")
     check = Phrase(
-        "Next: evote attendance check-list {path} --record {record}",
-        path=printable(out),
-        record=printable(ElectionFolder(directory).record.path),
+        "Next: evote attendance check-list {path} --record RECORD --roll ROLL", path=printable(out)
     )
     say(Phrase("{command} --letters FOLDER", command=check) if has_voting_codes else check)
 

@@ -26,10 +26,10 @@ async function read(drawing, stated = {}, { arrives = true } = {}) {
   return readTieDrawings(record, [{ ...seats, drawing: [await digestOf(bytes)], ...stated }]);
 }
 
-async function shown(drawing) {
+async function shown(drawing, purpose = { toSign: true }, rules = {}) {
   const results = [{ contest: contest.id, weight: 2, questions: [{ blank: 0, votes: seats.lists.map(({ votes }) => votes), struck: [] }] }];
   const box = { contests: [{ contest: contest.id, registered: 2, ballots: 2, weight: 2 }] };
-  return String(describeResults({ election: { manifest, paperActs: [] }, box, results, stated: [seats], drawings: await read(drawing) }, { toSign: true }));
+  return String(describeResults({ election: { manifest: { ...manifest, contests: [{ ...contest, ...rules }] }, paperActs: [] }, box, results, stated: [seats], drawings: await read(drawing) }, purpose));
 }
 
 test("a tie's drawing is shown with its people, by either method and after a correction", async () => {
@@ -38,6 +38,11 @@ test("a tie's drawing is shown with its people, by either method and after a cor
   assert.match(await shown({ ...byHand, remark: "Corrected to b, a" }), /The server’s words.*Corrected to b, a/);
   const [ada, bea] = drawn.attempts[0].participants;
   assert.match(await shown({ ...byHand, attempts: [{ participants: [ada, { ...bea, revealed: [] }] }] }), /because Bea revealed no secret.*by hand/);
+});
+
+test("a confirmed outcome is called checked, and comes with the ages that can decide it", async () => {
+  assert.match(await shown(byHand, { isConfirmed: true }, { tie_rule: ["oldest-candidate"] }), /Result checked by this page.*From oldest to youngest/);
+  assert.doesNotMatch(await shown(byHand), /Result checked/);
 });
 
 test("an exchanged, forged or unnamed drawing is refused, and a failed download gives no verdict", async () => {

@@ -351,9 +351,9 @@ function describeExposure({ ballots, fewest }) {
  * The verified counts, each followed by the outcome that the minutes state.
  *
  * @param {Pick<import("../verify/index.js").Proposal & { kind: "minutes" }, "election" | "box" | "results" | "stated"> & { drawings?: import("../verify/drawing.js").Drawing[] }} minutes
- * @param {{ toSign?: boolean }} [purpose]
+ * @param {{ toSign?: boolean, isConfirmed?: boolean }} [purpose] `isConfirmed`: the page has derived the same outcomes, for a reader who has not seen the seal.
  */
-export const describeResults = ({ election: { manifest, paperActs }, box, results, stated, drawings = [] }, { toSign } = {}) => [
+export const describeResults = ({ election: { manifest, paperActs }, box, results, stated, drawings = [] }, { toSign, isConfirmed } = {}) => [
   ...results.map((result, order) => {
     const contest = contestOf(manifest, result.contest);
     const { registered, ballots, weight: cast } = box.contests.filter((one) => one.contest === contest.id)[0];
@@ -376,7 +376,8 @@ export const describeResults = ({ election: { manifest, paperActs }, box, result
         return [
           question.title !== contest.title && h3(question.title),
           counts.table ? describeTable(question, counts.table, counts.blank) : onPaper ? describeChannels(question, counts, onPaper.questions[place]) : describeVotes(question, counts),
-          describeOutcome(contest, question, stated[order].questions?.[place] ?? stated[order]),
+          describeOutcome(contest, question, stated[order].questions?.[place] ?? stated[order], isConfirmed ? t("Result checked by this page") : undefined),
+          isConfirmed && describeAges(question),
           drawing && [describeDrawing(manifest, drawing), toSign && askBeforeSigning()],
         ];
       }),

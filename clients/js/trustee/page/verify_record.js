@@ -105,6 +105,13 @@ function whyUnchecked(error) {
 
 /** @typedef {{ name: string, title: Phrase, content: import("./dom.js").Content[] }} View */
 
+/** Say what is wrong, if it concerns who was elected. @param {Wrong} error */
+function causeOf({ check, subject }) {
+  if (subject.startsWith("record/lots/")) return t("A drawing of lots is missing, or does not match the rest of the record.");
+  if (check.startsWith("SEA-")) return t("The outcome that it states does not follow from the votes.");
+  return check === "MIN-1" && t("A contest's minutes do not match the rest of the record, such as the file of its seats.");
+}
+
 /** @param {Wrong} error @returns {View} */
 function describeWrong(error) {
   if (error.code === "not-announced") {
@@ -116,7 +123,7 @@ function describeWrong(error) {
     name: "record-wrong",
     title: t("This record is not valid"),
     content: [
-      notice("bad", t("It breaks the election's rules, so it proves no result."), small(detail)),
+      notice("bad", t("It breaks the election's rules, so it proves no result."), causeOf(error), small(detail)),
       p(t("A copy that was damaged or edited fails too, so download the record again. If the answer is the same, keep the file, and tell the committee.")),
     ],
   };
@@ -165,7 +172,7 @@ function describeFinished(finished, isCompared, ignored) {
       ),
       paperTrust,
       describeCorrections(election),
-      describeResults(finished),
+      describeResults(finished, { isConfirmed: true }),
       act.remarks && paper(h2(t("Remarks and complaints")), quoted(act.remarks)),
       closing,
     ],
@@ -200,7 +207,8 @@ const describeLimits = (ignored) =>
     h2(t("What this page did not check")),
     bullets([
       t("Some rules on the election's definition, such as the form of a witness's address. Those that protect secrecy, the votes and the outcome were checked."),
+      t("Where lots or ages decide: that the drawing took place as stated, and that the ages are true. Ask the people named."),
       ignored > 0 && t("Files that are not part of the record, such as printed minutes or those that your computer added: {ignored}.", { ignored }),
     ]),
-    p(t("The command “evote verify” checks those rules too. No record can show who was on the roll, or that each ballot came from an elector.")),
+    p(t("The command “evote verify” checks all the rules on the definition. No record can show who was on the roll, or that each ballot came from an elector.")),
   );
