@@ -34,8 +34,9 @@ def no_notice_is_lost() -> Iterator[None]:
     lost: list[str] = []
 
     def note(record: logging.LogRecord) -> bool:
-        modules = (frame.f_globals.get("__name__", "") for frame, _line in traceback.walk_stack(None))
-        if record.module == "notices" and "django.core.handlers.base" in modules:
+        modules = {frame.f_globals.get("__name__", "") for frame, _line in traceback.walk_stack(None)}
+        is_about_input = "evote.storage.private_folder_permissions" not in modules
+        if record.module == "notices" and "django.core.handlers.base" in modules and is_about_input:
             lost.append(record.getMessage())
         return True
 

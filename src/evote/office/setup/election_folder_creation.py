@@ -23,7 +23,7 @@ from evote.box.stores.shared_locations import other_stores_refused, prepare_shar
 from evote.credentials.files import VoterKeys
 from evote.errors import StateError
 from evote.manifest import DEFAULT_PARAMETERS, Draft, RollCommitment, verify_election
-from evote.notices import notice
+from evote.notices import notice, unlogged_notice
 from evote.office.setup.candidate_list_editing import profession_files
 from evote.office.setup.candidates_on_roll import ineligibility_warnings
 from evote.office.setup.eligibility_rules import MAX_RULES_BYTES, RULES_FILE
@@ -161,8 +161,8 @@ def import_roll(
         store_roll(context, roll, kept or secrets.token_bytes(_SALT_BYTES), keys)
         save_details(directory, prepared)
     report_roll_changes(before, roll.entries)
-    for doubt in doubts:
-        notice("{doubt}.", doubt=doubt)
+    for doubt in doubts:  # they hold names, and the review repeats them
+        unlogged_notice(Phrase("{doubt}.", doubt=doubt))
     if prepared is not data and (weights := prepared.describe_weights()):
         notice("{remark}", remark=weights)
     return roll
