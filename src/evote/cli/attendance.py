@@ -195,7 +195,7 @@ def check_list(
 ) -> None:
     """Check the committee's list against the seal and closing; offline. Exit status 0 if everything matches.
 
-    Example: evote attendance check-list attendance.csv --record election/record --roll voters.csv
+    Example: evote attendance check-list attendance.csv --record published/record --roll voters.csv
     """
     options.verify_exist(file, roll_file, letters, keys_file)
     lines = read_attendance_list(read_bounded(file, MAX_LIST_BYTES))
