@@ -13,7 +13,7 @@ if TYPE_CHECKING:
     from evote.manifest.candidate_checks import awaiting_candidates, none_of_the_above_warnings
     from evote.manifest.civil_service_policy import civil_service_policy
     from evote.manifest.hospital_election_drafts import hospital_draft, invented_demonstration_draft
-    from evote.manifest.none_of_the_above_names import means_none_of_the_above
+    from evote.manifest.option_names import means_none_of_the_above
     from evote.manifest import (
         MAX_GRADES, MAX_GROUP_SIZE, MAX_UNION_PARTS, PLACEHOLDER_OPTION_ID, QUESTION_TEMPLATES, SECOND_ROUND_SUFFIX,
         abstention_options, candidate_errors, candidates_in_both, check_capacity, daily_publication_times,

@@ -15,7 +15,7 @@ from evote.errors import ParameterError
 from evote.manifest.ballot_options import PLACEHOLDER_OPTION_ID, Candidate, Option
 from evote.manifest.contests import AnyContest, QuestionContest, refuse_contest
 from evote.manifest.model import Election, Mode
-from evote.manifest.none_of_the_above_names import means_blank_vote, means_none_of_the_above
+from evote.manifest.option_names import means_blank_vote, means_none_of_the_above
 from evote.manifest.questions import MostVotesRule, Question, SeatsRule
 from evote.manifest.regime import is_second_round
 from evote.manifest.templates import invent_candidates

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from typing import NamedTuple
 
-from evote.manifest.motion_answer_names import FROZEN, adopting_by_name, options_named
+from evote.manifest.option_names import FROZEN, adopting_by_name, options_named
 from evote.manifest.questions import AnswerRule, Question
 
 

@@ -20,8 +20,13 @@ from evote.errors import ParameterError, verify_type
 from evote.manifest.answers import Answer, lawful_grades, lawful_marks, lawful_ranks
 from evote.manifest.ballot_options import Option, Profession
 from evote.manifest.lot_drawing_model import Drawing, DrawingSubject
-from evote.manifest.motion_answer_names import FROZEN, PROPOSED, adopting_by_name, options_named
-from evote.manifest.none_of_the_above_names import means_none_of_the_above
+from evote.manifest.option_names import (
+    FROZEN,
+    PROPOSED,
+    adopting_by_name,
+    means_none_of_the_above,
+    options_named,
+)
 from evote.manifest.preference_rules import JudgmentRule, RankingRule
 from evote.params import MAX_OPTIONS
 

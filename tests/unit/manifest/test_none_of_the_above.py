@@ -9,7 +9,7 @@ from evote.errors import ParameterError
 from evote.manifest import Question
 from evote.manifest.ballot_options import PLACEHOLDER_OPTION_ID
 from evote.manifest.candidate_checks import none_of_the_above_warnings
-from evote.manifest.none_of_the_above_names import means_none_of_the_above
+from evote.manifest.option_names import means_none_of_the_above
 from evote.office.setup.second_round import second_draft
 from support.questions import question
 from support.sample_question_results import meeting, read, votes

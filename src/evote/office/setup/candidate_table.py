@@ -16,7 +16,7 @@ from itertools import islice
 from typing import Final
 
 from evote._internal.clock import Clock, system_clock
-from evote.manifest.none_of_the_above_names import means_blank_vote, means_none_of_the_above
+from evote.manifest.option_names import means_blank_vote, means_none_of_the_above
 from evote.notices import notice
 from evote.office.setup.body_names import name_words
 from evote.office.setup.candidate_bodies import BodyFinder, fill_down

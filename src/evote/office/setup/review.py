@@ -41,7 +41,7 @@ from evote.manifest.candidate_checks import (
     none_of_the_above_warnings,
     overlong_lists,
 )
-from evote.manifest.motion_answer_names import PROPOSED, options_named
+from evote.manifest.option_names import PROPOSED, options_named
 from evote.manifest.questions import with_declared_meaning
 from evote.manifest.regime import (
     REGIMES,

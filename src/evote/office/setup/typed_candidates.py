@@ -12,7 +12,7 @@ from dataclasses import dataclass, field
 from itertools import zip_longest
 from typing import Final
 
-from evote.manifest.none_of_the_above_names import means_none_of_the_above
+from evote.manifest.option_names import means_none_of_the_above
 from evote.notices import notice
 from evote.office.setup.candidate_cells import parse_seats
 from evote.office.setup.office_headings import is_body, is_office, split_seats

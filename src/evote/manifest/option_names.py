@@ -1,11 +1,14 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The names that mean yes, no and abstention, in lower case and without accents.
+"""What an option's name means: yes, no, abstention, a blank vote or "None of the above".
 
-Spec: SEA-20, MAN-18
+The names are written in lower case and without accents.
+
+Spec: SEA-20, MAN-16, MAN-18
 """
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterable, Sequence
 from typing import Final, NamedTuple
 
@@ -65,6 +68,30 @@ PROPOSED: Final = AnswerNames(
 )  # fmt: skip
 """What is proposed for a new motion, in the voters' seven languages. The meaning is then sealed, so these may grow."""
 
+_CHOICE: Final = (
+    "(candidat(e|ure)?|nom(inee)?|choix|choice|option|propos(ition|al)|projec?t|liste?|binome|pair)s?"
+)
+# A negative pronoun alone, or pointing at the other options. «Aucune augmentation» is a proposal like any other, and
+# «Paul Personne» a name.
+_NONE_OF_THE_ABOVE: Final = re.compile(
+    rf"(aucun( ?e)?|none|neither)( (de ces|de ceux|de celles|des|d entre|d eux|d elles|parmi|of|{_CHOICE})( .*)?)?"
+    rf"|no (suitable |acceptable )?{_CHOICE}"
+    r"|(personne|nobody|no one)( (de ces|parmi|of) .*)?|ni l une? ni l autre"
+    r"|contre tous( les candidats)?|against all( candidates)?"
+    r"|(ron )?re ?open nominations?( ron)?|(rouvrir les|reouverture des) candidatures|nota none of the above"
+    r"|keine?( ?[rs])?( (der|dieser|von|davon|(kandidat|bewerber)(in)?)( .*)?)?"
+    r"|nichts davon|niemand( (davon|von|van)( .*)?)?"
+    r"|ningun([oa]( a)?)?( (de (l[oa]s|est[oa]s|ell[oa]s)|candidat[oa]|opcion)( .*)?)?|nadie"
+    r"|nessun([oa]( a)?)?( (dei|degli|delle|di (quest[ie]|loro|ess[ie])|candidat[oa])( .*)?)?"
+    r"|nenhum( ?a)?( (d[oa]s|dest[ea]s|del[ea]s|candidat[oa]|opcao)( .*)?)?|ninguem"
+    r"|geen( (van (de|deze|(het )?bovenstaanden?|allen|beiden?|hen)|(enkele )?kandidaat)( .*)?)?"
+)
+_BLANK: Final = re.compile(
+    "(vote|bulletin) (blanc|nul)|blank (vote|ballot)|abstention|abstain|ne se prononce pas"
+    "|(stimm)?enthaltung|voto (en blanco|em branco)|scheda bianca|blanco stem"
+    "|abstencion|astensione|abstencao|onthouding"
+)
+
 
 def options_named(options: Iterable[Option], names: frozenset[str]) -> list[str]:
     """Return the ids of the options that have one of these names. Voters read the name, so ids play no part."""
@@ -76,3 +103,13 @@ def adopting_by_name(options: Sequence[Option], abstaining: Sequence[str], names
     yes, no = options_named(options, names.yes), options_named(options, names.no)
     is_complete = sorted([*yes, *no, *abstaining]) == sorted(option.id for option in options)
     return yes[0] if is_complete and len(yes) == len(no) == 1 else None
+
+
+def means_none_of_the_above(name: str) -> bool:
+    """Tell whether an option's name rejects all the other options, like «Aucun de ces candidats»."""
+    return name in ("NOTA", "RON") or bool(_NONE_OF_THE_ABOVE.fullmatch(" ".join(plain_words(name))))
+
+
+def means_blank_vote(name: str) -> bool:
+    """Tell whether an option's name stands for no choice at all, which rejects nobody."""
+    return bool(_BLANK.fullmatch(" ".join(plain_words(name))))
