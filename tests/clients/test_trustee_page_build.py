@@ -74,4 +74,10 @@ def test_page_states_a_contests_quorum_and_that_no_candidate_stood() -> None:
     report = run(
         "node", "--test", "--test-reporter=tap", CLIENT / "test" / "page" / "describe_election.test.js"
     )
-    assert re.search(r"^# pass 2$", report, re.MULTILINE)
+    assert re.search(r"^# pass 4$", report, re.MULTILINE)
+
+
+@pytest.mark.smoke
+def test_page_describes_drawings_and_ages() -> None:
+    report = run("node", "--test", "--test-reporter=tap", CLIENT / "test" / "page" / "describe_ties.test.js")
+    assert re.search(r"^# pass [1-9]", report, re.MULTILINE)

@@ -39,7 +39,8 @@ def test_simple_page_takes_several_offices_and_shows_them_again(site: Site) -> N
     assert "may need a special majority" in desk.text
     desk.follow("Change").fill(motions="", candidates="Chair:\nAda Roy\nBo Duc").press(REVIEW)
     assert ballot(desk.office.draft) == [MEANT[2]]
-    assert "2 Femmes" not in desk.text
+    desk.follow("Change").fill(candidates="Secretary:\nEve Han\nFay Ito").press(REVIEW)
+    assert "2 Femmes" not in desk.text  # nothing is left of the text that raised the doubt
 
 
 def test_editor_reads_the_same_text_and_a_file_of_it(at: Laptop) -> None:

@@ -160,7 +160,8 @@ def test_audit_reports_tie_breaks_in_contest_order() -> None:
         office.draw_by_hand(contest, ["a", "b"], witnesses=["First witness", "Second witness"])
     office.count()
     told = [one for one in audit_record(office.record).notes if one.startswith("Lots for")]
-    assert [contest for one in told for contest in tied if contest in one] == list(tied)
+    titles = ["Suppléants", "Other"]
+    assert [title for one in told for title in titles if title in one] == titles
 
 
 @pytest.mark.e2e

@@ -13,6 +13,7 @@ from evote import Office
 from evote.errors import ParameterError
 from evote.manifest import Question
 from evote.manifest.templates import QUESTION_TEMPLATES
+from evote.notices import collect_notices
 from evote.office import EligibilityRules, read_roll
 from evote.storage import MemoryStorage
 from evote.tables import TableReader
@@ -264,9 +265,11 @@ def test_candidates_outside_their_college_are_named_by_both_imports_and_the_chec
     office, said = office_of("works-council"), []
     office.import_lists(TABLES / "council-two-colleges-candidates.csv")
     for load, file in ((office.import_roll, "roll"), (office.import_lists, "candidates")):
-        caplog.clear()
         load(TABLES / f"council-two-colleges-{file}.csv")
-        said.append(caplog.text)
+        with collect_notices() as noticed:
+            load(TABLES / f"council-two-colleges-{file}.csv")
+        said.append(" ".join(noticed.sentences))
+    assert "Odile Carrel" not in caplog.text
     for text in (*said, " ".join(map(str, office.check_list()[0].doubts))):
         assert "Odile Carrel stands in the college “Employés”, but votes in “Cadres”" in text
         assert "spelt otherwise there: Zoé Inconnue" in text

@@ -156,7 +156,7 @@ test("a manifest that would expose voters is refused", async () => {
   await assert.rejects(verifyManifest(real, sizes), { check: "WGT-8" });
   const striking = structuredClone(toy.manifest);
   const [contest] = striking.contests; // it has several units
-  contest.questions = [{ id: "lists", options: contest.lists, least: 1, most: 1, blank: true, strike: true, result: { rule: "seats" } }];
+  contest.questions = [{ id: "lists", title: "Lists", options: contest.lists, least: 1, most: 1, blank: true, strike: true, result: { rule: "seats" } }];
   await assert.rejects(verifyManifest(striking, sizes), { check: "QST-5" });
   Object.assign(contest.questions[0], { strike: false, result: { rule: "ranking" } });
   await assert.rejects(verifyManifest(striking, sizes), { check: "QST-5" });

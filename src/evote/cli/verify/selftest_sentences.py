@@ -161,7 +161,6 @@ SENTENCES: Final[Mapping[str, Phrase]] = {
     "other-median": Phrase("A better median grade is stated than the votes give."),
     "two-mandates": Phrase("The same people are elected as full members and as substitutes."),
     "seats-without-candidates": Phrase("The seats of a contest without candidates are not declared vacant."),
-    "false-substitute": Phrase("A candidate who is not next on the list is declared a substitute."),
     "abstention-wins": Phrase("Abstention is declared the winning answer to a motion."),
     "other-base": Phrase(
         "A motion is adopted by two thirds of the valid votes, where those of all voters are needed."
@@ -174,6 +173,7 @@ SENTENCES: Final[Mapping[str, Phrase]] = {
         "A reserved seat that had to stay vacant went to a candidate outside its category."
     ),
     "reserved-seat-by-votes": Phrase("Votes decided a reserved seat, although age was sealed."),
+    "false-substitute": Phrase("A candidate who is not next on the list is declared a substitute."),
     "quorum-by-votes": Phrase("A quorum of people was counted in votes."),
     "elected-without-run-off": Phrase("A tied option wins, although the rule calls for a run-off."),
     "none-of-the-above-wins": Phrase("'None of the above' is declared elected."),

@@ -75,8 +75,8 @@ def read_typed_motions(text: str, faults: Faults, *, known: Collection[str] = ()
         known: The titles that the draft already has. Such a line is one motion, whatever it looks like.
     """
     lines = typed_lines(text, faults, known)
-    for line in lines:  # headings stay off the ballot, so the review cannot check them
-        if _HEADING.fullmatch(line.words) and (doubt := majority_doubt(line.text)):
+    for typed in lines:  # headings stay off the ballot, so the review cannot check them
+        if _HEADING.fullmatch(typed.words) and (doubt := majority_doubt(typed.text)):
             notice("{doubt}.", doubt=doubt)
     items = _items(_without_headings(lines))
     _verify_start(items, faults)
