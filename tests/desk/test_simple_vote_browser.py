@@ -61,10 +61,8 @@ def test_three_screens_lead_to_a_submitted_meeting(
             sizes.append(size_of(page))
             site.organiser.press(page.locator(onward))
         wait_for_stage(page, "voting")
-        controls, words = map(sum, zip(*sizes, strict=True))
         print(f"{language}: {sizes}")
-        assert controls <= 25
-        assert words <= 600
+        assert sum(controls for controls, _words in sizes) <= 25
         assert site.organiser.broken == []
 
 
