@@ -69,9 +69,9 @@ def answering(monkeypatch, answers: dict[str, str]) -> dict[str, list[str]]:
 @pytest.mark.parametrize("command", ["roll import e x.csv", "setup e --roll x.csv"])
 def test_twelve_unknown_labels_cost_twelve_questions_once(monkeypatch, command):
     people = [([*CATEGORIES][n % 4], [*POSITIONS][n // 4 % 4], [*SECTIONS][n // 16 % 4]) for n in range(300)]
-    export(*map(";".join, people))
+    export(*map(";".join, people), headings=HEADINGS.replace("Catégorie", "Statut"))
     refusal = run(command)
-    assert "Catégorie = 'Attaché' (75 people, such as line 3)\n" in refusal
+    assert "Statut = 'Attaché' (75 people, such as line 3)\n" in refusal
     assert max(map(len, refusal.splitlines())) < 250
 
     menus = answering(monkeypatch, CATEGORIES | POSITIONS | SECTIONS)

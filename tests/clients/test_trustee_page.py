@@ -18,6 +18,7 @@ from evote.crypto.password_encryption import decrypt_with_password
 from evote.encoding import encode_base64url
 from evote.manifest import Contest
 from evote.office.archive.purge import hold_purge
+from evote.protocol import outcome_derivation
 from evote.record.key_share import KeyShareFile, KeyShareSecret
 from support import webdriver
 from support.accessibility import axe, axe_faults  # noqa: F401 - fixture
@@ -518,6 +519,30 @@ def test_questions_are_described_in_the_seal_and_in_the_minutes(
     assert re.findall(r"(?m)^Vote, (\w+)$", alice.text()) == ["Employees", "Managers"]
     for outcome in ("Elected from ", "Elected: ", "The answer is: Oui", "Median grade: Bien"):
         assert outcome in alice.text()
+
+
+def test_minutes_with_another_winner_show_both_outcomes_and_are_signed_without_a_remark(
+    hosted: HostedElection, serve: Callable, visitor: Visitor, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    """RMT-9."""
+    honest = outcome_derivation._apply_rule
+
+    def elect_second(*arguments):
+        decided = honest(*arguments)
+        lists = [one.replace(elected=["Second"]) if one.elected else one for one in decided["lists"]]
+        return decided | {"lists": lists}
+
+    monkeypatch.setattr(outcome_derivation, "_apply_rule", elect_second)
+    hosted.run_until("voting").cast(("together", "together"))
+    hosted.at(GRACE_ENDS)
+    serve(hosted.run_until("minutes"))
+    alice = visitor(hosted, "alice")
+    alice.unlock()
+    alice.reaches("minutes")
+    both = alice.tab.page.inner_text("#disagreements")
+    assert re.search(r"(?s)evote verify.*Elected.*Second.*According to this page.*Elected.*First", both)
+    alice.press("sign-minutes")
+    alice.reads("You have signed the minutes")
 
 
 def test_corrected_drawing_is_shown_beside_the_winner_and_can_be_signed(

@@ -14,8 +14,9 @@ from evote.cli.setup import _import_bureau
 from evote.encoding.text_decoding import decode_text
 from evote.errors import ParameterError
 from evote.languages import translate
-from evote.manifest import QUESTION_TEMPLATES, small_list_election
+from evote.manifest import QUESTION_TEMPLATES, Contest, small_list_election
 from evote.tables import TableReader
+from support.hosted import hosted_draft
 from support.small_election import OPENS
 
 # ruff: noqa: F811 - the fixture
@@ -144,6 +145,33 @@ def test_doubts_of_the_committee_and_the_proxies_reach_the_review(tmp_path):
     _import_bureau(office, file)
     for source in ("proxies", "the committee"):
         assert f"Table of {source} – The file was read as" in doubts(office)
+
+
+def test_candidates_doubts_stay_until_their_own_table_is_replaced(tmp_path):
+    contests = [
+        Contest.of_lists(name, {"A": ["Cy"], "B": ["Di"]}, seats=1).replace(id=name)
+        for name in ("one", "two")
+    ]
+    office = Office.create(tmp_path / "vote", hosted_draft(contests=contests))
+    headings = "contest;list;candidate;date of birth\n"
+    first = headings + "one;A;Jiří Dvořák;1970-05-31\none;B;Anna Černá;1980-05-31\n"
+    office.import_lists(first.encode("cp1250"))
+    office.import_lists(headings + "two;A;Ada Roy;1971-05-31\ntwo;B;Bo Duc;1981-05-31\n")
+    assert "Windows-1250" in doubts(office)
+    office.import_lists(first)
+    assert doubts(office) == ""
+
+
+def test_proxies_doubts_stay_until_their_own_table_is_read_again(tmp_path):
+    office = Office.create(tmp_path / "vote", QUESTION_TEMPLATES["referendum"](OPENS))
+    office.import_roll(CZECH + "3;Ada Roy;c@example.org\n4;Bo Duc;d@example.org\n")
+    office.allow_proxies(1)
+    first = "giver;holder\nJiří Dvořák;Anna Černá\n"
+    office.import_proxies(first.encode("cp1250"))
+    office.import_proxies("giver;holder\nAda Roy;Bo Duc\n")
+    assert "Windows-1250" in doubts(office)
+    office.import_proxies(first)
+    assert "Windows-1250" not in doubts(office)
 
 
 def test_values_ticked_one_after_the_other_all_stay_out(site):

@@ -184,8 +184,10 @@ def test_unknown_labels_are_asked_once_and_saved_in_the_rules(at: Laptop) -> Non
 99900000742;75-20001;Cy Fay;cy@example.org;PH;Activité;Cardiologie
 """.encode()
     read_electors(at.begin("hospital").step("electors/"), export)
-    assert "'PH temps plein' (2 people" in at.text
-    assert "'Cardiologie' (2 people" in at.fill({"meaning-0": "=PH"}).press("Save the answers").text
+    assert "Statut = 'PH temps plein' (2 people" in at.text
+    assert (
+        "Discipline = 'Cardiologie' (2 people" in at.fill({"meaning-0": "=PH"}).press("Save the answers").text
+    )
     at.fill({"meaning-0": "=Médecine"}).press("Save the answers")
     assert sorted(voter.name for voter in at.office.voters()) == ["Ada Roy", "Cy Fay"]
     assert "same 'N° ordinal', so one person could vote twice: 2 = 4." in read_electors(at, export).text

@@ -40,6 +40,14 @@ test("a tie's drawing is shown with its people, by either method and after a cor
   assert.match(await shown({ ...byHand, attempts: [{ participants: [ada, { ...bea, revealed: [] }] }] }), /because Bea revealed no secret.*by hand/);
 });
 
+test("only a trustee is warned about the activation code beside a remark", async () => {
+  const corrected = { ...byHand, remark: "Misread" };
+  assert.match(await shown(corrected), /activation code/);
+  const offline = await shown(corrected, { isConfirmed: true });
+  assert.match(offline, /has not checked.*Misread/);
+  assert.doesNotMatch(offline, /activation code/);
+});
+
 test("a confirmed outcome is called checked, and comes with the ages that can decide it", async () => {
   assert.match(await shown(byHand, { isConfirmed: true }, { tie_rule: ["oldest-candidate"] }), /Result checked by this page.*From oldest to youngest/);
   assert.doesNotMatch(await shown(byHand), /Result checked/);
@@ -69,6 +77,7 @@ test("the seal's drawings show the announcement of the specification's example, 
   const copy = { ...byHand, remark: "Même ordre que / same order as: one" };
   assert.match(beside("ca", copy), /1\. C, 2\. B, 3\. A .* 51bc bca7 .* 96ca 5bb5 .*This is the order drawn for “one”/);
   assert.match(beside("ac", copy), /no drawing here gives it/);
+  assert.doesNotMatch(beside("ac", copy), /activation code/);
   assert.match(beside("ca", drawn), /announced all at once/);
 });
 

@@ -378,7 +378,7 @@ export const describeResults = ({ election: { manifest, paperActs }, box, result
           counts.table ? describeTable(question, counts.table, counts.blank) : onPaper ? describeChannels(question, counts, onPaper.questions[place]) : describeVotes(question, counts),
           describeOutcome(contest, question, stated[order].questions?.[place] ?? stated[order], isConfirmed ? t("Result checked by this page") : undefined),
           isConfirmed && describeAges(question),
-          drawing && [describeDrawing(manifest, drawing), toSign && askBeforeSigning()],
+          drawing && [describeDrawing(manifest, drawing, { isOffline: Boolean(isConfirmed) }), toSign && askBeforeSigning()],
         ];
       }),
     );

@@ -5,7 +5,7 @@ import { hex } from "../../src/bytes.js";
 import { announcementsOf, combinedAnnouncement, orderedIn } from "../verify/drawing.js";
 import { isSame } from "../verify/kinds.js";
 import { digest, h2, h3, notice, paper, small } from "./dom.js";
-import { serverWords } from "./server_words.js";
+import { recordedRemark, serverWords } from "./server_words.js";
 import { isolated, listed, t } from "./words.js";
 
 /** @typedef {import("../../src/kinds.js").Manifest} Manifest */
@@ -27,7 +27,7 @@ function questionOf({ contests }, { subject }) {
 const namesOf = (people) => listed(people.map(({ name }) => name));
 
 /** @param {Manifest} manifest @param {Drawing} drawing Verified. */
-export function describeDrawing(manifest, drawing) {
+export function describeDrawing(manifest, drawing, { isOffline = false } = {}) {
   const { subject, method, attempts, witnesses, remark } = drawing;
   const { options } = questionOf(manifest, drawing);
   const order = drawing.order.map((id, i) => `${i + 1}. ${isolated(options.filter((option) => option.id === id)[0].name)}`).join(", ");
@@ -50,7 +50,7 @@ export function describeDrawing(manifest, drawing) {
     source && t("This is the order drawn for “{title}”.", { title: questionOf(manifest, source).title }),
     isCopy && !source && t("It is said to be the order drawn for another contest, but no drawing here gives it. Named as witnesses: {names}.", { names: listed(witnesses) }),
     method === "by-hand" && !isCopy && t("This order was drawn by hand, before {names}.", { names: listed(witnesses) }),
-    remark !== "" && !source && serverWords(remark),
+    remark !== "" && !source && (isOffline ? recordedRemark(remark) : serverWords(remark)),
   );
 }
 
@@ -66,10 +66,10 @@ export function describeCombinedAnnouncement(drawings) {
   return combined && notice("plain", t("If these drawings were announced all at once, this was read aloud:"), digest(hex(combined)));
 }
 
-/** The seal's drawings, for a screen that does not describe the ballots. @param {Manifest} manifest */
+/** The seal's drawings, for the offline check, which does not describe the ballots. @param {Manifest} manifest */
 export function describeListDrawings(manifest) {
   const drawings = listDrawings(manifest);
-  const each = drawings.map((drawing) => [h3(questionOf(manifest, drawing).title), describeDrawing(manifest, drawing)]);
+  const each = drawings.map((drawing) => [h3(questionOf(manifest, drawing).title), describeDrawing(manifest, drawing, { isOffline: true })]);
   return drawings.length > 0 && paper(h2(t("Order of the lists")), each, describeCombinedAnnouncement(drawings));
 }
 

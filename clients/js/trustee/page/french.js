@@ -385,6 +385,7 @@ export default {
   "Receipts without a ballot: {count}. Send them to the other trustees, who can check them too.": "Accusés sans bulletin : {count}. Envoyez-les aux autres détenteurs, qui pourront les vérifier à leur tour.",
   "Receipts": "Accusés de réception",
   "Registered voters": "Inscrits",
+  "Remark in the record, which this page has not checked:": "Observation consignée, que cette page n'a pas vérifiée :",
   "Remarks and complaints": "Observations et réclamations",
   "Remarks that you signed are gone": "Des observations que vous avez signées ont disparu",
   "Removed": "Retiré",

@@ -6,6 +6,13 @@ import { t } from "./words.js";
 
 const MOST_CHARACTERS = 1000;
 
+/** @param {string} text */
+const quoted = (text) => element("blockquote", {}, text.length > MOST_CHARACTERS ? `${text.slice(0, MOST_CHARACTERS)}…` : text);
+
+/** Quote a remark in the offline check, whose reader needs no activation code. @param {string} text */
+export const recordedRemark = (text) =>
+  element("div", { class: "server-words" }, element("div", { class: "said" }, small(t("Remark in the record, which this page has not checked:")), quoted(text)));
+
 /**
  * Quote texts that the server chose and nobody signed. The style sheet hides them while a code, or the field for one, is on the screen.
  *
@@ -19,7 +26,7 @@ export const serverWords = (...texts) =>
       "div",
       { class: "said" },
       small(t("The server's words, which this page has not checked. Never type or send your activation code because they ask for it.")),
-      texts.map((text) => element("blockquote", {}, text.length > MOST_CHARACTERS ? `${text.slice(0, MOST_CHARACTERS)}…` : text)),
+      texts.map(quoted),
     ),
     element("p", { class: "small withheld" }, t("The server's words are not shown beside your activation code.")),
   );

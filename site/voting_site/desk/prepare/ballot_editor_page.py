@@ -174,7 +174,9 @@ def _read_table(
             context["asks_about_independents"] = True
         elif not (reader.is_unclear or reader.lines.doubts):
             ballots[:] = trial
-            save_doubts(desk_election.folder, "candidates", doubts)
+            save_doubts(
+                desk_election.folder, "candidates", doubts, about=filled.names, present=filled.present
+            )
             context |= {
                 "filled": filled,
                 "fonts": missing_fonts(filled.names),

@@ -44,6 +44,7 @@ class ImportSummary:
 
     Attributes:
         names: The candidates in the spreadsheet.
+        present: All the candidates that the form now has.
         kept: Lists and people that the spreadsheet does not name, and that stay.
         dropped: People who were on a list that the spreadsheet replaced.
         made: The ballots that were added.
@@ -53,6 +54,7 @@ class ImportSummary:
     """
 
     names: list[str] = field(default_factory=list)
+    present: list[str] = field(default_factory=list)
     kept: list[str] = field(default_factory=list)
     dropped: list[str] = field(default_factory=list)
     made: list[str] = field(default_factory=list)
@@ -129,6 +131,8 @@ def fill_from_table(
     ]
     filled = [forms[target] for target, contest in table.items() if contest.lists]
     summary.kept += _candidacies(ballots, invented, without=filled)
+    for form in forms.values():
+        summary.present += [*_people_on(form), *(name for name, _age in form.people_in(form.lines))]
     report_changes(_("Candidacies"), before, _candidacies(ballots, invented))
     return summary
 

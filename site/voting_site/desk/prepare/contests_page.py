@@ -105,11 +105,12 @@ def _read_table(request: HttpRequest, status: ElectionStatus, context: dict[str,
     upload = CandidatesUpload.of(request, {})
     try:
         with collect_notices(alone=True) as noticed:
-            trial = _imported_copy(desk_election, upload.reader)
+            imported = _imported_copy(desk_election, upload.reader)
     finally:
         context |= upload.context(has_filled=False)
-    if trial is None:
+    if imported is None:
         return
+    trial, names = imported
     changed = trial.draft
     _verify_no_samples(status, changed)
     if changed != draft:
@@ -124,7 +125,18 @@ def _read_table(request: HttpRequest, status: ElectionStatus, context: dict[str,
             write_durably(ElectionFolder(desk_election.folder).professions / name, data)
     carry_list_details(trial.folder, desk_election.folder)
     save_ballots(desk_election, draft, changed)
-    save_doubts(desk_election.folder, "candidates", read_doubts(trial.folder, "candidates"))
+    save_doubts(
+        desk_election.folder,
+        "candidates",
+        read_doubts(trial.folder, "candidates"),
+        about=names,
+        present=(
+            person.name
+            for question in changed.questions.values()
+            for option in question.options
+            for person in option.candidates
+        ),
+    )
     desk_election.mark_step("ballots", done=True)
     context |= {
         "is_imported": True,
@@ -139,8 +151,13 @@ def _is_news(remark: Phrase) -> bool:
     return not any(command in str(remark) for command in ("evote lists none", "evote lists import"))
 
 
-def _imported_copy(desk_election: DeskElection, reader: TableReader) -> Office[Location] | None:
-    """Return a copy of the draft with the table imported; None if the organiser must first say how to read it."""
+def _imported_copy(
+    desk_election: DeskElection, reader: TableReader
+) -> tuple[Office[Location], list[str]] | None:
+    """Return a copy of the draft with the table imported, and the table's candidates.
+
+    Return None if the organiser must first say how to read it.
+    """
     draft, folder = desk_election.office.draft, ElectionFolder(desk_election.folder).professions
     trial = Office.create(StoragePath(MemoryStorage()), draft)
     files = {
@@ -149,7 +166,7 @@ def _imported_copy(desk_election: DeskElection, reader: TableReader) -> Office[L
     }
     try:
         # The reader asks about a line that is given twice, and the review names any namesakes that remain.
-        trial.import_lists(
+        imported = trial.import_lists(
             reader,
             professions=files,
             namesakes=lambda _names: True,
@@ -159,7 +176,14 @@ def _imported_copy(desk_election: DeskElection, reader: TableReader) -> Office[L
     except ParameterError as error:
         if not (_has_questions(reader) and reader.header.headings):
             raise _refusal(error, draft) from None
-    return None if _has_questions(reader) else trial
+        return None
+    names = [
+        person.name
+        for lists in imported.contests.values()
+        for option in lists
+        for person in option.candidates
+    ]
+    return None if _has_questions(reader) else (trial, names)
 
 
 def _refusal(error: ParameterError, draft: Draft) -> FormError:

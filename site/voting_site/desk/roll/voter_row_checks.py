@@ -45,6 +45,7 @@ def check_rows(table: VoterTable, election: Election) -> tuple[PreparedRoll, lis
     Raises `ParameterError` if its rules name a ballot that the election no longer has.
     """
     builder, errors = RollBuilder(election, table.eligibility_rules, month_first=table.month_first), []
+    builder.headings = table.headings
     doctors, lines = table.are_doctors, dict[object, str]()
     texts, kept, addresses = dict[object, str](), set(map(str, table.kept)), dict[str, str]()
     for line, row in table.rows.items():

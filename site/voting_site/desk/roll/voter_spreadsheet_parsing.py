@@ -121,6 +121,8 @@ def _read_rows(
     table: VoterTable, reader: TableReader, people: PeopleReader, postal: Mapping[str, int], ordre: list[int]
 ) -> None:
     header = people.header
+    if table.rules:
+        table.headings = {name: header.heading_of(name) for name in header.positions}
     table.numbered = "voter_id" not in header.positions
     heading = plain_words(header.heading_of("voter_id"))
     table.number_name = next((_NUMBER_NAMES[word] for word in _NUMBER_NAMES if word in heading), "")

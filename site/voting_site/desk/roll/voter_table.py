@@ -47,6 +47,7 @@ class VoterTable:
         box_lines: For a pasted list, the line of the box that each row comes from: one line may name many people.
         repeats: The file's `PersonalColumns.repeats`.
         doubts: What `collect_doubts` found while it was read.
+        headings: The file's headings by column name, if rules apply.
     """
 
     file: str
@@ -63,6 +64,7 @@ class VoterTable:
     box_lines: dict[str, int] = field(default_factory=dict)
     repeats: dict[str, list[list[int]]] = field(default_factory=dict)
     doubts: list[dict[str, str]] = field(default_factory=list)
+    headings: dict[str, str] = field(default_factory=dict)
 
     @classmethod
     def from_json(cls, stored: dict[str, Any]) -> VoterTable:

@@ -9,8 +9,9 @@ Spec: BOX-17
 from __future__ import annotations
 
 import json
-from collections.abc import Callable, Iterator, Mapping, Sequence
-from contextlib import contextmanager
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
+from collections.abc import Set as AbstractSet
+from contextlib import contextmanager, suppress
 from gettext import NullTranslations
 from typing import Final, Literal
 
@@ -64,14 +65,40 @@ def save_doubts(
     directory: Location,
     source: Literal["roll", "roll-lines", "candidates", "ballots", "committee", "proxies"],
     doubts: Sequence[Mapping[str, str]],
+    *,
+    about: Iterable[str] = (),
+    present: Iterable[str] = (),
 ) -> None:
-    """Keep the result of `collect_doubts` for the review, in place of that source's; "ballots" is typed text."""
-    path = _path(directory, source)
-    if doubts:
-        unique = {doubt["en"]: dict(doubt) for doubt in doubts}
-        write_durably(path, json.dumps(list(unique.values())).encode(), mode=0o600)
+    """Keep the result of `collect_doubts` for the review, in place of that source's; "ballots" is typed text.
+
+    Where tables add up, `about` names the people of this one, and `present` those whom the election now has. An
+    earlier table's doubts stay while one of its people is present and has not been read again.
+    """
+    path, people = _path(directory, source), set(about)
+    stored: list[dict[str, object]] = [{**each} for each in {doubt["en"]: doubt for doubt in doubts}.values()]
+    if stored and people:
+        stored[0]["about"] = sorted(people)  # once for all the doubts of a table
+    if stored := _still_applying(path, set(present) - people) + stored:
+        write_durably(path, json.dumps(stored).encode(), mode=0o600)
     elif is_file(path):
         remove_file(path)
+
+
+def _still_applying(path: Location, staying: AbstractSet[str]) -> list[dict[str, object]]:
+    if not (staying and is_file(path)):
+        return []
+    data = read_bounded(path, _MAX_BYTES)
+    kept: list[dict[str, object]] = []
+    applies = False
+    with suppress(ValueError, LookupError, TypeError, RecursionError):  # an import replaces a damaged file
+        for doubt in json.loads(data):
+            texts = {language: doubt[language] for language in LANGUAGES}
+            if "about" in doubt:
+                texts["about"] = [person for person in doubt["about"] if person in staying]
+                applies = bool(texts["about"])
+            if applies:
+                kept.append(texts)
+    return kept
 
 
 def read_doubts(directory: Location, source: str) -> list[dict[str, str]]:
@@ -89,7 +116,7 @@ def read_doubts(directory: Location, source: str) -> list[dict[str, str]]:
 def describe_doubts(directory: Location, *sources: str) -> Iterator[Phrase]:
     """Yield the doubts of these sources, each after the name of its source."""
     for source in sources:
-        for doubt in read_doubts(directory, source):
+        for doubt in {each["en"]: each for each in read_doubts(directory, source)}.values():
             yield Phrase("{source} – {doubt}", source=_SOURCES[source], doubt=_Translated(doubt))
 
 

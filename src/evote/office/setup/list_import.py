@@ -180,7 +180,18 @@ def import_lists(
     doubts = [*reelection_warnings(directory, changed), *missing_fonts(printed_texts(changed))]
     doubts += ineligibility_warnings(changed, voters)
     removed = _save_draft(directory, draft, changed, contests, removing, professions)
-    save_doubts(directory, "candidates", [*column_doubts, *reading_doubts])
+    save_doubts(
+        directory,
+        "candidates",
+        [*column_doubts, *reading_doubts],
+        about=(person.name for each in entered.values() for person in each.candidates),
+        present=(
+            person.name
+            for question in changed.questions.values()
+            for option in question.options
+            for person in option.candidates
+        ),
+    )
     _save_sexes(directory, changed, entered)
     _save_list_details(directory, changed, entered, ages)
     doubts += import_warnings(directory, changed)

@@ -78,6 +78,8 @@ def import_proxies(context: BoxContext, table: Table, actor: str) -> list[Proxy]
             except BadLine as fault:
                 faults.add(line, fault)
         faults.refuse_if_any()
-    save_doubts(context.directory, "proxies", doubts)
+    save_doubts(
+        context.directory, "proxies", doubts, about=(proxy.giver for proxy in added), present=checker.accepted
+    )
     report_proxy_changes(before, added)
     return added

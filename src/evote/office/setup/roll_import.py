@@ -88,6 +88,7 @@ class RollBuilder:
 
     Attributes:
         columns: The columns to read from the table. A row may also have "rpps", the cell at `rpps_place`.
+        headings: Column name -> the file's heading, for the `unknown_labels`. Set it before adding rows.
     """
 
     def __init__(
@@ -118,6 +119,7 @@ class RollBuilder:
             self.columns = [preferring_rpps(each) if each.holds == "id" else each for each in self.columns]
         self._for_doctors, self._rpps = _is_for_doctors(election), RppsNumbers()
         self._labels = rules and LabelCollector(rules, election)
+        self.headings: Mapping[str, str] = {}
         self._retired: list[int] = []
         self._sections = Counter[str]()
         self._reads_college = any(column.name == "college" for column in self.columns)
@@ -152,13 +154,13 @@ class RollBuilder:
             return self._add(line, row, exact_id=exact_id, is_person=is_person)
         except BadLine as fault:
             if self._rules and self._labels:
-                self._labels.add(line, fault)
+                self._labels.add(line, fault, self.headings)
                 for other in (
                     self._rules.other_unknown_values(row, but=fault.column)
                     if isinstance(fault, Uncovered)
                     else ()
                 ):
-                    self._labels.add(line, other)
+                    self._labels.add(line, other, self.headings)
             raise
 
     def unknown_labels(self) -> list[UnknownLabel]:
@@ -464,6 +466,7 @@ def _read_file(
         rows = counting_unread_values(reader, people.rows(), [rpps_place(reader.header)])
         cells = _noting(personal.watching(rows), rpps_place(reader.header), rpps)
     header = reader.header
+    builder.headings = {name: header.heading_of(name) for name in header.positions}
     is_numbered = "voter_id" not in header.positions
     header.missing += ["voter_id"] * (is_numbered and (not numbering or "voter_id" in header.doubts))
     header.missing += ["contests"] * builder.lacks_colleges(reader)

@@ -136,8 +136,8 @@ class LabelCollector:
         listed = {column: as_listed(cell) for column, cell in cells.items()}
         return listed if all(listed.values()) else {}
 
-    def add(self, line: int, fault: BadLine) -> None:
-        """Note one fault of a line."""
+    def add(self, line: int, fault: BadLine, headings: Mapping[str, str]) -> None:
+        """Note one fault of a line, given the file's headings by column name."""
         if not (cells := self.cells_of(fault)):
             return
         key = ";".join(f"{column}={value_key(cell)}" for column, cell in cells.items())
@@ -145,11 +145,21 @@ class LabelCollector:
         if key in self._labels:
             return
         if isinstance(fault, NoneOf):
-            shown = Phrase("{heading} = {value!r}", heading=Phrase("Section"), value=cells[_SECTION])
             answers = {name: Phrase("{name}", name=name) for name in fault.choices}
         else:
-            shown, answers = self._rules.describe_values(cells, list(cells)), self._answers(cells)
+            answers = self._answers(cells)
+        shown = Joined(
+            ", ",
+            [
+                Phrase("{heading} = {value!r}", heading=self._heading(column, headings), value=cell[:100])
+                for column, cell in cells.items()
+            ],
+        )
         self._labels[key] = UnknownLabel(key, cells, shown, 0, line, answers, isinstance(fault, NoneOf))
+
+    def _heading(self, column: str, headings: Mapping[str, str]) -> str | Phrase:
+        own = headings.get(self._rules.own_columns.get(column, column)) or headings.get(column)
+        return own or self._rules.headings.get(column) or Phrase("Section")
 
     def _answers(self, cells: Mapping[str, str]) -> dict[str, Phrase]:
         (column, label), *others = cells.items()
