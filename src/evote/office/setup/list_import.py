@@ -37,7 +37,7 @@ from evote.manifest.contests import title_with_college
 from evote.manifest.hospital_election_drafts import known_body
 from evote.manifest.regime import council_contests
 from evote.manifest.reserved_seats import reserved_seat_warnings
-from evote.notices import notice
+from evote.notices import notice, unlogged_notice
 from evote.office.setup.ages_to_tie_break_ranks import AgeColumn
 from evote.office.setup.candidate_columns import MAX_CANDIDATES
 from evote.office.setup.candidate_extra_columns import ages_of, columns_to_ignore
@@ -178,7 +178,7 @@ def import_lists(
         changed = changed.with_question(name, question)
     verify_election(changed)
     doubts = [*reelection_warnings(directory, changed), *missing_fonts(printed_texts(changed))]
-    doubts += ineligibility_warnings(changed, voters)
+    ineligible = list(ineligibility_warnings(changed, voters))
     removed = _save_draft(directory, draft, changed, contests, removing, professions)
     save_doubts(
         directory,
@@ -200,6 +200,8 @@ def import_lists(
     doubts += none_of_the_above_warnings(contests)
     for reading in _none_of_the_above_readings(contests):
         notice("{text}", text=reading)
+    for doubt in ineligible:  # they tell of the roll, and the review repeats them
+        unlogged_notice(Phrase("{doubt}.", doubt=doubt))
     for doubt in (*doubts, *reserved_seat_warnings(contests)):
         notice("{doubt}.", doubt=doubt)
     options = {name: question.options for name, question in contests.items()}
