@@ -92,7 +92,7 @@ def _still_applying(path: Location, staying: AbstractSet[str]) -> list[dict[str,
     applies = False
     with suppress(ValueError, LookupError, TypeError, RecursionError):  # an import replaces a damaged file
         for doubt in json.loads(data):
-            texts = {language: doubt[language] for language in LANGUAGES}
+            texts: dict[str, object] = {language: doubt[language] for language in LANGUAGES}
             if "about" in doubt:
                 texts["about"] = [person for person in doubt["about"] if person in staying]
                 applies = bool(texts["about"])
