@@ -158,7 +158,7 @@ def test_desk_applies_rules_and_gives_the_excluded_no_account(at: Laptop) -> Non
     assert "no contest 'Trois'" in give_rules(b"Contrat;Scrutins\nCDI;Trois\n").alert
     rules = "Statut,Contrat,Collège,Motif\nCadre,CDI;CDD,Cadres\nOuvrier,CDI;CDD,1\n".encode()
     give_rules(rules).read(STAFF).fill(MENUS).press("Use these columns")
-    assert "Statut = 'Stagiaire' (1 person, line 4): which known value" in at.text
+    assert "Catégorie = 'Stagiaire' (1 person, line 4): which known value" in at.text
     give_rules(rules + b",Stage,aucun,=Pas de contrat\n")
     assert (ballots(at.office), emails(at)) == (
         {"1": ["deux"], "2": ["un"]},
