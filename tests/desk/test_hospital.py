@@ -283,3 +283,9 @@ def test_hospital_election_goes_from_the_example_files_to_destroyed_shares(
     desk.follow("Close the file").fill(confirm=True).press("Close the file")
     bureau.play(*TRUSTEES, steps=("destroy",))
     assert desk.step("close/").text.count("destroyed") == len(TRUSTEES)
+
+
+def test_rules_of_a_body_are_changed_on_the_hosted_desk(site: Site) -> None:
+    desk = site.desk.begin("hospital").step("rules/")
+    assert "The rules are saved" in desk.fill({"cspm-1-substitutes": "1"}).press("Save the rules").text
+    assert desk.office.draft.contest("cspm-3").substitutes_per_seat == 1
