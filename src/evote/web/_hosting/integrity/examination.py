@@ -1,0 +1,60 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Runs one integrity check. As a program, which slows no page and can be stopped, it prints the findings as JSON."""
+
+from __future__ import annotations
+
+import json
+import subprocess
+import sys
+from pathlib import Path
+from typing import Final
+
+from evote._internal.clock import Clock, system_clock
+from evote.box import BallotBox
+from evote.errors import REFUSALS, EvoteError, NotActive
+from evote.notices import collect_notices
+from evote.phrases import Phrase
+from evote.web._hosting.integrity.findings import (
+    NOTICE,
+    REFUSED,
+    UNCHECKED,
+    Finding,
+    finding_from_alert,
+    make_finding,
+)
+
+TIMEOUT_SECONDS: Final = 1800
+"""A check is stopped after this time, because it keeps the log locked."""
+
+
+def examine(folder: Path | str, actor: str, clock: Clock = system_clock) -> list[Finding] | None:
+    """Return what is wrong, was repaired or was left unchecked; None if another server has taken over."""
+    with collect_notices() as noticed:
+        try:
+            with BallotBox.open(folder, clock=clock) as box:
+                found = [finding_from_alert(alert) for alert in box.check_integrity(actor=actor).alerts]
+        except NotActive:
+            return None
+        except REFUSALS as error:
+            not_the_writer = error.check == "BRD-17"  # which says nothing about the election
+            found = [make_finding(UNCHECKED if not_the_writer else REFUSED, error) | {"check": error.check}]
+        except (EvoteError, OSError) as error:
+            found = [make_finding(UNCHECKED, error)]
+    return found + [make_finding(NOTICE, sentence) for sentence in noticed.sentences.values()]
+
+
+def examine_in_subprocess(folder: Path, actor: str) -> list[Finding] | None:
+    """Run `examine` in a process of its own. If that fails, the one finding is of the kind `unchecked`."""
+    command = [sys.executable, "-m", __name__, str(folder), actor]
+    try:
+        done = subprocess.run(
+            command, stdin=subprocess.DEVNULL, capture_output=True, check=True, timeout=TIMEOUT_SECONDS
+        )
+        findings: list[Finding] | None = json.loads(done.stdout)
+    except (OSError, ValueError, subprocess.SubprocessError):
+        return [make_finding(UNCHECKED, Phrase("The checking program was interrupted, or took too long."))]
+    return findings
+
+
+if __name__ == "__main__":
+    json.dump(examine(sys.argv[1], sys.argv[2]), sys.stdout)
