@@ -12,11 +12,11 @@ import pytest
 
 from desk.test_close_file import CLOSE, ROLL, VOTERS
 from desk.test_hosted_election import SUBMIT, TWO_LISTS
+from evote.web._hosting.backup.file import read_backup
 from support.backed_up_site import make_site
 from support.django_in_process import configured
 from support.hosted_desk import CLOSES, HOUR, HOURS, OPENS, Site, hosting
 from support.waiting import wait_until
-from voting_site.backup.file import read_backup
 from voting_site.backup.key import backup_key
 from voting_site.backup.scheduled_process import attempt_backup
 from voting_site.backup_state import ScheduleState

@@ -19,16 +19,16 @@ import time_machine
 
 from evote import BallotBox
 from evote.frontend.files import write_durably
+from evote.web._hosting.backup.encrypted_frames import TRANSFER_MAGIC
+from evote.web._hosting.backup.file import MAGIC, BackupWriter, read_backup
 from support import honest_server
 from support.django_in_process import configured
 from support.folders import copy_folder
 from support.site_commands import evote_site
 from support.site_stages import NOW, stage
-from voting_site.backup.file import MAGIC, BackupWriter, read_backup
 from voting_site.backup.key import backup_key, dry_run_passed, format_key
 from voting_site.backup.unpacking import change_settings
 from voting_site.configuration import FOLDER
-from voting_site.encrypted_frames import TRANSFER_MAGIC
 
 KEY = bytes(range(32))
 TYPED = format_key(KEY)

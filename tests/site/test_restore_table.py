@@ -29,6 +29,7 @@ from evote.frontend.files import (
 )
 from evote.manifest import KeyPolicy
 from evote.storage import read_files
+from evote.web._hosting.backup.file import BackupWriter
 from evote.web._hosting.screens.restore_notices import restore_state
 from support.django_in_process import configured
 from support.hosted import GRACE_ENDS, HostedElection, hosted_draft
@@ -37,7 +38,6 @@ from support.postgres import PASSWORDS, Cluster
 from support.second_verifier import second_report
 from support.site_commands import environment, evote_site
 from support.waiting import DEADLINE
-from voting_site.backup.file import BackupWriter
 from voting_site.backup.scheduled_process import attempt_backup
 from voting_site.backup_state import ScheduleState
 from voting_site.configuration import FOLDER

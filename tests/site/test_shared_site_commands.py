@@ -23,6 +23,7 @@ from evote import verify_record
 from evote.errors import CouldNotCheck
 from evote.frontend.files import attach_spare, count_old_ballots, restriction, write_durably
 from evote.standby import Mirror, SharedFolder
+from evote.web._hosting.backup.file import read_backup
 from support.hosted import HostedElection
 from support.hosted_stages import hosted_at  # noqa: F401 - a fixture
 from support.pgbouncer import pgbouncer
@@ -30,7 +31,6 @@ from support.postgres import Cluster
 from support.shared_folders import fresh_databases, sql, take_over
 from support.site_commands import environment, evote_site
 from support.waiting import DEADLINE
-from voting_site.backup.file import read_backup
 from voting_site.backup.folders import backup_folders
 from voting_site.backup.unpacking import change_settings
 from voting_site.command.sharing import readiness

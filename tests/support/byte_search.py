@@ -20,9 +20,9 @@ from itertools import combinations, pairwise
 from pathlib import Path
 
 from adversarial.disk_search import spellings, unpacked
+from evote.web._hosting.backup.file import read_backup
 from support.hosted_leftovers import Cast
 from support.postgres import Cluster
-from voting_site.backup.file import read_backup
 
 MIN_CASTS = 16  # with fewer, even the exact order of arrival could be chance
 _NEAR_BYTES = 256

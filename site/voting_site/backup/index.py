@@ -7,7 +7,7 @@ from typing import Annotated, Final, Literal
 
 from pydantic import AfterValidator, BaseModel, Field
 
-from voting_site.backup.file import safe_name
+from evote.web._hosting.backup.file import safe_name
 
 WORK_FOLDER: Final = ".restoring"
 """While a site's folder has it, the restore is unfinished."""

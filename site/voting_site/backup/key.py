@@ -14,7 +14,7 @@ from typing import Final
 
 from evote.frontend.files import hold_lock, is_file, read_bounded, write_durably
 from evote.frontend.text import decode_text
-from voting_site.backup.file import BackupError
+from evote.web._hosting.backup.file import BackupError
 
 KEY_FILE: Final = "backup.key"
 _TESTED_FILE: Final = "backup.tested"

@@ -16,10 +16,10 @@ from django.conf import settings
 from evote.errors import WrongFile
 from evote.frontend.files import exists, is_file
 from evote.standby import SharedFolder
-from voting_site.backup.file import ANY_VERSION, begins_with
+from evote.web._hosting.backup.encrypted_frames import TRANSFER_MAGIC
+from evote.web._hosting.backup.file import ANY_VERSION, begins_with
 from voting_site.backup.index import WORK_FOLDER, PathSetting
 from voting_site.configuration import Configuration
-from voting_site.encrypted_frames import TRANSFER_MAGIC
 
 _DESK_SCRATCH: Final = ("rehearsals", "rehearsing", "arriving", "discarded")
 

@@ -14,7 +14,7 @@ from typing import Final
 from evote.board import Checkpoint
 from evote.errors import EvoteError
 from evote.frontend.files import is_file, open_plain, paths_in, read_bounded
-from voting_site.backup.file import SUFFIX, BackupError, read_backup
+from evote.web._hosting.backup.file import SUFFIX, BackupError, read_backup
 
 _CHECKPOINT: Final = "record/checkpoint"
 _MAX_CHECKPOINT_BYTES: Final = 1 << 20

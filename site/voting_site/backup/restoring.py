@@ -27,8 +27,8 @@ from evote.frontend.files import (
     remove_file,
     restore_election,
 )
+from evote.web._hosting.backup.file import BackupError
 from voting_site.backup import site_rows
-from voting_site.backup.file import BackupError
 from voting_site.backup.index import ROWS_FILE, Index, IndexedElection
 from voting_site.backup.newer_files import LEAVE_OUT, NewerFiles
 from voting_site.backup.old_site import OldSite

@@ -17,8 +17,8 @@ from django.utils.translation import gettext as _
 from evote.box import log_for_operator
 from evote.errors import EvoteError
 from evote.frontend.files import remove_file, try_lock
+from evote.web._hosting.backup.file import SUFFIX
 from voting_site.backup.changes import SiteChanges, read_changes
-from voting_site.backup.file import SUFFIX
 from voting_site.backup.scheduled_process import back_up_in_subprocess
 from voting_site.backup_state import LOCK_FILE, KeptFile, ScheduleState, outdate_backups
 from voting_site.configuration import site_folder

@@ -11,7 +11,7 @@ from pathlib import Path
 from typing import Final
 
 from evote.frontend.files import detach_spare, is_file, read_bounded, write_durably
-from voting_site.backup.file import BackupError
+from evote.web._hosting.backup.file import BackupError
 from voting_site.backup.index import WORK_FOLDER, IndexedElection
 from voting_site.backup.newer_files import NewerFiles
 from voting_site.backup.restoring import Restoration

@@ -30,7 +30,7 @@ from evote.frontend.files import (
     write_durably,
 )
 from evote.frontend.text import decode_text
-from voting_site.backup.file import DAMAGED, BackupError, read_backup, read_header
+from evote.web._hosting.backup.file import DAMAGED, BackupError, read_backup, read_header
 from voting_site.backup.index import INDEX_FILE, ROWS_FILE, WORK_FOLDER, Index
 from voting_site.configuration import FILE
 from voting_site.settings_file import statements

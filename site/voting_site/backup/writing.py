@@ -29,8 +29,8 @@ from evote.frontend.files import (
 )
 from evote.standby import SharedFolder
 from evote.storage import Location
+from evote.web._hosting.backup.file import ANY_VERSION, BackupError, BackupWriter, begins_with
 from voting_site.backup import site_rows
-from voting_site.backup.file import ANY_VERSION, BackupError, BackupWriter, begins_with
 from voting_site.backup.index import INDEX_FILE, ROWS_FILE, Index, IndexedElection
 from voting_site.backup.key import backup_key, key_fingerprint
 from voting_site.backup.layout import Layout

@@ -20,7 +20,7 @@ from evote.errors import EvoteError
 from evote.frontend.files import exists, is_file, open_plain
 from evote.frontend.text import decode_text
 from evote.standby import SharedFolder
-from voting_site.backup.file import SUFFIX, BackupError, read_header
+from evote.web._hosting.backup.file import SUFFIX, BackupError, read_header
 from voting_site.backup.index import Index
 from voting_site.backup.key import (
     MAX_KEY_BYTES,

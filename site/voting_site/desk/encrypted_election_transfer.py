@@ -44,9 +44,7 @@ from evote.frontend.files import (
 )
 from evote.frontend.text import describe_error
 from evote.standby import SharedFolder
-from voting_site.desk.backend import backend
-from voting_site.desk.election_folders import DeskElection, desk_file, free_folder, list_elections
-from voting_site.encrypted_frames import (
+from evote.web._hosting.backup.encrypted_frames import (
     CHUNK_BYTES,
     TRANSFER_MAGIC,
     DamagedFrame,
@@ -55,6 +53,8 @@ from voting_site.encrypted_frames import (
     framed,
     read_frame,
 )
+from voting_site.desk.backend import backend
+from voting_site.desk.election_folders import DeskElection, desk_file, free_folder, list_elections
 from voting_site.form_validation import FormError, translated
 
 MAGIC: Final = TRANSFER_MAGIC

@@ -12,8 +12,8 @@ from collections.abc import Iterator
 from itertools import count
 from typing import IO, Final
 
+from evote.crypto.password_encryption import decrypt_with_key, encrypt_with_key
 from evote.errors import REFUSALS
-from evote.frontend.files import decrypt_with_key, encrypt_with_key
 
 TRANSFER_MAGIC: Final = b"evote-site/parcel/1\n"
 CHUNK_BYTES: Final = 1 << 20

@@ -16,8 +16,8 @@ from pathlib import Path
 from typing import IO, Final
 
 from evote.errors import EvoteError
-from evote.frontend.files import is_file, open_plain
-from voting_site.encrypted_frames import (
+from evote.storage.files import is_file, open_plain
+from evote.web._hosting.backup.encrypted_frames import (
     CHUNK_BYTES,
     DamagedFrame,
     decrypted_chunks,
