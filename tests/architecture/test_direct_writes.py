@@ -33,13 +33,12 @@ _EXCEPTIONS = {  # reason -> file -> number of direct writes
         "voting_site/settings.py": 1,
     },
     "before the folder is shared": {
-        "voting_site/backup/unpacking.py": 3,
         "voting_site/command/site_folder_creation.py": 4,
     },
     "a temporary file, which the storage then moves": {
         "evote/office/archive/writer.py": 2,
-        "voting_site/backup/writing.py": 1,
     },
+    "a backup, or a folder that is being restored": {"evote/web/_hosting/backup/file.py": 4},
     "a lock or cache of this machine": {
         "evote/verify/parallel/cache.py": 4,
         "voting_site/elections/integrity_scheduler.py": 1,

@@ -20,7 +20,7 @@ import time_machine
 from evote import BallotBox
 from evote.frontend.files import write_durably
 from evote.web._hosting.backup.encrypted_frames import TRANSFER_MAGIC
-from evote.web._hosting.backup.file import MAGIC, BackupWriter, read_backup
+from evote.web._hosting.backup.file import SITE_FORMAT, BackupWriter, read_backup
 from support import honest_server
 from support.django_in_process import configured
 from support.folders import copy_folder
@@ -172,7 +172,7 @@ BAD_INPUT = {
     "header": (WHOLE[:30] + bytes(8) + WHOLE[38:], TYPED, "incomplete or damaged"),
     "no-index": (WHOLE, TYPED, "incomplete or damaged"),
     "transfer": (TRANSFER_MAGIC, TYPED, "is not a backup"),
-    "later": (MAGIC.replace(b"1", b"2"), TYPED, "later release"),
+    "later": (SITE_FORMAT + b"2\n", TYPED, "later release"),
     "wrong-key": (WHOLE, "0" * 64, "does not open"),
     "no-key": (WHOLE, "", "not a backup key"),
     "parent": (packed({"a": b"", "../escaped": b""}), TYPED, "outside the site"),

@@ -3,13 +3,17 @@
 
 from __future__ import annotations
 
-import os
 from collections.abc import Sequence
 from pathlib import Path
+from typing import Final
 
+from evote.errors import ParameterError
 from evote.frontend.commands import translated
 from evote.standby import SharedFolder
+from evote.web._hosting.backup.folders import SettingNames, real_path, verify_spare_apart
 from voting_site.configuration import PAGE_SETTINGS_FILE, Configuration, SettingError
+
+SETTING_NAMES: Final = SettingNames("SPARE", "BACKUP_TO")
 
 
 def backup_folders(
@@ -17,7 +21,8 @@ def backup_folders(
 ) -> tuple[Path | None, Path | None]:
     """Return the spare folder and that of the backups. Neither need exist: a missing disk must not stop a vote."""
     spare, backups = (
-        _real(config.path(config.text(name))) if config.has(name) else None for name in ("SPARE", "BACKUP_TO")
+        real_path(config.path(config.text(name))) if config.has(name) else None
+        for name in ("SPARE", "BACKUP_TO")
     )
     if shared := SharedFolder.find(config.folder):
         _verify_shareable(config, shared.root, elections)
@@ -25,21 +30,11 @@ def backup_folders(
         raise SettingError(
             translated("The setting BACKUP_TO needs a site with a folder: see evote-site setup --help.")
         )
-    if spare and backups and _overlap(spare, backups):
-        raise SettingError(
-            translated(
-                "The settings SPARE and BACKUP_TO must name separate folders, neither inside the other: "
-                "together they link voters to their ballots."
-            )
-        )
-    for folder in (config.folder, *elections):
-        if spare and folder and _overlap(spare, _real(folder)):
-            raise SettingError(
-                translated(
-                    "The setting SPARE must name a folder apart from {folder}, which it has to outlive.",
-                    folder=folder,
-                )
-            )
+    try:
+        if spare:
+            verify_spare_apart(spare, backups, filter(None, (config.folder, *elections)), SETTING_NAMES)
+    except ParameterError as error:
+        raise SettingError(translated("{text}", text=error.phrase)) from None
     return spare, backups
 
 
@@ -55,7 +50,7 @@ def _verify_shareable(config: Configuration, root: Path, elections: Sequence[Pat
     # Without a settings page, the site never writes the legal pages, and the operator may keep them anywhere.
     pages = config.path(config.text("PAGES")) if config.path(PAGE_SETTINGS_FILE).exists() else None
     for folder in filter(None, (*elections, pages)):
-        if not _real(folder).is_relative_to(root):
+        if not real_path(folder).is_relative_to(root):
             raise SettingError(
                 translated(
                     "{folder} would not reach the other server: the settings ELECTIONS, DESK and PAGES of a "
@@ -64,11 +59,3 @@ def _verify_shareable(config: Configuration, root: Path, elections: Sequence[Pat
                     root=root,
                 )
             )
-
-
-def _real(path: Path) -> Path:
-    return Path(os.path.realpath(path))  # `resolve` raises on a loop of links
-
-
-def _overlap(one: Path, other: Path) -> bool:
-    return one.is_relative_to(other) or other.is_relative_to(one)

@@ -7,7 +7,6 @@ Spec: BAK-14, BAK-19
 from __future__ import annotations
 
 import hmac
-import re
 import secrets
 from pathlib import Path
 from typing import Final
@@ -15,6 +14,7 @@ from typing import Final
 from evote.frontend.files import hold_lock, is_file, read_bounded, write_durably
 from evote.frontend.text import decode_text
 from evote.web._hosting.backup.file import BackupError
+from evote.web._hosting.backup.key import key_fingerprint, parse_key
 
 KEY_FILE: Final = "backup.key"
 _TESTED_FILE: Final = "backup.tested"
@@ -40,16 +40,6 @@ def format_key(key: bytes) -> str:
     return key.hex("-", 4)
 
 
-def parse_key(text: str) -> bytes:
-    """Read a key as it is typed or pasted, in either case, with or without separators."""
-    digits = re.sub(r"[\W_]", "", text)
-    if not re.fullmatch("[0-9a-fA-F]{64}", digits):
-        raise BackupError(
-            "That is not a backup key, which has eight groups of eight digits and letters a to f."
-        )
-    return bytes.fromhex(digits)
-
-
 def record_dry_run(site: Path, typed: bytes) -> bool:
     """Record that a backup was read with a key that was typed in, if it is this site's; tell whether it is."""
     if is_own := is_file(site / KEY_FILE) and hmac.compare_digest(backup_key(site), typed):
@@ -62,8 +52,3 @@ def dry_run_passed(site: Path) -> bool:
     if not (is_file(site / KEY_FILE) and is_file(site / _TESTED_FILE)):
         return False
     return read_bounded(site / _TESTED_FILE, MAX_KEY_BYTES) == key_fingerprint(backup_key(site)).encode()
-
-
-def key_fingerprint(key: bytes) -> str:
-    """Return a public name for a key."""
-    return hmac.digest(key, b"fingerprint", "sha256").hex()

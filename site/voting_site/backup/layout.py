@@ -17,7 +17,7 @@ from evote.errors import WrongFile
 from evote.frontend.files import exists, is_file
 from evote.standby import SharedFolder
 from evote.web._hosting.backup.encrypted_frames import TRANSFER_MAGIC
-from evote.web._hosting.backup.file import ANY_VERSION, begins_with
+from evote.web._hosting.backup.file import SITE_FORMAT, begins_with
 from voting_site.backup.index import WORK_FOLDER, PathSetting
 from voting_site.configuration import Configuration
 
@@ -85,7 +85,7 @@ class Layout:
             return True  # an election's store; merely opening it here would drop SQLite's locks
         with suppress(WrongFile):  # removed meanwhile
             # A transfer file may hold a slot key, and its password is in the backup.
-            return is_file(path / "pyvenv.cfg") or begins_with(path, ANY_VERSION, TRANSFER_MAGIC)
+            return is_file(path / "pyvenv.cfg") or begins_with(path, SITE_FORMAT, TRANSFER_MAGIC)
         return True
 
     def _is_alias(self, link: Path) -> bool:

@@ -10,7 +10,6 @@ import json
 import os
 from collections.abc import Iterator, Mapping
 from contextlib import contextmanager
-from itertools import groupby
 from pathlib import Path
 from typing import IO, Final
 
@@ -30,7 +29,7 @@ from evote.frontend.files import (
     write_durably,
 )
 from evote.frontend.text import decode_text
-from evote.web._hosting.backup.file import DAMAGED, BackupError, read_backup, read_header
+from evote.web._hosting.backup.file import DAMAGED, BackupError, read_backup, read_header, write_members
 from voting_site.backup.index import INDEX_FILE, ROWS_FILE, WORK_FOLDER, Index
 from voting_site.configuration import FILE
 from voting_site.settings_file import statements
@@ -89,7 +88,7 @@ def _unpack_or_empty(file: IO[bytes], key: bytes, site: Path, service: str) -> N
     try:
         _empty(site)
         file.seek(0)
-        _write_files(file, key, site)
+        write_members(_members(file, key), site)
         _fit_to_folder(site, index := _read_index(site))
         if service or index.is_shared:
             _forget_databases(site, index, service)
@@ -110,17 +109,11 @@ def _empty(site: Path) -> None:
         remove_file(path)
 
 
-def _write_files(file: IO[bytes], key: bytes, site: Path) -> None:
-    for name, chunks in groupby(read_backup(file, key), lambda named: named[0]):
-        parts = name.split("/")
-        if parts[0] in (WORK_FOLDER, ".server") and name not in (INDEX_FILE, ROWS_FILE):
+def _members(file: IO[bytes], key: bytes) -> Iterator[tuple[str, bytes]]:
+    for name, chunk in read_backup(file, key):
+        if name.partition("/")[0] in (WORK_FOLDER, ".server") and name not in (INDEX_FILE, ROWS_FILE):
             raise BackupError(DAMAGED)
-        is_private = bool({"private", ".desk"} & set(parts))
-        site.joinpath(*parts[:-1]).mkdir(0o700 if is_private else 0o755, parents=True, exist_ok=True)
-        if parts[-1]:
-            (site / name).touch(0o644 if "record" in parts and not is_private else 0o600)
-            with (site / name).open("wb") as out:  # a `Storage` would need the whole file in memory
-                out.writelines(chunk for _name, chunk in chunks)
+        yield name, chunk
 
 
 def _read_index(site: Path) -> Index:

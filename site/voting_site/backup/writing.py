@@ -6,10 +6,9 @@ Spec: BAK-15
 
 from __future__ import annotations
 
-import os
 import time
 from collections.abc import Callable
-from contextlib import closing, suppress
+from contextlib import closing
 from dataclasses import dataclass
 from pathlib import Path
 from typing import IO
@@ -22,17 +21,23 @@ from evote.frontend.files import (
     hold_lock,
     is_file,
     is_folder,
-    move,
-    remove_file,
     snapshot_election,
     snapshot_files,
 )
 from evote.standby import SharedFolder
 from evote.storage import Location
-from evote.web._hosting.backup.file import ANY_VERSION, BackupError, BackupWriter, begins_with
+from evote.web._hosting.backup.file import (
+    SITE_FORMAT,
+    BackupError,
+    BackupWriter,
+    begins_with,
+    put_in_place,
+    temporary_backup,
+)
+from evote.web._hosting.backup.key import key_fingerprint
 from voting_site.backup import site_rows
 from voting_site.backup.index import INDEX_FILE, ROWS_FILE, Index, IndexedElection
-from voting_site.backup.key import backup_key, key_fingerprint
+from voting_site.backup.key import backup_key
 from voting_site.backup.layout import Layout
 from voting_site.configuration import Configuration
 
@@ -64,37 +69,19 @@ def back_up(target: Path) -> Backup:
         raise BackupError(
             "Only a site with a folder of its own can be backed up: see evote-site setup --help."
         )
-    if exists(target) and not begins_with(target, ANY_VERSION):
+    if exists(target) and not begins_with(target, SITE_FORMAT):
         raise BackupError(f"{target} exists and is not a backup: name a new file.")
     key = backup_key(site)
-    # One name for each site, so that what a killed backup left is replaced by the next.
     temporary = target.with_name(f".backup-{key_fingerprint(key)[:16]}.tmp")
-    with hold_lock(site / "writing-backup.lock"):
-        try:
-            remove_file(temporary)
-            with open(temporary, "xb", opener=lambda name, flags: os.open(name, flags, 0o600)) as file:
-                copier = _Copier(Layout(site), file, key)
-                index = copier.copy_site()
-                file.flush()
-                os.fsync(file.fileno())
-                size = file.tell()
-            problems = [
-                f"{one.original} is not in the backup. {one.problem}"
-                for one in index.elections
-                if one.problem
-            ]
-            if problems and exists(target):
-                target = target.with_stem(f"{target.stem}-incomplete")
-            move(temporary, target)
-        except EvoteError:
-            raise
-        except OSError as error:
-            raise BackupError(
-                f"{target} cannot be written ({error.strerror}), so no backup was made."
-            ) from None
-        finally:
-            with suppress(OSError):
-                remove_file(temporary)
+    with hold_lock(site / "writing-backup.lock"), temporary_backup(temporary, target) as file:
+        copier = _Copier(Layout(site), file, key)
+        index, size = copier.copy_site(), file.tell()
+        problems = [
+            f"{one.original} is not in the backup. {one.problem}" for one in index.elections if one.problem
+        ]
+        if problems and exists(target):
+            target = target.with_stem(f"{target.stem}-incomplete")
+        put_in_place(file, target)
     ballots = sum(election.ballots for election in index.elections)
     return Backup(
         target, index.time, size, len(index.elections) - len(problems), ballots, copier.pause, tuple(problems)

@@ -21,13 +21,13 @@ from evote.frontend.files import exists, is_file, open_plain
 from evote.frontend.text import decode_text
 from evote.standby import SharedFolder
 from evote.web._hosting.backup.file import SUFFIX, BackupError, read_header
+from evote.web._hosting.backup.key import parse_key
 from voting_site.backup.index import Index
 from voting_site.backup.key import (
     MAX_KEY_BYTES,
     backup_key,
     dry_run_passed,
     format_key,
-    parse_key,
     record_dry_run,
 )
 from voting_site.backup.newer_files import NewerFiles

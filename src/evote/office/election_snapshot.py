@@ -73,11 +73,13 @@ class ElectionSnapshot:
         time: When the register was read, in POSIX seconds.
         ballots: How many the box held then.
         pause: For how many seconds casts were stopped.
+        missing: How many more ballots the box once held (BOX-4).
     """
 
     time: int
     ballots: int
     pause: float
+    missing: int = 0
 
 
 def snapshot_files(
@@ -171,7 +173,9 @@ def snapshot_election(
             write(f"private/{_ROWS}/{_COUNTS}", counts.to_bytes())
         if change_stamp(private / STATE_FILE) != log_state:
             raise CouldNotCheck("The log changed while it was being copied; try again.")
-    return ElectionSnapshot(now, counts.ballots if counts else 0, pause)
+    if not counts:
+        return ElectionSnapshot(now, 0, pause)
+    return ElectionSnapshot(now, counts.ballots, pause, max(0, counts.most - counts.ballots))
 
 
 @contextmanager

@@ -30,12 +30,20 @@ from evote.phrases import Phrase
 from evote.record import paths
 from evote.software import first_software_digest
 from evote.storage.files import hold_lock, is_file, is_folder, make_folder, move, remove_tree
+from evote.web._hosting.backup.key import checked_key
 from evote.web._hosting.screens.theme_colour_contrast import DEFAULT
 from evote.web.elections import adapters
 from evote.web.elections.clock import WRITING_JOBS, VoteClock
 from evote.web.elections.embedded_election import EmbeddedElection, SealedVotes
 from evote.web.elections.router import Router
-from evote.web.elections.settings import Settings, checked_accent, checked_languages, checked_link, is_name
+from evote.web.elections.settings import (
+    Settings,
+    checked_accent,
+    checked_folder,
+    checked_languages,
+    checked_link,
+    is_name,
+)
 
 
 class Elections:
@@ -57,6 +65,11 @@ class Elections:
         on_change: Called by `tick` and `run` with a vote's name and present status, when its stage, act, awaited
             trustees or kinds of alert differ from the last report. It may skip a stage, and is called again if it
             raises or the process dies. In stage `ended`, `results` is ready.
+        backup_to: An existing folder on another disk, in which the clock keeps encrypted backups of each vote.
+        backup_key: Their key, which `backup_to` needs. Make it once with `openssl rand -hex 32`, and keep a copy
+            away from this machine.
+        spare: An existing folder for the keys that backups must not hold, without which an open vote cannot be
+            restored. It must outlive this machine, lie apart from the backups, and never be backed up itself.
         clock: Returns the time in POSIX seconds.
 
     Raises:
@@ -75,6 +88,9 @@ class Elections:
         accent: str = DEFAULT,
         zone: str = "",
         on_change: Callable[[str, ExchangeStatus], object] | None = None,
+        backup_to: Path | str | None = None,
+        backup_key: str | None = None,
+        spare: Path | str | None = None,
         clock: Clock = system_clock,
     ) -> None:
         if not (isinstance(url, str) and url.startswith(("https://", "http://"))):
@@ -89,6 +105,9 @@ class Elections:
             accent=checked_accent(accent),
             zone=zone_by_name(zone) if zone else display_zone(),
             clock=clock,
+            backup_to=checked_folder("backup_to", backup_to),
+            backup_key=None if backup_to is None and backup_key is None else checked_key(backup_key),
+            spare=checked_folder("spare", spare),
         )
         first_software_digest()  # now, since the host may be upgraded on the disk long before its first count
         self._sealed = SealedVotes(self._settings)

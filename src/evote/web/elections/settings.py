@@ -5,7 +5,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from functools import cached_property
 from pathlib import Path
 from typing import Final, TypeGuard
@@ -17,10 +17,12 @@ from evote.board import DRAFT_FILE
 from evote.errors import ParameterError
 from evote.office.remote.exchange import Exchange
 from evote.storage.files import is_file, make_folder, paths_in
+from evote.web._hosting.backup.folders import SettingNames, real_path, verify_apart, verify_spare_apart
 from evote.web._hosting.screens.page_locale import screen_languages
 from evote.web._hosting.screens.theme_colour_contrast import parse_accent
 
 _NAME: Final = re.compile(r"[a-z0-9][a-z0-9_-]{0,63}")
+SETTING_NAMES: Final = SettingNames("spare", "backup_to")
 STATIC: Final = "_static"
 """The folder of scripts and styles. No vote can have this name."""
 
@@ -43,6 +45,15 @@ class Settings:
     accent: str
     zone: ZoneInfo
     clock: Clock
+    backup_to: Path | None = None
+    backup_key: bytes | None = field(default=None, repr=False)
+    spare: Path | None = None
+
+    def __post_init__(self) -> None:
+        if self.backup_to:
+            verify_apart("backup_to", self.backup_to, self.folder / "elections")
+        if self.spare:
+            verify_spare_apart(self.spare, self.backup_to, [self.folder], SETTING_NAMES)
 
     @cached_property
     def path(self) -> str:
@@ -84,6 +95,15 @@ def checked_link(argument: str, link: object) -> str:
             "{argument} must be an address that begins with /, http:// or https://.", argument=argument
         )
     return link
+
+
+def checked_folder(argument: str, folder: object) -> Path | None:
+    """Return an optional folder. An empty text, as from a variable that is not set, must not turn backups off."""
+    if folder is None:
+        return None
+    if not (isinstance(folder, str | Path) and folder) or "\0" in str(folder):
+        raise ParameterError("{argument} must be the path of a folder.", argument=argument)
+    return real_path(folder)
 
 
 def checked_languages(codes: Sequence[str] | None) -> dict[str, str]:

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The backup file: `MAGIC`, then `encrypted_frames` whose header is a salt, a check of the key and a checksum.
+"""The backup file: a line with its format, then `encrypted_frames` whose header is a salt, a key check and a checksum.
 
 Spec: BAK-14, BAK-15
 """
@@ -10,13 +10,15 @@ import hashlib
 import hmac
 import os
 import secrets
-from collections.abc import Iterator
-from itertools import count
+from collections.abc import Iterable, Iterator
+from contextlib import contextmanager, suppress
+from itertools import count, groupby
 from pathlib import Path
 from typing import IO, Final
 
 from evote.errors import EvoteError
-from evote.storage.files import is_file, open_plain
+from evote.phrases import Phrase
+from evote.storage.files import is_file, move, open_plain, remove_file
 from evote.web._hosting.backup.encrypted_frames import (
     CHUNK_BYTES,
     DamagedFrame,
@@ -27,28 +29,33 @@ from evote.web._hosting.backup.encrypted_frames import (
 )
 
 SUFFIX: Final = ".evote-backup"
-ANY_VERSION: Final = b"evote-site/backup/"
-MAGIC: Final = ANY_VERSION + b"1\n"
-DAMAGED: Final = "This backup is incomplete or damaged: copy it again, or use the one before it."
-LATER_RELEASE: Final = "This backup was made by a later release: upgrade evote-site first."
+SITE_FORMAT: Final = b"evote-site/backup/"
+VOTE_FORMAT: Final = b"evote/vote-backup/"
+_VERSION: Final = b"1\n"
+DAMAGED: Final = Phrase("This backup is incomplete or damaged: copy it again, or use the one before it.")
+LATER_RELEASE: Final = Phrase("This backup was made by a later release: upgrade first.")
+_OTHER_FILE: Final = {
+    SITE_FORMAT: Phrase("This file is not a backup: name one that evote-site backup wrote."),
+    VOTE_FORMAT: Phrase("This file is not a backup of a vote: name one from the folder backup_to."),
+}
 _MAX_DEPTH: Final = 64
 
 
 class BackupError(EvoteError):
     """A backup cannot be written or restored; the message is one sentence for the operator."""
 
-    def __init__(self, text: str) -> None:
+    def __init__(self, text: str | Phrase) -> None:
         super().__init__("{text}", text=text)
 
 
 class BackupWriter:
     """Encrypts named chunks into an open file."""
 
-    def __init__(self, file: IO[bytes], key: bytes) -> None:
+    def __init__(self, file: IO[bytes], key: bytes, kind: bytes = SITE_FORMAT) -> None:
         salt = secrets.token_bytes(32)
         self._file, self._key, self._header = file, _file_key(key, salt), _header(key, salt)
         self._numbers = count()
-        file.write(MAGIC + framed(self._header))
+        file.write(kind + _VERSION + framed(self._header))
 
     def write(self, name: str, data: bytes) -> None:
         """Append bytes to the file of this name."""
@@ -63,6 +70,38 @@ class BackupWriter:
         self._file.write(encrypted_frame(self._key, self._header, next(self._numbers), chunk))
 
 
+@contextmanager
+def temporary_backup(temporary: Path, target: Path) -> Iterator[IO[bytes]]:
+    """Yield a new private file, which is removed unless the block passes it to `put_in_place`.
+
+    The caller holds a lock, and always gives the same `temporary`: what a killed backup left is thus replaced.
+    """
+    try:
+        remove_file(temporary)
+        # A `Storage` would need the whole file in memory.
+        with open(temporary, "xb", opener=lambda name, flags: os.open(name, flags, 0o600)) as file:
+            yield file
+    except EvoteError:
+        raise
+    except OSError as error:
+        text = Phrase(
+            "{file} cannot be written ({reason}), so no backup was made.",
+            file=str(target),
+            reason=error.strerror,
+        )
+        raise BackupError(text) from None
+    finally:
+        with suppress(OSError):
+            remove_file(temporary)
+
+
+def put_in_place(file: IO[bytes], target: Path) -> None:
+    """Give the file of `temporary_backup` its final name, durably."""
+    file.flush()
+    os.fsync(file.fileno())
+    move(Path(file.name), target)
+
+
 def _file_key(key: bytes, salt: bytes) -> bytes:
     return hmac.digest(key, b"frames" + salt, "sha256")
 
@@ -72,13 +111,13 @@ def _header(key: bytes, salt: bytes) -> bytes:
     return start + hashlib.sha256(start).digest()  # so that damage is not taken for a wrong key
 
 
-def read_header(file: IO[bytes], key: bytes | None = None) -> bytes:
+def read_header(file: IO[bytes], key: bytes | None = None, kind: bytes = SITE_FORMAT) -> bytes:
     """Return the header, which no other backup has. Refuse any other file, and a wrong key if one is given."""
-    if (start := file.read(len(MAGIC))) != MAGIC:
-        if MAGIC.startswith(start):
+    magic = kind + _VERSION
+    if (start := file.read(len(magic))) != magic:
+        if magic.startswith(start):
             raise BackupError(DAMAGED)
-        other = "This file is not a backup: name one that evote-site backup wrote."
-        raise BackupError(LATER_RELEASE if start.startswith(ANY_VERSION) else other)
+        raise BackupError(LATER_RELEASE if start.startswith(kind) else _OTHER_FILE[kind])
     try:
         header = read_frame(file)
     except DamagedFrame:
@@ -86,13 +125,13 @@ def read_header(file: IO[bytes], key: bytes | None = None) -> bytes:
     if header[64:] != hashlib.sha256(header[:64]).digest():
         raise BackupError(DAMAGED)
     if key is not None and not hmac.compare_digest(header, _header(key, header[:32])):
-        raise BackupError("This key does not open this backup: it is mistyped, or another site's.")
+        raise BackupError(Phrase("This key does not open this backup: it is mistyped, or another site's."))
     return header
 
 
-def read_backup(file: IO[bytes], key: bytes) -> Iterator[tuple[str, bytes]]:
+def read_backup(file: IO[bytes], key: bytes, kind: bytes = SITE_FORMAT) -> Iterator[tuple[str, bytes]]:
     """Yield the name and each chunk of every file in a backup. The name of a folder ends in a slash."""
-    header = read_header(file, key)
+    header = read_header(file, key, kind)
     try:
         for name, chunk in decrypted_chunks(file, _file_key(key, header[:32]), header):
             yield safe_name(os.fsdecode(name)), chunk
@@ -100,11 +139,23 @@ def read_backup(file: IO[bytes], key: bytes) -> Iterator[tuple[str, bytes]]:
         raise BackupError(DAMAGED) from None
 
 
+def write_members(members: Iterable[tuple[str, bytes]], folder: Path) -> None:
+    """Write what `read_backup` yields into a folder, without syncing it; raises a plain `OSError`."""
+    for name, chunks in groupby(members, lambda named: named[0]):
+        parts = name.split("/")
+        is_private = bool({"private", ".desk"} & set(parts))
+        folder.joinpath(*parts[:-1]).mkdir(0o700 if is_private else 0o755, parents=True, exist_ok=True)
+        if parts[-1]:
+            (folder / name).touch(0o644 if "record" in parts and not is_private else 0o600)
+            with (folder / name).open("wb") as out:  # a `Storage` would need the whole file in memory
+                out.writelines(chunk for _name, chunk in chunks)
+
+
 def safe_name(name: str) -> str:
-    """Return a relative name unchanged; refuse one that could lead out of the site's folder."""
+    """Return a relative name unchanged; refuse one that could lead out of the restored folder."""
     parts = name.removesuffix("/").split("/")
     if {"", ".", ".."} & set(parts) or len(parts) > _MAX_DEPTH or "\0" in name:
-        raise BackupError("This backup names a file outside the site, so evote-site did not write it.")
+        raise BackupError(Phrase("This backup names a file outside the site, so evote did not write it."))
     return name
 
 
