@@ -33,6 +33,7 @@ from evote.board.routine_events import RESTORED
 from evote.board.spare_folder import SPARE_FILE, SPARE_MARK, claim_spares, read_log_head
 from evote.board.trustee_inbox import DESTROYED, inbox_folder
 from evote.board.witness.client import verify_no_rollback
+from evote.box.copied_stores import find_damage
 from evote.box.election_phase import Phase, phase_of
 from evote.box.integrity_problem_types import AlertKind
 from evote.box.service_keys import KEY_FILES, SECRETS_KEY, create_service_keys
@@ -81,13 +82,14 @@ def restore_election(
         directory: The restored folder.
         spares: Where else to look for the keys: a spare folder that has moved, or the election's old folder.
         backup_time: The snapshot's time.
-        dry_run: Only decide.
+        dry_run: Only decide, and verify the stores.
         assume_latest: Let a closed vote continue without a spare. If the lost machine or another restore logged
             anything after the snapshot, this forks the log.
         clock: Returns POSIX seconds.
 
     Raises:
         CouldNotCheck: The vote is closed, and needs its spare or `assume_latest` (BAK-4).
+        StateError: The register or the box of an open vote is damaged; nothing was changed (BAK-5).
         StorageError: The spare folder cannot be written (BAK-1).
     """
     folder = ElectionFolder(directory)
@@ -110,6 +112,10 @@ def restore_election(
                     size=_backup_log_size(context),
                     check="BAK-4",
                 )
+            if outcome in _CONTINUING and (damage := find_damage(context, _slot_key(context, sources))):
+                raise StateError(
+                    "The register or the box is damaged: {reason}.", reason=damage, check="BAK-5"
+                )
             if outcome != "read-only":
                 _verify_writable(sources)
             if not dry_run:
@@ -128,6 +134,12 @@ def restore_election(
             _renew_draft(folder)
         remove_file(folder.private / RESTORE_PENDING_FILE)
     return outcome
+
+
+def mark_read_only(directory: Location, backup_time: int, ballots: int) -> None:
+    """Have `restore_election` make a vote under way read-only, whatever the table would allow."""
+    folder = ElectionFolder(directory)
+    _mark(folder, "read-only", backup_time, ballots, len(folder.election().amendments))
 
 
 def _verify_writable(sources: Sequence[Path]) -> None:

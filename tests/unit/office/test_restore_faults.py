@@ -5,6 +5,8 @@ from __future__ import annotations
 
 import os
 import shutil
+import sqlite3
+from contextlib import closing
 from pathlib import Path
 
 import pytest
@@ -42,6 +44,21 @@ def test_backup_of_an_interrupted_append_is_restored(old, tmp_path) -> None:
         with pytest.raises(Died):
             box.check_integrity()
     assert restore(back_up(old, tmp_path / "new")) == "halted"
+
+
+@pytest.mark.parametrize(
+    "damage", ["DELETE FROM sealed", "UPDATE sealed SET sealed = zeroblob(length(sealed))"]
+)
+def test_damaged_box_fails_the_dry_run_and_leaves_the_spare_alone(damage, old, spare, tmp_path) -> None:
+    old.cast(["renewal"])
+    with closing(sqlite3.connect(old.folder / "private/box.db")) as box, box:
+        box.execute(damage)
+    new, before = back_up(old, tmp_path / "new"), read_files(spare)
+    for dry_run in (True, False):
+        with pytest.raises(StateError, match="is damaged") as refusal:
+            restore(new, dry_run=dry_run)
+        assert refusal.value.check == "BAK-5"
+    assert read_files(spare) == before
 
 
 def test_old_machine_gives_no_receipt_and_cannot_take_the_spare_back(old, spare, tmp_path) -> None:

@@ -1,0 +1,77 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Finding damage in a copy of an open vote's register and box, before anything relies on that copy.
+
+Unlike the integrity check, this settles no cast and writes nothing, not even to the spare folder.
+
+Spec: BAK-5
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from contextlib import suppress
+from hashlib import sha256
+from typing import Final
+
+from evote._internal.translatable_count_phrases import ballots_in_words, marks_in_words
+from evote.box.election_phase import log_phase
+from evote.box.shared_box_resources import BoxContext
+from evote.box.stores.ballot_sealing_key import SlotKey, altered_ballot
+from evote.box.stores.interfaces import BoxStore
+from evote.errors import BoardInconsistency, StateError
+from evote.phrases import Phrase
+from evote.record.log_entry import Kind, LogPhase
+
+_BATCH: Final = 64
+
+
+def find_damage(context: BoxContext, key: SlotKey | None) -> Phrase | None:
+    """Return why an open vote could not go on with these stores. `key` is the slot key that the box names."""
+    if log_phase(context.private) != LogPhase.VOTING or context.record.is_cancelled():
+        return None
+    box = context.ballots.store
+    if not box.state().slot_key:
+        return Phrase("the box was never opened, but the log was")
+    try:
+        stored = set(_verified_digests(box, key))
+    except StateError:
+        return Phrase("a ballot in the box was altered")
+    if lost := sum(digest not in stored for digest in _logged_digests(context)):
+        return Phrase("the log holds {ballots} that the box does not", ballots=ballots_in_words(lost))
+    tickets = set(map(key.ticket, box.sealed_heads())) if key else set()
+    marks = context.register.confirmed() + sum(
+        cast.ticket in tickets for cast in context.register.in_flight()
+    )
+    if marks != len(stored):
+        return Phrase(
+            "the register holds {marks}, the box {ballots}",
+            marks=marks_in_words(marks),
+            ballots=ballots_in_words(len(stored)),
+        )
+    if (most := context.high_water.read()) > len(stored):
+        return Phrase(
+            "the box held {most}, but now holds {now}", most=ballots_in_words(most), now=len(stored)
+        )
+    return None
+
+
+def _verified_digests(box: BoxStore, key: SlotKey | None) -> Iterator[bytes]:
+    for digest, body in box.bodies():
+        if sha256(body).digest() != digest:
+            raise altered_ballot(digest)
+        yield digest
+    names = [head.key for head in box.sealed_heads()]
+    for start in range(0, len(names), _BATCH):
+        for ballot in box.sealed(names[start : start + _BATCH]):
+            if not key:
+                raise altered_ballot(ballot.key)
+            yield sha256(key.open(ballot)[1]).digest()
+
+
+def _logged_digests(context: BoxContext) -> Iterator[bytes]:
+    with suppress(
+        BoardInconsistency
+    ):  # an interrupted append leaves an extra file; only the stores are judged here
+        for _, entry in context.record.log(context.election).entries():
+            if entry.kind == Kind.BALLOT:
+                yield entry.digest
