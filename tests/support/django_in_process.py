@@ -165,13 +165,13 @@ def _own_state() -> Iterator[None]:
     from support.outbox import sending_on_demand
     from voting_site.desk.laptop import local_test_site, wizard_thread
     from voting_site.elections import integrity_alert_emails, registry
-    from voting_site.mailings import restore_announcement
+    from voting_site.mailings import announcements
     from voting_site.pages import candidate_and_motion_downloads
     from voting_site.sign_in.provider_circuit_breaker import ExternalService
 
     caches = (
         registry.proof_pool,
-        restore_announcement._was_restored,
+        announcements._was_restored,
         candidate_and_motion_downloads.lists_pdf,
     )
     with ExitStack() as stack:

@@ -103,20 +103,6 @@ def delete_messages(mailing: Mailing, messages: QuerySet[Message]) -> None:
             batch.delete()
 
 
-def announce_no_result() -> None:
-    """Schedule the mailing that tells voters of a cancellation or an abandonment, unless there is one."""
-    if not vote_mailings(Mailing.Kind.NO_RESULT).exists():
-        schedule(draft(Mailing.Kind.NO_RESULT))
-
-
-def announce_early_closing(proposed: datetime) -> None:
-    """Schedule the mailing that tells voters of the early closing proposed at this time, unless there is one."""
-    if not vote_mailings(Mailing.Kind.CLOSING).filter(start__gte=proposed).exists():
-        mailing = draft(Mailing.Kind.CLOSING)
-        mailing.start = max(mailing.start, proposed)  # a clock that was set back must not repeat it
-        schedule(mailing, since=proposed)
-
-
 def invite_newcomers() -> None:
     """If invitations were sent, send one to every voter who has none now."""
     invitations = vote_mailings(Mailing.Kind.INVITATION).exclude(stage=Mailing.Stage.STOPPED)

@@ -18,8 +18,8 @@ from django.db import connection
 
 from evote.box import log_for_operator
 from evote.frontend.files import make_folder, try_lock
+from voting_site.mailings.announcements import announce_restores
 from voting_site.mailings.proxy_notices import announce_proxy_changes
-from voting_site.mailings.restore_announcement import announce_restores
 from voting_site.mailings.scheduling import start_due_mailings
 from voting_site.outbox.due_work import is_message_due
 from voting_site.outbox.models import EMAIL, TEXT

@@ -11,6 +11,7 @@ from evote.board.file_closure_markers import is_voter_data_purged
 from evote.box.service import BallotBox
 
 _KNOWN: Final = WeakKeyDictionary[BallotBox, tuple[bytes, Mapping[str, str]]]()
+_SORTED: Final = WeakKeyDictionary[BallotBox, tuple[Mapping[str, str], tuple[str, ...]]]()
 
 
 def voter_names(box: BallotBox) -> Mapping[str, str]:
@@ -21,11 +22,20 @@ def voter_names(box: BallotBox) -> Mapping[str, str]:
     context = box._context  # noqa: SLF001 - part of the box, but kept out of its public methods
     if is_voter_data_purged(context.directory):
         _KNOWN.pop(box, None)
+        _SORTED.pop(box, None)
         return {}
     election = context.election.id
     known = _KNOWN.get(box)
     if known is None or known[0] != election:
         known = _KNOWN[box] = election, {voter.id: voter.name for voter in context.register.voters()}
+    return known[1]
+
+
+def sorted_voter_ids(box: BallotBox) -> tuple[str, ...]:
+    """Return the ids of `voter_names`, in an order that is the same in every process."""
+    names, known = voter_names(box), _SORTED.get(box)
+    if known is None or known[0] is not names:
+        known = _SORTED[box] = names, tuple(sorted(names))
     return known[1]
 
 

@@ -54,7 +54,7 @@ class Server:
 
     def tick(self) -> None:
         """Run the scheduler, and all that the sender does by the clock."""
-        from voting_site.mailings.restore_announcement import announce_restores
+        from voting_site.mailings.announcements import announce_restores
 
         self.site.tick()
         announce_restores()

@@ -23,8 +23,6 @@ from evote.frontend.files import hold_lock, make_folder, remove_file, try_lock
 from evote.frontend.text import collect_notices, display_zone, using_zone
 from evote.office import Exchange
 from evote.web._hosting.result_publishing import is_published, publish
-from evote.web._hosting.screens.endings import early_closing
-from evote.web._hosting.screens.time_formatting import from_timestamp
 from voting_site.desk.election_folders import LAPTOP, SERVER, DeskElection, read_json, write_json
 from voting_site.desk.hosted import minutes_notes, trustee_mail, voter_invitations
 from voting_site.desk.hosted.amendment_text import pending_amendment
@@ -34,7 +32,7 @@ from voting_site.desk.roll import voter_import
 from voting_site.desk.second_round import discard_spent_birth_dates
 from voting_site.desk.status import ElectionStatus
 from voting_site.form_validation import FormError
-from voting_site.mailings.control import announce_early_closing, announce_no_result
+from voting_site.mailings.announcements import announce_decisions
 from voting_site.models import UnfinishedWork
 from voting_site.office.account_import import ImportRefused, sync_accounts
 from voting_site.unfinished_work import unfinished_work
@@ -151,20 +149,16 @@ class HostedElection:
                 return progress.stage == "ended" or (progress.stage == "cancelled" and not progress.alerts)
 
     def _announce_early_closing(self, status: ElectionStatus) -> None:
-        if (
-            status.election.early_closing
-            and status.vote
-            and (amendment := early_closing(self.desk_election.office.election))
-        ):
+        if status.election.early_closing and status.vote:
             with using_vote(status.vote):
-                announce_early_closing(from_timestamp(amendment.time))
+                announce_decisions()
 
     def _announce_ending(self, status: ElectionStatus) -> None:
         """Tell voters, trustees and the organiser, once, that there is no result."""
         if status.ending and status.notes.announced_ending != status.ending.kind:
             if status.vote:
                 with using_vote(status.vote):
-                    announce_no_result()
+                    announce_decisions()
             trustee_mail.announce_end(status)
             self.desk_election.update_notes(announced_ending=status.ending.kind)
 
