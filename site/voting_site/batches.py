@@ -10,6 +10,8 @@ from typing import Any, Final, TypeVar
 from django.db import connection
 from django.db.models import Exists, OuterRef, QuerySet
 
+from voting_site.sqlite_checkpoints import LARGE_LOG_BYTES, empty_log
+
 BATCH_SIZE: Final = 500
 """Rows that one transaction inserts or deletes."""
 _WORK_SECONDS: Final = 0.3
@@ -33,6 +35,7 @@ def paced(items: Iterable[_Item]) -> Iterator[_Item]:
 def pause_for_writers() -> None:
     """Leave SQLite's only write lock free until everybody who waits for it has tried again."""
     if connection.vendor == "sqlite" and not connection.in_atomic_block:
+        empty_log(above=LARGE_LOG_BYTES)  # a command may run while no server does this
         time.sleep(_PAUSE_SECONDS)
 
 

@@ -136,6 +136,8 @@ if SHARED or SITE_POSTGRESQL:
 
     database = database_settings(SHARED or SITE_POSTGRESQL)
 else:
+    from voting_site import sqlite_checkpoints
+
     file = config.path(config.required("SITE_DATABASE"))
     try:
         file.touch(mode=0o600)  # if it is new; other users must not read the accounts
@@ -152,8 +154,7 @@ else:
         "NAME": str(file),
         "OPTIONS": {
             "transaction_mode": "IMMEDIATE",
-            "init_command": "PRAGMA journal_mode = WAL; PRAGMA synchronous = NORMAL; PRAGMA secure_delete = ON; "
-            "PRAGMA fullfsync = ON",
+            "init_command": sqlite_checkpoints.PRAGMAS,
         },
     }
 DATABASES = {"default": database}  # of the site

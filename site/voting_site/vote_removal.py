@@ -17,10 +17,11 @@ from voting_site.backup_state import record_erasure
 from voting_site.batches import Progress, delete_in_batches, in_batches, pause_for_writers, rows_in_batches
 from voting_site.models import AttendanceLookup, HelpDeskAction, IntegrityReport, UnfinishedWork
 from voting_site.outbox.models import CodeReports, Mailing, Message, Priority
+from voting_site.sqlite_checkpoints import empty_log
 from voting_site.unfinished_work import unfinished_work
 from voting_site.votes import Vote, stop_serving, using_vote, vote_with_key
 
-_CHECKPOINT_ATTEMPTS: Final = 200
+_CHECKPOINT_ATTEMPTS: Final = 500
 """About a minute's worth."""
 
 
@@ -111,16 +112,7 @@ def _vacuum() -> None:
     pause_for_writers()
     with connection.cursor() as cursor:
         cursor.execute("VACUUM FULL" if connection.vendor == "postgresql" else "VACUUM")
-        if connection.vendor != "sqlite":
+    for _ in range(_CHECKPOINT_ATTEMPTS):
+        pause_for_writers()
+        if empty_log():
             return
-        # Emptying the write-ahead log keeps writers out while it waits for readers, and a backup reads for long.
-        (timeout,) = cursor.execute("PRAGMA busy_timeout").fetchone()
-        cursor.execute("PRAGMA busy_timeout = 200")
-        try:
-            for _ in range(_CHECKPOINT_ATTEMPTS):
-                pause_for_writers()
-                is_busy, *_counts = cursor.execute("PRAGMA wal_checkpoint(TRUNCATE)").fetchone()
-                if not is_busy:
-                    return
-        finally:
-            cursor.execute(f"PRAGMA busy_timeout = {timeout:d}")

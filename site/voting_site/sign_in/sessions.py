@@ -6,7 +6,7 @@ from __future__ import annotations
 import asyncio
 import logging
 from collections.abc import AsyncIterator
-from contextlib import asynccontextmanager
+from contextlib import asynccontextmanager, suppress
 from typing import Any
 
 from django.contrib.sessions.backends.base import UpdateError
@@ -19,8 +19,10 @@ from voting_site.accounts.models import RateLimitCounter, SignInCode
 from voting_site.accounts.rate_limits import this_hour
 from voting_site.models import OrganiserLink
 from voting_site.sign_in.codes import CODE_LIFETIME
+from voting_site.sqlite_checkpoints import LARGE_LOG_BYTES, empty_log
 
 CLEANUP_SECONDS = 60
+_CHECKPOINT_SECONDS = 2
 log = logging.getLogger("voting_site")
 
 
@@ -64,10 +66,7 @@ class SessionStore(DatabaseSessions):
         SignInCode.objects.filter(made__lt=timezone.now() - CODE_LIFETIME).delete()
         OrganiserLink.objects.filter(expires__lt=timezone.now()).delete()
         RateLimitCounter.objects.filter(hour__lt=this_hour()).delete()
-        if connection.vendor == "sqlite":
-            with connection.cursor() as cursor:
-                cursor.execute("PRAGMA busy_timeout = 0")  # skip if busy; the next run retries
-                cursor.execute("PRAGMA wal_checkpoint(TRUNCATE)")
+        empty_log()  # if it is in use, the next run retries
 
 
 @asynccontextmanager
@@ -81,7 +80,10 @@ async def periodic_cleanup() -> AsyncIterator[None]:
 async def _cleanup_loop() -> None:
     while True:
         await asyncio.to_thread(_clear_expired)
-        await asyncio.sleep(CLEANUP_SECONDS)
+        for _ in range(CLEANUP_SECONDS // _CHECKPOINT_SECONDS):
+            await asyncio.sleep(_CHECKPOINT_SECONDS)
+            with suppress(Exception):  # the next clean-up reports a failure that lasts
+                await asyncio.to_thread(empty_log, above=LARGE_LOG_BYTES)
 
 
 def _clear_expired() -> None:
