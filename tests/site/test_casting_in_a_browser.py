@@ -192,14 +192,8 @@ def test_receipt_page_reports_outcome_of_proof_of_voting_email(served: LocalSite
     lina.click("Vote")
     lina.choose("blank")
     lina.confirm()
-    for typed, told in {
-        "<b>": "Nothing was sent. Type one",
-        "rh@hopital.example": "Your proof of voting was sent to",
-    }.items():
-        lina.page.locator("#receipt [name=recipient]").fill(typed)
-        lina.click("Send the proof")
-        lina.reads(told)
-    assert len(served.mails_to("rh@hopital.example")) == 1
+    lina.click("Send the proof")
+    lina.reads("Your proof of voting was sent to")
     lina.page.route(re.compile("/attendance/$"), lambda route: route.abort(), times=1)
     lina.click("Send the proof")
     lina.reads("The site did not answer, so it is not known")

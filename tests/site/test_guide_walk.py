@@ -315,11 +315,10 @@ def confirm_and_keep(walk: Walk, person: Person) -> Receipt:
 
 
 def mail_the_proof_of_voting(walk: Walk, person: Person, receipt: Receipt) -> None:
-    person.write("Email address", "hugo@home.example.org")
     person.click("Send the proof")
     person.reads("Your proof of voting was sent to")
     walk.look(person)
-    (mail,) = walk.site.mails_to("hugo@home.example.org")
+    mail = walk.site.mails_to(person.identity["email"])[-1]
     assert receipt.code not in mail.message().as_string()
     employer = walk.person("hugo")
     employer.page.goto(re.search(r"http\S+proof=\S+", mail.body)[0])

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Emailing the proof of voting: recipient validation, rate limit and mail server failures."""
+"""Emailing the proof of voting: its recipient, and mail server failures."""
 
 from __future__ import annotations
 
@@ -7,6 +7,7 @@ from collections.abc import Callable
 from unittest.mock import Mock
 
 import pytest
+from django.contrib.auth import get_user_model
 from django.core import mail
 
 from support.local_site import LocalSite
@@ -27,36 +28,26 @@ def send(voter: Stranger, recipient: str) -> str:
     return words(voter.post(f"/scrutins/{voter.site.place}/cspm-1/attendance/", recipient=recipient))
 
 
-@pytest.mark.e2e
-def test_proof_of_voting_email_to_other_addresses_is_limited_to_ten(anna: Stranger) -> None:
-    send(anna, f" {OTHER} ")
-    (sent,) = anna.site.mails_to(OTHER)
-    assert sent.recipients() == [OTHER]
-    assert f"{anna.site.url}/attendance/?proof=" in sent.body
-    assert anna.visit("/scrutins/").field("Email address")["value"] == "anna@example.org"
-    assert f"was sent to {OTHER}." in anna.fill(recipient=OTHER).press("Send the proof").text
-    assert ["was sent" in send(anna, f"{n}@hopital.example") for n in range(9)] == [True] * 8 + [False]
-    assert "was sent" in send(anna, "Anna@example.org")
+def test_proof_of_voting_goes_only_to_the_address_of_the_account(anna: Stranger) -> None:
+    assert "was sent to anna@example.org." in send(anna, OTHER)
+    assert mail.outbox[-1].recipients() == ["anna@example.org"]
+    assert not anna.site.mails_to(OTHER)
+    assert "was sent to anna@example.org." in anna.visit("/scrutins/").press("Send the proof").text
 
 
-def test_invalid_proof_of_voting_recipient_is_escaped_and_gets_no_email(anna: Stranger) -> None:
-    before = len(mail.outbox)
-    for typed in (
-        "",
-        "anna",
-        f"{OTHER}, anna@example.org",
-        f"{OTHER}\nBcc: anna@example.org",
-        f"Anna <{OTHER}>",
-        '"<b>"@hopital.example',
-        "anna@localhost",
-        f"{'a' * 250}@hopital.example",
-    ):
-        assert (
-            "Nothing was sent." in anna.visit("/scrutins/").fill(recipient=typed).press("Send the proof").text
-        )
-        assert not anna.page.select("main b")
-        assert anna.field("recipient")["value"] == typed[:254]
+def test_voter_without_an_address_is_offered_only_the_download(anna: Stranger) -> None:
+    get_user_model().objects.update(email="")
+    before, page = len(mail.outbox), anna.visit("/scrutins/").text
+    assert ("Download my proof" in page, "Email my proof" in page) == (True, False)
+    assert "Your account has no email address." in send(anna, OTHER)
     assert len(mail.outbox) == before
+
+
+def test_bounced_proof_of_voting_is_reported(anna: Stranger, monkeypatch: pytest.MonkeyPatch) -> None:
+    from voting_site.outbox.models import State
+
+    monkeypatch.setattr("voting_site.pages.attendance_proof_views.send_and_wait", lambda *_: State.BOUNCED)
+    assert "has not accepted the email" in send(anna, "anna@example.org")
 
 
 @pytest.mark.parametrize(

@@ -13,8 +13,6 @@ from typing import Literal
 import typst
 from django.conf import settings
 from django.contrib.auth.decorators import login_required
-from django.core.exceptions import ValidationError
-from django.core.validators import validate_email
 from django.http import Http404, HttpRequest, HttpResponse
 from django.shortcuts import render
 from django.template.loader import render_to_string
@@ -44,10 +42,7 @@ from voting_site.setting_dependent_phrases import organiser_name
 from voting_site.votes import current_vote
 
 LINK = re.compile(rb"proof=([\w-]{100,4000})")
-MAX_PROOFS_TO_OTHERS = 10
-"""Emails an hour that a voter can have sent to other addresses than their own."""
-_PLAIN_ADDRESS = re.compile(r"[\w.'+&-]+@[\w-]+(\.[\w-]+)+")
-_STATUSES = {"sent": 200, "queued": 202, "unsent": 202, "invalid": 400, "limit": 429}
+_STATUSES = {"sent": 200, "queued": 202, "unsent": 202, "no-address": 400, "limit": 429}
 
 
 @dataclass(frozen=True)
@@ -157,20 +152,15 @@ def download(request: HttpRequest, election: str, contest: str) -> HttpResponse:
 @require_POST
 @login_required
 def by_mail(request: HttpRequest, election: str, contest: str) -> HttpResponse:
-    """Email a voter's proof of having voted to an address that they type, by default their own.
+    """Email a voter's proof of having voted to the address of their account.
 
     The proof is attached both as a PDF and as the signed text.
     """
     proof = _voter_attendance(request, election, contest)
-    own = getattr(request.user, "email", "")
-    recipient = request.POST.get("recipient", own).strip()
-    if not _is_address(recipient):
-        return _outcome_page(request, "invalid", recipient)
+    if not (recipient := getattr(request.user, "email", "")):
+        return _outcome_page(request, "no-address")
     limit_key = current_vote().scoped(f"proofs of {proof.note.voter}")
-    elsewhere = recipient.casefold() != own.casefold()  # what fails there still counts
-    if not within_limit(limit_key, MAX_ATTENDANCE_PROOFS) or (
-        elsewhere and not within_limit(f"{limit_key} to others", MAX_PROOFS_TO_OTHERS)
-    ):
+    if not within_limit(limit_key, MAX_ATTENDANCE_PROOFS):
         return _outcome_page(request, "limit")
     letterhead, text = (
         Letterhead.of(proof.served.manifest),
@@ -180,29 +170,12 @@ def by_mail(request: HttpRequest, election: str, contest: str) -> HttpResponse:
     mail.attach(_file_name(proof), as_pdf(proof), "application/pdf")
     mail.attach("attendance.txt", proof.signed.decode(), "text/plain")
     state = send_and_wait(Route.from_mail(mail), limit_key)
-    outcome = (
-        "sent"
-        if state == State.SENT
-        else "queued"
-        if state in PENDING
-        else "bounced"
-        if state == State.BOUNCED
-        else "unsent"
-    )
+    outcome = "sent" if state == State.SENT else "queued" if state in PENDING else "unsent"
     return _outcome_page(request, outcome, recipient)
 
 
-def _is_address(typed: str) -> bool:
-    """Tell whether a text is a single plain email address, with no display name or quotes, at a domain name."""
-    try:
-        validate_email(typed)
-    except ValidationError:
-        return False
-    return len(typed) <= 254 and _PLAIN_ADDRESS.fullmatch(typed) is not None
-
-
 def _outcome_page(request: HttpRequest, outcome: str, recipient: str = "") -> HttpResponse:
-    context = {"outcome": outcome, "recipient": recipient[:254]}
+    context = {"outcome": outcome, "recipient": recipient}
     return render(request, "attendance.html", context, status=_STATUSES[outcome])
 
 
