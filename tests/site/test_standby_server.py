@@ -152,6 +152,31 @@ def test_every_metric_is_in_the_guide_and_those_of_faults_have_alert_rules() -> 
     assert names - rules == {"evote_active", "evote_can_take_over", "evote_standby_lag_seconds"}
 
 
+@pytest.mark.parametrize("is_pending", [False, True])
+def test_only_first_attempt_at_a_pending_migration_has_no_time_limit(
+    votes: ManyVotes, tmp_path: Path, is_pending: bool
+) -> None:
+    """SRV-23"""
+    from voting_site.standby import migration
+
+    shared, fenced, seen = Mock(server=tmp_path), Mock(timeout=70), []
+    TakeoverNote(stopped=1).write(shared)
+    executor = migration.MigrationExecutor(migration.connection)
+    if is_pending:
+        executor.loader.applied_migrations.popitem()
+
+    def look(*_arguments: object, **_options: object) -> None:
+        seen.append((migration.is_migrating(shared), fenced.timeout > 70))
+
+    database = Mock(vendor="postgresql", connection=fenced)
+    with patch.multiple(
+        migration, call_command=look, connection=database, MigrationExecutor=lambda _: executor
+    ):
+        for _attempt in range(2):
+            migration.migrate(shared, TakeoverNote.read(shared))
+    assert seen == [(is_pending, is_pending), (False, False)]
+
+
 def test_takeover_is_recorded_once_and_emailed(votes: ManyVotes, tmp_path: Path) -> None:
     """SRV-24"""
     from voting_site.standby import term_start
@@ -161,7 +186,7 @@ def test_takeover_is_recorded_once_and_emailed(votes: ManyVotes, tmp_path: Path)
     TakeoverNote(stopped=int(time.time()) - 14).write(shared)
     with override_settings(SHARED=shared), patch.object(term_start, "Thread"):
         with (
-            patch.object(term_start, "call_command") as migrate,
+            patch.object(term_start, "migrate") as migrate,
             patch.object(term_start, "restrict_after_losses"),
         ):
             term_start.begin_term()

@@ -23,6 +23,7 @@ class Machine:
     def __init__(self) -> None:
         self.now, self.server = 0.0, Mock(Server)
         self.server.fault.return_value = ""
+        self.server.is_migrating.return_value = False
         self.supervisor = Supervisor(self.server, 10, lambda: self.now)
 
     def after(self, seconds: float) -> Role:
@@ -78,6 +79,17 @@ def test_failed_takeover_is_given_up_at_once(machine: Machine, step: str) -> Non
 def test_takeover_is_given_up_after_a_minute(machine: Machine, step: str) -> None:
     machine.server.configure_mock(**{f"{step}.return_value": False})
     assert machine.after(59) is not Role.STANDBY
+    assert machine.after(2) is Role.STANDBY
+
+
+@pytest.mark.parametrize("end", [{"is_migrating.return_value": False}, {"fault.return_value": "Database."}])
+def test_takeover_waits_for_a_migration_until_it_ends_or_a_fault_lasts(machine: Machine, end: dict) -> None:
+    """SRV-23"""
+    machine.server.is_serving.return_value, machine.server.is_migrating.return_value = False, True
+    machine.after(120)
+    machine.server.configure_mock(**end)
+    assert machine.after(59) is Role.STARTING
+    machine.server.resign.assert_not_called()
     assert machine.after(2) is Role.STANDBY
 
 

@@ -30,6 +30,7 @@ from evote.standby import (
     Term,
 )
 from voting_site.health.disks import Disks
+from voting_site.standby.migration import is_migrating
 from voting_site.standby.supervisor import FAILURES, takeover_limit
 from voting_site.standby.takeover_note import TakeoverNote
 from voting_site.standby.worker_group import WorkerGroup
@@ -137,6 +138,10 @@ class ThisServer:
         self.workers.start()
         self._serving_term, self.latest_term = self.term, self.term.number
         self._force = False  # the operator judged this takeover, not later ones
+
+    def is_migrating(self) -> bool:
+        """Tell whether a worker is applying migrations to the site's database."""
+        return is_migrating(self.folder)
 
     def fault(self) -> str:
         """Name the database or disk that fails, if any."""

@@ -24,7 +24,7 @@ _MIN_TAKEOVER_SECONDS: Final = 60  # a short lease does not make workers start s
 
 
 def takeover_limit(lease_seconds: float) -> float:
-    """Return for how many seconds a server may hold the lease before it serves."""
+    """Return for how many seconds a server may hold the lease before it serves, apart from a migration."""
     return max(6 * lease_seconds, _MIN_TAKEOVER_SECONDS)
 
 
@@ -58,6 +58,9 @@ class Server(Protocol):
     def is_serving(self) -> bool:
         """Tell whether a worker answers."""
 
+    def is_migrating(self) -> bool:
+        """Tell whether a worker is applying migrations to the site's database."""
+
     def fault(self) -> str:
         """Name the database or disk that fails, if any."""
 
@@ -80,7 +83,7 @@ class Supervisor:
         self.role = Role.STANDBY
         self._server, self._lease_seconds, self._clock = server, lease_seconds, clock
         self._fencing = Future[None]()
-        self._acquired = self._renewed = self._resigned = -math.inf
+        self._progressed = self._renewed = self._resigned = -math.inf
         self._faulty_since = math.inf
 
     @property
@@ -112,7 +115,7 @@ class Supervisor:
         asked = self._clock()  # the answer may be delayed
         try:
             if self.can_take_over() and self._server.acquire():
-                self._acquired = self._renewed = asked
+                self._progressed = self._renewed = asked
                 self.role, self._fencing = Role.FENCING, self._server.fence()
         except FAILURES as error:
             log_for_operator(f"This server cannot try for the lease. {error}")
@@ -141,7 +144,9 @@ class Supervisor:
             self.role = Role.STARTING
         elif self.role is Role.STARTING and self._server.is_serving():
             self.role = Role.ACTIVE
-        elif self._clock() - self._acquired >= takeover_limit(self._lease_seconds):
+        elif self.role is Role.STARTING and not self._server.fault() and self._server.is_migrating():
+            self._progressed = self._clock()  # another takeover would only begin the migration again
+        elif self._clock() - self._progressed >= takeover_limit(self._lease_seconds):
             return "Its takeover took too long."
         return ""
 

@@ -18,6 +18,7 @@ class TakeoverNote(BaseModel):
     """When the service stopped; once the database is migrated, also when it resumed and which votes were open."""
 
     stopped: int
+    has_tried_migrating: bool = False
     resumed: int = 0
     elections: list[Path] = []
 

@@ -16,7 +16,7 @@ from threading import Thread
 from typing import Final
 
 from django.conf import settings
-from django.core.management import call_command, load_command_class
+from django.core.management import load_command_class
 from django.db import connection
 from django.db.migrations.loader import MigrationLoader
 from django.template.loader import get_template
@@ -28,6 +28,7 @@ from evote.standby import record_takeover, restrict_after_losses
 from voting_site import first_run
 from voting_site.elections.registry import proof_pool
 from voting_site.standby.emails import email_takeover, open_elections
+from voting_site.standby.migration import migrate
 from voting_site.standby.supervisor import FAILURES
 from voting_site.standby.takeover_note import TakeoverNote
 
@@ -54,7 +55,7 @@ def begin_term() -> None:
         note = TakeoverNote.read(settings.SHARED)
         if note and not note.resumed:
             restrict_after_losses(settings.SHARED)
-            call_command("migrate", verbosity=0, skip_checks=True)
+            migrate(settings.SHARED, note)
             with suppress(*FAILURES):  # a full log must not keep voters out
                 first_run.announce(settings.SHARED.root, needs_set_up=first_run.is_pending())
             connection.close()
