@@ -11,7 +11,9 @@ from typing import Any
 from django.contrib.auth.models import User
 from django.db import transaction
 
+from evote.frontend.files import ElectionFolder, is_file, remove_file, write_durably
 from evote.frontend.text import Phrase
+from evote.storage import Location
 from voting_site.accounts.models import Account, revoke_link, sign_out_everywhere
 from voting_site.accounts.voter_usernames import username_of, voter_id, voter_users
 from voting_site.backup_state import request_backup
@@ -103,6 +105,8 @@ def sync_accounts(
                 mark,
                 UnfinishedWork(vote=current_vote().key, kind=kind, voters=voters, done=done, total=total),
             )
+            if done < total and not by_desk:  # the desk asks the database before it opens a vote
+                _hold_opening()
             # Read again, since the help desk may have corrected one of them meanwhile.
             known = _users_of(batch)
             changes = _Changes.of(
@@ -113,7 +117,28 @@ def sync_accounts(
         changed, removed = changed + len(changes.changed), removed + len(changes.removed)
         if progress:
             progress(done, total)
+    _release_opening()
     return changed, removed
+
+
+def _hold_opening() -> None:
+    """Keep `evote open`, which cannot read the site's database, from opening the current vote."""
+    for marker in _loading_markers():
+        if not is_file(marker):
+            write_durably(marker, b"", mode=0o600)
+
+
+def _release_opening() -> None:
+    """Undo `_hold_opening`, unless another import has begun. Call it once the last batch is committed."""
+    for marker in filter(is_file, _loading_markers()):
+        with transaction.atomic():
+            lock_mailings()
+            if not unfinished_work():
+                remove_file(marker)
+
+
+def _loading_markers() -> list[Location]:
+    return [ElectionFolder(folder).accounts_loading for folder in current_vote().folders]
 
 
 def _plan(table: Mapping[str, Fields], *, partial: bool, complete: bool) -> list[list[str]]:

@@ -362,6 +362,11 @@ class ElectionFolder(Generic[Location_co]):
         return self.private / "exchange" / "state.json"
 
     @property
+    def accounts_loading(self) -> Location:
+        """A file that exists while a site has loaded only some of the voters' accounts; the vote cannot open then."""
+        return self.private / "accounts-loading"
+
+    @property
     def is_hosted(self) -> bool:
         """Whether a server runs this election through an `Exchange`; never true of a trustee's copy."""
         return is_file(self.hosting_state)

@@ -14,7 +14,7 @@ from evote._internal.translatable_count_phrases import ballots_in_words, marks_i
 from evote.board import Checkpoint, Entry, Kind, LogWriter, write_durably
 from evote.board.acts_awaiting_signatures import CLOSE, OPEN
 from evote.board.operations_journal import SERVICE, Journal, election_detail
-from evote.board.record_folder import RecordFolder
+from evote.board.record_folder import ElectionFolder, RecordFolder
 from evote.board.restore_marker import verify_unrestricted
 from evote.box import locks
 from evote.box.attendance_and_turnout import turnout_cells
@@ -45,6 +45,7 @@ from evote.record.log_entry import LogPhase
 from evote.record.sealed_election_data import PublicElection, verify_not_cancelled
 from evote.record.signed_acts import Closing, Opening, UnitMarks, turnout_span
 from evote.software import clear_software_cache
+from evote.storage.files import is_file
 from evote.verify.signed_acts import verify_opening_act
 
 
@@ -66,6 +67,7 @@ def open_vote(context: BoxContext, *, actor: str = SERVICE, signed: bool = False
                     raise NotOpen(
                         "The committee has signed the opening, but it is not yet time.", check="ACT-2"
                     )
+            _verify_accounts_loaded(context)
             context.ballots.rotate_key(frozenset(), -1, context.record.log(election).checkpoint)
             context.record.write(paths.OPEN, act)
         context.record_operation("opened", actor=actor, detail=election_detail(election.id), once=True)
@@ -140,6 +142,15 @@ def verify_empty(context: BoxContext) -> None:
         raise StateError(
             "The box and attendance list are not empty ({ballots}): the vote cannot open.",
             ballots=ballots_in_words(ballots),
+            check="ACT-2",
+        )
+
+
+def _verify_accounts_loaded(context: BoxContext) -> None:
+    if is_file(ElectionFolder(context.directory).accounts_loading):
+        raise StateError(
+            "The vote cannot open while only some voters have their accounts. Wait for the loading or, if it has "
+            "stopped, run it again: evote-site load-accounts",
             check="ACT-2",
         )
 
