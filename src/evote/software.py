@@ -6,10 +6,11 @@ Spec: BOX-12
 
 from __future__ import annotations
 
+import sys
 from functools import cache, lru_cache
 from importlib import metadata
 from pathlib import Path
-from typing import Final
+from typing import Final, NamedTuple
 
 from evote.crypto.fiat_shamir_transcript import framed_digest
 from evote.manifest import Software
@@ -24,7 +25,7 @@ _SPECIFICATION_PAGES: Final = "specification"  # inside the package in a wheel, 
 
 
 def software() -> Software:
-    """Return the name, release and digest of the running software.
+    """Return the name, release and digest of the installed software.
 
     Spec: BOX-12
     """
@@ -58,10 +59,51 @@ def clear_software_cache() -> None:
     _digest_of.cache_clear()
 
 
+class _Start(NamedTuple):
+    """The installation as this process first saw it, and the paths of the modules that it had imported by then."""
+
+    software: Software
+    files: tuple[InstalledFile, ...]
+    imported: set[str]
+
+
 @cache
+def _start() -> _Start:
+    files = _sources()
+    return _Start(
+        Software.make(name="evote", release=release(), digest=_digest_of(files)), files, _imported()
+    )
+
+
+def _imported() -> set[str]:
+    return {
+        getattr(module, "__file__", "")
+        for name, module in sys.modules.copy().items()
+        if name.startswith("evote.")
+    }
+
+
+def first_software() -> Software:
+    """Return the software as this process first saw it, without another look at the disk."""
+    return _start().software
+
+
 def first_software_digest() -> bytes:
     """Return the first digest that this process computed: an upgrade on the disk does not change loaded code."""
-    return _digest_of(_sources())
+    return first_software().digest
+
+
+def running_software() -> Software:
+    """Return the software that this process started with, even if its files have been replaced since."""
+    return software() if _sources() == _start().files else first_software()
+
+
+def loaded_software() -> list[Software]:
+    """Return the running software, and also the installed one if a late import may have loaded a part of it."""
+    running, installed = running_software(), software()
+    replaced = {file.path for file in set(_sources()) - set(_start().files)}
+    is_mixed = running != installed and replaced & (_imported() - _start().imported)
+    return [running, installed] if is_mixed else [running]
 
 
 def client_folder() -> Path:
@@ -70,6 +112,7 @@ def client_folder() -> Path:
     return installed if is_folder(installed) else _PACKAGE.parents[1] / "clients" / "js" / "src"
 
 
+@cache
 def read_trustee_page() -> bytes:
     """Return `trustee.html` as released: the page of trustees, in which anybody can also verify a record offline."""
     return read_bounded(_PACKAGE / "web" / "trustee.html", _MAX_SOURCE_BYTES)

@@ -647,7 +647,9 @@ def cancelled_closed(folder: Path) -> Election:
     World.close(world)
     bare = world.record.bytes_of(paths.CLOSING_CHECKPOINT)
     cosign_blindly(world.record.path, world.cosigners)
-    with patch("evote.box.other_software.software", lambda: world.election.software):  # as in `World.tally`
+    with patch(
+        "evote.box.other_software.loaded_software", lambda: [world.election.software]
+    ):  # as in `World.tally`
         start_tally(world.folder, no_progress, clock=lambda: CLOSES)
     world.write(paths.CLOSING_CHECKPOINT, bare)
     world.cancel()

@@ -531,7 +531,7 @@ class World:
 
     def tally(self, trustees: Sequence[str] = LAWFUL):
         """Run the tally to its end, under the name of the invented software that was sealed."""
-        with patch("evote.box.other_software.software", lambda: self.election.software):
+        with patch("evote.box.other_software.loaded_software", lambda: [self.election.software]):
             start_tally(self.folder, lambda *_: None)
             self.decrypt(trustees)
             outcome = finish_tally(self.folder, lambda *_: None, signed=bool(self.signers))

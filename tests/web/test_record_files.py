@@ -85,7 +85,7 @@ def test_reference_lookup_returns_log_index_when_record_is_public(site_of) -> No
     assert answer["presence_sentence"].startswith("The service says that")
 
 
-def test_only_immutable_record_files_get_long_lived_cache_headers(site_of) -> None:
+def test_record_files_are_revalidated_and_full_ones_not_sent_twice(site_of) -> None:
     site = site_of("public")
     (partial,) = RecordFolder(site.folder / "record").names_in("tile/0")
     assert ".p/" in partial
@@ -95,8 +95,10 @@ def test_only_immutable_record_files_get_long_lived_cache_headers(site_of) -> No
         assert (answer.status_code, answer.headers["cache-control"]) == (200, caching)
     for name in ("tile/0/000", "ballots/000"):  # what a log of 256 entries has
         (site.folder / "record" / name).write_bytes(bytes(8192))
-        caching = site.device().get(f"/record/{name}").headers["cache-control"]
-        assert caching == "public, max-age=31536000, immutable"
+        for election_id, status in ((site.box.public.id, 304), (bytes(32), 200)):
+            answer = site.device().get(f"/record/{name}", headers={"If-None-Match": f'"{election_id.hex()}"'})
+            assert (answer.status_code, answer.headers["cache-control"]) == (status, "public, no-cache")
+            assert answer.headers["etag"] == f'"{site.box.public.id.hex()}"'
 
 
 HOSTILE = [

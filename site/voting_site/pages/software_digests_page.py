@@ -3,18 +3,18 @@
 
 from __future__ import annotations
 
-from functools import cache
-
 from django.http import HttpRequest, HttpResponse
 from django.shortcuts import render
 from django.views.decorators.http import require_GET
 
-from evote.software import software
+from evote.web._hosting.installation import load_installation
 from evote.web._hosting.screens.assets import sha256_of
 from voting_site.elections.registry import served_elections
 from voting_site.serving.asset_digests import script_names, site_digest, static_files
 
-running_software = cache(software)  # the integrity check detects later changes on disk
+# Read when the site starts, so that an upgrade on the disk changes neither this page nor the files that it lists.
+_RUNNING = load_installation(static_files().values())
+site_digest()
 
 
 @require_GET
@@ -22,7 +22,7 @@ def software_page(request: HttpRequest) -> HttpResponse:
     """Show the digests of the running evote library, site and scripts, so that anybody can compare them."""
     context = {
         "elections": [served.public for served in served_elections()],
-        "running": running_software(),
+        "running": _RUNNING,
         "site_digest": site_digest(),
         "files": [(name, sha256_of(static_files()[name])) for name in script_names()],
     }

@@ -11,19 +11,19 @@ from typing import Literal
 from evote.board.operations_journal import SERVICE, Journal
 from evote.errors import StateError
 from evote.record.sealed_election_data import PublicElection
-from evote.software import software
+from evote.software import loaded_software
 
 
 def record_other_software(
     journal: Journal, election: PublicElection, step: Literal["Closed", "Counted"], now: float
 ) -> None:
     """Add an alert to the journal, once for each step and software, unless this is the election's software."""
-    running = software()
-    if running == election.software:
-        return
-    detail = f"{step} by other software, {running.release} {running.digest.hex()[:16]}."
-    try:
-        journal.record("alert", actor=SERVICE, now=now, detail=detail, once=True)
-    except StateError as error:
-        if error.check != "EVT-2":  # a full journal must not keep a vote from ending
-            raise
+    for running in loaded_software():
+        if running == election.software:
+            continue
+        detail = f"{step} by other software, {running.release} {running.digest.hex()[:16]}."
+        try:
+            journal.record("alert", actor=SERVICE, now=now, detail=detail, once=True)
+        except StateError as error:
+            if error.check != "EVT-2":  # a full journal must not keep a vote from ending
+                raise

@@ -14,6 +14,7 @@ from errno import ENOLCK
 from pathlib import Path
 from typing import Final
 
+from evote._internal.host_process import is_under_gevent
 from evote.errors import CouldNotCheck
 from evote.storage.inherit_folder_owner import create_owned, open_owned
 from evote.storage.interface import AcquireLock
@@ -26,6 +27,7 @@ else:
     _HAS_FLOCK = True
 
 _RETRY_SECONDS: Final = 0.02
+_GREENLET_RETRY_SECONDS: Final = 0.005  # each cast takes several locks
 
 
 def require_posix(folder: object = None) -> None:
@@ -54,6 +56,12 @@ def _flock(path: Path) -> Iterator[AcquireLock]:
     """Lock a file with `flock`, which also excludes other threads, since each opens its own descriptor."""
 
     def acquire(*, shared: bool = False, wait: bool = True) -> bool:
+        if (
+            wait and is_under_gevent()
+        ):  # waiting in the kernel would stop every greenlet, even the lock's holder
+            while not acquire(shared=shared, wait=False):
+                time.sleep(_GREENLET_RETRY_SECONDS)
+            return True
         try:
             fcntl.flock(
                 descriptor, (fcntl.LOCK_SH if shared else fcntl.LOCK_EX) | (0 if wait else fcntl.LOCK_NB)

@@ -28,7 +28,7 @@ from evote.record.log_tiles import CHECKPOINT, MAX_ENTRY_BUNDLE_BYTES, narrow_ti
 from evote.storage.files import open_plain
 from evote.verify.file_inventory import is_known_file
 from evote.web import schemas
-from evote.web.document_response import REVALIDATE
+from evote.web.document_response import REVALIDATE, has_cached
 from evote.web.errors import NotFound
 from evote.web.file_response import OpenFileResponse
 from evote.web.route_dependencies import Body, CurrentService, Place, Signature, Voter
@@ -44,7 +44,6 @@ _CLAIMED: Final = (
     "The service says that the ballot is in the closed box. Only a check on your own device confirms that."
 )
 _SEALED_FILES: Final = frozenset({paths.SEAL, *paths.SET_UP_FILES, paths.CIRCLE, paths.README})
-_CACHE_FOREVER: Final = "public, max-age=31536000, immutable"
 _DEVICE_FILE: Final[dict[int | str, dict[str, Any]]] = {
     **schemas.error_responses(),
     200: {
@@ -249,6 +248,7 @@ async def keys(service: CurrentService, request: Request) -> Response:
             "application/octet-stream",
             "text/plain",
         ),
+        304: _DEVICE_FILE[304],
     },
     response_class=Response,
 )
@@ -267,9 +267,14 @@ async def record_file(service: CurrentService, request: Request, name: RecordNam
     if service.record is None:  # this application does not serve the record
         raise NotFound
     file = await service.read_log(_open, service.record, name)
-    headers = {"Cache-Control": _caching(name) if public else "no-store"}
+    headers = {"Cache-Control": REVALIDATE if public and name != CHECKPOINT else "no-store"}
     if public:  # a checker on another host reads the log (CHK-8)
         headers["Access-Control-Allow-Origin"] = "*"
+    if public and _is_final(name):  # but another election may take over the address
+        headers["ETag"] = f'"{election.id.hex()}"'
+        if has_cached(request, headers["ETag"]):
+            file.close()
+            return Response(status_code=304, headers=headers)
     kind = "application/json" if name.endswith(".json") else "application/octet-stream"
     if name in (CHECKPOINT, paths.CLOSING_CHECKPOINT):
         kind = "text/plain; charset=utf-8"
@@ -296,8 +301,6 @@ def _earlier_tile(record: RecordFolder, name: str) -> bytes:
     return b"" if wide == name else narrow_tile(record.bytes_of(wide, MAX_ENTRY_BUNDLE_BYTES), wide, name)
 
 
-def _caching(name: str) -> str:
-    """Return the Cache-Control value for a file of the public record; the log's full files never change."""
-    if name.startswith(("tile/", "ballots/")) and ".p/" not in name:
-        return _CACHE_FOREVER
-    return "no-store" if name == CHECKPOINT else REVALIDATE
+def _is_final(name: str) -> bool:
+    """Tell whether a file of the record is a full tile or bundle, which never changes within its election."""
+    return name.startswith(("tile/", "ballots/")) and ".p/" not in name

@@ -29,6 +29,7 @@ from evote.web.background_ballot_publisher import publishing
 from evote.web.errors import (
     BodyTooLarge,
     BodyTooSlow,
+    LengthRequired,
     RequestRefused,
     ServiceFailed,
     error_response,
@@ -122,9 +123,10 @@ def create_app(
 class ResponseGuard:
     """Middleware that adds HTTP security headers (WEB-7), and answers an unexpected exception with status 500.
 
-    Only the class of such an exception is logged, because its message could contain a voter's id.
+    Only the class of such an exception is logged, because its message could contain a voter's id. Under WSGI it
+    also refuses a chunked body, which would be read as empty.
 
-    Spec: WEB-6, WEB-7
+    Spec: WEB-2, WEB-6, WEB-7
     """
 
     def __init__(self, app: ASGIApp) -> None:
@@ -135,7 +137,8 @@ class ResponseGuard:
         if scope["type"] != "http":
             await self._app(scope, receive, send)
             return
-        started = False
+        started, is_wsgi = False, "wsgi_environ" in scope  # from a2wsgi
+        app = error_response(LengthRequired()) if is_wsgi and _lacks_length(scope) else self._app
 
         async def send_with_headers(message: Message) -> None:
             nonlocal started
@@ -144,14 +147,21 @@ class ResponseGuard:
                 headers = MutableHeaders(scope=message)
                 for name, value in _HEADERS.items():
                     headers.setdefault(name, value)
+                if is_wsgi:  # PEP 3333 leaves this header to the server
+                    del headers["Connection"]
             await send(message)
 
         try:
-            await self._app(scope, receive, send_with_headers)
+            await app(scope, receive, send_with_headers)
         except Exception as error:  # noqa: BLE001 - whatever it is, its text must not get into a log
             log.error("A request failed: %s.", type(error).__name__)  # noqa: TRY400 - no traceback
             if not started:
                 await error_response(ServiceFailed())(scope, receive, send_with_headers)
+
+
+def _lacks_length(scope: Scope) -> bool:
+    headers = Headers(scope=scope)
+    return "transfer-encoding" in headers and not headers.get("content-length")
 
 
 class BodyLimits:

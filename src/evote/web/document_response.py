@@ -38,13 +38,18 @@ class ServedDocument:
             "Cache-Control": REVALIDATE,
             "Vary": "Accept-Encoding",
         }
-        known = request.headers.get("if-none-match", "").split(",")
-        if self._tag in [other.strip().removeprefix("W/") for other in known]:
+        if has_cached(request, self._tag):
             return Response(status_code=304, headers=headers)
         if compress:
             headers["Content-Encoding"] = "gzip"
         body = self._compressed if compress else self._plain
         return Response(body, media_type="application/json", headers=headers)
+
+
+def has_cached(request: Request, tag: str) -> bool:
+    """Tell whether the client says that it has the response with this ETag."""
+    known = request.headers.get("if-none-match", "").split(",")
+    return tag in [other.strip().removeprefix("W/") for other in known]
 
 
 def accepts_gzip(accept_encoding: str) -> bool:

@@ -71,6 +71,14 @@ class BodyTooLarge(RequestRefused):
     headers: ClassVar[dict[str, str]] = {"Connection": "close"}
 
 
+class LengthRequired(RequestRefused):
+    """The request's body has no declared length, and so cannot be read through WSGI."""
+
+    status = HTTPStatus.LENGTH_REQUIRED
+    rule = "WEB-2"
+    sentence = "Send the body with a Content-Length header."
+
+
 class BodyTooSlow(RequestRefused):
     """The request's body did not arrive in time."""
 

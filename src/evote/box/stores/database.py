@@ -20,6 +20,7 @@ import sqlalchemy as sa
 from sqlalchemy.dialects.postgresql import TEXT
 from sqlalchemy.exc import SQLAlchemyError
 
+from evote._internal.host_process import reset_after_fork
 from evote.box.stores import postgresql, sqlite_replacement_check
 from evote.box.stores.database_errors import commit, database_error, unavailable
 from evote.box.stores.election_schemas import find_schema, schema_lock
@@ -53,6 +54,13 @@ def _configure_sqlite(connection: Any, _: object) -> None:
     except BaseException:
         connection.close()  # it is not in the pool yet
         raise
+
+
+def _replace_pool(engine: sa.Engine) -> sa.Pool:
+    """Give a forked child connections of its own: on a shared one, each process would read the other's answers."""
+    inherited = engine.pool
+    engine.dispose(close=False)
+    return inherited
 
 
 class Database:
@@ -104,6 +112,8 @@ class Database:
             sa.event.listen(engine, "connect", _configure_sqlite)
         elif not pool:
             postgresql.configure(engine)
+        if not in_memory:
+            reset_after_fork(engine, _replace_pool)
         self.engine = self._readers = engine
         self.schema = schema
         self._advisory_lock = _LOCK

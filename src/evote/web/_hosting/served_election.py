@@ -14,6 +14,7 @@ from threading import Lock
 from typing import TYPE_CHECKING, Final, Generic, TypeVar
 
 from evote._internal.clock import Clock, system_clock
+from evote._internal.host_process import reset_after_fork
 from evote.board.file_closure_markers import is_voter_data_purged
 from evote.board.record_folder import RecordFolder
 from evote.box import BallotBox, Phase
@@ -215,6 +216,13 @@ class ElectionCache(Generic[_Key, _Served]):
         self._loaded: dict[_Key, _Served] = {}
         self._replaced: list[_Served] = []  # no longer served, but perhaps still in use by a request
         self._lock = Lock()
+        reset_after_fork(self, ElectionCache._forget_inherited)
+
+    def _forget_inherited(self) -> object:
+        """Start empty in a forked child, which lacks the threads that may hold an inherited box's locks."""
+        inherited = self._loaded, self._replaced
+        self._loaded, self._replaced, self._lock = {}, [], Lock()
+        return inherited
 
     def get(self, key: _Key, load: Callable[[], _Served]) -> _Served:
         """Return the election that is kept under a key, as it is sealed now."""

@@ -13,7 +13,7 @@ from starlette.datastructures import Headers
 from starlette.responses import PlainTextResponse, Response
 from starlette.types import Scope
 
-from evote.web._hosting.screens.assets import sha256_of
+from evote.web._hosting.screens.assets import content_of, sha256_of
 from evote.web._hosting.security_headers import HEADERS
 
 
@@ -26,15 +26,15 @@ def static_response(files: Mapping[str, Path], name: str, scope: Scope) -> Respo
     asked = Headers(scope=scope)
     if sha256_of(files[name]) in asked.get("if-none-match", ""):
         return Response(status_code=304, headers=_headers(name, files[name]))
-    data, headers = _content(files[name], compressed=False), _headers(name, files[name])
+    data, headers = content_of(files[name]), _headers(name, files[name])
     if "gzip" in asked.get("accept-encoding", "") and not name.endswith(".woff2"):
-        data, headers["Content-Encoding"] = _content(files[name], compressed=True), "gzip"
+        data, headers["Content-Encoding"] = _compressed(files[name]), "gzip"
     return Response(data, headers=headers, media_type=mimetypes.guess_type(name)[0] or "text/plain")
 
 
 @cache
-def _content(file: Path, *, compressed: bool) -> bytes:
-    return gzip.compress(file.read_bytes()) if compressed else file.read_bytes()
+def _compressed(file: Path) -> bytes:
+    return gzip.compress(content_of(file))
 
 
 def _headers(name: str, file: Path) -> dict[str, str]:

@@ -5,6 +5,7 @@ from __future__ import annotations
 
 import asyncio
 import inspect
+import os
 from collections.abc import Callable, Iterable, Iterator
 from itertools import chain
 from typing import Any, Final
@@ -16,8 +17,10 @@ from starlette.concurrency import iterate_in_threadpool
 from starlette.requests import Request
 from starlette.types import ASGIApp, Message, Receive, Scope, Send
 
+from evote._internal.host_process import is_under_gevent
 from evote.box import log_for_operator
 from evote.web.elections.embedded_election import VOTER
+from evote.web.elections.greenlet_loop import greenlet_loop
 from evote.web.elections.router import Router, is_personal
 from evote.web.errors import BodyTooSlow
 
@@ -113,6 +116,8 @@ class _Bridge:
         return self._respond({**environ, **own}, start_response)
 
     def _respond(self, environ: WSGIEnvironment, start_response: StartResponse) -> Iterator[bytes]:
+        if is_under_gevent():
+            self._middleware.loop = greenlet_loop(os.getpid())
         try:
             yield from self._middleware(environ, start_response)  # type: ignore[arg-type]
         finally:
@@ -170,10 +175,16 @@ def django_urls(router: Router, prefix: str, authenticate: Authenticate) -> Any:
                 response.cookies.load(value)
             else:
                 response[name] = value
-        if (
-            response.get("Cache-Control") == "no-store"
+        for directive in (
+            "no-store",
+            "no-cache",
         ):  # the cache middleware of older Djangos heeds only `private`
-            response["Cache-Control"] = "no-store, private"
+            if directive in response.get("Cache-Control", ""):
+                response["Cache-Control"] = f"{directive}, private"
+        if status == 404:
+            # A receipt's page has this status. `LocaleMiddleware` would redirect it to any route of the host that
+            # matches below a language's prefix, so it is shown our routes alone.
+            vars(request)["urlconf"] = routes
         # Django would log each refusal with its time, and every vote has one: the log is not public before the closing.
         vars(response)["_has_been_logged"] = status < 500
         return response
@@ -182,7 +193,8 @@ def django_urls(router: Router, prefix: str, authenticate: Authenticate) -> Any:
     vars(view).update(csrf_exempt=True, login_required=False)
     for database in connections:  # or a trustee who waits for the others would keep a transaction open
         transaction.non_atomic_requests(database)(view)
-    return include([re_path("^(?P<path>.*)", view)])
+    routes = (re_path("^(?P<path>.*)", view),)
+    return include(list(routes))
 
 
 def _read_ahead(chunks: Iterator[bytes]) -> tuple[bytes, Iterator[bytes] | None]:

@@ -28,9 +28,9 @@ from evote.office.remote.status import ExchangeStatus
 from evote.office.spare_erasure import detach_spare
 from evote.phrases import Phrase
 from evote.record import paths
-from evote.software import first_software_digest
 from evote.storage.files import hold_lock, is_file, is_folder, make_folder, move, remove_tree
 from evote.web._hosting.backup.key import checked_key
+from evote.web._hosting.installation import load_installation
 from evote.web._hosting.screens.theme_colour_contrast import DEFAULT
 from evote.web.elections import adapters
 from evote.web.elections.clock import WRITING_JOBS, VoteClock
@@ -109,7 +109,7 @@ class Elections:
             backup_key=None if backup_to is None and backup_key is None else checked_key(backup_key),
             spare=checked_folder("spare", spare),
         )
-        first_software_digest()  # now, since the host may be upgraded on the disk long before its first count
+        load_installation()
         self._sealed = SealedVotes(self._settings)
         self._router = Router(self._settings, self._sealed)
         self._clock = VoteClock(self._settings, self._sealed, on_change)

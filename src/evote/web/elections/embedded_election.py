@@ -13,10 +13,11 @@ from urllib.parse import quote
 from fastapi import FastAPI
 from starlette.requests import Request
 
-from evote.box import BallotBox
+from evote.box import BallotBox, log_for_operator
 from evote.box.voter_names import voter_names
 from evote.record import paths
 from evote.storage.files import change_stamp
+from evote.web._hosting.installation import restart_notice
 from evote.web._hosting.served_election import ELECTION_FAILURES, ElectionCache, ServedElection
 from evote.web.app import create_app
 from evote.web.elections.settings import Settings
@@ -115,6 +116,9 @@ class SealedVotes:
         """Return an existing vote as it is sealed now, or None if it is not sealed."""
         if time.monotonic() >= self._next_closing:  # a web worker has no background task for this
             self.close_unused()
+            with suppress(*ELECTION_FAILURES):  # files are missing while an upgrade is under way
+                if notice := restart_notice():
+                    log_for_operator(notice)
         if not (stamp := _seal_stamp(self._settings, name)):
             return None
         return self._cache.get((name, stamp), partial(EmbeddedElection, self._settings, name))

@@ -45,15 +45,21 @@ def library_files() -> dict[str, Path]:
 
 
 @cache
+def content_of(file: Path) -> bytes:
+    """Return an installed file as this process first read it, so that its address, digests and bytes always agree."""
+    return file.read_bytes()
+
+
+@cache
 def sha256_of(file: Path) -> str:
     """Return the SHA-256 of a static file in hexadecimal, as `sha256sum` prints it."""
-    return hashlib.sha256(file.read_bytes()).hexdigest()
+    return hashlib.sha256(content_of(file)).hexdigest()
 
 
 @cache
 def integrity_of(file: Path) -> str:
     """Return the Subresource Integrity digest of a static file."""
-    return sri_digest(file.read_bytes())
+    return sri_digest(content_of(file))
 
 
 def sri_digest(data: bytes) -> str:
@@ -86,9 +92,7 @@ def print_style_tag(static: str) -> Markup:
 @cache
 def style_sheet(accent: str, static: str = "/static") -> str:
     """Return the CSS with the accent colour and the static address filled in, without comments and indentation."""
-    parts = (
-        (FOLDER / f"{name}.css").read_text(encoding="utf-8") for name in ("site", "questions", "results")
-    )
+    parts = (content_of(FOLDER / f"{name}.css").decode() for name in ("site", "questions", "results"))
     sheet = "".join(parts).replace(DEFAULT, accent)
     for name in TINTS:
         sheet = sheet.replace(tint(DEFAULT, name), tint(accent, name))
@@ -98,4 +102,4 @@ def style_sheet(accent: str, static: str = "/static") -> str:
 
 def default_emblem(accent: str) -> bytes:
     """Return the picture of a ballot box in the accent colour, as SVG."""
-    return (FOLDER / "emblem.svg").read_text(encoding="utf-8").replace(DEFAULT, accent).encode()
+    return content_of(FOLDER / "emblem.svg").decode().replace(DEFAULT, accent).encode()

@@ -92,9 +92,20 @@ def isolate_names(html: str, subject: Election | AnyContest | None = None) -> Ma
 
 
 @cache
+def template_sources() -> dict[str, str]:
+    """Return all templates by name, as this process first read them."""
+    files = assets.files_below(TEMPLATES, "").items()
+    return {
+        name: assets.content_of(file).decode()
+        for name, file in files
+        if name.endswith(".html") and file.name[0] != "."
+    }
+
+
+@cache
 def _environment() -> jinja2.Environment:
     environment = jinja2.Environment(
-        loader=jinja2.FileSystemLoader(TEMPLATES),
+        loader=jinja2.DictLoader(template_sources()),
         autoescape=True,
         auto_reload=False,
         extensions=["jinja2.ext.i18n"],

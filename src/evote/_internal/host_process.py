@@ -1,0 +1,36 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""What a web server may do to the process in which the library runs: fork it, or turn its threads into greenlets."""
+
+from __future__ import annotations
+
+import os
+import sys
+from collections.abc import Callable
+from typing import Any, Final, TypeVar
+from weakref import WeakKeyDictionary
+
+_Owner = TypeVar("_Owner")
+_RESETS: Final[WeakKeyDictionary[Any, Callable[[Any], object]]] = WeakKeyDictionary()
+_INHERITED: Final[list[object]] = []
+
+
+def is_under_gevent() -> bool:
+    """Tell whether threads are greenlets, so that a system call that blocks one of them blocks them all."""
+    monkey = sys.modules.get("gevent.monkey")
+    return bool(monkey and monkey.is_module_patched("threading"))
+
+
+def reset_after_fork(owner: _Owner, reset: Callable[[_Owner], object]) -> None:
+    """Call `reset(owner)` in every forked child, for as long as `owner` exists.
+
+    `reset` returns what it has set aside. The child keeps that, since a finaliser could close the parent's connections.
+    """
+    _RESETS[owner] = reset
+
+
+def _reset_all() -> None:
+    _INHERITED.extend(reset(owner) for owner, reset in list(_RESETS.items()))
+
+
+if hasattr(os, "register_at_fork"):
+    os.register_at_fork(after_in_child=_reset_all)
