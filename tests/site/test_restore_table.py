@@ -7,9 +7,11 @@ import errno
 import os
 import re
 import shutil
+import sqlite3
 import subprocess
 import sys
 from collections.abc import Iterator
+from contextlib import closing
 from pathlib import Path
 from unittest.mock import patch
 
@@ -262,6 +264,19 @@ def test_older_backup_of_the_same_log_is_refused_so_that_no_ballot_is_lost(hoste
     shutil.rmtree(machine.old)
     machine.refuses(f"{newer} is newer", into=tmp_path / "first")
     machine.file = newer
+    machine.restore("halted. Ballots kept: 1")
+
+
+@pytest.mark.parametrize("named", ["sound", "damaged"])
+def test_sound_backup_is_preferred_to_a_newer_damaged_one(named, hosted_at, tmp_path) -> None:
+    machine = Machine(tmp_path, hosted_at("voting"))
+    machine.hosted.cast(["renewal"])
+    machine.run("backup", machine.old, sound := tmp_path / "sound.evote-backup")
+    os.utime(sound, (1, 1))
+    with closing(sqlite3.connect(machine.hosted.folder / "private/box.db")) as box, box:
+        box.execute("UPDATE sealed SET sealed = zeroblob(length(sealed))")
+    machine.run("backup", machine.old, tmp_path / "damaged.evote-backup")
+    machine.file = tmp_path / f"{named}.evote-backup"
     machine.restore("halted. Ballots kept: 1")
 
 

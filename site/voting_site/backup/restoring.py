@@ -8,30 +8,27 @@ from __future__ import annotations
 
 import os
 import shlex
-from collections.abc import Callable, Collection, Iterable
-from contextlib import suppress
+from collections.abc import Callable, Iterable
 from dataclasses import dataclass, field
-from functools import partial
 from pathlib import Path
 from typing import Final
 
 from django.conf import settings
 from django.core.management import call_command
 
-from evote.errors import CouldNotCheck, EvoteError
+from evote.errors import EvoteError
 from evote.frontend.files import (
     is_file,
     is_folder,
-    is_sealed_elsewhere,
     load_snapshot,
     remove_file,
-    restore_election,
 )
 from evote.web._hosting.backup.file import BackupError
+from evote.web._hosting.backup.survivors import STOPPED
 from voting_site.backup import site_rows
 from voting_site.backup.index import ROWS_FILE, Index, IndexedElection
-from voting_site.backup.newer_files import LEAVE_OUT, NewerFiles
 from voting_site.backup.old_site import OldSite
+from voting_site.backup.other_files import OtherFiles
 from voting_site.backup.spare import leftover_key_warnings
 from voting_site.backup.unpacking import change_settings
 from voting_site.configuration import FILE
@@ -61,8 +58,10 @@ _OUTCOMES: Final = {
     "halted": "halted. Ballots kept: {ballots}; any other cast since the backup is lost. The organiser and the "
     "committee decide whether to continue.",
 }
-_CONTINUING: Final = ("closed", "not-open", "halted")
-_STOPPED: Final = ("sealed-since", "read-only", "cancel-only")
+_LEAVE_OUT: Final = (
+    "To restore the site without an election, move its folder out of the new site, and out of the setting ELECTIONS "
+    "if it is there. To restore another file, name an empty folder."
+)
 
 
 @dataclass
@@ -77,7 +76,6 @@ class Restoration:
     spare: Path | None
     say: Callable[[str], None]
     old: OldSite
-    assume_latest: Collection[str] = ()
     accept_loss: bool = False
     _stopped: list[str] = field(default_factory=list)
     _doubts: dict[str, str] = field(default_factory=dict)
@@ -86,7 +84,7 @@ class Restoration:
     def load_databases(self, stores: TargetStores = lambda _folder: (None, None)) -> None:
         """Fill the site's database and every election's stores; keep those that have survived."""
         self._verify_spare()
-        if unknown := set(self.assume_latest) - {election.name for election in self.index.elections}:
+        if unknown := set(self.old.assume_latest) - {election.name for election in self.index.elections}:
             raise BackupError(f"--assume-latest: this backup has no election {min(unknown)}.")
         if is_file(rows := self.site / ROWS_FILE):
             if not site_rows.load_rows(rows, self.index.migrations):
@@ -105,7 +103,7 @@ class Restoration:
 
         self._for_each(load)
 
-    def verify_latest(self, newer: NewerFiles) -> None:
+    def verify_latest(self, others: OtherFiles) -> None:
         """Refuse to lose a vote or ballots, or to fork a log, for want of the spare or of the newest file."""
         outcomes: dict[IndexedElection, str] = {}
 
@@ -117,18 +115,23 @@ class Restoration:
                 outcomes[election] = outcome
 
         self._for_each(decide)
-        self._verify_loss_is_accepted(
-            self.old.dropped_ballots(one, self._ballots[one.name]) for one in outcomes
-        )
+        self._verify_loss_is_accepted(map(self._dropped_ballots, outcomes))
         for election, outcome in outcomes.items():
             if (outcome in ("read-only", "cancel-only") or election.name in self._doubts) and not self.spare:
                 self._verify_spare_is_lost(election)
             if outcome not in ("draft", "sealed-since"):
-                newer.verify_none_is_better(self.site, election.name)
+                try:
+                    others.verify_none_is_better(self.old, election)
+                except (EvoteError, OSError) as error:
+                    raise BackupError(f"{election.name}: {error}\n{_LEAVE_OUT}") from None
             if outcome == "unconfirmed":
                 raise BackupError(self._describe(election, outcome))
         # Now, since the old site must not be served once any other vote has continued here.
-        stopped = [one.name for one in outcomes if outcomes[one] in _STOPPED and self.old.could_continue(one)]
+        stopped = [
+            one.name
+            for one in outcomes
+            if outcomes[one] in STOPPED and self.old.survivors(one).could_continue()
+        ]
         self._verify_loss_is_accepted(
             f"{name} cannot continue from this backup, but the old site has it."
             for name in (*stopped, *self.old.newer_elections())
@@ -151,11 +154,11 @@ class Restoration:
                 "an open vote is then lost too."
             )
 
-    def preview_elections(self, newer: NewerFiles) -> None:
+    def preview_elections(self, others: OtherFiles) -> None:
         """Say what would become of each election, and raise whatever a real restore would refuse with."""
         self._restore_all(dry_run=True)
         try:
-            self.verify_latest(newer)
+            self.verify_latest(others)
         except BackupError as refusal:
             raise BackupError(f"The dry run failed. A real restore would refuse: {refusal}") from None
 
@@ -213,33 +216,21 @@ class Restoration:
             except EvoteError as error:
                 failures.append(f"{election.name}: {error}")
         if failures:
-            raise BackupError("\n".join([*failures, f"Correct this and repeat the command. {LEAVE_OUT}"]))
+            raise BackupError("\n".join([*failures, f"Correct this and repeat the command. {_LEAVE_OUT}"]))
 
     def _outcome(self, election: IndexedElection, *, dry_run: bool) -> str:
-        spares, olds = self.old.named_folders(election), self.old.folders(election)
-        # A folder that the operator did not name may be an earlier copy: it can stop a vote, but not vouch for one.
-        if olds != spares and self._apply_table(election, spares, dry_run=True) in _CONTINUING:
-            with suppress(EvoteError):  # its damage may be the reason for this restore
-                self._apply_table(election, olds, dry_run=True)
-                spares = olds
-        folder = self.site / election.name
-        is_sealed = is_sealed_elsewhere(folder, spares)  # first: a restored draft forgets such a spare
-        outcome = self._apply_table(election, spares, dry_run=dry_run)
-        if outcome == "draft" and (is_sealed or self.old.could_continue(election)):
-            return "sealed-since"
+        survivors = self.old.survivors(election)
+        outcome, doubt = survivors.apply_table(self.site / election.name, election.time, dry_run=dry_run)
+        if doubt:
+            self._doubts[election.name] = str(doubt)
         return outcome
 
-    def _apply_table(self, election: IndexedElection, spares: list[Path], *, dry_run: bool) -> str:
-        apply = partial(restore_election, self.site / election.name, spares, backup_time=election.time)
-        try:
-            return apply(dry_run=dry_run)
-        except CouldNotCheck as error:
-            if error.check != "BAK-4":
-                raise
-            self._doubts[election.name] = str(error.phrase)
-        if election.name in self.assume_latest:
-            return apply(dry_run=dry_run, assume_latest=True)
-        return "unconfirmed"
+    def _dropped_ballots(self, election: IndexedElection) -> str:
+        name, survivors = election.name, self.old.survivors(election)
+        loss = survivors.dropped_ballots(
+            self.site / name, self._ballots[name], on_server=not self.old.keeps_databases
+        )
+        return f"{name}: {loss}" if loss else ""
 
     def _describe(self, election: IndexedElection, outcome: str) -> str:
         name = election.name
@@ -264,7 +255,7 @@ class Restoration:
         self.say(self._describe(election, outcome))
         if outcome == "unconfirmed" and not dry_run:  # the spare was still there for `verify_latest`
             raise BackupError(self._describe(election, outcome))
-        if outcome in _STOPPED:
+        if outcome in STOPPED:
             self._stopped.append(election.name)
         if self._ballots[election.name] > election.ballots:
             self.say("  Its box has survived, with the ballots cast since the backup.")

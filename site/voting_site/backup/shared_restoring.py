@@ -13,7 +13,7 @@ from typing import Final
 from evote.frontend.files import detach_spare, is_file, read_bounded, write_durably
 from evote.web._hosting.backup.file import BackupError
 from voting_site.backup.index import WORK_FOLDER, IndexedElection
-from voting_site.backup.newer_files import NewerFiles
+from voting_site.backup.other_files import OtherFiles
 from voting_site.backup.restoring import Restoration
 from voting_site.configuration import FILE
 
@@ -24,10 +24,10 @@ _MAX_BYTES: Final = 1 << 20
 class SharedRestoration(Restoration):
     """Takes the keys from the spare folder as any restore does, and then gives that folder up."""
 
-    def verify_latest(self, newer: NewerFiles) -> None:
+    def verify_latest(self, others: OtherFiles) -> None:
         """Check as any restore does, unless this one has already given the spare folder up."""
         if not is_file(self.site / _RESUMED):
-            super().verify_latest(newer)
+            super().verify_latest(others)
 
     def resume_elections(self) -> None:
         """Apply the restore table to each election, and say what became of it."""

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import json
 import os
-from collections.abc import Iterator, Mapping
+from collections.abc import Callable, Iterator, Mapping
 from contextlib import contextmanager
 from pathlib import Path
 from typing import IO, Final
@@ -58,10 +58,13 @@ def _contents(site: Path) -> list[Path]:
 
 
 @contextmanager
-def unpacked(file: IO[bytes], key: bytes, site: Path, service: str = "") -> Iterator[Index]:
+def unpacked(
+    file: IO[bytes], key: bytes, site: Path, mend: Callable[[Index], None], service: str = ""
+) -> Iterator[Index]:
     """Unpack a backup, unless an interrupted restore did. The folder is a site only once the block has succeeded.
 
-    With `service`, it is prepared for the four databases of a shared site.
+    `mend` may replace elections and the index.
+    With `service`, the folder is prepared for the four databases of a shared site.
     """
     file.seek(0)
     header = read_header(file, key) + service.encode()
@@ -71,25 +74,28 @@ def unpacked(file: IO[bytes], key: bytes, site: Path, service: str = "") -> Iter
         if not is_alone:
             raise BackupError(f"Another restore into {site} is running.")
         if not is_file(site / _UNPACKED):
-            _unpack_or_empty(file, key, site, service)
+            _unpack_or_empty(file, key, site, mend, service)
             write_durably(site / _UNPACKED, header)
         elif read_bounded(site / _UNPACKED, _MAX_TEXT_BYTES) != header:
             raise BackupError(
                 f"{site} holds the unfinished restore of another backup, or into other databases: "
                 "repeat that one, or name a new folder."
             )
-        yield _read_index(site)
+        yield read_index(site)
         # In one step: a folder that had lost only its mark would be emptied by a repeated command.
         move(site / WORK_FOLDER, finished := site / f"{WORK_FOLDER}.tmp")
         remove_tree(finished)
 
 
-def _unpack_or_empty(file: IO[bytes], key: bytes, site: Path, service: str) -> None:
+def _unpack_or_empty(
+    file: IO[bytes], key: bytes, site: Path, mend: Callable[[Index], None], service: str
+) -> None:
     try:
         _empty(site)
         file.seek(0)
         write_members(_members(file, key), site)
-        _fit_to_folder(site, index := _read_index(site))
+        mend(read_index(site))
+        _fit_to_folder(site, index := read_index(site))
         if service or index.is_shared:
             _forget_databases(site, index, service)
         os.sync()
@@ -116,7 +122,8 @@ def _members(file: IO[bytes], key: bytes) -> Iterator[tuple[str, bytes]]:
         yield name, chunk
 
 
-def _read_index(site: Path) -> Index:
+def read_index(site: Path) -> Index:
+    """Return the index of an unpacked backup."""
     try:
         return Index.model_validate_json(read_bounded(site / INDEX_FILE, _MAX_TEXT_BYTES))
     except (ValidationError, WrongFile):

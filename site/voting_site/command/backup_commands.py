@@ -10,8 +10,8 @@ from collections.abc import Callable
 from contextlib import AbstractContextManager, ExitStack
 from dataclasses import dataclass, replace
 from datetime import UTC, datetime
+from functools import partial
 from pathlib import Path
-from tempfile import TemporaryDirectory
 from typing import IO, TYPE_CHECKING
 
 import click
@@ -22,7 +22,8 @@ from evote.frontend.text import decode_text
 from evote.standby import SharedFolder
 from evote.web._hosting.backup.file import SUFFIX, BackupError, read_header
 from evote.web._hosting.backup.key import parse_key
-from voting_site.backup.index import Index
+from evote.web._hosting.backup.rehearsal import trial_folder
+from voting_site.backup.index import WORK_FOLDER, Index
 from voting_site.backup.key import (
     MAX_KEY_BYTES,
     backup_key,
@@ -30,8 +31,8 @@ from voting_site.backup.key import (
     format_key,
     record_dry_run,
 )
-from voting_site.backup.newer_files import NewerFiles
 from voting_site.backup.old_site import OldSite
+from voting_site.backup.other_files import OtherFiles
 from voting_site.backup.unpacking import change_settings, is_unfinished, unpacked, verify_restorable
 from voting_site.command.sharing.creation import as_first_server, shared_site
 from voting_site.command.sharing.databases import verify_empty_databases
@@ -118,18 +119,18 @@ def _introduce(index: Index) -> None:
     click.echo(f"Backup of {index.site}, made {datetime.fromtimestamp(index.time, UTC):%Y-%m-%d %H:%M} UTC.")
 
 
-def _restoration(
-    site: Path, index: Index, options: RestoreOptions, *, is_rehearsal: bool = False
-) -> Restoration:
+def _old_site(site: Path, index: Index, options: RestoreOptions, *, is_rehearsal: bool = False) -> OldSite:
+    keeps_databases = not (options.service or index.is_shared)
+    return OldSite(site, index, options.spare, is_rehearsal, keeps_databases, options.assume_latest)
+
+
+def _restoration(old: OldSite, options: RestoreOptions) -> Restoration:
     """Return the steps that a restore and its dry run share. Django must be set up."""
     from voting_site.backup.restoring import Restoration
     from voting_site.backup.shared_restoring import SharedRestoration
 
-    old = OldSite(
-        site, index, options.spare, is_rehearsal, keeps_databases=not (options.service or index.is_shared)
-    )
     return (SharedRestoration if options.service else Restoration)(
-        site, index, options.spare, click.echo, old, options.assume_latest, options.accept_loss
+        old.site, old.index, options.spare, click.echo, old, options.accept_loss
     )
 
 
@@ -149,14 +150,16 @@ def restore_site(file: Path, site: Path, set_up: _SetUp, options: RestoreOptions
     if not shared_site(site) and service:
         verify_empty_databases(service)
     with open_plain(file) as backup, ExitStack() as django:
-        with unpacked(backup, key := _ask_key(backup), site, service) as index:
+        key, old = _ask_key(backup), partial(_old_site, site, options=options)
+        others = OtherFiles(file, key, _beside(site) if service else site / WORK_FOLDER)
+        with unpacked(backup, key, site, lambda found: others.replace_damaged(old(found)), service) as index:
             _introduce(index)
             if service:
                 django.enter_context(as_first_server(site, service))
             django.enter_context(set_up(site))
-            restoration = _restoration(site, index, options)
+            restoration = _restoration(old(index), options)
             restoration.load_databases()
-            restoration.verify_latest(NewerFiles(file, key))
+            restoration.verify_latest(others)
             restoration.resume_elections()
             record_dry_run(site, key)
         click.echo(f"\nThe site is restored. Start it with: {_command('serve', site)}")
@@ -172,10 +175,15 @@ def restore_site(file: Path, site: Path, set_up: _SetUp, options: RestoreOptions
     restoration.verify_votes_continue("The site is restored, but not every vote.")
 
 
+def _beside(site: Path) -> Path | None:
+    parent = site.resolve().parent
+    return parent if os.access(parent, os.W_OK) else None
+
+
 def _trial_parent(site: Path) -> Path | None:
     """Keep a dry run's secrets on the site's disk, but outside a shared folder, whose databases it would use."""
     if shared := shared_site(site):
-        return shared.root.parent if os.access(shared.root.parent, os.W_OK) else None
+        return _beside(shared.root)
     return site if is_file(site / FILE) else None
 
 
@@ -192,19 +200,17 @@ def try_backup(file: Path, site: Path, set_up: _SetUp, options: RestoreOptions) 
         verify_empty_databases(options.service)
     if is_site and shared_site(site) and not options.spare:  # its folder stands in for the standby's
         options = replace(options, spare=site, accept_loss=True)
-    with open_plain(file) as backup:
-        key = _ask_key(backup)
-        with (
-            TemporaryDirectory(".tmp", ".dry-run-", _trial_parent(site)) as temporary,
-            unpacked(backup, key, trial := Path(temporary)) as index,
-        ):
+    with open_plain(file) as backup, trial_folder(_trial_parent(site)) as trial:
+        key, old = _ask_key(backup), partial(_old_site, trial, options=options, is_rehearsal=is_site)
+        others = OtherFiles(file, key, trial / WORK_FOLDER)
+        with unpacked(backup, key, trial, lambda found: others.replace_damaged(old(found))) as index:
             _introduce(index)
             change_settings(trial, {"SITE_POSTGRESQL": ""})
             os.environ.pop("SITE_POSTGRESQL", None)
             with set_up(trial):
-                restoration = _restoration(trial, index, options, is_rehearsal=is_site)
+                restoration = _restoration(old(index), options)
                 restoration.load_databases(lambda _folder: ("", ""))
-                restoration.preview_elections(NewerFiles(file, key))
+                restoration.preview_elections(others)
     restoration.verify_votes_continue("The dry run failed.")
     if is_site and not record_dry_run(site, key):
         raise BackupError(f"The site in {site} has another backup key: test one of its own backups.")

@@ -61,7 +61,7 @@ from evote.storage.files import (
     write_durably,
 )
 
-_CONTINUING: Final = ("closed", "not-open", "halted")
+CONTINUING: Final = ("closed", "not-open", "halted")
 
 
 def restore_election(
@@ -105,21 +105,21 @@ def restore_election(
         with BoxContext.open(directory, clock=clock) as context:
             replayed = ReplayedLog(folder, sources)
             outcome = _decide(context, sources, replayed)
-            is_count = outcome in _CONTINUING and _is_closed(context)
+            is_count = outcome in CONTINUING and _is_closed(context)
             if is_count and not (assume_latest or _followers(context, sources)):
                 raise CouldNotCheck(
                     "The backup's log has {size} entries, and no spare folder shows whether more followed.",
                     size=_backup_log_size(context),
                     check="BAK-4",
                 )
-            if outcome in _CONTINUING and (damage := find_damage(context, _slot_key(context, sources))):
+            if outcome in CONTINUING and (damage := find_damage(context, _slot_key(context, sources))):
                 raise StateError(
                     "The register or the box is damaged: {reason}.", reason=damage, check="BAK-5"
                 )
             if outcome != "read-only":
                 _verify_writable(sources)
             if not dry_run:
-                if outcome in _CONTINUING:
+                if outcome in CONTINUING:
                     replayed.write()
                 _apply(context, outcome, sources, backup_time)
         return outcome
@@ -254,11 +254,11 @@ def _apply(context: BoxContext, outcome: RestoreOutcome, sources: Sequence[Path]
     if source := _server_key_source(context, sources):
         copy_server_key(source, folder.private)
     # Unless the restore logs itself, a lagging spare that it brought up to date would vouch for this backup next time.
-    _choose_spare(folder.private, sources if outcome in _CONTINUING else _followers(context, sources))
+    _choose_spare(folder.private, sources if outcome in CONTINUING else _followers(context, sources))
     remove_file(folder.private / RESTORE_PENDING_FILE)
     with open_log(folder.path):  # finishes or undoes an interrupted append
         folder.record.log(context.election).verify_log()
-    if outcome not in _CONTINUING:
+    if outcome not in CONTINUING:
         return
     if context.phase != Phase.SEALED:  # only now can the witnesses compare a replayed root with theirs
         verify_no_rollback(context.record, context.election, context.private)

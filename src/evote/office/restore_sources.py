@@ -25,13 +25,14 @@ def find_sources(private: Location, spares: Sequence[Path]) -> list[Path]:
 
 
 def _old_folders(private: Location, folders: Sequence[Path]) -> list[Path]:
-    place = _place(private)
-    olds = (one / "private" for one in folders if place and _place(one / "private") == place)
+    place = read_owner(private)
+    olds = (one / "private" for one in folders if place and read_owner(one / "private") == place)
     # The restored folder must not vouch for itself.
     return [old for old in olds if not (isinstance(private, Path) and old.samefile(private))]
 
 
-def _place(private: Location) -> bytes:
+def read_owner(private: Location) -> bytes:
+    """Return the id that all copies of an election share, unchecked; empty before its roll and after its purge."""
     return read_bounded(private / "place", 64) if is_file(private / "place") else b""
 
 
