@@ -29,7 +29,7 @@ SERVERS = {
     "preload": f"{GUNICORN} --threads 8 --workers 2 --preload",
     "gevent": f"{GUNICORN} --worker-class gevent",
     "uvicorn": "uvicorn support.served_host:asgi --http h11 --no-access-log --port {port}",
-    "waitress": "waitress --threads 8 --listen 127.0.0.1:{port} support.served_host:wsgi",
+    "waitress": "waitress --threads 8 --inbuf-overflow 2097152 --listen 127.0.0.1:{port} support.served_host:wsgi",
 }
 
 
@@ -96,6 +96,7 @@ def hold_vote(server: str, folder: Path, *databases: str) -> None:
         vote = host.create()
         if databases:
             vote.office.use_stores(*databases)
+            vote.office.import_roll({"voter_id": member} for member in MEMBERS)
         vote.submit()
         host.at(START)
         host.at(OPENS)
