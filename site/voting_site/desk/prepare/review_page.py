@@ -34,8 +34,8 @@ from voting_site.desk.roll import voter_import, voter_upload
 from voting_site.desk.status import ElectionStatus
 from voting_site.form_validation import FormError, translated
 
-_SHOWN_ELSEWHERE: Final = (*small_counts.FINDINGS, "list-balance")
-"""Findings that have their own place on the page."""
+_SHOWN_ELSEWHERE: Final = (*small_counts.FINDINGS, "list-balance", "key-meeting")
+"""Findings that have their own place, on this page or on that of the key."""
 _WITHOUT_PAGE: Final = ("no-witnesses", "departing-rules", "unconfirmed-rules")
 """Findings that their step's page cannot correct."""
 _CORRECT_FIRST: Final = {

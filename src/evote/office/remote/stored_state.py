@@ -142,6 +142,12 @@ def read_state(directory: Location) -> StoredState:
     return read_document(path, StoredState) if is_file(path) else StoredState.make()
 
 
+def mark_hosted(directory: Location) -> None:
+    """Store the state even if it has only defaults, so that the office knows that a server runs the election."""
+    with state_lock(directory):
+        write_durably(ElectionFolder(directory).hosting_state, read_state(directory).to_bytes(), mode=0o600)
+
+
 def update_state(directory: Location, change: Callable[[StoredState], StoredState]) -> None:
     """Replace the stored state with `change(state)`, which is called under the lock and may raise."""
     with state_lock(directory):

@@ -66,6 +66,7 @@ from evote.office.setup.first_round_winners import (
     reelection_warnings,
     round_errors,
 )
+from evote.office.setup.key_meeting_advice import key_meeting_warnings
 from evote.office.setup.list_composition import list_length_warnings, list_parity_warnings
 from evote.office.setup.majority_words import majority_warnings
 from evote.office.setup.midnight_closing import midnight_closing_warnings
@@ -536,4 +537,5 @@ CHECKS: Final = (
     Check("exposed-key", "bureau", _exposed_key),
     Check("invented-trustees", "bureau", _invented_trustees),
     Check("no-witnesses", "bureau", _no_witnesses),
+    Check("key-meeting", "bureau", lambda set_up: key_meeting_warnings(set_up.directory, set_up.draft)),
 )

@@ -25,6 +25,7 @@ from evote.manifest import Draft
 from evote.office.organiser_api import Office
 from evote.office.remote.exchange import Exchange
 from evote.office.remote.status import ExchangeStatus
+from evote.office.remote.stored_state import mark_hosted
 from evote.office.spare_erasure import detach_spare
 from evote.phrases import Phrase
 from evote.record import paths
@@ -142,6 +143,7 @@ class Elections:
                 raise StateError("There is already a vote called {name}.", name=name)
             office = Office.create(self._settings.folder_of(name), draft, clock=self._settings.clock)
             prefer_own_schemas(office.folder / "private")
+            mark_hosted(office.folder)
         return self[name]
 
     def __getitem__(self, name: str) -> Exchange:

@@ -1,0 +1,35 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Where the choices for a hosted election's key meeting depart from what its regime advises.
+
+Spec: RMT-27
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from evote.board.record_folder import ElectionFolder
+from evote.board.unsealed_key_record_reader import is_key_dealt
+from evote.manifest import Draft
+from evote.manifest.regime import advises_stored_shares, is_own_copy_advised
+from evote.office.remote.stored_state import read_state
+from evote.phrases import Phrase
+from evote.storage.file_location_type import Location
+
+
+def key_meeting_warnings(directory: Location, draft: Draft) -> Iterator[Phrase]:
+    """Judge the open meeting, or else that of the key, or else the defaults of `Exchange.open_key_meeting`."""
+    if draft.policy.is_server_held or not ElectionFolder(directory).is_hosted:
+        return
+    state = read_state(directory)
+    is_chosen = bool(state.meeting) or is_key_dealt(directory)
+    if is_own_copy_advised(draft) and not (is_chosen and state.own_copy):
+        yield Phrase(
+            "For this kind of election, trustees should use their own copy of their page, since the server could "
+            "alter the one that it sends. Open the key meeting with own_copy=True."
+        )
+    if not advises_stored_shares(draft) and (state.stores_shares or not is_chosen):
+        yield Phrase(
+            "For this kind of election, the server should not keep the trustees' encrypted shares. Open the key "
+            "meeting with store_shares=False."
+        )
