@@ -25,13 +25,14 @@ from evote.cli import main
 from evote.crypto.password_encryption import TOY_COST
 from evote.documents.paper_table import write_count_table
 from evote.errors import REFUSALS
-from evote.frontend.files import restore_election
+from evote.frontend.files import restore_election, snapshot_election
 from evote.keys.dkg.session_parameters import Invitation
 from evote.manifest import PaperVoting, Publication, Timetable
 from evote.manifest.templates import small_list_election
 from evote.office.ceremony.dealer_key_generation import save_deal
 from evote.record import PaperContest, PaperQuestion
 from evote.storage.files import file_names
+from evote.web._hosting.backup.file import BackupWriter
 from evote.wizard.dkg_steps import read_absent_keys
 from support.dkg import Attempt
 from support.folders import copy_folder
@@ -232,6 +233,14 @@ def _open_vote_with_endings(_: StepResult) -> None:
     assert restore_election(Path("restored"), [Path("short")], backup_time=NOW, clock=lambda: NOW) == "halted"
 
 
+def _back_up(_: StepResult) -> None:
+    Path("backup.key").write_text(bytes(32).hex())
+    with Path("backup").open("wb") as file:
+        writer = BackupWriter(file, bytes(32))
+        snapshot_election(Path("short"), writer.write, clock=lambda: NOW)
+        writer.finish()
+
+
 def _open_vote_with_paper(_: StepResult) -> None:
     plan = hosted_draft(POLICY, opens=NOW - 60, origin="vote.example.org/mixed")
     ends = plan.timetable.grace_ends
@@ -385,7 +394,8 @@ STEPS = [
     Step(f"letters replace --voter cyd {_ISSUER}"),
     Step(f"letters proxy proxies.csv --limit 1 {_ISSUER}"),
     Step("letters accept coded issuer/notes.csv", then=_open_vote_with_endings),
-    Step("amend continue restored"),
+    Step("amend continue restored", then=_back_up),
+    Step("attendance repair short backup --key-file backup.key"),
     Step(
         "amend close-early short --reason why",
         then=lambda _: [Step(f"{line} short").run() for line in ("amend apply", "close")],

@@ -3,6 +3,8 @@
 
 from __future__ import annotations
 
+import sqlite3
+from contextlib import closing
 from dataclasses import replace
 
 import httpx
@@ -18,6 +20,7 @@ from evote.credentials import MAX_FILE_BYTES, Credential, VoterKeys, new_voting_
 from evote.encoding import encode_base64url
 from evote.errors import AlreadyVoted, EvoteError, StorageError
 from evote.manifest import Contest, toy_draft
+from evote.office.election_snapshot import snapshot_election
 from evote.office.setup import issuer_notes
 from evote.record.attendance import AttendanceProof
 from evote.storage import MemoryStorage
@@ -25,6 +28,7 @@ from evote.testing.assertions import run_concurrently
 from evote.verify import CredentialReport, read_attendance_list, verify_credentials
 from evote.verify.claims.attendance_proof_checks import read_closing, verify_attendance
 from evote.web import create_app
+from evote.web._hosting.backup.file import SITE_FORMAT, VOTE_FORMAT, BackupWriter
 from support.asgi import AsgiTransport
 from support.credentials import Issuer
 from support.folders import copy_folder
@@ -344,6 +348,31 @@ def test_server_that_votes_for_an_abstainer_is_caught_by_the_bureau(voting, box,
     assert refusal(verify_credentials, election, act, lines, issuer.keys, issuer.notes) == "ELG-11"
     monkeypatch.setattr(attendance_and_turnout, "verify_attendance", lambda *_: None)
     assert refusal(verify_attendance, election, act, box.prove_attendance("4", "council")) == "ELG-10"
+
+
+@pytest.mark.parametrize("kind", [SITE_FORMAT, VOTE_FORMAT])
+def test_damaged_signature_is_repaired_from_a_backup_and_later_votes_stay(
+    voting, box, issuer, tmp_path, kind
+):
+    def back_up(name):
+        with (tmp_path / name).open("wb") as file:
+            writer = BackupWriter(file, bytes(32), kind)
+            snapshot_election(voting.folder, lambda member, data: writer.write(f"vote/{member}", data))
+            writer.finish()
+        return ("attendance", "repair", voting.folder, tmp_path / name, "--key-file", tmp_path / "key")
+
+    (tmp_path / "key").write_text("0" * 64)
+    too_early = back_up("early")
+    issuer.vote(box, "4", "council")
+    sound = back_up("sound")
+    issuer.vote(box, "5", "council")
+    with closing(sqlite3.connect(voting.folder / "private/register.db")) as register, register:
+        register.execute("UPDATE entitlements SET signature = zeroblob(64) WHERE voter = '4' AND voted_at")
+    for command in (too_early, back_up("late")):
+        assert "no valid signature: 1." in run(*command).stderr
+    assert refusal(box.propose_closing) == "ELG-10"
+    assert [succeed(*sound) for _ in range(2)] == ["Signatures repaired: 1.\n", "Signatures repaired: 0.\n"]
+    assert verify_credentials(*close(voting, box), issuer.keys, issuer.notes).marks == 2
 
 
 def test_mark_without_any_signature_is_caught_however_the_list_shows_it(voting, box, issuer, monkeypatch):

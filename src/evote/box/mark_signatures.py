@@ -6,7 +6,8 @@ Spec: ELG-8, ELG-10
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Iterator, Mapping
+from dataclasses import dataclass
 
 from evote.box.roll_proofs import wrong_roll_error
 from evote.box.shared_box_resources import BoxContext
@@ -37,6 +38,29 @@ def verify_cast_signature(context: BoxContext, voter: str, slot: Slot, signature
 
 def verify_marks_signed(context: BoxContext, trees: Mapping[str, UnitTrees]) -> None:
     """Raise `StateError` if a mark in the register lacks its signature, as after a change by hand (ELG-10)."""
+    if mark := next(unsigned_marks(context, trees), None):
+        raise StateError(
+            "{unit}: a mark is not signed with the voter's voting code; the vote stays open until "
+            "this is explained. If the register was damaged, see: evote attendance repair --help",
+            unit=mark.unit,
+            check="ELG-10",
+            subject=mark.unit,
+        )
+
+
+@dataclass(frozen=True, slots=True)
+class UnsignedMark:
+    """A mark without a valid signature, with the roll's entry that `key` should have signed."""
+
+    unit: str
+    voter: str
+    contest: str
+    entry: bytes
+    key: bytes
+
+
+def unsigned_marks(context: BoxContext, trees: Mapping[str, UnitTrees]) -> Iterator[UnsignedMark]:
+    """Yield the marks whose signature is missing or wrong; none without voting codes."""
     election = context.election
     for unit, tree in trees.items() if election.manifest.issuer else ():
         for line, entry in zip(tree.lines, tree.entries, strict=True):
@@ -45,10 +69,4 @@ def verify_marks_signed(context: BoxContext, trees: Mapping[str, UnitTrees]) -> 
             letter = context.entitlement(line.voter, line.contest).slot.letter if line.number > 1 else ""
             key = current_key(election.manifest, line.voter, line.key, letter.encode())
             if not is_mark_signed(election.id, entry, key, line.signature):
-                raise StateError(
-                    "{unit}: a mark is not signed with the voter's voting code; the vote stays open until "
-                    "this is explained.",
-                    unit=unit,
-                    check="ELG-10",
-                    subject=unit,
-                )
+                yield UnsignedMark(unit, line.voter, line.contest, entry, key)

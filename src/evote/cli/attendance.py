@@ -16,17 +16,18 @@ from evote.cli.terminal.console import format_time, progress_bar, say, say_diges
 from evote.cli.terminal.i18n import Misuse, language_chosen, usage_error
 from evote.credentials import MAX_FILE_BYTES, IssuerNote, VoterKeys, read_notes
 from evote.documents.attendance_list import ONLINE_ONLY
-from evote.errors import REFUSALS, CouldNotCheck, ParameterError, TooEarly
+from evote.errors import REFUSALS, CouldNotCheck, ParameterError, StateError, TooEarly
 from evote.manifest.validation import issuer_key
 from evote.office.organiser_api import Office
 from evote.office.setup.roll_import import MAX_ROLL_BYTES
+from evote.office.signature_repair import repair_signatures
 from evote.office.trustee.paper_sheets import compare_with_roll_file
 from evote.phrases import Phrase, printable
 from evote.record import paths
 from evote.record.attendance import ATTENDANCE_NOTE_HEADER, AttendanceNote, AttendanceProof
 from evote.record.attendance_list import MAX_LIST_BYTES, read_attendance_list
 from evote.record.sealed_election_data import PublicElection, verify_usable
-from evote.storage.files import read_bounded, write_durably
+from evote.storage.files import open_plain, read_bounded, storing, write_durably
 from evote.verify.claims.attendance_proof_checks import (
     read_closing,
     verify_attendance,
@@ -264,3 +265,34 @@ def _read_issuer_files(
         return keys, read_notes(read_bounded(notes_file, MAX_FILE_BYTES), keys.issuer)
     except REFUSALS as error:
         raise Misuse(error) from None
+
+
+@attendance.command(short_help="Repair damaged signatures in the register from a backup.")
+@options.folder_argument
+@_file_argument
+@click.option("--key-file", required=True, type=options.FILE_PATH, help="File that holds the backup key.")
+def repair(directory: Path, file: Path, key_file: Path) -> None:
+    """Repair damaged signatures in the register from the backup FILE; voting can continue.
+
+    Only signatures made with the voter's voting code are taken, and nothing else changes.
+
+    Example: evote attendance repair election last.evote-backup --key-file site/backup.key
+    """
+    # Like whatever made the backup, these need the extra `web`. The other commands do not.
+    from evote.web._hosting.backup.file import SITE_FORMAT, VOTE_FORMAT, begins_with, read_backup
+    from evote.web._hosting.backup.key import parse_key
+
+    options.verify_exist(file)
+    options.verify_exist(key_file)
+    key = parse_key(read_bounded(key_file, 1024).decode("ascii", "ignore"))
+    with storing(file), open_plain(file) as backup:
+        kind = VOTE_FORMAT if begins_with(file, VOTE_FORMAT) else SITE_FORMAT
+        repaired, left = repair_signatures(directory, read_backup(backup, key, kind))
+    say("Signatures repaired: {number}.", number=repaired)
+    if left:
+        raise StateError(
+            "Marks that still have no valid signature: {number}. Try a backup that was made after these votes and "
+            "before the damage.",
+            number=left,
+            check="ELG-10",
+        )

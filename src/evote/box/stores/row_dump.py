@@ -93,10 +93,15 @@ def _decode_table(table: sa.Table, file: BinaryIO) -> Iterator[dict[str, Any]]:
 
 def insert_rows(connection: sa.Connection, table: sa.Table, file: BinaryIO) -> None:
     """Insert a table's rows from their bytes. Columns that a later release has added stay null."""
-    rows = _decode_table(table, file)
+    rows = read_rows(table, file)
+    while batch := list(islice(rows, _BATCH)):
+        connection.execute(sa.insert(table), batch)
+
+
+def read_rows(table: sa.Table, file: BinaryIO) -> Iterator[dict[str, Any]]:
+    """Yield a table's rows from their bytes."""
     try:
-        while batch := list(islice(rows, _BATCH)):
-            connection.execute(sa.insert(table), batch)
+        yield from _decode_table(table, file)
     except (ValueError, struct.error):
         raise WrongFile(
             "The backup's table {table} is damaged, or comes from a later release.",

@@ -16,13 +16,14 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from functools import cache
 from itertools import groupby
 from operator import itemgetter
-from typing import Any, Final
+from typing import Any, BinaryIO, Final
 
 import sqlalchemy as sa
 
 from evote.box.stores.database import CODE_POINTS, Database
 from evote.box.stores.interfaces import Attendance, Attendee, Entitlement, InFlight, MarkCount
 from evote.box.stores.postgresql import qualified_name
+from evote.box.stores.row_dump import read_rows
 from evote.errors import StateError
 from evote.manifest import Unit
 from evote.record.ballot import Slot
@@ -212,6 +213,10 @@ class SqlRegister(Database):
             voter, contest, _IF_NOT_VOTED, state=state, voted_at=minute, ticket=ticket, signature=signature
         )
 
+    def replace_signature(self, voter: str, contest: str, signature: bytes) -> None:
+        """Replace the signature of an existing mark. Like backups, this is not asked of other registers."""
+        self._change(voter, contest, _UPDATE_ONE.where(_VOTED), signature=signature)
+
     def confirm(self, voter: str, contest: str, ticket: bytes) -> None:
         self._change(voter, contest, _IF_TICKET, held=ticket, ticket=b"", connected_at=0)
 
@@ -273,6 +278,13 @@ class SqlRegister(Database):
     def rebuild(self) -> None:
         self.write(sa.update(_RIGHTS).values(connected_at=0))
         self._rewrite()
+
+
+def dumped_signatures(file: BinaryIO) -> Iterator[tuple[str, str, bytes]]:
+    """Yield the voter, contest and signature of each signed mark in a backup's table `entitlements`."""
+    for row in read_rows(_RIGHTS, file):
+        if isinstance(signature := row.get("signature"), bytes):
+            yield row.get("voter", ""), row.get("contest", ""), signature
 
 
 def _new_entitlement_row(voter: RegisteredVoter, slot: Slot) -> dict[str, object]:
