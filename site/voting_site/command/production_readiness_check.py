@@ -136,7 +136,7 @@ def _probe_postgresql(votes: list[Vote]) -> ProbeReport:
 
 
 def _unfinished_problems(votes: list[Vote]) -> Iterator[str]:
-    """The site cannot keep a vote from being opened by commands, so it says so here."""
+    """Name each import or erasure of accounts that is under way or was interrupted."""
     for vote in votes:
         if not (work := unfinished_work(vote)):
             continue
