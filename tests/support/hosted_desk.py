@@ -50,7 +50,7 @@ class Site:
     def tick(self) -> None:
         """Let the scheduler run until mail has followed the other steps."""
         for _ in range(2):
-            for thread in self.scheduler.tick():
+            for thread in self.scheduler.start_due():
                 thread.join()
         send_due()
 

@@ -236,13 +236,15 @@ def test_idle_votes_are_not_read_again(host: Host) -> None:
 
 def test_run_starts_each_job_in_a_thread_of_its_own(host: Host) -> None:
     host.create().submit()
+    started = {}
 
     def pause(_seconds: float) -> None:
+        started.update(host.votes._clock._threads)
         for thread in host.votes._clock._threads.values():
             thread.join()
         if ("agm", "scheduled") in host.reports:
             raise KeyboardInterrupt
 
-    with patch("evote.web.elections.clock.time.sleep", pause), pytest.raises(KeyboardInterrupt):
+    with patch("evote.web.elections.host.time.sleep", pause), pytest.raises(KeyboardInterrupt):
         host.votes.run()
-    assert len(host.votes._clock._threads) == 3
+    assert {job for _, job in started} == set(host.votes._clock.jobs)

@@ -17,6 +17,7 @@ if find_spec("fastapi") is None:
     )
 
 if TYPE_CHECKING:
+    from evote.web._hosting.notifications import Notification
     from evote.web.app import SILENT, create_app
     from evote.web.background_ballot_publisher import logging_file_limit, publishing
     from evote.web.background_steps import advancing
@@ -32,6 +33,7 @@ __all__ = [
     "Elections",
     "Hook",
     "NotSignedIn",
+    "Notification",
     "RequestRefused",
     "advancing",
     "create_app",

@@ -6,6 +6,7 @@ from __future__ import annotations
 import math
 import time
 from collections.abc import Callable, Mapping
+from contextlib import suppress
 from functools import partial
 from typing import Any, Final
 
@@ -13,6 +14,8 @@ from django.utils.translation import gettext as _
 
 from evote.frontend.text import display_zone
 from evote.software import software
+from evote.web._hosting.jobs.advance import advance_vote
+from evote.web._hosting.jobs.job import BusyError
 from evote.web._hosting.result_publishing import show_provisional_result, shows_provisional_result
 from evote.web._hosting.screens.page_locale import language
 from voting_site.desk.election_folders import LAPTOP, SERVER
@@ -20,6 +23,7 @@ from voting_site.desk.hosted import contact_form, language_form, lots_form, trus
 from voting_site.desk.hosted.election import INVITING_STAGES, HostedElection
 from voting_site.desk.hosted.scheduler import retry_now
 from voting_site.desk.hosted.status import SIGNING_MINUTES, is_checking
+from voting_site.desk.hosted.steps import SiteSteps
 from voting_site.desk.paper.entry import locked_entry
 from voting_site.desk.prepare import paper_fields, timetable_form
 from voting_site.desk.rendering import DISPLAYED_ERRORS
@@ -127,7 +131,8 @@ def _put_online(status: ElectionStatus, form: Form) -> None:
     """Take over an election that an earlier release received, or that commands sealed."""
     holder = SERVER if status.election.policy.is_server_held else LAPTOP
     status.desk_election.update_notes(key_holder=holder, language=language())
-    HostedElection(status.desk_election).advance()
+    with suppress(BusyError):  # the clock is already at it
+        advance_vote(SiteSteps(status.desk_election))
 
 
 def _open_key_meeting(status: ElectionStatus, form: Form) -> None:

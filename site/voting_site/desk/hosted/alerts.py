@@ -15,10 +15,10 @@ from django.urls import reverse
 from django.utils.translation import gettext as _
 
 from evote.frontend.files import read_restored
-from evote.office import Alert
+from evote.office import Alert, ExchangeStatus
+from evote.web._hosting.problems import exchange_alerts
 from evote.web._hosting.screens.page_locale import language
 from voting_site.desk.hosted.restore_summary import describe_backup
-from voting_site.desk.hosted.scheduler import failures_of
 from voting_site.desk.hosted.status import alert_text
 from voting_site.desk.roll import voter_import
 from voting_site.desk.status import ElectionStatus
@@ -46,7 +46,6 @@ class DeskAlert(NamedTuple):
 def alerts_of(status: ElectionStatus, offered: set[str]) -> Iterator[DeskAlert]:
     """Yield everything that needs the organiser's attention, given the actions on offer."""
     desk_election, progress = status.desk_election, status.progress
-    failing = _("The server could not take the next step, and keeps trying.")
     is_missed = "hours" in offered and time.time() >= status.election.timetable.closes
     if is_missed:
         text = _("The closing time has passed, and the vote was never opened.")
@@ -55,9 +54,9 @@ def alerts_of(status: ElectionStatus, offered: set[str]) -> Iterator[DeskAlert]:
         yield DeskAlert(
             _("The opening time has passed, but the vote is not open."), _later_hours(status), is_grave=False
         )
-    for alert in () if progress.abandoned else progress.alerts:
-        detail = alert.detail(language())
-        text = f"{failing} {detail}" if detail else alert_text(alert, progress)
+    given_up = exchange_alerts(progress) if progress.abandoned else []
+    alerts = {_with_detail(alert, progress): alert for alert in progress.alerts if alert not in given_up}
+    for text, alert in alerts.items():
         if not (is_missed and alert.kind == "late"):
             yield DeskAlert(text, _remedy_for(alert, status, offered))
     if progress.closing_lapsed and not progress.restriction:
@@ -73,14 +72,18 @@ def alerts_of(status: ElectionStatus, offered: set[str]) -> Iterator[DeskAlert]:
         yield DeskAlert(describe_backup(desk_election), Remedy("", ""), is_grave=False)
     for text in outbox.problems():
         yield DeskAlert(text, _mail_remedy())
-    for text in failures_of(desk_election):
-        yield DeskAlert(f"{failing} {text}", _retry())
     if "contact" in offered and progress.stage != "ended" and not support_for(status.vote):
         text = _("Voters have no way to contact you. Give them an email address.")
         yield DeskAlert(text, Remedy("", _("Enter an address"), link="#support_email"), is_grave=False)
     is_preparing = not (status.to_do or desk_election.was_opened or status.notes.away or status.ending)
     if is_preparing and (text := _sign_in_warning(status)):
         yield DeskAlert(text, _edit(status, "", "electors"), is_grave=False)
+
+
+def _with_detail(alert: Alert, progress: ExchangeStatus) -> str:
+    failing = _("The server could not take the next step, and keeps trying.")
+    text = failing if alert.kind == "failure" else alert_text(alert, progress)
+    return f"{text} {alert.detail(language())}".strip()
 
 
 def _sign_in_warning(status: ElectionStatus) -> str:

@@ -1,9 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""An election that lives on the server: submitting it, and the steps that the site takes with nobody online.
-
-`evote.office.Exchange` takes the election's own steps. This adds the site's: going online, accounts, mail and the
-published results. Each is derived from the folder, so it can be repeated after a kill, by any worker.
-"""
+"""An election that lives on this server: its submission, its key meeting, and the mail to its trustees."""
 
 from __future__ import annotations
 
@@ -17,31 +13,23 @@ from typing import Final
 
 from django.conf import settings
 from django.utils import timezone, translation
-from django.utils.translation import gettext as _
 
-from evote.frontend.files import hold_lock, make_folder, remove_file, try_lock
+from evote.frontend.files import hold_lock
 from evote.frontend.text import collect_notices, display_zone, using_zone
 from evote.office import Exchange
-from evote.web._hosting.result_publishing import is_published, publish
-from voting_site.desk.election_folders import LAPTOP, SERVER, DeskElection, read_json, write_json
-from voting_site.desk.hosted import minutes_notes, trustee_mail, voter_invitations
+from voting_site.desk.election_folders import LAPTOP, SERVER, DeskElection, read_json
+from voting_site.desk.hosted import trustee_mail
 from voting_site.desk.hosted.amendment_text import pending_amendment
 from voting_site.desk.hosted.paper_steps import paper_notice
 from voting_site.desk.hosted.status import HostedStatus, is_checking
 from voting_site.desk.roll import voter_import
-from voting_site.desk.second_round import discard_spent_birth_dates
 from voting_site.desk.status import ElectionStatus
-from voting_site.form_validation import FormError
-from voting_site.mailings.announcements import announce_decisions
-from voting_site.models import UnfinishedWork
-from voting_site.office.account_import import ImportRefused, sync_accounts
 from voting_site.unfinished_work import unfinished_work
-from voting_site.votes import put_online, using_vote, vote_of
+from voting_site.votes import vote_of
 
 ACCOUNTS_FILE: Final = "accounts-loaded.json"
 """Names the sealed election whose accounts are in the site's database."""
 INVITING_STAGES: Final = ("opening", "scheduled", "voting")
-_SEALED_STAGES: Final = (*INVITING_STAGES, "closing", "paper", "decryption", "tie", "minutes", "ended")
 
 
 @dataclass(frozen=True)
@@ -67,7 +55,7 @@ class HostedElection:
         return bool(vote_of(desk_election.folder) or (notes.key_holder and not desk_election.is_duplicate))
 
     @contextmanager
-    def _in_its_language(self) -> Iterator[ElectionStatus]:
+    def in_its_language(self) -> Iterator[ElectionStatus]:
         """Yield the present status; messages are written in the organiser's language and the election's time zone."""
         status = HostedStatus(self.desk_election)
         with (
@@ -116,106 +104,15 @@ class HostedElection:
                     store_shares=notes.stores_shares,
                     own_copy=notes.own_copy,
                 )
-        with self._in_its_language() as status:
+        with self.in_its_language() as status:
             trustee_mail.send_due_links(status)
             if is_new and not again and notes.key_holder != LAPTOP:
                 linked = (trustee for trustee, contact in known.items() if contact.link)
                 trustee_mail.notify(status, linked, "join")
 
-    def advance(self) -> bool | None:
-        """Take every step that needs no decision, mail apart; return whether nothing will ever be due again.
-
-        Return None, having done nothing, while another thread or process is at work on the election.
-        """
-        make_folder(self.desk_election.desk_path(""), mode=0o700)  # an election made by commands has none
-        with try_lock(self.desk_election.desk_path("advancing.lock")) as free:
-            if not free:
-                return None
-            minutes_notes.update_remarks(self.desk_election)
-            self.desk_election.exchange.advance(wait=False)
-            with self._in_its_language() as status:
-                progress = status.progress
-                if progress.stage == "preparation" and progress.frozen and not progress.server_held:
-                    self.open_key_meeting()  # the submission was interrupted
-                if progress.stage in _SEALED_STAGES:
-                    if self._go_online(status):
-                        self.desk_election.exchange.advance(wait=False)  # the opening may have waited for it
-                    self._announce_early_closing(status)
-                if progress.stage == "ended":
-                    self._publish(status)
-                if status.ending:
-                    self._announce_ending(status)
-                discard_spent_birth_dates(self.desk_election)
-                return progress.stage == "ended" or (progress.stage == "cancelled" and not progress.alerts)
-
-    def _announce_early_closing(self, status: ElectionStatus) -> None:
-        if status.election.early_closing and status.vote:
-            with using_vote(status.vote):
-                announce_decisions()
-
-    def _announce_ending(self, status: ElectionStatus) -> None:
-        """Tell voters, trustees and the organiser, once, that there is no result."""
-        if status.ending and status.notes.announced_ending != status.ending.kind:
-            if status.vote:
-                with using_vote(status.vote):
-                    announce_decisions()
-            trustee_mail.announce_end(status)
-            self.desk_election.update_notes(announced_ending=status.ending.kind)
-
-    def _publish(self, status: ElectionStatus) -> None:
-        """Publish the results, and say so by email; but not of those that an earlier release published."""
-        folder, mail_due = (
-            self.desk_election.folder,
-            self.desk_election.desk_path("publication-mail-due.json"),
-        )
-        if not is_published(folder):
-            # The stage is "ended" just before the last checkpoint is written, perhaps by a request in another worker.
-            self.desk_election.exchange.advance(wait=True)
-            write_json(mail_due, True)
-            if not publish(folder):
-                raise FormError(
-                    _("The record was not verified, so the results and the minutes are not published.")
-                )
-        if read_json(mail_due):
-            trustee_mail.announce_end(status)
-            remove_file(mail_due)
-
-    def _go_online(self, status: ElectionStatus) -> bool:
-        """Serve the sealed election, and load its voters' accounts once for each seal. Return False if it was done."""
-        desk_election, notes = self.desk_election, status.notes
-        sealed = desk_election.office.election.id.hex()
-        if read_json(desk_election.desk_path(ACCOUNTS_FILE)) == sealed and status.vote:
-            work = unfinished_work(status.vote)  # a backup copies the database later than that file
-            if not (work and work.kind == UnfinishedWork.Kind.DESK_IMPORT):
-                return False
-        remove_file(desk_election.desk_path(ACCOUNTS_FILE))  # a vote that is made anew has no accounts yet
-        vote = put_online(
-            desk_election.name,
-            desk_election.folder,
-            desk_id=notes.id,
-            number_name=voter_import.number_name(desk_election),
-            zone=notes.zone,
-            organiser=notes.organiser,
-            support_email=notes.support_email,
-            languages=notes.chosen_languages,
-            alerts_to=list(notes.trustee_emails.values()),
-        )
-        # An earlier release loaded the accounts of what it put online, and the help desk may have changed them since.
-        accounts = voter_import.accounts_of(desk_election) if notes.key_holder else {}
-        with using_vote(vote):
-            try:
-                if accounts:
-                    sync_accounts(accounts, partial=False, complete=True, by_desk=True)
-            except ImportRefused:
-                words = _("An officer of this site has a voter’s number as their name. Rename the officer.")
-                raise FormError(words) from None
-            voter_invitations.prepare(desk_election)
-        write_json(desk_election.desk_path(ACCOUNTS_FILE), sealed)
-        return True
-
     def send_mail(self) -> None:
         """Queue the links and notices that are due to trustees, or to organisers in their place."""
-        with self._in_its_language() as status:
+        with self.in_its_language() as status:
             progress = status.progress
             if (
                 progress.stage not in ("preparation", "ended")  # no link before the key meeting is open

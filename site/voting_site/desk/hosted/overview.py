@@ -37,7 +37,7 @@ from voting_site.desk.hosted.alerts import alerts_of
 from voting_site.desk.hosted.amendment_text import describe_pending_amendment
 from voting_site.desk.hosted.close_file import closure_of
 from voting_site.desk.hosted.election import HostedElection
-from voting_site.desk.hosted.scheduler import failures_of, last_change
+from voting_site.desk.hosted.scheduler import last_change
 from voting_site.desk.hosted.status import SIGNING_MINUTES, HostedStatus
 from voting_site.desk.paper.entry import PaperEntry
 from voting_site.desk.prepare import paper_fields, timetable_form
@@ -100,7 +100,7 @@ def _revision(status: ElectionStatus) -> str:
         status.vote and voter_invitations.last_change(status.vote),
         list(outbox.problems()),
     )
-    return digest_of((last_change(desk_election), failures_of(desk_election), published, period, messages))
+    return digest_of((last_change(desk_election), published, period, messages))
 
 
 def _render(request: HttpRequest, status: ElectionStatus, **more: Any) -> HttpResponse:

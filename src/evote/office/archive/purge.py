@@ -8,6 +8,7 @@ Spec: ARC-5, ARC-6
 
 from __future__ import annotations
 
+import json
 from collections.abc import Collection, Iterator
 from dataclasses import dataclass
 from datetime import UTC, datetime
@@ -52,6 +53,7 @@ from evote.storage.files import (
     is_file,
     is_folder,
     paths_in,
+    read_bounded,
     read_document,
     remove_empty_folder,
     remove_file,
@@ -355,7 +357,8 @@ def delete_voter_data(folder: Location, *, by: str, now: float, keep: Collection
     purge, private = verify_closure_due(folder, now, voter_data=True), ElectionFolder(folder).private
     entry = PurgeEntry.make(item=VOTER_DATA, time=int(now), by=by, how="deleted", remark="")
     markers = (folder / VOTER_DATA_PURGED, folder / DESTRUCTION_REQUESTED)
-    write_durably(markers[0], b"", mode=0o600)  # first, or a missing database would pass for a fault
+    # First, or a missing database would pass for a fault.
+    write_durably(markers[0], json.dumps([by, *keep]).encode(), mode=0o600)
     erase_slot_keys(ElectionFolder(folder))
     drop_shared_stores(folder)
     with storing(folder):
@@ -367,6 +370,19 @@ def delete_voter_data(folder: Location, *, by: str, now: float, keep: Collection
             ):
                 remove_file(path)
     return _save(folder, purge.replace(done=(*purge.done, entry)))
+
+
+def finish_deleting_voter_data(folder: Location, now: float) -> None:
+    """Repeat an interrupted `delete_voter_data` with its own arguments, unless there is a hold.
+
+    Spec: ARC-6
+    """
+    # Earlier releases left the marker empty, so what they meant to keep is unknown.
+    if is_voter_data_purged(folder) and (arguments := read_bounded(folder / VOTER_DATA_PURGED, 1 << 20)):
+        purge = read_purge(folder)
+        if not (purge.hold or any(entry.item == VOTER_DATA for entry in purge.done)):
+            by, *keep = json.loads(arguments)
+            delete_voter_data(folder, by=by, now=now, keep=keep)
 
 
 def _verify_released(folder: Location, due: int, now: float) -> None:

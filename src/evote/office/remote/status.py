@@ -13,12 +13,13 @@ from typing import Final, Literal
 from evote.board.operations_journal import Journal
 from evote.board.restore_marker import read_restored
 from evote.errors import StateError
-from evote.languages import Language
+from evote.languages import Language, translate
 from evote.office import endings
 from evote.office.amendments import soonest_closing
 from evote.office.key_notice import read_key_notice
 from evote.office.lifecycle import PROJECTIONS, ElectionStage, ExchangeStage
 from evote.office.remote.lapsed_amendments import has_closing_lapsed
+from evote.office.remote.saved_problems import Problem, read_problems
 from evote.office.remote.snapshot import Participant, RemoteDuty, Snapshot
 from evote.office.remote.used_keys import KEY_ALREADY_USED
 from evote.phrases import Phrase
@@ -57,7 +58,7 @@ _AFTER_DATA_LOSS: Final = {
         "The server's database has lost data without which this vote cannot continue. It can only be read."
     ),
 }
-_STEP_FAILED: Final = Phrase(
+STEP_FAILED: Final = Phrase(
     "The server could not take the next step. It keeps trying; the organiser can see why."
 )
 
@@ -69,7 +70,8 @@ class Alert:
     Attributes:
         kind: `software`, `draft`, `key` or `roll` differs from the seal; the opening is `late`; the key `meeting` is
             for other trustees than the draft's; or an automatic step ended in `failure`. A restore has left the vote
-            `halted`, `cancel-only` or `read-only`, or a `restored-draft`.
+            `halted`, `cancel-only` or `read-only`, or a `restored-draft`. The clock of `Elections` or of the site adds
+            the kinds of problem that its jobs find.
         text: A sentence for the organiser and the trustees.
         check: The rule concerned, if any.
     """
@@ -270,8 +272,21 @@ def _alerts(snapshot: Snapshot) -> Iterator[Alert]:
             )
             yield Alert("meeting", text, "KEY-8")
     for failure in state.failures:
-        text = KEY_ALREADY_USED if failure.check == "RMT-22" else _STEP_FAILED
+        text = KEY_ALREADY_USED if failure.check == "RMT-22" else STEP_FAILED
         yield Alert("failure", text, failure.check, {"en": failure.english, "fr": failure.french})
+    for known in read_problems(snapshot.directory).values():
+        yield from map(alert_of, known.problems)
+
+
+def alert_of(problem: Problem) -> Alert:
+    """Return a job's problem as an alert, with its cause as the detail."""
+    cause = problem.cause or ""
+    return Alert(
+        problem.kind,
+        problem.text,
+        problem.check,
+        {"en": translate("en", cause), "fr": translate("fr", cause)},
+    )
 
 
 def _is_restored_draft(snapshot: Snapshot) -> bool:

@@ -7,12 +7,13 @@ A job that has found nothing to do is skipped until one of the election's files 
 from __future__ import annotations
 
 from abc import ABC, abstractmethod
-from collections.abc import Iterable, Sequence
+from collections.abc import Callable, Iterable, Mapping, Sequence
+from functools import partial
 from pathlib import Path
 from threading import Thread
 from typing import Final, NamedTuple
 
-from evote._internal.clock import Clock, system_clock
+from evote._internal.clock import Clock
 from evote.web._hosting.file_watch import FileWatch
 
 POLL_SECONDS: Final = 2
@@ -33,71 +34,61 @@ class JobRunner(ABC):
     """Runs each election's jobs in threads of their own, so that a slow or failing one delays no other.
 
     Args:
-        jobs: The names of an election's jobs.
         shared_files: What every job depends on, besides its election's folder.
         clock: Returns the time in POSIX seconds.
     """
 
-    def __init__(
-        self, jobs: Sequence[str], shared_files: Iterable[Path] = (), clock: Clock = system_clock
-    ) -> None:
-        self._jobs, self._clock = jobs, clock
+    def __init__(self, shared_files: Iterable[Path], clock: Clock) -> None:
+        self._clock = clock
         self._threads: dict[tuple[Path, str], Thread] = {}
-        self._failed_at: dict[tuple[Path, str], float] = {}
         self._idle: dict[tuple[Path, str], _Idle] = {}
-        self._watches: dict[Path, FileWatch] = {}
         self._shared_watch = FileWatch(*shared_files)
 
     @abstractmethod
-    def _run_job(self, folder: Path, job: str, *, is_unchanged: bool) -> float:
-        """Run a job, and return the time before which it need not run again. That counts only if `is_unchanged`."""
+    def _work(self) -> Mapping[Path, Sequence[str]]:
+        """Return the names of each folder's jobs, in order."""
 
     @abstractmethod
-    def _log_failure(self, folder: Path, job: str, error: Exception) -> None:
-        """Tell the operator that a job has raised an exception."""
+    def _versions(self, folder: Path) -> tuple[object, ...]:
+        """Return the versions, as `FileWatch` gives them, of what a folder's jobs depend on."""
 
-    def start_due(self, folders: Iterable[Path]) -> list[Thread]:
-        """Start the jobs that are not running, idle or waiting to be retried, and return their threads."""
-        started = []
-        for folder, watch, shared_version in self._watch(folders):
-            versions = (shared_version, watch.version())
-            for job in self._jobs:
-                if self._is_due(key := (folder, job), versions):
-                    self._threads[key] = Thread(target=self._run, args=(*key, versions), daemon=True)
-                    self._threads[key].start()
-                    started.append(self._threads[key])
+    @abstractmethod
+    def _run_job(self, folder: Path, name: str, *, in_background: bool, is_unchanged: bool) -> float:
+        """Run a job, and return the time before which it need not run again. That counts only if `is_unchanged`."""
+
+    def start_due(self) -> list[Thread]:
+        """Start the jobs that are neither running nor idle, and return their threads."""
+        self._threads = {key: thread for key, thread in self._threads.items() if thread.is_alive()}
+        started, shared_version = [], self._shared_watch.version()
+        for folder, jobs in self._work().items():
+            versions = (shared_version, *self._versions(folder))
+            for job in jobs:
+                if not ((key := (folder, job)) in self._threads or self._is_idle(key, versions)):
+                    self._idle.pop(key, None)
+                    started.append(self._start(key, partial(self._run, key, versions, in_background=True)))
         return started
 
-    def run_due(self, folders: Iterable[Path]) -> None:
+    def tick(self) -> None:
         """Run the jobs that are not idle, one after another in this thread. A failed one is tried again at once."""
-        for folder, watch, shared_version in self._watch(folders):
-            versions = (shared_version, watch.version())
-            for job in self._jobs:
-                if not self._is_idle((folder, job), versions):
-                    self._run(folder, job, versions)
-                    versions = (shared_version, watch.version())  # it may have made the next job due
-
-    def _watch(self, folders: Iterable[Path]) -> list[tuple[Path, FileWatch, object]]:
-        self._watches = {folder: self._watches.get(folder) or FileWatch(folder) for folder in folders}
         shared_version = self._shared_watch.version()
-        return [(folder, watch, shared_version) for folder, watch in self._watches.items()]
+        for folder, jobs in self._work().items():
+            versions = (shared_version, *self._versions(folder))
+            for job in jobs:
+                if not self._is_idle((folder, job), versions):
+                    self._run((folder, job), versions, in_background=False)
+                    versions = (shared_version, *self._versions(folder))  # it may have made the next job due
+
+    def _start(self, key: tuple[Path, str], work: Callable[[], object]) -> Thread:
+        thread = self._threads[key] = Thread(target=work, daemon=True)
+        thread.start()
+        return thread
 
     def _is_idle(self, key: tuple[Path, str], versions: tuple[object, ...]) -> bool:
         idle = self._idle.get(key)  # `since` is compared too, as a clock can be set back
         return bool(idle and idle.versions == versions and idle.since <= self._clock() < idle.until)
 
-    def _is_due(self, key: tuple[Path, str], versions: tuple[object, ...]) -> bool:
-        if self._is_idle(key, versions):
-            return False
-        is_running = key in self._threads and self._threads[key].is_alive()
-        return not is_running and abs(self._clock() - self._failed_at.get(key, 0)) >= RETRY_SECONDS
-
-    def _run(self, folder: Path, job: str, versions: tuple[object, ...]) -> None:
+    def _run(self, key: tuple[Path, str], versions: tuple[object, ...], *, in_background: bool) -> None:
         since, is_unchanged = self._clock(), None not in versions
-        try:
-            until = self._run_job(folder, job, is_unchanged=is_unchanged)
-            if is_unchanged:
-                self._idle[folder, job] = _Idle(versions, since, min(until, since + MAX_IDLE_SECONDS))
-        except Exception as error:  # noqa: BLE001 - whatever it is, the other elections go on
-            self._failed_at[folder, job] = self._clock()
-            self._log_failure(folder, job, error)
+        until = self._run_job(*key, in_background=in_background, is_unchanged=is_unchanged)
+        if is_unchanged:
+            self._idle[key] = _Idle(versions, since, min(until, since + MAX_IDLE_SECONDS))

@@ -4,7 +4,6 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterator, Sequence
-from contextlib import ExitStack
 from pathlib import Path
 from typing import Any, NoReturn
 from wsgiref.types import WSGIApplication
@@ -31,11 +30,14 @@ from evote.phrases import Phrase
 from evote.record import paths
 from evote.storage.files import hold_lock, is_file, is_folder, make_folder, move, remove_tree
 from evote.web._hosting.backup.key import checked_key
+from evote.web._hosting.clock import VoteClock
 from evote.web._hosting.installation import load_installation
+from evote.web._hosting.notifications import Notification
 from evote.web._hosting.screens.theme_colour_contrast import DEFAULT
 from evote.web.elections import adapters
-from evote.web.elections.clock import WRITING_JOBS, VoteClock
 from evote.web.elections.embedded_election import EmbeddedElection, SealedVotes
+from evote.web.elections.host import EmbeddedHost, run_for_ever
+from evote.web.elections.report_job import ReportJob
 from evote.web.elections.router import Router
 from evote.web.elections.settings import (
     Settings,
@@ -65,7 +67,10 @@ class Elections:
         zone: The IANA name of the time zone in which hours are shown; by default `EVOTE_ZONE`, or else Paris.
         on_change: Called by `tick` and `run` with a vote's name and present status, when its stage, act, awaited
             trustees or kinds of alert differ from the last report. It may skip a stage, and is called again if it
-            raises or the process dies. In stage `ended`, `results` is ready.
+            raises or the process dies. In stage `ended`, `results` is ready. If the status cannot be read, it gets
+            the last reported stage with an alert.
+        notify: Called by `tick` and `run` with each `Notification` that your site should pass on to the organiser,
+            the trustees or the voters. If it raises, that one is offered again, and the others do not wait.
         backup_to: An existing folder on another disk, in which the clock keeps encrypted backups of each vote.
         backup_key: Their key, which `backup_to` needs. Make it once with `openssl rand -hex 32`, and keep a copy
             away from this machine.
@@ -89,6 +94,7 @@ class Elections:
         accent: str = DEFAULT,
         zone: str = "",
         on_change: Callable[[str, ExchangeStatus], object] | None = None,
+        notify: Callable[[Notification], object] | None = None,
         backup_to: Path | str | None = None,
         backup_key: str | None = None,
         spare: Path | str | None = None,
@@ -113,7 +119,8 @@ class Elections:
         load_installation()
         self._sealed = SealedVotes(self._settings)
         self._router = Router(self._settings, self._sealed)
-        self._clock = VoteClock(self._settings, self._sealed, on_change)
+        self._host = EmbeddedHost(self._settings, self._sealed, notify)
+        self._clock = VoteClock(self._host, [ReportJob(self._host, on_change)] if on_change else [])
 
     # The votes
 
@@ -144,6 +151,7 @@ class Elections:
             office = Office.create(self._settings.folder_of(name), draft, clock=self._settings.clock)
             prefer_own_schemas(office.folder / "private")
             mark_hosted(office.folder)
+            self._clock.adopt(self._settings.folder_of(name))
         return self[name]
 
     def __getitem__(self, name: str) -> Exchange:
@@ -205,9 +213,10 @@ class Elections:
         if not is_name(name):
             raise KeyError(name)
         removed = self._settings.folder / "deleted" / name
-        with ExitStack() as locks:
-            for job in ("create", *WRITING_JOBS):
-                locks.enter_context(hold_lock(self._settings.lock_path(name, job)))
+        with (
+            hold_lock(self._settings.lock_path(name, "create")),
+            self._clock.paused(self._settings.folder_of(name)),
+        ):
             if is_folder(removed):  # an earlier call was interrupted
                 self._erase(removed)
                 if name not in self:
@@ -274,7 +283,8 @@ class Elections:
         """Do what is due in every vote, one after another in this thread, and return.
 
         That is: opening key meetings, sealing, opening, publishing ballots, closing, counting, writing the result
-        files, and calling `on_change`. A failure is logged to `evote.web`, and tried again by the next call.
+        files, and calling `notify` and `on_change`. A failure is logged to `evote.web`, told to the organiser, and
+        tried again by the next call.
         """
         self._clock.tick()
 
@@ -283,7 +293,7 @@ class Elections:
 
         Several processes may call it at once, and any of them may be killed at any moment.
         """
-        self._clock.run()
+        run_for_ever(self._clock, self._sealed)
 
 
 def _database_owner(folder: Path) -> str:

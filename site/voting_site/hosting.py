@@ -1,0 +1,104 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The site as the host of the library's clock."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping, Sequence
+from contextlib import ExitStack, contextmanager, suppress
+from pathlib import Path
+
+from django.conf import settings
+from django.db import connection
+
+from evote.frontend.files import is_folder, make_folder, paths_in
+from evote.office import Exchange
+from evote.phrases import Phrase
+from evote.web._hosting.file_watch import FileWatch
+from evote.web._hosting.host import Host
+from evote.web._hosting.jobs.job import BusyError
+from evote.web._hosting.notifications import Message
+from evote.web._hosting.problems import Translated
+from evote.web._hosting.served_election import ELECTION_FAILURES
+from voting_site.desk.election_folders import DeskElection, read_json
+from voting_site.desk.hosted.alert_mail import mail_alert
+from voting_site.desk.hosted.election import HostedElection
+from voting_site.desk.hosted.steps import SiteSteps
+from voting_site.elections.registry import SiteElection, served_elections
+from voting_site.form_validation import FormError
+from voting_site.votes import all_votes, using_vote, vote_locations, vote_of
+
+
+class SiteHost(Host):
+    """The desk's elections, and those that are only served: rehearsals, and the ones that commands run."""
+
+    def __init__(self) -> None:
+        super().__init__(shared_files=(*vote_locations(), *filter(None, [settings.SITE_SETTINGS_FILE])))
+        self._votes_watch = FileWatch(*vote_locations())
+        self._online: tuple[object, list[Path]] = None, []
+
+    def folders(self) -> list[Path]:
+        """Return the desk's folders, and those of every vote that is online."""
+        if (version := self._votes_watch.version()) is None or version is not self._online[0]:
+            self._online = version, [folder for vote in all_votes() for folder in vote.folders]
+        own = []
+        if desk := settings.DESK:
+            own = [desk] if DeskElection(desk).exists else paths_in(desk, "[!.]*")
+        return list(dict.fromkeys([*own, *self._online[1]]))
+
+    def has(self, folder: Path) -> bool:
+        """Tell whether the site runs or serves the election in a folder."""
+        if folder.name == "lost+found" or not (is_folder(folder) and DeskElection(folder).exists):
+            return False
+        if vote_of(folder) or self.is_managed(folder):
+            return True
+        if DeskElection(folder).is_duplicate:
+            raise BusyError  # that depends on another folder, whose changes wake no job of this one
+        return False
+
+    def is_managed(self, folder: Path) -> bool:
+        """Tell whether the site takes an election's steps by itself."""
+        return settings.DESK in (folder, folder.parent) and HostedElection(DeskElection(folder)).is_managed
+
+    def exchange(self, folder: Path) -> Exchange:
+        """Return an election's `Exchange`."""
+        return DeskElection(folder).exchange if settings.DESK else Exchange(folder)
+
+    def served(self, folder: Path) -> SiteElection | None:
+        """Return an election if it is online."""
+        vote = vote_of(folder)
+        return served_elections(vote)[vote.folders.index(folder)] if vote else None
+
+    def lock_path(self, folder: Path, job: str) -> Path:
+        """Return the lock file of an election's job."""
+        path = DeskElection(folder).desk_path(f"{'alerts' if job == 'notify' else job}-job.lock")
+        make_folder(path.parent, mode=0o700)  # an election made by commands has none
+        return path
+
+    @contextmanager
+    def working_on(self, folder: Path, *, in_background: bool) -> Iterator[None]:
+        """Work for the election's vote, if it is online, and close the database connection of a job's thread."""
+        with ExitStack() as stack:
+            if in_background:
+                stack.callback(connection.close)
+            with suppress(*ELECTION_FAILURES):
+                if vote := vote_of(folder):
+                    stack.enter_context(using_vote(vote))
+            yield
+
+    def steps(self, folder: Path) -> SiteSteps:
+        """Return the steps that need the site's database."""
+        return SiteSteps(DeskElection(folder))
+
+    def describe(self, error: Exception) -> Phrase:
+        """Say why a job has failed. A `FormError` is already in the organiser's language."""
+        return Translated(str(error), str(error)) if isinstance(error, FormError) else super().describe(error)
+
+    def deliver(self, folder: Path, message: Message, message_id: str) -> bool:  # noqa: ARG002
+        """Email a problem or a tie. Trustees' notices and the result go with `trustee_mail`, which has the links."""
+        if message.audience == "organiser" and not message.is_event:
+            return mail_alert(DeskElection(folder), message)
+        return False
+
+    def told_earlier(self, folder: Path, events: Sequence[Message]) -> Mapping[str, float]:  # noqa: ARG002
+        """Return the alerts that an earlier release has emailed."""
+        return read_json(DeskElection(folder).desk_path("alerts-mailed.json")) or {}

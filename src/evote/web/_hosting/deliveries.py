@@ -1,0 +1,98 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Which of a vote's messages have been delivered. It is kept in memory, and saved when possible."""
+
+from __future__ import annotations
+
+import hashlib
+import json
+import math
+import secrets
+from collections.abc import Collection, Mapping
+from contextlib import suppress
+from pathlib import Path
+from typing import Final, NamedTuple
+
+from evote.errors import EvoteError
+from evote.storage.files import is_folder, read_bounded, write_durably
+from evote.web._hosting.notifications import Message
+
+_QUIET_SECONDS: Final = 3600
+"""A state that ends and comes back within this time of its message is not told again."""
+_BEGUN: Final = "begun"
+_MAX_BYTES: Final = 64 << 20
+
+
+class _Entry(NamedTuple):
+    """The history of one key. Of two entries, the greater is the later, so processes can merge theirs."""
+
+    endings: int = 0
+    is_told: bool = False
+    time: float = 0
+    is_event: bool = False
+
+
+class Deliveries:
+    """The deliveries of one vote. No method raises because of a disk."""
+
+    def __init__(self, folder: Path) -> None:
+        self._file = folder / "private" / "notified.json"
+        self._salt = secrets.token_hex(16)  # tells apart the votes that have had one name
+        self._entries: dict[str, _Entry] = {}
+        self._unsaved: dict[str, _Entry] = {}
+
+    def load(self) -> bool:
+        """Take in what other processes have saved, and tell whether `begin` was ever called."""
+        with suppress(EvoteError, OSError, ValueError, TypeError, OverflowError, RecursionError):
+            salt, rows = json.loads(read_bounded(self._file, _MAX_BYTES))
+            saved = {
+                key: _Entry(int(endings), bool(is_told), float(time), bool(is_event))
+                for key, (endings, is_told, time, is_event) in dict(rows).items()
+            }
+            newer = {key: entry for key, entry in self._unsaved.items() if entry > saved.get(key, _Entry())}
+            self._salt, self._entries, self._unsaved = str(salt), saved | newer, newer
+        return _BEGUN in self._entries
+
+    def begin(self, told: Mapping[str, float], events: Collection[str] = ()) -> None:
+        """Start from the keys that need not be told, of which some are those of `events`."""
+        entries = {key: _Entry(is_told=True, time=time, is_event=key in events) for key, time in told.items()}
+        self._update(entries | {_BEGUN: _Entry(is_told=True, is_event=True)})
+
+    def save(self) -> None:
+        """Write what the file lacks, if that is possible."""
+        with suppress(EvoteError, OSError):
+            if self._unsaved and is_folder(self._file.parent):  # a callback may have deleted the vote
+                write_durably(self._file, json.dumps([self._salt, self._entries]).encode(), mode=0o600)
+                self._unsaved = {}
+
+    def is_told(self, message: Message) -> bool:
+        """Tell whether a message has been delivered."""
+        return self._entries.get(message.key, _Entry()).is_told
+
+    def id_of(self, message: Message) -> str:
+        """Return an id that lasts until the message is delivered and its state has ended."""
+        endings = self._entries.get(message.key, _Entry()).endings
+        return hashlib.sha256(f"{self._salt} {endings} {message.key}".encode()).hexdigest()[:32]
+
+    def note(self, message: Message, now: float) -> None:
+        """Remember that a message has been delivered, unless the callback has given the name to a new vote."""
+        salt = self._salt
+        self.load()
+        if salt == self._salt:
+            endings = self._entries.get(message.key, _Entry()).endings
+            self._update({message.key: _Entry(endings, is_told=True, time=now, is_event=message.is_event)})
+
+    def forget_ended(self, present: Collection[str], now: float) -> float:
+        """Forget the states that have ended, and return when the next may be forgotten."""
+        soonest = math.inf
+        for key, entry in list(self._entries.items()):
+            if entry.is_told and not entry.is_event and key not in present:
+                if now >= entry.time + _QUIET_SECONDS:
+                    self._update({key: _Entry(entry.endings + 1)})
+                else:
+                    soonest = min(soonest, entry.time + _QUIET_SECONDS)
+        return soonest
+
+    def _update(self, entries: Mapping[str, _Entry]) -> None:
+        self._entries.update(entries)
+        self._unsaved.update(entries)
+        self.save()

@@ -1,0 +1,96 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The job that takes a vote's steps, opens its key meeting, writes its result files and finishes its erasure.
+
+Spec: RMT-18, ARC-6
+"""
+
+from __future__ import annotations
+
+import math
+from contextlib import AbstractContextManager, nullcontext
+from pathlib import Path
+from typing import Final
+
+from evote.board.file_closure_markers import is_destruction_requested, is_voter_data_purged
+from evote.errors import ParameterError
+from evote.office.archive.purge import finish_deleting_voter_data
+from evote.office.remote.exchange import Exchange
+from evote.office.remote.seat import advance_lock
+from evote.office.remote.status import ExchangeStatus
+from evote.phrases import Phrase
+from evote.web._hosting.jobs.job import Job, JobRun
+from evote.web._hosting.problems import Problem
+from evote.web._hosting.result_publishing import is_published, publish
+
+UNVERIFIED: Final = Problem(
+    "record", Phrase("The record does not verify, so no result is published. Run evote verify on it.")
+)
+
+
+class HostSteps:
+    """The points at which a host may add steps of its own. Each must be safe to repeat."""
+
+    def __init__(self, folder: Path, exchange: Exchange) -> None:
+        self.folder, self.exchange = folder, exchange
+
+    def around(self) -> AbstractContextManager[object]:
+        """Return the context of all the steps. It may raise `BusyError`."""
+        return nullcontext()
+
+    def open_key_meeting(self) -> None:
+        """Open the key meeting of a submitted vote."""
+        self.exchange.open_key_meeting()
+
+    def go_online(self, status: ExchangeStatus) -> bool:  # noqa: ARG002
+        """Get ready for voters if the vote is sealed, and tell whether anything had to be done."""
+        return False
+
+    def before_results(self) -> None:
+        """Act before the result files are written."""
+
+    def finish_erasure(self) -> None:
+        """Finish purging the voters' data, if that was interrupted."""
+        if is_voter_data_purged(self.folder):
+            with advance_lock(self.folder):  # a purge that is under way holds it
+                finish_deleting_voter_data(self.folder, self.exchange.office.clock())
+
+
+def advance_vote(steps: HostSteps, *, wait: bool = False) -> list[Problem]:
+    """Take every step that needs no decision, and return what stands in the way. `wait` goes to `Exchange.advance`."""
+    exchange = steps.exchange
+    with steps.around():
+        exchange.advance(wait=wait)
+        status = exchange.status()
+        if status.stage == "preparation" and status.frozen and not status.server_held:
+            try:
+                steps.open_key_meeting()
+            except ParameterError as error:  # such as too few trustees, which only the organiser can mend
+                return [Problem("meeting", error.phrase, "DKG-1")]
+        if steps.go_online(status):
+            exchange.advance(wait=wait)  # the opening may have waited for it
+        if status.stage == "ended" and not is_published(steps.folder):
+            # The stage is "ended" just before the last checkpoint is written, perhaps by another process.
+            exchange.advance(wait=True)
+            steps.before_results()
+            if not publish(steps.folder):
+                return [UNVERIFIED]
+    return []
+
+
+class AdvanceJob(Job):
+    """Advances every vote that commands do not run."""
+
+    name = "advance"
+    deadline = 3600  # the count verifies every ballot
+
+    def run(self, run: JobRun) -> float:
+        """Take the steps that are due; once the file is closed, only finish its erasure."""
+        if not self.host.is_managed(run.folder):
+            return math.inf
+        steps = self.host.steps(run.folder)
+        if is_destruction_requested(run.folder):
+            steps.finish_erasure()
+            return math.inf
+        until = self.next_step_time(run)
+        run.report(advance_vote(steps, wait=not run.in_background))
+        return until

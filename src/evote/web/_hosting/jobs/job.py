@@ -1,0 +1,96 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""What every job of the clock has in common.
+
+A job derives what is due from the vote's folder under a lock, so any process can repeat it after a crash.
+"""
+
+from __future__ import annotations
+
+from abc import ABC, abstractmethod
+from collections.abc import Iterable, Sequence
+from dataclasses import dataclass
+from pathlib import Path
+
+from evote.office.remote.status import STEP_FAILED
+from evote.web._hosting.host import Host
+from evote.web._hosting.problems import Problem, Problems
+
+
+class BusyError(Exception):
+    """A job cannot work just now. That is no failure, and it runs again at the next look."""
+
+
+@dataclass(frozen=True)
+class JobRun:
+    """One run of a job.
+
+    Attributes:
+        folder: The vote's, or one of the job's own units.
+        job: The job's name.
+        problems: What all jobs have found.
+        in_background: Whether it has its own thread, and may start a process. Under `tick` it has not.
+        is_unchanged: Whether the files are as at the last look. If not, the time that the job returns is ignored.
+        is_vote: Whether the folder is a vote's.
+    """
+
+    folder: Path
+    job: str
+    problems: Problems
+    in_background: bool = False
+    is_unchanged: bool = False
+    is_vote: bool = True
+
+    def report(self, found: Iterable[Problem]) -> None:
+        """State everything that this job finds wrong now. It stands until the next call, in any process."""
+        self.problems.report(self.folder, self.job, found)
+
+
+class Job(ABC):
+    """One duty towards every vote.
+
+    Attributes:
+        name: Names its lock and its file of problems.
+        deadline: After how many seconds a run counts as hung.
+        writes: Whether it may change a vote, so that `VoteClock.paused` must wait for it.
+        delivers: Whether it tells people of problems, and so runs even if its vote or its lock cannot be opened.
+        retries_at_once: Whether it runs at the next look after a failure, and not after `RETRY_SECONDS`.
+        failure: What an exception or a missed deadline becomes; None if it is only logged.
+    """
+
+    name: str
+    deadline: float = 600
+    writes = True
+    delivers = False
+    retries_at_once = False
+    failure: Problem | None = Problem("failure", STEP_FAILED)
+
+    def __init__(self, host: Host) -> None:
+        self.host = host
+
+    def units(self) -> Sequence[Path] | None:
+        """Return the folders on which it works, if they are not the votes. Their files are not watched."""
+        return None
+
+    def lock_path(self, folder: Path) -> Path:
+        """Return the file that is locked while it runs."""
+        return self.host.lock_path(folder, self.name)
+
+    def first_look(self, folder: Path) -> None:  # noqa: B027 - optional
+        """Look at a vote, without a lock, before this process runs any job that may change it."""
+
+    def forget(self, folder: Path) -> None:  # noqa: B027 - optional
+        """Drop what is in memory about a vote that is gone."""
+
+    @abstractmethod
+    def run(self, run: JobRun) -> float:
+        """Do what is due, and return the time before which nothing more is.
+
+        It is called sooner if a file of the vote changes, in another process, and after `MAX_IDLE_SECONDS`.
+        """
+
+    def next_step_time(self, run: JobRun) -> float:
+        """Return when the vote's status may next change by itself. Ask before working, or a time may be missed."""
+        try:
+            return self.host.exchange(run.folder).idle_until() if run.is_unchanged else 0
+        except Exception:  # noqa: BLE001 - `advance` meets it too, and repairs or reports it
+            return 0

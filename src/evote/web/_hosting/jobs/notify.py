@@ -1,0 +1,144 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The job that has the host deliver each message once.
+
+It is needed most when the rest fails, so it works without the vote's status, its databases and a writable disk.
+
+Spec: RMT-15
+"""
+
+from __future__ import annotations
+
+import math
+from collections.abc import Callable, Iterable, Iterator
+from contextlib import suppress
+from pathlib import Path
+
+from evote.board.file_closure_markers import is_voter_data_purged
+from evote.errors import EvoteError
+from evote.phrases import Phrase
+from evote.storage.server_term import NotActive
+from evote.web._hosting import job_runner
+from evote.web._hosting.deliveries import Deliveries
+from evote.web._hosting.host import Host
+from evote.web._hosting.jobs.job import BusyError, Job, JobRun
+from evote.web._hosting.notifications import (
+    Message,
+    alert_messages,
+    is_explained,
+    problem_messages,
+    result_messages,
+    trustee_messages,
+)
+from evote.web._hosting.problems import Problem
+
+
+class NotifyJob(Job):
+    """Tells the organiser, the trustees and the voters what they must know."""
+
+    name = "notify"
+    writes = False  # its callback may delete the vote
+    delivers = retries_at_once = True  # each message has its own delay
+    failure = Problem(
+        "delivery", Phrase("A message about this vote could not be sent. The server keeps trying.")
+    )
+
+    def __init__(self, host: Host) -> None:
+        super().__init__(host)
+        self._deliveries: dict[Path, Deliveries] = {}
+        self._failed_at: dict[str, float] = {}
+
+    def first_look(self, folder: Path) -> None:
+        """Note what has already happened to a vote from an earlier release, so that nothing old is announced."""
+        with suppress(EvoteError, OSError):  # `run` tries again
+            self._begin(folder, Deliveries(folder))
+
+    def forget(self, folder: Path) -> None:
+        """Drop the deliveries that are in memory."""
+        self._deliveries.pop(folder, None)
+
+    def _begin(self, folder: Path, deliveries: Deliveries) -> None:
+        if not (deliveries.load() or is_voter_data_purged(folder)):
+            events = list(self._events(folder))
+            told = self.host.told_earlier(folder, events)
+            if not deliveries.load():  # another process may have begun, and taken steps since
+                deliveries.begin(told, {event.key for event in events})
+
+    def _events(self, folder: Path) -> Iterator[Message]:
+        """Yield everything that has happened to a vote and is told once."""
+        if not is_voter_data_purged(folder):  # which also erases the deliveries
+            yield from result_messages(folder)
+
+    def _states(self, folder: Path) -> Iterator[Message]:
+        if self.host.is_managed(folder):
+            status, now = self.host.exchange(folder).status(), self.host.clock()
+            yield from alert_messages(folder, status, now)
+            yield from trustee_messages(folder, status, now)
+
+    def run(self, run: JobRun) -> float:
+        """Deliver what is new, and forget the states that have ended."""
+        folder, until = run.folder, math.inf
+        deliveries = self._deliveries.setdefault(folder, Deliveries(folder))
+        messages = list(problem_messages(run.problems.by_job(folder)))
+
+        def events() -> Iterator[Message]:
+            self._begin(folder, deliveries)
+            return self._events(folder)
+
+        is_complete = True
+        if run.is_vote:
+            with suppress(EvoteError, OSError):
+                until = self.next_step_time(run) if self.host.is_managed(folder) else math.inf
+            is_complete = _collect(messages, lambda: self._states(folder)) & _collect(messages, events)
+        now = self.host.clock()
+        if is_complete:
+            until = min(until, deliveries.forget_ended({message.key for message in messages}, now))
+        else:
+            until = min(until, now + job_runner.RETRY_SECONDS)
+        self._deliver(run, deliveries, messages)
+        return until
+
+    def _deliver(self, run: JobRun, deliveries: Deliveries, messages: list[Message]) -> None:
+        """Offer every new message, and only then raise the first exception."""
+        errors: list[Exception] = []
+        is_waiting = False
+        # Causes come before the failures that they explain, and what was told before what is new.
+        messages = sorted(
+            {message.key: message for message in messages}.values(),
+            key=lambda one: (bool(one.cause), not deliveries.is_told(one)),
+        )
+        for index, message in enumerate(messages):
+            if deliveries.is_told(message):
+                continue
+            now, message_id = self.host.clock(), deliveries.id_of(message)
+            if message.cause and (causes := [one for one in messages[:index] if is_explained(message, one)]):
+                if any(map(deliveries.is_told, causes)):
+                    deliveries.note(message, now)
+            elif (
+                run.in_background
+                and 0 <= now - self._failed_at.get(message_id, -math.inf) < job_runner.RETRY_SECONDS
+            ):
+                is_waiting = True
+            else:
+                try:
+                    if self.host.deliver(run.folder, message, message_id):
+                        deliveries.note(message, now)
+                    self._failed_at.pop(message_id, None)
+                except Exception as error:  # noqa: BLE001 - a failing message delays no other
+                    self._failed_at[message_id] = self.host.clock()
+                    errors.append(error)
+        deliveries.save()
+        if errors:
+            raise errors[0]
+        if is_waiting:
+            raise BusyError
+
+
+def _collect(messages: list[Message], source: Callable[[], Iterable[Message]]) -> bool:
+    """Add as many messages as a source yields, and tell whether that was all of them."""
+    try:
+        messages.extend(source())
+    except NotActive:
+        raise
+    except Exception:  # noqa: BLE001 - the other jobs fail on it too, and that is what is told
+        return False
+    return True

@@ -1,0 +1,141 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""What the organiser and the trustees of a vote must be told.
+
+Spec: RMT-15
+"""
+
+from __future__ import annotations
+
+import hashlib
+from collections.abc import Iterator, Mapping
+from contextlib import suppress
+from dataclasses import dataclass
+from pathlib import Path
+from typing import Final, Literal
+
+from evote.board.restore_marker import read_restored
+from evote.errors import EvoteError
+from evote.office.remote.saved_problems import JobProblems
+from evote.office.remote.snapshot import Snapshot
+from evote.office.remote.status import ExchangeStatus
+from evote.phrases import Phrase
+from evote.record import Amendment, SoftwareChange
+from evote.software import software
+from evote.web._hosting.problems import exchange_alerts
+from evote.web._hosting.result_publishing import is_published
+
+_ROOT_CAUSES: Final = frozenset({"damaged", "unavailable", "disk", "pooler"})
+"""The kinds of problem that make steps and jobs fail. Those failures are then no news."""
+_DUTIES: Final = {
+    "join": Phrase("The key meeting is open. Open your link to join it."),
+    "drill": Phrase("The key must be tested. Open your link to take part."),
+    "sign": Phrase("Your signature is awaited. Open your link to read and sign."),
+    "check": Phrase("The vote opens soon. Open your link to check that your share still works."),
+    "decrypt": Phrase("The vote is closed. Open your link to take part in the count."),
+    "end": Phrase("The minutes are signed. Open your link to end the election."),
+    "destroy": Phrase("The file is closed. Open your link to destroy your share."),
+    "print": Phrase("Online voting is over. Open your link to print the sheets for the paper vote."),
+}
+
+
+@dataclass(frozen=True, slots=True)
+class Notification:
+    """Something that `Elections` asks your site to pass on. It holds no token and no secret.
+
+    Attributes:
+        id: The same if it is repeated, which happens only after an exception, a crash or a restore.
+        vote: The vote's name.
+        kind: For the organiser, `result`, `tie`, or the kind of an `Alert`. For trustees, the step of a `RemoteDuty`.
+            For voters, what is announced. Later releases may add kinds.
+        audience: Whom it is for.
+        recipients: The ids of those trustees or voters; empty for the organiser.
+        text: Plain text that names the vote, in the first of the `languages`.
+    """
+
+    id: str
+    vote: str
+    kind: str
+    audience: Literal["organiser", "trustees", "voters"]
+    recipients: tuple[str, ...]
+    text: str
+
+
+@dataclass(frozen=True)
+class Message:
+    """What a host is asked to deliver. The other fields are as in `Notification`.
+
+    Attributes:
+        key: Tells it from the vote's other messages. It is saved, so it should name no voter.
+        is_event: Whether it happens only once. Anything else is a state, which is told again if it ends and comes back.
+        cause: Of a failure. Failures with one cause are told once.
+    """
+
+    key: str
+    kind: str
+    text: Phrase
+    audience: Literal["organiser", "trustees", "voters"] = "organiser"
+    recipients: tuple[str, ...] = ()
+    is_event: bool = False
+    cause: str = ""
+
+
+def problem_messages(by_job: Mapping[str, JobProblems]) -> Iterator[Message]:
+    """Yield what the jobs have found, and why they fail. It reads no file."""
+    for job, known in by_job.items():
+        for problem in known.found:
+            yield Message(f"problem {problem.kind}", problem.kind, problem.text)
+        if (failure := known.failure) and failure.kind != "delivery":
+            yield Message(f"job {job}", failure.kind, failure.text, cause=str(failure.cause))
+
+
+def is_explained(message: Message, by: Message) -> bool:
+    """Tell whether a message is about a failure that another one accounts for."""
+    return bool(message.cause) and (by.kind in _ROOT_CAUSES or by.cause == message.cause)
+
+
+def alert_messages(folder: Path, status: ExchangeStatus, now: float) -> Iterator[Message]:
+    """Yield the alerts of a vote's `Exchange`, and a tie."""
+    if status.abandoned:  # the organiser has given up on what was wrong
+        return
+    for alert in exchange_alerts(status):
+        key = f"{alert.kind} {alert.check}"
+        if alert.kind == status.restriction and (restored := read_restored(folder)):
+            key = f"restricted {restored.backup_time}"  # a backup may remember the message about an earlier restore
+        if not (alert.kind == "software" and status.server_held and _is_being_accepted(folder, now)):
+            yield Message(key, alert.kind, alert.text, cause=alert.detail())
+    if status.stage == "tie":
+        yield Message("tie", "tie", Phrase("The count ended in a tie. Lots must be drawn."))
+
+
+def _is_being_accepted(folder: Path, now: float) -> bool:
+    """Tell whether the server is about to accept the installed software, or has just done so.
+
+    The job that signs runs beside this one, and notes the difference a moment before it removes it.
+    """
+    before = Snapshot(folder, now)
+    with suppress(EvoteError, OSError):
+        change = before.acts.read(before.next_amendment, Amendment).change
+        if isinstance(change, SoftwareChange) and change.software == software():
+            return True
+    return Snapshot(folder, now).election.software == software()
+
+
+def trustee_messages(folder: Path, status: ExchangeStatus, now: float) -> Iterator[Message]:
+    """Yield a message for each thing that a trustee or an observer is asked to do."""
+    snapshot = Snapshot(folder, now)
+    for person in status.participants:
+        for duty in status.duties[person.id]:
+            if status.abandoned and duty.step != "destroy":
+                continue
+            # A new proposal may have the name of the one that it replaces, and a new meeting the same people.
+            occasion = status.attempt if duty.step == "join" else ""
+            if duty.act in snapshot.pending_acts:
+                occasion = hashlib.sha256(snapshot.signatures(duty.act).act.signed_bytes()).hexdigest()[:16]
+            key = f"duty {person.id} {duty.step} {occasion}"
+            yield Message(key, duty.step, _DUTIES[duty.step], "trustees", (person.id,))
+
+
+def result_messages(folder: Path) -> Iterator[Message]:
+    """Yield the message that the result is ready, if it is."""
+    if is_published(folder):
+        yield Message("result", "result", Phrase("The results and the minutes are published."), is_event=True)

@@ -1,0 +1,110 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""`Elections` as the host of a clock."""
+
+from __future__ import annotations
+
+import logging
+import sys
+import time
+from collections.abc import Callable, Iterator, Mapping, Sequence
+from contextlib import contextmanager, suppress
+from pathlib import Path
+from typing import NoReturn
+
+from evote.errors import EvoteError
+from evote.languages import translate, using_zone
+from evote.office.remote.exchange import Exchange
+from evote.storage.files import paths_in
+from evote.web._hosting.clock import VoteClock
+from evote.web._hosting.host import Host
+from evote.web._hosting.job_runner import POLL_SECONDS
+from evote.web._hosting.jobs.advance import HostSteps
+from evote.web._hosting.notifications import Message, Notification
+from evote.web.elections.embedded_election import EmbeddedElection, SealedVotes
+from evote.web.elections.settings import Settings, is_name
+
+log = logging.getLogger("evote.web")
+
+
+class EmbeddedHost(Host):
+    """The votes of one `Elections`."""
+
+    def __init__(
+        self, settings: Settings, sealed: SealedVotes, notify: Callable[[Notification], object] | None
+    ) -> None:
+        super().__init__(settings.clock, heartbeat_file=settings.folder / "locks" / "heartbeat")
+        self.settings, self._sealed, self._notify = settings, sealed, notify
+
+    def folders(self) -> list[Path]:
+        """Return the folders whose names a vote could have."""
+        return [folder for folder in paths_in(self.settings.folder / "elections") if is_name(folder.name)]
+
+    def has(self, folder: Path) -> bool:
+        """Tell whether a folder holds a vote."""
+        return self.settings.has(folder.name)
+
+    def is_managed(self, folder: Path) -> bool:  # noqa: ARG002
+        """Return True, since no vote here is run by commands."""
+        return True
+
+    def exchange(self, folder: Path) -> Exchange:
+        """Return a vote's `Exchange`."""
+        return self.settings.exchange(folder.name)
+
+    def served(self, folder: Path) -> EmbeddedElection | None:
+        """Return a vote as it is sealed now, if it is."""
+        return self._sealed.get(folder.name)
+
+    def lock_path(self, folder: Path, job: str) -> Path:
+        """Return the lock file of a vote's job."""
+        return self.settings.lock_path(folder.name, job)
+
+    @contextmanager
+    def working_on(self, folder: Path, *, in_background: bool) -> Iterator[None]:  # noqa: ARG002
+        """Set the time zone, and close the connections that a callback has made Django open in a job's thread."""
+        try:
+            with using_zone(self.settings.zone.key):
+                yield
+        finally:
+            if in_background and (django := sys.modules.get("django.db")):
+                with suppress(Exception):  # Django may be imported, but not set up
+                    django.connections.close_all()
+
+    def steps(self, folder: Path) -> HostSteps:
+        """Add no step."""
+        return HostSteps(folder, self.exchange(folder))
+
+    def deliver(self, folder: Path, message: Message, message_id: str) -> bool:
+        """Call `notify`. Without one, an event counts as told, so that adding it later announces nothing old."""
+        if not self._notify:
+            return message.is_event
+        title = folder.name
+        with suppress(EvoteError, OSError):
+            if not self.has(folder):  # the last call has deleted it
+                return False
+            title = self.exchange(folder).office.draft.event
+        text = f"{title}\n\n{translate(next(iter(self.settings.languages)), message.text)}"
+        notification = Notification(
+            message_id, folder.name, message.kind, message.audience, message.recipients, text
+        )
+        try:
+            self._notify(notification)
+        except Exception:  # the host's own code, whose author needs the traceback
+            log.exception("notify failed for the vote %s, and will be called again.", folder.name)
+            raise
+        return True
+
+    def told_earlier(self, folder: Path, events: Sequence[Message]) -> Mapping[str, float]:  # noqa: ARG002
+        """Count everything that has happened as told."""
+        return {event.key: 0 for event in events}
+
+
+def run_for_ever(clock: VoteClock, sealed: SealedVotes) -> NoReturn:
+    """Start every job when it is due, in a thread of its own."""
+    while True:
+        try:
+            clock.start_due()
+            sealed.close_unused()
+        except (EvoteError, OSError) as error:  # the disk may be away for a while
+            log.error("The votes could not be listed: %s", error)  # noqa: TRY400
+        time.sleep(POLL_SECONDS)
