@@ -1,0 +1,38 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The setups in which a test runs, and the sample of them that runs at every merge."""
+
+from __future__ import annotations
+
+from itertools import product
+from typing import NamedTuple
+
+import pytest
+
+HOSTS, DATABASES, KEYS = ("embedded", "site"), ("sqlite", "postgresql"), ("server", "trustees")
+
+
+class Setup(NamedTuple):
+    host: str
+    database: str
+    key: str
+
+    def __str__(self) -> str:
+        return "-".join(self)
+
+
+def setups(*sample: str, only: str = "") -> pytest.MarkDecorator:
+    """Run a test in each setup whose name contains `only`; at every merge, in those whose name contains a `sample`."""
+    return pytest.mark.parametrize(
+        "setup",
+        [
+            pytest.param(
+                setup,
+                id=str(setup),
+                marks=pytest.mark.resilience
+                if any(part in str(setup) for part in sample)
+                else pytest.mark.exhaustive,
+            )
+            for setup in map(Setup._make, product(HOSTS, DATABASES, KEYS))
+            if only in str(setup)
+        ],
+    )

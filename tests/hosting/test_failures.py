@@ -1,0 +1,194 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Whatever fails, the organiser is told once, other votes go on, and the vote ends after the repair."""
+
+from __future__ import annotations
+
+import re
+import shutil
+from collections.abc import Callable
+from pathlib import Path
+
+import pytest
+
+from evote.board import ElectionFolder
+from evote.web._hosting import clock
+from evote.web._hosting.jobs import advance
+from evote.web._hosting.result_publishing import results_folder
+from hosting import faults
+from hosting.drivers.host import CLEO, DAN, MINUTE, OTHER_VOTE, Host
+from hosting.ending import continue_halted_votes, count, finish
+from hosting.matrix import setups
+from hosting.stores import Stores
+from support.folders import copy_folder
+from support.hosted_desk import DAY, HOUR, OPENS
+from support.pgbouncer import pgbouncer
+from support.postgres import Cluster, Servers
+from support.waiting import DEADLINE, wait_until
+
+
+def assert_told_once(host: Host, words: str, *, within: int = 2 * MINUTE, votes: int = 1) -> None:
+    """Expect a message in time, and no other in the next hours. A failure of several `votes` may be told for each."""
+    host.wait(within)
+    told = host.messages()
+    assert 1 <= len(told) <= votes, "\n---\n".join(told)
+    assert all(re.search(words, text) for text in told), told
+    host.wait(3 * HOUR, ticks=2)
+    assert not (later := host.messages()[len(told) :]), "\n---\n".join(later)
+
+
+def assert_other_vote_goes_on(host: Host) -> None:
+    """It takes a ballot, and the clock puts an amendment into force."""
+    host.vote(CLEO, OTHER_VOTE)
+    office = host.exchange(OTHER_VOTE).office
+    office.extend_vote(closes := office.election.timetable.closes + HOUR, reason="A power cut.")
+    host.tick()
+    assert host.exchange(OTHER_VOTE).office.election.timetable.closes == closes
+
+
+def restore_over_damage(host: Host) -> None:
+    with host.stopped():
+        host.restore(accept_loss=True)
+    continue_halted_votes(host)
+
+
+@setups("embedded-postgresql-trustees")
+def test_box_that_has_lost_a_ballot(busy_host: Host) -> None:
+    busy_host.wait(HOUR + MINUTE)
+    faults.lose_ballot(busy_host)
+    assert_told_once(busy_host, "[Rr]estore")
+    assert_other_vote_goes_on(busy_host)
+    restore_over_damage(busy_host)
+    finish(busy_host)
+
+
+@setups("site-sqlite-server")
+def test_damaged_state(busy_host: Host) -> None:
+    with faults.replaced(ElectionFolder(busy_host.folder()).hosting_state, b"{"):
+        assert_told_once(busy_host, "keeps trying")
+        assert_other_vote_goes_on(busy_host)
+    busy_host.vote(CLEO)
+    finish(busy_host)
+
+
+@setups("embedded-sqlite-server")
+def test_full_disk(disk: Path, start: Callable[..., Host]) -> None:
+    faults.resize(disk, 4 << 30)
+    host = start("open", disk)
+    with faults.filled(disk):
+        assert_told_once(host, "disk")
+    host.vote(CLEO)
+    finish(host)
+
+
+@setups("site-postgresql-trustees", only="postgresql")
+def test_stopped_database(busy_host: Host, cluster: Cluster) -> None:
+    with faults.stopped(cluster):
+        assert_told_once(busy_host, "database")
+        assert_other_vote_goes_on(busy_host)
+    busy_host.vote(CLEO)
+    finish(busy_host)
+
+
+@setups("embedded-postgresql-trustees", only="postgresql")
+def test_hung_database(busy_host: Host, cluster: Cluster, monkeypatch: pytest.MonkeyPatch) -> None:
+    """The jobs have threads, as on a server. Their deadlines pass at each look, unless they have ended."""
+    host, threads, looks = busy_host, [], 0
+    monkeypatch.setattr(clock, "monotonic", lambda: looks * DAY)
+
+    def look() -> list[str]:
+        nonlocal looks
+        looks += 1
+        threads.extend(host.clock.start_due())
+        for (folder, job), thread in list(host.clock._threads.items()):
+            if folder != host.folder() or job == "notify":
+                thread.join(DEADLINE)
+                assert not thread.is_alive(), f"The job {job} of {folder.name} hangs too."
+        return host.messages()
+
+    host.wait(MINUTE)
+    with faults.frozen(cluster):
+        host.set_time(host.now + 2 * MINUTE)
+        wait_until(look, "a message")
+        host.vote(CLEO, OTHER_VOTE)
+        assert [len(look()) for _ in range(3)] == [1, 1, 1], host.messages()
+    for thread in threads:
+        thread.join(DEADLINE)
+    host.vote(CLEO)
+    finish(host)
+
+
+@setups("embedded-sqlite-server")
+def test_missing_spare(busy_host: Host) -> None:
+    with faults.unmounted(busy_host.spare):
+        assert_told_once(busy_host, "spare", votes=2)
+        assert_other_vote_goes_on(busy_host)
+        busy_host.vote(CLEO)
+    finish(busy_host)
+
+
+def assert_only_other_result_is_published(host: Host) -> None:
+    assert ["record.tar" in host.page("results/", vote).text for vote in host.observed.votes] == [False, True]
+    assert host.exchange().status().alerts
+
+
+@setups("embedded-sqlite-server")
+def test_unwritable_results(busy_host: Host) -> None:
+    (obstacle := results_folder(busy_host.folder())).touch()  # root ignores permissions
+    count(busy_host)
+    assert_told_once(busy_host, "result")
+    assert_only_other_result_is_published(busy_host)
+    obstacle.unlink()
+    finish(busy_host)
+
+
+@setups("site-sqlite-server")
+def test_record_that_does_not_verify(busy_host: Host) -> None:
+    with pytest.MonkeyPatch.context() as patch:  # the damage comes between the count and its publication
+        patch.setattr(advance, "publish", lambda _folder: True)
+        count(busy_host)
+    (result,) = (busy_host.folder() / "record/seats").iterdir()
+    with faults.replaced(result, result.read_bytes().replace(b"[1,1", b"[2,0")):
+        assert_told_once(busy_host, "verif")
+        assert_only_other_result_is_published(busy_host)
+    finish(busy_host)
+
+
+@setups("embedded-sqlite-server")
+def test_disk_that_is_rolled_back(busy_host: Host, cluster: Cluster | None) -> None:
+    """The log is the same in the snapshot, so only the spare's count of ballots can reveal it."""
+    host = busy_host
+    with host.stopped():
+        snapshot = copy_folder(host.home, host.root / "snapshot")
+        Stores(host.folder()).dump(cluster, host.root)
+    host.vote(CLEO)
+    host.wait(11 * MINUTE)
+    host.vote(DAN)
+    with host.stopped():
+        shutil.rmtree(host.home)
+        snapshot.rename(host.home)
+        Stores(host.folder()).load(cluster, host.root)
+    assert_told_once(host, "[Rr]estore")
+    assert_other_vote_goes_on(host)
+    restore_over_damage(host)
+    finish(host, lost=[DAN])
+
+
+@setups("postgresql-trustees", only="postgresql")
+def test_pooler_in_transaction_mode_keeps_the_vote_sealed(
+    start: Callable[..., Host], cluster: Cluster, servers: Servers
+) -> None:
+    host = start("sealed")
+    stores = Stores(host.folder())
+    direct = list(stores.urls.values())
+    with pgbouncer(servers, cluster, map(stores.conninfo, stores.urls), pool_mode="transaction") as port:
+        with host.stopped():
+            stores.point_to(*(url.replace(f":{cluster.port}", f":{port}") for url in direct))
+        host.set_time(OPENS)
+        assert_told_once(host, "pool")
+        assert not (host.folder() / "record/open.json").exists()
+        assert any("pool" in f"{alert.text} {alert.detail()}" for alert in host.exchange().status().alerts)
+        with host.stopped():
+            stores.point_to(*direct)
+    host.set_time(host.now + MINUTE)
+    host.open()
+    finish(host)

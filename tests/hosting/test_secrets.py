@@ -1,0 +1,141 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Byte searches of the decrypted backups, the spare and whatever remembers a visit."""
+
+from __future__ import annotations
+
+import fcntl
+from collections import defaultdict
+from collections.abc import Iterable, Iterator
+from concurrent.futures import Future, ThreadPoolExecutor
+from pathlib import Path
+from threading import Event
+
+import pytest
+
+from adversarial.disk_search import spellings, unpacked
+from evote.web._hosting.backup.file import BackupWriter
+from evote.web._hosting.result_publishing import is_published
+from hosting.drivers.host import BACKUP_KEY, CLEO, DAN, GIVER, HOLDER, MINUTE, PUBLISHES, VOTERS, Host
+from hosting.ending import count, finish
+from hosting.matrix import setups
+from hosting.stores import Stores
+from support.hosted_desk import HOUR
+from support.hosted_leftovers import Cast
+from support.postgres import files_under
+from support.waiting import DEADLINE
+
+PEOPLE = [*VOTERS, *VOTERS.values()]
+
+
+def holding(files: dict[str, bytes], facts: Iterable[str | bytes]) -> set[str]:
+    """Return the names of the files that hold one of the facts, however it is written or packed."""
+    wanted = set().union(*map(spellings, facts))
+    return {
+        name
+        for name, data in files.items()
+        if any(one in part for part in (name.encode(), *unpacked(data)) for one in wanted)
+    }
+
+
+def decrypted_backups(host: Host) -> dict[str, bytes]:
+    files = defaultdict(bytes)
+    for backup in host.backup_files():
+        for name, chunk in host.decrypt(backup):
+            files[f"{backup.name}/{name}"] += chunk
+    assert files
+    return files
+
+
+def secret_keys(folder: Path) -> Iterator[str | bytes]:
+    """Yield the slot key without its version byte, and the code and the encrypted share of a server-held key."""
+    yield (folder / "private/slot.key").read_bytes()[1:]
+    for file in folder.glob("private/exchange/server-key/*"):
+        yield file.read_bytes()
+
+
+def ballot_traces(host: Host) -> list[str | bytes]:
+    return [
+        trace for one in host.observed.receipts for trace in Cast((), one.ballot, (one.reference,)).traces
+    ]
+
+
+@setups("sqlite-server")
+def test_nothing_that_is_kept_links_a_voter_to_a_ballot(host: Host) -> None:
+    keys = set(secret_keys(host.folder()))
+
+    def search() -> None:
+        backups, spare, ballots = decrypted_backups(host), files_under(host.spare), ballot_traces(host)
+        assert holding(backups, PEOPLE), "The search finds nothing."
+        assert not holding(files_under(host.backups), PEOPLE)
+        assert not holding(backups, keys)
+        assert not holding(spare, [*PEOPLE, *ballots, BACKUP_KEY, bytes.fromhex(BACKUP_KEY)])
+        assert not holding(backups, PEOPLE) & holding(backups, ballots)
+        assert bool(holding(backups, ballots)) == (host.now >= PUBLISHES)
+        with host.stopped():  # closing a file of an open SQLite database would release its locks
+            home = files_under(host.home)
+        assert not holding(home, PEOPLE) & holding(home, ballots)
+        assert all(name.startswith("elections/") for name in holding(home, [*ballots, *keys]))
+
+    assert all(holding(files_under(host.spare), [key]) for key in keys)
+    host.wait(HOUR)
+    host.vote(CLEO)
+    host.wait(11 * MINUTE)
+    host.vote(DAN)
+    search()
+    host.wait_until(PUBLISHES)
+    assert not holding(files_under(host.spare), keys - set(secret_keys(host.folder())))
+    keys |= set(secret_keys(host.folder()))
+    host.cast(host.visit(HOLDER), giver=GIVER)
+    search()
+    finish(host)
+    search()
+    assert not holding(files_under(host.spare), keys)
+
+
+@setups("embedded-sqlite-server")
+def test_visit_is_not_noted_in_the_vote_and_no_cast_causes_a_backup(host: Host) -> None:
+    def kept() -> object:
+        with Stores(host.folder()).transaction("register") as register:
+            rows = sorted(register.execute("SELECT * FROM entitlements").fetchall())
+        return rows, set(host.folder().rglob("*"))
+
+    before, elsewhere = kept(), (files_under(host.spare), files_under(host.backups))
+    browser = host.visit(CLEO)
+    assert kept() == before
+    host.cast(browser)
+    host.wait(MINUTE)
+    assert (files_under(host.spare), files_under(host.backups)) == elsewhere
+    finish(host)
+
+
+@setups("sqlite-server")
+def test_purge_during_a_backup_leaves_no_voter_in_any(host: Host, monkeypatch: pytest.MonkeyPatch) -> None:
+    """The backup has read the voters, and goes on once the purge has ended or waits for a lock."""
+    purges: list[Future] = []
+    has_got_as_far_as_it_can, flock, finish_file = Event(), fcntl.flock, BackupWriter.finish
+
+    def watched_flock(descriptor: int, operation: int) -> None:
+        try:
+            flock(descriptor, operation | fcntl.LOCK_NB)
+        except BlockingIOError:
+            has_got_as_far_as_it_can.set()
+            flock(descriptor, operation)
+
+    def purge_and_finish(writer: BackupWriter) -> None:
+        if is_published(host.folder()) and not purges:
+            monkeypatch.setattr(fcntl, "flock", watched_flock)
+            purges.append(organiser.submit(host.close_file))
+            purges[0].add_done_callback(lambda _: has_got_as_far_as_it_can.set())
+            has_got_as_far_as_it_can.wait(DEADLINE)
+        finish_file(writer)
+
+    host.wait(HOUR + MINUTE)  # so that a checked backup is kept as well
+    host.vote(CLEO)
+    assert holding(decrypted_backups(host), PEOPLE)
+    monkeypatch.setattr(BackupWriter, "finish", purge_and_finish)
+    with ThreadPoolExecutor(1) as organiser:
+        count(host)
+        purges[0].result(DEADLINE)
+    host.wait(MINUTE)
+    assert not holding(decrypted_backups(host), PEOPLE)
+    finish(host)
