@@ -21,7 +21,7 @@ CLIENT = ROOT / "clients" / "js"
 STAFF_ONLY = (
     "accounts/contact_validation.py",
     "accounts/national_phones.py",
-    "backup/schedule.py",
+    "backup/unit.py",
     "command/*",
     "demo/*",
     "desk/*",

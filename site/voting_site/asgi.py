@@ -27,7 +27,6 @@ pages = PageThreads(get_wsgi_application(), threads=16)
 import voting_site.urls  # noqa: E402, F401 - now, and not for the first voter
 from evote.web import advancing  # noqa: E402
 from evote.web._hosting.security_headers import CSP_HEADER, HEADERS, PUBLISHED_POLICY  # noqa: E402
-from voting_site.backup.schedule import scheduled_backups  # noqa: E402
 from voting_site.desk.hosted.rehearsal import remove_old_rehearsals  # noqa: E402
 from voting_site.desk.hosted.scheduler import advancing_elections  # noqa: E402
 from voting_site.desk.hosted.trustee_app_router import TrusteeAppRouter  # noqa: E402
@@ -111,7 +110,6 @@ async def lifespan(_: Starlette) -> AsyncIterator[None]:
     """Run the background tasks while the site is up: elections' steps, messages, publication, checks and clean-up."""
     async with AsyncExitStack() as stack:
         run_in_background(log_changed_settings)  # an election that hangs must not keep the site from starting
-        stack.enter_context(scheduled_backups())
         await stack.enter_async_context(sending_messages())
         await stack.enter_async_context(periodic_cleanup())
         await stack.enter_async_context(scheduled_checks())

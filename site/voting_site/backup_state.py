@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What a site remembers of its scheduled backups. No backup holds its list, so a restored site starts afresh."""
+"""How the site's pages ask for a backup, and how an erasure reaches the standby's backups."""
 
 from __future__ import annotations
 
@@ -9,67 +9,17 @@ from typing import Final
 
 from django.conf import settings
 from django.db import transaction
-from pydantic import BaseModel
 
 from evote.box import log_for_operator
 from evote.errors import EvoteError
 from evote.frontend.files import is_file, read_bounded, remove_file, try_lock, write_durably
+from evote.web._hosting.backup.state import LOCK_FILE, ScheduleState
 from voting_site.configuration import site_folder
 
 ERASURE_FILE: Final = "backups.erasure"
 REQUEST_FILE: Final = "backups.request"
 VOTER_REQUEST_FILE: Final = "backups.voter-request"
-LOCK_FILE: Final = "backups.lock"
 _OUTDATED_FILE: Final = "outdated-backups"  # unlike the others, it is mirrored and backed up
-_STATE_FILE: Final = "backups.json"
-_MAX_BYTES: Final = 16 << 20
-
-
-class KeptFile(BaseModel):
-    """A backup that the schedule wrote or began, and so may delete."""
-
-    path: Path
-    is_complete: bool = False
-
-
-class ScheduleState(BaseModel):
-    """The schedule's state. Times are in POSIX seconds.
-
-    Attributes:
-        files: Oldest first.
-        completed: When the last complete backup began.
-        erasures: Those that came before it.
-        attempted: When the last attempt began.
-        digest: Of the elections' state just before it.
-        voter_digest: Likewise, of what voters had revoked.
-        failure: Why it failed, if it did.
-        failures: How many attempts in a row have failed.
-        mailed: When a failure was last emailed.
-        is_mail_due: Whether the mail server has yet to accept that email.
-    """
-
-    files: list[KeptFile] = []
-    completed: int | None = None
-    erasures: set[str] = set()
-    attempted: int = 0
-    digest: str = ""
-    voter_digest: str = ""
-    failure: str = ""
-    failures: int = 0
-    mailed: int = 0
-    is_mail_due: bool = False
-
-    @classmethod
-    def read(cls, site: Path) -> ScheduleState:
-        """Return a site's state. If it is missing or damaged, a backup is due and no file is the schedule's."""
-        try:
-            return cls.model_validate_json(read_bounded(site / _STATE_FILE, _MAX_BYTES))
-        except (EvoteError, OSError, ValueError):
-            return cls()
-
-    def save(self, site: Path) -> None:
-        """Write the state into a site's folder."""
-        write_durably(site / _STATE_FILE, self.model_dump_json().encode(), mode=0o600)
 
 
 def last_backup_time(site: Path) -> int | None:

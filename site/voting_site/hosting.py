@@ -19,6 +19,8 @@ from evote.web._hosting.jobs.job import BusyError
 from evote.web._hosting.notifications import Message
 from evote.web._hosting.problems import Translated
 from evote.web._hosting.served_election import ELECTION_FAILURES
+from voting_site.backup.unit import SiteBackups, email_backup_failure
+from voting_site.configuration import site_folder
 from voting_site.desk.election_folders import DeskElection, read_json
 from voting_site.desk.hosted.alert_mail import mail_alert
 from voting_site.desk.hosted.election import HostedElection
@@ -93,8 +95,18 @@ class SiteHost(Host):
         """Say why a job has failed. A `FormError` is already in the organiser's language."""
         return Translated(str(error), str(error)) if isinstance(error, FormError) else super().describe(error)
 
+    def backup_units(self) -> list[Path]:
+        """Return the site's folder, if BACKUP_TO is set."""
+        return [site] if settings.BACKUP_TO and (site := site_folder()) else []
+
+    def backups(self, folder: Path) -> SiteBackups:
+        """Return the site's backups."""
+        return SiteBackups(folder)
+
     def deliver(self, folder: Path, message: Message, message_id: str) -> bool:  # noqa: ARG002
         """Email a problem or a tie. Trustees' notices and the result go with `trustee_mail`, which has the links."""
+        if message.kind == "backup":  # the job itself has failed, or hangs
+            return email_backup_failure(message.cause)
         if message.audience == "organiser" and not message.is_event:
             return mail_alert(DeskElection(folder), message)
         return False

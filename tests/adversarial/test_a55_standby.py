@@ -26,6 +26,7 @@ from evote.box.stores.shared_locations import shared_schema
 from evote.crypto.hybrid_encryption import EncryptionKey
 from evote.standby import SharedFolder
 from evote.storage.mirror.disk import Disk
+from evote.web._hosting.backup.state import ScheduleState
 from standby.conftest import sandbox  # noqa: F401 - a fixture
 from support.byte_search import MIN_CASTS, ByteSearch
 from support.shared_folders import sql
@@ -38,7 +39,6 @@ from support.standby.site import Site
 from support.standby.two_disks import wait_for_equal_disks
 from support.standby.vote import Vote
 from voting_site.backup.key import backup_key
-from voting_site.backup_state import ScheduleState
 
 # ruff: noqa: F811
 pytestmark = pytest.mark.exhaustive

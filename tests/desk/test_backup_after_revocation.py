@@ -21,15 +21,15 @@ from support.hosted_desk import BUREAU, hosting
 @contextmanager
 def backed_up(folder: Path) -> Iterator[None]:
     """Assert that the block makes a backup due."""
-    from voting_site.backup.changes import read_changes
+    from voting_site.backup.unit import SiteBackups
 
     with (
         override_settings(BACKUP_TO=folder / "backups"),
         patch("voting_site.backup_state.site_folder", return_value=folder),
     ):
-        before = read_changes(folder).digest
+        before = SiteBackups(folder).changes().digest
         yield
-        assert read_changes(folder).digest != before
+        assert SiteBackups(folder).changes().digest != before
 
 
 def test_replaced_links_and_changed_accounts_of_voters_are_backed_up(tmp_path: Path) -> None:

@@ -12,8 +12,8 @@ import pytest
 from django.test import override_settings
 
 from desk.test_hosted_election import sealed, site  # noqa: F401
+from evote.web._hosting.backup.state import ScheduleState
 from support.hosted_desk import CLOSES, HOUR, OPENS, Site
-from voting_site.backup_state import ScheduleState
 from voting_site.configuration import FOLDER
 
 

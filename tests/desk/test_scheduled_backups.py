@@ -13,18 +13,17 @@ import pytest
 from desk.test_close_file import CLOSE, ROLL, VOTERS
 from desk.test_hosted_election import SUBMIT, TWO_LISTS
 from evote.web._hosting.backup.file import read_backup
-from support.backed_up_site import make_site
+from evote.web._hosting.backup.state import ScheduleState
+from support.backed_up_site import backup_clock, make_site
 from support.django_in_process import configured
 from support.hosted_desk import CLOSES, HOUR, HOURS, OPENS, Site, hosting
-from support.waiting import wait_until
 from voting_site.backup.key import backup_key
-from voting_site.backup.scheduled_process import attempt_backup
-from voting_site.backup_state import ScheduleState
 
 
 @pytest.fixture
 def site(tmp_path: Path) -> Iterator[Site]:
     with patch.dict(os.environ, make_site(tmp_path, HOST="")), hosting(tmp_path / "site") as running:
+        del running.scheduler.jobs["backup"]  # the test runs it, without subprocesses
         running.desk.begin("lists", "Conseil").save(TWO_LISTS).save(HOURS).read(ROLL.encode())
         running.desk.save({"key_holder": "server"}).press(SUBMIT)
         running.tick()
@@ -35,14 +34,11 @@ def site(tmp_path: Path) -> Iterator[Site]:
 def test_no_cast_causes_a_backup_and_closing_the_file_removes_voters_from_them(
     site: Site, tmp_path: Path
 ) -> None:
-    from voting_site.backup.schedule import BackupSchedule
-
-    schedule, voter = BackupSchedule(tmp_path / "site"), VOTERS[0][0]
+    schedule, voter = backup_clock(), VOTERS[0][0]
 
     def kept() -> dict[Path, bool]:
         """Return whether each backup names a voter."""
-        with patch("voting_site.backup.schedule.back_up_in_subprocess", attempt_backup):
-            schedule.tick()
+        schedule.tick()
         assert ScheduleState.read(tmp_path / "site").failure == ""
         found = {}
         for path in (tmp_path / "backups").iterdir():
@@ -68,9 +64,7 @@ def test_no_cast_causes_a_backup_and_closing_the_file_removes_voters_from_them(
 @pytest.mark.e2e
 def test_two_workers_make_one_backup_in_a_subprocess(tmp_path: Path) -> None:
     with configured(make_site(tmp_path)):
-        from voting_site.backup.schedule import scheduled_backups
-
-        with scheduled_backups(), scheduled_backups():
-            wait_until(lambda: ScheduleState.read(tmp_path / "site").attempted)
+        for thread in [*backup_clock().start_due(), *backup_clock().start_due()]:
+            thread.join()
     assert ScheduleState.read(tmp_path / "site").failure == ""
     assert len([*(tmp_path / "backups").iterdir()]) == 1

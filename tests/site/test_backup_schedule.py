@@ -6,8 +6,7 @@ from __future__ import annotations
 import json
 from collections.abc import Iterator
 from pathlib import Path
-from threading import Event
-from unittest.mock import Mock, patch
+from unittest.mock import patch
 
 import pytest
 import time_machine
@@ -15,11 +14,12 @@ from django.core import mail
 from django.test import override_settings
 
 from evote.frontend.files import try_lock, write_durably
-from support.backed_up_site import make_site
+from evote.web._hosting.backup.attempt import Outcome
+from evote.web._hosting.backup.state import ScheduleState
+from support.backed_up_site import backup_clock, make_site
 from support.django_in_process import configured
 from voting_site.backup.key import backup_key, record_dry_run
-from voting_site.backup.scheduled_process import Outcome
-from voting_site.backup_state import ScheduleState, last_backup_time, record_erasure, request_backup
+from voting_site.backup_state import last_backup_time, record_erasure, request_backup
 from voting_site.configuration import SettingError
 
 START, DAY = 1_800_000_000, 86_400
@@ -37,9 +37,7 @@ class Running:
         self.restart()
 
     def restart(self) -> None:
-        from voting_site.backup.schedule import BackupSchedule
-
-        self.schedule = BackupSchedule(self.site)
+        self.schedule = backup_clock()
 
     def write(self, target: Path) -> Outcome:
         self.attempts.append(target)
@@ -66,7 +64,7 @@ class Running:
 def running(tmp_path: Path) -> Iterator[Running]:
     with configured(make_site(tmp_path)), time_machine.travel(START, tick=False) as clock:
         found = Running(tmp_path, clock)
-        with patch("voting_site.backup.schedule.back_up_in_subprocess", found.write):
+        with patch("voting_site.backup.unit.attempt_backup", found.write):
             assert found.backs_up()
             yield found
 
@@ -148,17 +146,11 @@ def test_schedule_goes_on_when_its_state_cannot_be_saved(running: Running) -> No
 
 
 def test_only_the_worker_with_the_lock_backs_up(running: Running) -> None:
-    from voting_site.backup.schedule import _run
-
-    def one_round() -> int:
-        stop = Event()
-        _run(running.site, Mock(is_set=stop.is_set, wait=lambda _: stop.set()))
-        return len(running.attempts)
-
     running.log("sealed")
     with try_lock(running.site / "backups.lock"):
-        assert one_round() == 1
-    assert [one_round(), one_round()] == [2, 2]
+        assert not running.backs_up()
+    backup_clock().tick()
+    assert (len(running.attempts), running.backs_up()) == (2, False)
 
 
 def test_check_names_what_would_prevent_a_restore(running: Running) -> None:

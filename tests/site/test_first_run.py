@@ -23,13 +23,13 @@ from django.test import override_settings
 from django_otp.oath import totp
 from PIL import Image
 
+from evote.web._hosting.backup.state import ScheduleState
 from support.django_in_process import HOST, configured, site_application
 from support.form_client import Tab
 from support.scripted_mail import ScriptedSmtp, scripted_imap, scripted_smtp
 from support.site_commands import evote_site
 from voting_site.backup.key import backup_key, record_dry_run
 from voting_site.backup.unpacking import change_settings
-from voting_site.backup_state import ScheduleState
 from voting_site.configuration import FOLDER
 from voting_site.outbox.bounces import reads_bounces
 from voting_site.outbox.mail import mail_limits

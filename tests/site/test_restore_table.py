@@ -32,7 +32,9 @@ from evote.frontend.files import (
 from evote.manifest import KeyPolicy
 from evote.storage import read_files
 from evote.web._hosting.backup.file import BackupWriter
+from evote.web._hosting.backup.state import ScheduleState
 from evote.web._hosting.screens.restore_notices import restore_state
+from support.backed_up_site import backup_clock
 from support.django_in_process import configured
 from support.hosted import GRACE_ENDS, HostedElection, hosted_draft
 from support.hosted_stages import hosted_at  # noqa: F401 - a fixture
@@ -40,8 +42,6 @@ from support.postgres import PASSWORDS, Cluster
 from support.second_verifier import second_report
 from support.site_commands import environment, evote_site
 from support.waiting import DEADLINE
-from voting_site.backup.scheduled_process import attempt_backup
-from voting_site.backup_state import ScheduleState
 from voting_site.configuration import FOLDER
 from voting_site.integrity_check_subprocess import examine
 
@@ -417,21 +417,16 @@ def test_vote_goes_on_after_three_hours_without_room_for_a_backup(hosted_at, tmp
     old, full = machine.hosted, OSError(errno.ENOSPC, "No space left on device")
     old.cast(["together", "renewal"])
     with time_machine.travel(old.clock.now, tick=False) as clock, configured({FOLDER: str(machine.old)}):
-        from voting_site.backup.schedule import BackupSchedule
-
-        schedule = BackupSchedule(machine.old)
-        with patch("voting_site.backup.schedule.back_up_in_subprocess", attempt_backup):
-            schedule.tick()
-            old.cast(["renewal"], first=3)
-            write_durably(old.folder / "private" / EVIDENCE / "file", b"Every check raises an alert for it.")
-            with patch.object(BackupWriter, "finish", side_effect=full):
-                for _ in range(3):
-                    clock.shift(3600)
-                    old.at(old.clock.now + 3600)
-                    assert [found["kind"] for found in examine(str(old.folder), "service")] == [
-                        "record-wrong"
-                    ]
-                    schedule.tick()
+        schedule = backup_clock()
+        schedule.tick()
+        old.cast(["renewal"], first=3)
+        write_durably(old.folder / "private" / EVIDENCE / "file", b"Every check raises an alert for it.")
+        with patch.object(BackupWriter, "finish", side_effect=full):
+            for _ in range(3):
+                clock.shift(3600)
+                old.at(old.clock.now + 3600)
+                assert [found["kind"] for found in examine(str(old.folder), "service")] == ["record-wrong"]
+                schedule.tick()
     state = ScheduleState.read(machine.old)
     assert (state.failures, "No space left" in state.failure) == (3, True)
     served = ElectionFolder(old.folder).record.log(old.office.election).checkpoint

@@ -40,11 +40,13 @@ from evote.standby import (
 from evote.storage.files import make_folder, write_durably
 from evote.storage.mirror.lookup_cache import forget_lookups
 from evote.storage.mirror.names import is_mirrored
+from evote.web._hosting.backup.attempt import Outcome
+from evote.web._hosting.backup.schedule import BackupSchedule
+from evote.web._hosting.backup.state import KeptFile, ScheduleState
 from support.many_votes import ManyVotes
 from support.shared_folders import fresh_databases, sql
 from support.waiting import wait_until
-from voting_site.backup.scheduled_process import Outcome
-from voting_site.backup_state import ERASURE_FILE, KeptFile, ScheduleState, delete_outdated_backups
+from voting_site.backup_state import ERASURE_FILE, delete_outdated_backups
 from voting_site.command.sharing import readiness
 from voting_site.postgresql_settings import database_settings
 from voting_site.standby.supervisor import Role, Supervisor
@@ -367,7 +369,7 @@ def test_standby_deletes_its_backups_once_the_other_has_replaced_them_after_an_e
     tmp_path: Path,
 ) -> None:
     """SRV-35"""
-    from voting_site.backup import schedule
+    from voting_site.backup.unit import SiteBackups
 
     (active := tmp_path / "active").mkdir()
     (old := tmp_path / "old.evote-backup").touch()
@@ -379,9 +381,9 @@ def test_standby_deletes_its_backups_once_the_other_has_replaced_them_after_an_e
         outcome = Outcome(is_written=True, is_complete=is_complete)
         with (
             override_settings(SHARED=Mock(), BACKUP_TO=active),
-            patch.object(schedule, "back_up_in_subprocess", return_value=outcome),
+            patch.object(SiteBackups, "write", return_value=outcome),
         ):
-            schedule.BackupSchedule(active).tick()
+            BackupSchedule(SiteBackups(active)).back_up()
         for file in active.iterdir():
             if is_mirrored(file.name):
                 shutil.copy(file, tmp_path)

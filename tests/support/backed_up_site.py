@@ -25,3 +25,12 @@ def make_site(root: Path, **changed: object) -> dict[str, str]:
     lines = (f"{name} = {json.dumps(value)}\n" for name, value in values.items())
     (root / "site/settings.toml").write_text("".join(lines), encoding="utf-8")
     return {"EVOTE_SITE": str(root / "site"), "DJANGO_SETTINGS_MODULE": "voting_site.settings"}
+
+
+def backup_clock():
+    """Return the clock of the site that Django is set up for, with no job but its backups."""
+    from voting_site.desk.hosted.scheduler import Scheduler
+
+    clock = Scheduler()
+    clock.jobs = {"backup": clock.jobs["backup"]}
+    return clock

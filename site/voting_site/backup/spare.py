@@ -1,45 +1,27 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Gives every election of the site its place in the spare folder."""
+"""The site's elections, and their places in the folder SPARE."""
 
 from __future__ import annotations
 
-import os
+from pathlib import Path
 
 from django.conf import settings
 
-from evote.errors import EvoteError
 from evote.frontend.commands import translated
-from evote.frontend.files import attach_spare, is_file, unused_spares
-from voting_site.backup.changes import election_folders
+from evote.web._hosting.backup.spare import leftover_keys, update_spares
+
+
+def election_folders() -> list[Path]:
+    """Return the folders that may hold an election of the site. Those of rehearsals are hidden."""
+    desk = [settings.DESK, *sorted(settings.DESK.glob("[!.]*"))] if settings.DESK else []
+    return list(dict.fromkeys([*settings.ELECTIONS, *desk]))
 
 
 def attach_spares() -> list[str]:
     """Bring the spare folder up to date for every election, and return what keeps it from being used."""
-    if settings.SPARE and not os.access(f"{settings.SPARE}/.", os.W_OK):
-        return [
-            translated("SPARE: {folder} is not a folder that this user can write to.", folder=settings.SPARE)
-        ]
-    problems = []
-    for folder in election_folders() if settings.SPARE else ():
-        try:
-            if is_file(folder / "private/log.key"):
-                attach_spare(folder, settings.SPARE)
-        except EvoteError as error:
-            problems.append(translated("SPARE, for {name}: {error}", name=folder.name, error=error))
-    return problems
+    return [*map(translated, update_spares("SPARE", settings.SPARE, election_folders()))]
 
 
 def leftover_key_warnings() -> list[str]:
     """Return a sentence for each subfolder whose keys the site will never erase."""
-    try:
-        unused = unused_spares(settings.SPARE, election_folders()) if settings.SPARE else []
-    except EvoteError as error:
-        return [translated("SPARE: {error}", error=error)]
-    return [
-        translated(
-            "{folder} holds keys that no election of this site uses. With the backups they endanger the "
-            "secrecy of ballots: erase it, unless you will restore a later backup.",
-            folder=folder,
-        )
-        for folder in unused
-    ]
+    return [*map(translated, leftover_keys(settings.SPARE, election_folders()))]

@@ -26,6 +26,7 @@ from evote.frontend.files import (
 )
 from evote.standby import SharedFolder
 from evote.storage import Location
+from evote.web._hosting.backup.attempt import between_checks, is_plainly_damaged
 from evote.web._hosting.backup.file import (
     SITE_FORMAT,
     BackupError,
@@ -52,6 +53,7 @@ class Backup:
         size: In bytes.
         pause: The longest time for which an election's casts were stopped, in seconds.
         problems: A sentence for each election that could not be copied.
+        is_complete: Whether there is none, and no open vote is plainly damaged.
     """
 
     file: Path
@@ -61,6 +63,7 @@ class Backup:
     ballots: int
     pause: float
     problems: tuple[str, ...]
+    is_complete: bool
 
 
 def back_up(target: Path) -> Backup:
@@ -84,7 +87,14 @@ def back_up(target: Path) -> Backup:
         put_in_place(file, target)
     ballots = sum(election.ballots for election in index.elections)
     return Backup(
-        target, index.time, size, len(index.elections) - len(problems), ballots, copier.pause, tuple(problems)
+        target,
+        index.time,
+        size,
+        len(index.elections) - len(problems),
+        ballots,
+        copier.pause,
+        tuple(problems),
+        is_complete=not (problems or copier.has_damage),
     )
 
 
@@ -99,7 +109,7 @@ class _Copier:
     def __init__(self, layout: Layout, file: IO[bytes], key: bytes) -> None:
         self._layout, self._writer = layout, BackupWriter(file, key)
         self._found: list[Path] = []
-        self.pause = 0.0
+        self.pause, self.has_damage = 0.0, False
 
     def copy_site(self) -> Index:
         began, layout = int(time.time()), self._layout
@@ -147,8 +157,10 @@ class _Copier:
     def _copy_election(self, folder: Path) -> IndexedElection:
         name = self._layout.name_of(folder)
         try:
-            taken = snapshot_election(folder, self._into(name), skip=self._skips)
+            with between_checks(folder):
+                taken = snapshot_election(folder, self._into(name), skip=self._skips)
         except EvoteError as error:  # one broken election must not leave the others without a backup
             return IndexedElection(name=name, original=str(folder), problem=str(error))
+        self.has_damage |= is_plainly_damaged(folder, taken)
         self.pause = max(self.pause, taken.pause)
         return IndexedElection(name=name, original=str(folder), time=taken.time, ballots=taken.ballots)

@@ -12,7 +12,7 @@ from evote.frontend.commands import translated
 from evote.standby import SharedFolder
 from voting_site.backup.key import dry_run_passed
 from voting_site.backup.spare import attach_spares, leftover_key_warnings
-from voting_site.backup_readiness import schedule_problems
+from voting_site.backup.unit import schedule_problems
 from voting_site.configuration import site_folder
 
 

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Finding an election's subfolder of the spare folder, and the copy of the log's state in it.
+"""Finding an election's subfolder of the spare folder, and the copies of the log's state and the ballot counter in it.
 
 Spec: BAK-1, BAK-2
 """
@@ -15,6 +15,7 @@ from pathlib import Path
 from typing import Final, Literal
 
 from evote.board.log_writer_state import LOG_KEY, STATE_FILE, LogState
+from evote.board.restore_marker import RESTORE_PENDING_FILE
 from evote.encoding import Count, Digest, Document
 from evote.errors import REFUSALS, CouldNotCheck, StateError
 from evote.storage.file_location_type import Location
@@ -24,6 +25,7 @@ SPARE_FILE: Final = "spare"
 """The file in `private/` that holds the subfolder's path."""
 SPARE_MARK: Final = "evote-spare"
 _HEAD_FILE: Final = "log-head.json"
+_BALLOTS_FILE: Final = "ballot-count"
 RESTORE_ID_FILE: Final = "restore-id"
 _MAX_BYTES: Final = 4096
 
@@ -127,3 +129,20 @@ def copy_log_head(private: Location) -> None:
     verify_spare_not_ahead(private)
     if (spare := _mounted_spare(private)) and (own := read_log_head(private)) and own != read_log_head(spare):
         write_durably(spare / _HEAD_FILE, own.to_bytes(), mode=0o600)
+
+
+def spare_ballot_count(private: Location) -> int:
+    """Return the spare's copy of the ballot counter; 0 if it is unreadable, or a restore has stated the loss since."""
+    with suppress(CouldNotCheck, *REFUSALS):
+        spare = _mounted_spare(private)
+        if spare and is_file(spare / _BALLOTS_FILE) and not is_file(private / RESTORE_PENDING_FILE):
+            count, _space, restore_id = read_bounded(spare / _BALLOTS_FILE, _MAX_BYTES).partition(b" ")
+            if re.fullmatch(rb"[0-9]{1,20}", count) and restore_id == _restore_id(private):
+                return int(count)
+    return 0
+
+
+def write_spare_ballot_count(private: Location, ballots: int) -> None:
+    """Replace the spare's copy of the ballot counter. It holds until the next restore."""
+    if spare := writable_spare(private):
+        write_durably(spare / _BALLOTS_FILE, b"%d %s" % (ballots, _restore_id(private)), mode=0o600)

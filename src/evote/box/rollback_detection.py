@@ -16,6 +16,7 @@ from threading import Thread
 from typing import Final, LiteralString, Protocol, runtime_checkable
 
 from evote._internal.translatable_count_phrases import ballots_in_words
+from evote.board.spare_folder import spare_ballot_count, write_spare_ballot_count
 from evote.box.election_phase import log_phase
 from evote.box.integrity_problem_types import Alert, AlertKind
 from evote.box.stores.interfaces import BoxStore, RegisterStore
@@ -37,7 +38,7 @@ class HighWaterMark:
     """A counter in a file: the greatest number of ballots that the box was seen to hold."""
 
     def __init__(self, private: Location) -> None:
-        self._path = private / _FILE
+        self._private, self._path = private, private / _FILE
 
     def read(self) -> int:
         """Return the most ballots that the box was seen to hold, initially 0.
@@ -62,8 +63,24 @@ class HighWaterMark:
         if ballots > self.read():
             self._change(lambda most: max(most, ballots))
 
+    def recall_spare(self) -> None:
+        """Raise the counter to its copy in the spare, which is higher if the whole disk was rolled back.
+
+        Spec: BAK-35
+        """
+        if copy := spare_ballot_count(self._private):
+            with suppress(WrongFile):  # whoever needs a damaged counter reports it
+                self.raise_to(copy)
+
+    def copy_to_spare(self) -> None:
+        """Make the counter and its copy in the spare equal, by raising the lower."""
+        self.recall_spare()
+        if (most := self.read()) > spare_ballot_count(self._private):
+            write_spare_ballot_count(self._private, most)
+
     def reset(self) -> None:
         """Forget the ballots seen so far, once their loss is known (SRV-38)."""
+        write_spare_ballot_count(self._private, 0)
         self._change(lambda _most: 0)
 
     def verify(self, count: Callable[[], int]) -> None:

@@ -128,6 +128,7 @@ class BoxContext:
         repair_acts(directory)
         known = resolve_locations(private, places or StoreLocations())
         create = log_phase(private) == LogPhase.EMPTY
+        HighWaterMark(private).recall_spare()  # now, or new ballots would make up for lost ones
         if known.spare and create:
             mark_spare(Path(known.spare))
         if is_voter_data_purged(directory):

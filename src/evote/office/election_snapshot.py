@@ -159,6 +159,7 @@ def snapshot_election(
                 counts = _Counts.make(marks=stores[0].count(), ballots=stores[1].count(), most=most)
         pause = time.monotonic() - began
         apart = {*proxies, private / _ROWS, private / RESTORED_SIZE_FILE, private / RESTORE_PENDING_FILE}
+        apart.add(private / "problems")  # they are those of this machine
         databases = {f"{store.name}{end}" for store in stores or () for end in ("", "-journal")}
         snapshot_files(
             directory, "", write, lambda path: path in apart or str(path) in databases or skip(path)

@@ -31,6 +31,7 @@ from evote.board.spare_folder import (
 from evote.box import locks
 from evote.box.election_phase import Phase, phase_of
 from evote.box.integrity_problem_types import AlertKind
+from evote.box.rollback_detection import HighWaterMark
 from evote.box.shared_box_resources import BoxContext
 from evote.box.stores.ballot_sealing_key import SlotKeyFiles, mark_spare, slot_keys_in
 from evote.box.stores.database_locations import private_folder
@@ -52,9 +53,9 @@ from evote.storage.inherit_folder_owner import give_to_owner_of
 
 
 def attach_spare(directory: Location, spare: Path) -> None:
-    """Keep an election's slot key, server-held key and log state in a subfolder of `spare` from now on.
+    """Keep an election's keys, log state and ballot counter in a subfolder of `spare` from now on.
 
-    It works at any stage. Call it before each backup: it repairs a spare folder that was unmounted, and takes no lock
+    It works at any stage. Call it before each backup: it repairs a spare folder that was unmounted, and stops no cast
     if all is up to date. An election that is handed over, or cannot continue after a restore, is left alone.
 
     Raises:
@@ -71,6 +72,7 @@ def attach_spare(directory: Location, spare: Path) -> None:
     own = writable_spare(private)
     if not (own and own.parent == spare and _is_up_to_date(own, private)):
         _update_spare(directory, spare)
+    HighWaterMark(private).copy_to_spare()
     if has_alert_awaiting_spare(directory):
         with BoxContext.open(directory) as context, locks.sequencer_lock(private):
             context.publish_operations()

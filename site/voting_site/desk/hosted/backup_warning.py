@@ -6,7 +6,7 @@ from __future__ import annotations
 from django.conf import settings
 from django.utils.translation import gettext as _
 
-from voting_site.backup_readiness import schedule_problems
+from voting_site.backup.unit import schedule_problems
 from voting_site.desk.status import ElectionStatus
 
 

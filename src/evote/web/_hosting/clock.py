@@ -25,6 +25,7 @@ from evote.web._hosting.file_watch import FileWatch
 from evote.web._hosting.heartbeat import Heartbeat
 from evote.web._hosting.host import Host
 from evote.web._hosting.jobs.advance import AdvanceJob
+from evote.web._hosting.jobs.backup import BackupJob
 from evote.web._hosting.jobs.job import BusyError, Job, JobRun
 from evote.web._hosting.jobs.notify import NotifyJob
 from evote.web._hosting.jobs.publish import PublishJob
@@ -34,6 +35,7 @@ log = logging.getLogger("evote.web")
 JOBS: Final[tuple[type[Job], ...]] = (
     PublishJob,
     AdvanceJob,
+    BackupJob,
     NotifyJob,
 )
 """In the order in which `tick` runs them, and `paused` takes their locks."""

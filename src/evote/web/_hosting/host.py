@@ -18,6 +18,7 @@ from evote.web._hosting.notifications import Message
 from evote.web._hosting.served_election import ServedElection
 
 if TYPE_CHECKING:
+    from evote.web._hosting.backup.unit import BackupUnit
     from evote.web._hosting.jobs.advance import HostSteps
 
 
@@ -79,6 +80,16 @@ class Host(ABC):
         if isinstance(error, EvoteError | OSError):
             return describe_error(error)
         return Phrase("The server had an unexpected error ({kind}).", kind=type(error).__name__)
+
+    # Backups
+
+    def backup_units(self) -> Sequence[Path] | None:
+        """Return the folders that are backed up as a whole; None if each vote has its own backups."""
+        return None
+
+    @abstractmethod
+    def backups(self, folder: Path) -> BackupUnit | None:
+        """Return the backups of such a folder or vote, if it is to have any."""
 
     # Messages
 

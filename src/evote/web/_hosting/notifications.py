@@ -24,7 +24,7 @@ from evote.software import software
 from evote.web._hosting.problems import exchange_alerts
 from evote.web._hosting.result_publishing import is_published
 
-_ROOT_CAUSES: Final = frozenset({"damaged", "unavailable", "disk", "pooler"})
+ROOT_CAUSES: Final = frozenset({"damaged", "unavailable", "disk", "pooler"})
 """The kinds of problem that make steps and jobs fail. Those failures are then no news."""
 _DUTIES: Final = {
     "join": Phrase("The key meeting is open. Open your link to join it."),
@@ -90,7 +90,7 @@ def problem_messages(by_job: Mapping[str, JobProblems]) -> Iterator[Message]:
 
 def is_explained(message: Message, by: Message) -> bool:
     """Tell whether a message is about a failure that another one accounts for."""
-    return bool(message.cause) and (by.kind in _ROOT_CAUSES or by.cause == message.cause)
+    return bool(message.cause) and (by.kind in ROOT_CAUSES or by.cause == message.cause)
 
 
 def alert_messages(folder: Path, status: ExchangeStatus, now: float) -> Iterator[Message]:

@@ -35,6 +35,7 @@ from evote.web._hosting.installation import load_installation
 from evote.web._hosting.notifications import Notification
 from evote.web._hosting.screens.theme_colour_contrast import DEFAULT
 from evote.web.elections import adapters
+from evote.web.elections.backups import erase_backups
 from evote.web.elections.embedded_election import EmbeddedElection, SealedVotes
 from evote.web.elections.host import EmbeddedHost, run_for_ever
 from evote.web.elections.report_job import ReportJob
@@ -201,14 +202,14 @@ class Elections:
         return served
 
     def delete(self, name: str) -> None:
-        """Remove a vote with its folder, its spare and its stores. Its name is free again.
+        """Remove a vote with its folder, its spare, its stores and its backups. Its name is free again.
 
         Stores that it shares with another vote, as a copy of its folder does, are kept.
 
         Raises:
             KeyError: There is no such vote.
             StateError: It is a real vote that was opened, and `FileClosure` has not purged it (ARC-6).
-            CouldNotCheck: Its databases cannot be reached. The vote is no longer served; call this again later.
+            CouldNotCheck: Its databases or backups cannot be reached. It is no longer served; call this again later.
         """
         if not is_name(name):
             raise KeyError(name)
@@ -230,6 +231,7 @@ class Elections:
             self._erase(removed)
 
     def _erase(self, folder: Path) -> None:
+        erase_backups(self._settings, folder)
         owner = _database_owner(folder)
         if not (owner and any(_database_owner(self._settings.folder_of(other)) == owner for other in self)):
             drop_shared_stores(folder)

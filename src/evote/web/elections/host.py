@@ -20,6 +20,7 @@ from evote.web._hosting.host import Host
 from evote.web._hosting.job_runner import POLL_SECONDS
 from evote.web._hosting.jobs.advance import HostSteps
 from evote.web._hosting.notifications import Message, Notification
+from evote.web.elections.backups import VoteBackups
 from evote.web.elections.embedded_election import EmbeddedElection, SealedVotes
 from evote.web.elections.settings import Settings, is_name
 
@@ -73,6 +74,10 @@ class EmbeddedHost(Host):
     def steps(self, folder: Path) -> HostSteps:
         """Add no step."""
         return HostSteps(folder, self.exchange(folder))
+
+    def backups(self, folder: Path) -> VoteBackups | None:
+        """Return a vote's backups, if there is a `backup_to`."""
+        return VoteBackups.of(self.settings, folder)
 
     def deliver(self, folder: Path, message: Message, message_id: str) -> bool:
         """Call `notify`. Without one, an event counts as told, so that adding it later announces nothing old."""

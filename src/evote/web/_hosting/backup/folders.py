@@ -9,6 +9,7 @@ from pathlib import Path
 from typing import NamedTuple
 
 from evote.errors import ParameterError
+from evote.phrases import Phrase
 
 
 class SettingNames(NamedTuple):
@@ -44,6 +45,17 @@ def verify_apart(setting: str, path: Path, folder: Path) -> None:
             setting=setting,
             folder=folder,
         )
+
+
+def why_unwritable(setting: str, folder: Path) -> list[Phrase]:
+    """Return a sentence if a setting's folder is missing or read-only."""
+    if os.access(f"{folder}/.", os.W_OK):
+        return []
+    return [
+        Phrase(
+            "{setting}: {folder} is not a folder that this user can write to.", setting=setting, folder=folder
+        )
+    ]
 
 
 def _overlap(one: Path, other: Path) -> bool:

@@ -1,5 +1,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The backups of one vote of `Elections`: their names and their contents."""
+"""The backups of one vote of `Elections`: their names and their contents.
+
+Spec: BAK-31
+"""
 
 from __future__ import annotations
 
@@ -27,6 +30,7 @@ from evote.web._hosting.backup.file import (
     temporary_backup,
     write_members,
 )
+from evote.web._hosting.backup.state import STATE_FILE
 
 VOTE: Final = "vote"
 USED_KEYS: Final = "used-keys"
@@ -90,7 +94,7 @@ def write_vote_backup(
         taken = snapshot_election(
             folder,
             lambda name, data: writer.write(f"{VOTE}/{name}", data),
-            skip=lambda path: path == folder / "backups.json",
+            skip=lambda path: path == folder / STATE_FILE,
             clock=clock,
         )
         snapshot_files(used_keys, USED_KEYS, writer.write, lambda _path: False)

@@ -1,0 +1,62 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""One attempt at a backup, and running it in a process that slows no page and can be stopped if a disk hangs."""
+
+from __future__ import annotations
+
+import subprocess
+import sys
+from contextlib import AbstractContextManager, nullcontext
+from pathlib import Path
+from typing import Final
+
+from pydantic import BaseModel
+
+from evote.errors import EvoteError
+from evote.office.election_snapshot import ElectionSnapshot
+from evote.office.remote.stored_state import read_state
+from evote.storage.files import hold_lock, is_file
+from evote.web._hosting.backup.changes import is_voting
+from evote.web._hosting.integrity.state import check_lock_path
+
+TIMEOUT_SECONDS: Final = 1800
+
+
+class Outcome(BaseModel):
+    """Whether the file was written, whether it is complete (see `KeptFile`), and what the operator must be told."""
+
+    is_written: bool = False
+    is_complete: bool = False
+    problems: list[str] = []
+    spare_problems: list[str] = []
+
+
+def between_checks(folder: Path) -> AbstractContextManager[None]:
+    """Keep integrity checks away. A backup that met one would hold the advance lock meanwhile, and stop every step."""
+    lock = check_lock_path(folder)
+    return (
+        hold_lock(lock) if is_file(lock) else nullcontext()
+    )  # making the file would put off the first check
+
+
+def is_plainly_damaged(folder: Path, taken: ElectionSnapshot) -> bool:
+    """Tell whether a snapshot is of an open vote that has lost ballots or its stored state. Other jobs report that."""
+    if not is_voting(folder):
+        return False
+    try:
+        read_state(folder)
+    except EvoteError:
+        return True
+    return taken.missing > 0
+
+
+def attempt_in_subprocess(module: str, *arguments: str, secret: bytes = b"") -> Outcome | None:
+    """Run a module that prints an `Outcome`, with `secret` as its input; return None if it does not finish.
+
+    The process keeps its normal priority, because casts wait while it reads the register.
+    """
+    command = [sys.executable, "-m", module, *arguments]
+    try:
+        done = subprocess.run(command, input=secret, capture_output=True, check=True, timeout=TIMEOUT_SECONDS)
+        return Outcome.model_validate_json(done.stdout)
+    except (OSError, ValueError, subprocess.SubprocessError):
+        return None

@@ -1,0 +1,45 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Gives elections their places in the spare folder, and finds the places that none uses."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator
+from pathlib import Path
+
+from evote.errors import EvoteError
+from evote.office.spare import attach_spare, unused_spares
+from evote.phrases import Phrase
+from evote.storage.files import is_file
+from evote.web._hosting.backup.attempt import between_checks
+from evote.web._hosting.backup.folders import why_unwritable
+
+
+def update_spares(setting: str, spare: Path | None, folders: Iterable[Path]) -> list[Phrase]:
+    """Bring the spare folder up to date for these elections, and return what keeps it from being used."""
+    if not spare:
+        return []
+    if problems := why_unwritable(setting, spare):
+        return problems
+    for folder in folders:
+        try:
+            if is_file(folder / "private/log.key"):
+                with between_checks(folder):
+                    attach_spare(folder, spare)
+        except EvoteError as error:
+            problems.append(
+                Phrase("{setting}, for {vote}: {error}", setting=setting, vote=folder.name, error=error)
+            )
+    return problems
+
+
+def leftover_keys(spare: Path | None, folders: Iterable[Path]) -> Iterator[Phrase]:
+    """Yield a sentence for each subfolder whose keys nothing will erase."""
+    try:
+        for folder in unused_spares(spare, folders) if spare else []:
+            yield Phrase(
+                "{folder} holds keys that no election of this site uses. With the backups they endanger the "
+                "secrecy of ballots: erase it, unless you will restore a later backup.",
+                folder=folder,
+            )
+    except EvoteError as error:
+        yield error.phrase
