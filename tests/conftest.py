@@ -29,7 +29,7 @@ _UNCACHED = (
     *("adversarial/test_a38_", "cli/test_large_bundles", "records/test_memory"),
 )
 """The tests of parsing and encoding, which `shortcuts` caches, and those that measure memory."""
-_FRONT_ENDS = ("cli/", "desk/", "site/", "wizard/")
+_FRONT_ENDS = ("cli/", "desk/", "hosting/", "site/", "wizard/")
 """Their tests use the caches in every tier; the servers and commands that they start do not."""
 
 settings.register_profile(

@@ -135,7 +135,7 @@ def assert_only_other_result_is_published(host: Host) -> None:
 def test_unwritable_results(busy_host: Host) -> None:
     (obstacle := results_folder(busy_host.folder())).touch()  # root ignores permissions
     count(busy_host)
-    assert_told_once(busy_host, "result")
+    assert_told_once(busy_host, "keeps trying")
     assert_only_other_result_is_published(busy_host)
     obstacle.unlink()
     finish(busy_host)

@@ -74,13 +74,11 @@ class SiteHost(Host):
         self._time.move_to(now)
 
     def tick(self) -> None:
-        from voting_site.mailings.restore_announcement import announce_restores
 
         super().tick()
         if shutil.disk_usage(
             self.home
         ).free:  # the sender needs its database, and alerts must do without both
-            announce_restores()
             send_due()
 
     def _collect_mail(self) -> None:
