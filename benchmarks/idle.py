@@ -96,7 +96,7 @@ def serving(checkout: Path, votes: int, parameters: str) -> Iterator[psutil.Proc
                         sys.exit(f"The site of {checkout} did not start.")
                     time.sleep(1)
                 yield psutil.Process(server.pid)
-                if not is_serving(port, votes) or any(site.glob("elections/*/private/desk/*-failure.json")):
+                if not is_serving(port, votes) or any(site.glob("elections/*/private/problems/*.json")):
                     sys.exit(f"The site of {checkout} has failed.")
             finally:
                 server.terminate()

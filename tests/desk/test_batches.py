@@ -19,6 +19,7 @@ from django.core.management import CommandError, call_command
 
 from desk.test_close_file import CLOSE, ERASED, holding
 from desk.test_hosted_election import SUBMIT, prepare_meeting, sealed, site  # noqa: F401 - fixtures
+from evote.web._hosting.jobs.advance import advance_vote
 from support.hosted_desk import OPENS, Site
 from support.waiting import DEADLINE
 
@@ -81,23 +82,23 @@ def vote(sealed: Site) -> Iterator[object]:
 
 def test_desk_neither_opens_nor_invites_on_half_a_roll_and_resumes(site: Site) -> None:
     from voting_site.desk.election_folders import DeskElection
-    from voting_site.desk.hosted.election import HostedElection
+    from voting_site.desk.hosted.steps import SiteSteps
     from voting_site.mailings import control
     from voting_site.votes import find_vote, using_vote
 
     election = DeskElection(prepare_meeting(site.desk).press(SUBMIT).office.folder)
     with stopped_between_batches(lambda: len(identifiers()) == 4):
-        HostedElection(election).advance()
+        advance_vote(SiteSteps(election))
     assert f"{LOADING}: 4 of 7" in site.desk.step().text
     assert LOADING in site.desk.step("identifiers.csv").alert
     with using_vote(find_vote("club")):
         control.change_invitation(stage="scheduled")
     site.clock.move_to(OPENS)
     election.exchange.advance()  # as after a trustee's signature
-    with patch.object(site.scheduler, "tick", list):
+    with patch.object(site.scheduler, "start_due", list):
         site.tick()
     assert (election.was_opened, invitations()) == (False, 0)
-    assert HostedElection(election).advance() is False
+    assert advance_vote(SiteSteps(election)) == []
     assert (len(identifiers()), DeskElection(election.folder).was_opened) == (7, True)
     site.tick()
     assert invitations() == 7

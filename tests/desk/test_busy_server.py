@@ -13,6 +13,7 @@ from evote.board import LogWriter
 from evote.office import Exchange
 from evote.office.remote import steps
 from evote.record.log_entry import LogPhase
+from evote.web._hosting.jobs.advance import advance_vote
 from support.hosted_desk import HOUR, OPENS, Site
 
 # ruff: noqa: F811
@@ -46,7 +47,7 @@ def test_closing_that_fails_says_that_the_vote_is_still_open(voting: Site) -> No
 def test_results_wait_for_the_request_that_is_ending_the_log(voting: Site) -> None:
     """The writer's state says "ended" before the last checkpoint is published."""
     from voting_site.desk.election_folders import DeskElection
-    from voting_site.desk.hosted.election import HostedElection
+    from voting_site.desk.hosted.steps import SiteSteps
 
     desk_election, real_publish = DeskElection(voting.desk.office.folder), LogWriter._publish
     request, real_advance = desk_election.exchange, Exchange.advance
@@ -67,5 +68,5 @@ def test_results_wait_for_the_request_that_is_ending_the_log(voting: Site) -> No
     with patch.object(LogWriter, "_publish", pause_at_the_end), pytest.raises(Paused):
         request.advance()
     with patch.object(Exchange, "advance", advance_beside_the_request):
-        assert HostedElection(desk_election).advance()
+        assert advance_vote(SiteSteps(desk_election)) == []
     assert "are published" in next_step(voting.desk.step())

@@ -140,7 +140,9 @@ def test_general_meeting_with_server_key_takes_ten_screens_to_published_minutes(
     assert desk.download("trustee.html") == read_trustee_page()
     assert [message.to for message in mail.outbox[7:]] == [["organiser@ateliers.example"]]
     assert desk.go("elections/club/").follow("Announce the results to voters").path.endswith("/results/")
-    assert site.scheduler.tick() == []
+    for _ in range(3):
+        site.tick()
+    assert desk.folder / "club" in site.scheduler._unwatched
 
 
 def test_works_council_with_emailed_links_reaches_minutes_and_second_round(
@@ -452,7 +454,7 @@ def test_failing_step_is_shown_and_retried_while_other_elections_go_on(
     (broken := desk.folder / "broken" / "private" / "desk").mkdir(parents=True)
     (broken / "notes.json").write_text("{")
     (desk.folder / "broken" / "manifest.json").write_text("{")
-    with patch("voting_site.desk.hosted.election.sync_accounts", side_effect=RuntimeError("m1@example.org")):
+    with patch("voting_site.desk.hosted.steps.sync_accounts", side_effect=RuntimeError("m1@example.org")):
         assert "(RuntimeError)" in site.look().alert
     assert (desk.office.agenda().done >= {"seal"}, invitations()) == (True, [])
     assert "m1@example.org" not in caplog.text + desk.alert
@@ -616,7 +618,7 @@ def test_damaged_vote_file_is_reported_and_vote_returns_to_its_address_with_acco
     assert "club.json is damaged; remove it" in sealed.look().alert
     assert all_votes() == []
     file.unlink()
-    with patch("voting_site.desk.hosted.election.sync_accounts", side_effect=OSError):
+    with patch("voting_site.desk.hosted.steps.sync_accounts", side_effect=OSError):
         sealed.move_to(START + 60)
     sealed.move_to(START + 120)
     (vote,) = all_votes()
@@ -628,9 +630,7 @@ def test_damaged_vote_file_is_reported_and_vote_returns_to_its_address_with_acco
 def test_second_worker_neither_repeats_nor_hides_a_step_that_has_just_failed(
     sealed: Site, caplog: pytest.LogCaptureFixture
 ) -> None:
-    with patch(
-        "voting_site.desk.hosted.election.HostedElection.advance", side_effect=[OSError, False]
-    ) as step:
+    with patch("evote.web._hosting.jobs.advance.advance_vote", side_effect=[OSError, []]) as step:
         sealed.tick()
         sealed.scheduler = type(sealed.scheduler)()
         assert "keeps trying" in sealed.look().alert
@@ -639,14 +639,12 @@ def test_second_worker_neither_repeats_nor_hides_a_step_that_has_just_failed(
 
 
 @pytest.mark.e2e
-def test_mail_failure_is_no_longer_shown_once_the_election_has_finished(
-    sealed: Site, caplog: pytest.LogCaptureFixture
-) -> None:
+def test_mail_failure_is_shown_until_a_retry_succeeds(sealed: Site, caplog: pytest.LogCaptureFixture) -> None:
     with patch("voting_site.desk.hosted.election.HostedElection.send_mail", side_effect=OSError):
         sealed.scheduler = type(sealed.scheduler)()
         assert "keeps trying" in sealed.look().alert
-    with patch("voting_site.desk.hosted.election.HostedElection.advance", return_value=True):
-        assert not sealed.look().alert
+    sealed.desk.press("Try again now")
+    assert not sealed.look().alert
     caplog.clear()
 
 
@@ -739,7 +737,7 @@ def test_alerts_failures_and_ties_are_each_emailed_once(
     from django.test import override_settings
 
     with override_settings(ALERTS_TO=["admin@example.org"]):
-        with patch("voting_site.desk.hosted.election.HostedElection.advance", side_effect=OSError("/srv")):
+        with patch("evote.web._hosting.jobs.advance.advance_vote", side_effect=OSError("/srv")):
             with patch("voting_site.desk.hosted.alert_mail.send_alert", return_value=False):
                 assert "may not have been emailed" in sealed.look().text
             sealed.move_to(START + 60)

@@ -17,16 +17,16 @@ from support.outbox import send_due
 @pytest.mark.e2e
 def test_invitations_wait_for_a_server_that_is_slow_to_open(tmp_path: Path) -> None:
     with hosting(tmp_path / "site") as site:
-        from voting_site.desk.hosted.election import HostedElection
+        from voting_site.desk.hosted.steps import SiteSteps
 
-        go_online = HostedElection._go_online
+        go_online = SiteSteps._go_online
 
         def send_before_the_opening(*arguments: object) -> bool:
             went = go_online(*arguments)
             send_due()
             return went
 
-        with patch.object(HostedElection, "_go_online", send_before_the_opening):
+        with patch.object(SiteSteps, "_go_online", send_before_the_opening):
             begin(site, MEETING).press(REVIEW).press(SUBMIT)
             site.tick()
         (invitation,) = mails_to("m1@example.org")

@@ -26,7 +26,6 @@ from support.exposed_keys import draft_with_groups, earlier_dealer, unpack_expos
 from support.hosted import HostedElection
 from support.hosted_desk import BUREAU, OPENS, Bureau, Site, mails_to
 from support.waiting import DEADLINE
-from voting_site.desk.election_folders import DeskElection
 
 # ruff: noqa: F811 - the fixtures
 ADMIN = "admin@example.org"
@@ -119,8 +118,6 @@ def test_laptop_names_an_exposed_key_in_every_state(at: Laptop) -> None:
 
 @pytest.mark.e2e
 def test_server_held_key_signs_an_upgrade_proposed_by_command(sealed: Site) -> None:
-    from voting_site.desk.hosted.alert_mail import send_due_alerts
-
     folder = sealed.desk.office.folder
     with upgraded():
         said = evote("amend", "software", folder, "--reason", "Upgrade")
@@ -129,7 +126,7 @@ def test_server_held_key_signs_an_upgrade_proposed_by_command(sealed: Site) -> N
             start_worker()
             # Alerts may be sent between the comparison and the signing.
             set_state(folder, difference="software")
-            send_due_alerts(DeskElection(folder), ())
+            sealed.scheduler._run_job(folder, "notify", in_background=False, is_unchanged=False)
             sealed.tick()
         assert not mails_to(ADMIN)
         sealed.move_to(OPENS)

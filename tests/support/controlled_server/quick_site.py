@@ -55,8 +55,7 @@ def load() -> None:
     software()
     with patch("voting_site.standby.term_start.proof_pool"):  # each worker starts its own
         import_module("voting_site.standby.term_start").preload()
-    scheduler = import_module("voting_site.desk.hosted.scheduler")
-    scheduler.RETRY_SECONDS = job_runner.RETRY_SECONDS = advance._RETRY_SECONDS = 1
+    job_runner.RETRY_SECONDS = advance._RETRY_SECONDS = 1
     publishing.__wrapped__.__kwdefaults__["every"] = 1
 
 

@@ -63,16 +63,20 @@ class MailJob(Job):
     def __init__(self, host: Host) -> None:
         super().__init__(host)
         self._mailed: dict[Path, str] = {}
+        self.is_finished: dict[Path, bool] = {}
 
     def run(self, run: JobRun) -> float:
         """Queue what is due, unless the file is closed."""
-        if not self.host.is_managed(run.folder) or is_destruction_requested(run.folder):
+        self.is_finished[run.folder] = is_destruction_requested(run.folder)
+        if self.is_finished[run.folder] or not self.host.is_managed(run.folder):
             return math.inf
         until = self.next_step_time(run)
         try:
             self._queue(DeskElection(run.folder))
         except StateError:  # a new seal may have replaced the record between two reads, which needs no alert
             self._queue(DeskElection(run.folder))
+        progress = self.host.exchange(run.folder).status()
+        self.is_finished[run.folder] = progress.stage in ("ended", "cancelled") and not progress.alerts
         return until
 
     def _queue(self, desk_election: DeskElection) -> None:
@@ -83,12 +87,33 @@ class MailJob(Job):
 
 
 class Scheduler(VoteClock):
-    """The site's clock."""
+    """The site's clock. It stops watching finished elections, of which a site gathers hundreds."""
 
     def __init__(self) -> None:
         host = SiteHost()
-        super().__init__(host, [MailJob(host)])
+        self._mail, self._unwatched = MailJob(host), set[Path]()
+        super().__init__(host, [self._mail])
         del self.jobs["publish"]
+
+    def _work(self) -> dict[Path, list[str]]:
+        work = super()._work()
+        # A later election may take a name, and another worker may have been interrupted while closing a file.
+        self._unwatched = {folder for folder in self._unwatched & work.keys() if not _is_being_erased(folder)}
+        for folder in work.keys() - self._unwatched:
+            if self._mail.is_finished.get(folder) and self._are_idle(folder, work[folder]):
+                self._unwatched.add(folder)
+        return {folder: jobs for folder, jobs in work.items() if folder not in self._unwatched}
+
+    def _are_idle(self, folder: Path, jobs: list[str]) -> bool:
+        versions = (self._shared_watch.version(), *self._versions(folder))
+        return all(self._is_idle((folder, job), versions) for job in jobs)
+
+
+def _is_being_erased(folder: Path) -> bool:
+    try:
+        return DeskElection(folder).is_being_erased
+    except (EvoteError, OSError):  # its jobs will say why, and the other elections go on
+        return True
 
 
 @asynccontextmanager

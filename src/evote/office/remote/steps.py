@@ -90,7 +90,8 @@ class Steps:
     def idle_until(self) -> float:
         """Return when the clock alone may next bring a step, a duty or an alert; the present if at any moment."""
         snapshot, now = self.snapshot, self.snapshot.now
-        if snapshot.state.failures or any(self.due()):
+        # In the grace period `due` would ask the register, which may hang.
+        if snapshot.state.failures or snapshot.stage is ElectionStage.GRACE or any(self.due()):
             return now
         moments = [snapshot.plan.timetable.opens]
         if snapshot.is_sealed:

@@ -82,12 +82,6 @@ class VoteClock(job_runner.JobRunner):
         ]
         return reports + super().start_due()
 
-    def tick(self) -> None:
-        """Run the jobs that are due in this thread, and report those that hang in another."""
-        for folder, name in self._overdue():
-            self._fail(folder, name, _HUNG)
-        super().tick()
-
     def _overdue(self) -> Iterator[tuple[Path, str]]:
         for key, deadline in self._deadlines.copy().items():
             if monotonic() > deadline and self._deadlines.pop(key, None):
@@ -150,6 +144,8 @@ class VoteClock(job_runner.JobRunner):
                 until = job.run(run)
             except _LockHeldError:
                 is_held_elsewhere = True  # the deadline runs on, since the holder may be frozen
+                if not in_background and monotonic() > self._deadlines.get((folder, name), math.inf):
+                    self._fail(folder, name, _HUNG)
             except (BusyError, NotActive):
                 pass
             except Exception as error:  # noqa: BLE001 - whatever it is, the organiser is told and other votes go on

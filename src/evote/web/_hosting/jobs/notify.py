@@ -46,6 +46,7 @@ class NotifyJob(Job):
         super().__init__(host)
         self._deliveries: dict[Path, Deliveries] = {}
         self._failed_at: dict[str, float] = {}
+        self._explained: dict[str, float] = {}  # by id: until when a failure is no news
 
     def first_look(self, folder: Path) -> None:
         """Note what has already happened to a vote from an earlier release, so that nothing old is announced."""
@@ -97,6 +98,12 @@ class NotifyJob(Job):
         self._deliver(run, deliveries, messages)
         return until
 
+    def _is_recovering(self, message_id: str, now: float) -> bool:
+        """Tell whether the cause of a failure has only just ended, so that its job may not have run again yet."""
+        if self._explained.get(message_id) == math.inf:
+            self._explained[message_id] = now + 2 * job_runner.RETRY_SECONDS
+        return now < self._explained.get(message_id, -math.inf)
+
     def _deliver(self, run: JobRun, deliveries: Deliveries, messages: list[Message]) -> None:
         """Offer every new message, and only then raise the first exception."""
         errors: list[Exception] = []
@@ -110,10 +117,9 @@ class NotifyJob(Job):
             if deliveries.is_told(message):
                 continue
             now, message_id = self.host.clock(), deliveries.id_of(message)
-            if message.cause and (causes := [one for one in messages[:index] if is_explained(message, one)]):
-                if any(map(deliveries.is_told, causes)):
-                    deliveries.note(message, now)
-            elif (
+            if message.cause and any(is_explained(message, one) for one in messages[:index]):
+                self._explained[message_id] = math.inf
+            elif self._is_recovering(message_id, now) or (
                 run.in_background
                 and 0 <= now - self._failed_at.get(message_id, -math.inf) < job_runner.RETRY_SECONDS
             ):
