@@ -33,12 +33,12 @@ def backed_up(folder: Path) -> Iterator[None]:
 
 
 def test_replaced_links_and_changed_accounts_of_voters_are_backed_up(tmp_path: Path) -> None:
-    from voting_site.accounts.models import Account
-    from voting_site.office.account_import import stored_fields, sync_accounts
-    from voting_site.office.corrections import correct
-    from voting_site.votes import find_vote, using_vote
-
     with hosting(tmp_path) as site:
+        from voting_site.accounts.models import Account
+        from voting_site.office.account_import import stored_fields, sync_accounts
+        from voting_site.office.corrections import correct
+        from voting_site.votes import find_vote, using_vote
+
         prepare_meeting(site.desk).choose(sign_in="link").press(SUBMIT)
         site.tick()
         account = Account.objects.get(user__last_name="M1")
@@ -53,10 +53,10 @@ def test_replaced_links_and_changed_accounts_of_voters_are_backed_up(tmp_path: P
 
 
 def test_revoked_link_of_a_trustee_is_backed_up(tmp_path: Path) -> None:
-    from voting_site.desk.election_folders import DeskElection
-    from voting_site.desk.hosted.trustee_mail import forget_link
-
     with hosting(tmp_path) as site:
+        from voting_site.desk.election_folders import DeskElection
+        from voting_site.desk.hosted.trustee_mail import forget_link
+
         prepare_lists(site.desk, BUREAU).press(SUBMIT)
         site.tick()
         with backed_up(tmp_path):

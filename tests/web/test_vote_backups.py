@@ -186,6 +186,7 @@ def test_spare_stops_a_rolled_back_disk_until_a_restore(host: Host, tmp_path: Pa
     for _ in range(3):
         back_up_now(host.votes._settings, "agm")
     assert good in files(host)
+    assert "holds a damaged vote" in warnings(host)
     assert spare_ballot_count(folder / "private") == 2
     claim_spares(folder / "private", *(tmp_path / "spare").iterdir())
     assert spare_ballot_count(folder / "private") == 0

@@ -11,12 +11,14 @@ from typing import Final
 
 from pydantic import BaseModel
 
+from evote.board.spare_folder import verify_spare_not_ahead
 from evote.errors import EvoteError
 from evote.office.election_snapshot import ElectionSnapshot
 from evote.office.remote.stored_state import read_state
 from evote.storage.files import hold_lock, is_file
 from evote.web._hosting.backup.changes import is_voting
 from evote.web._hosting.integrity.state import check_lock_path
+from evote.web._hosting.problems import Problems
 
 TIMEOUT_SECONDS: Final = 1800
 
@@ -39,14 +41,15 @@ def between_checks(folder: Path) -> AbstractContextManager[None]:
 
 
 def is_plainly_damaged(folder: Path, taken: ElectionSnapshot) -> bool:
-    """Tell whether a snapshot is of an open vote that has lost ballots or its stored state. Other jobs report that."""
+    """Tell whether a snapshot is of an open vote that is known to be damaged or outdated. Other jobs report that."""
     if not is_voting(folder):
         return False
     try:
         read_state(folder)
+        verify_spare_not_ahead(folder / "private")
     except EvoteError:
         return True
-    return taken.missing > 0
+    return taken.missing > 0 or any(problem.kind == "damaged" for problem in Problems().of(folder))
 
 
 def attempt_in_subprocess(module: str, *arguments: str, secret: bytes = b"") -> Outcome | None:

@@ -91,7 +91,7 @@ def temporary_backup(temporary: Path, target: Path) -> Iterator[IO[bytes]]:
         )
         raise BackupError(text) from None
     finally:
-        with suppress(OSError):
+        with suppress(OSError):  # the next backup removes it
             remove_file(temporary)
 
 
@@ -155,7 +155,9 @@ def safe_name(name: str) -> str:
     """Return a relative name unchanged; refuse one that could lead out of the restored folder."""
     parts = name.removesuffix("/").split("/")
     if {"", ".", ".."} & set(parts) or len(parts) > _MAX_DEPTH or "\0" in name:
-        raise BackupError(Phrase("This backup names a file outside the site, so evote did not write it."))
+        raise BackupError(
+            Phrase("This backup names a file outside the site, so this software did not write it.")
+        )
     return name
 
 

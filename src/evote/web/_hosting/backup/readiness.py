@@ -27,11 +27,13 @@ def setting_problems(names: SettingNames, backup_to: Path | None, *, has_spare: 
 
 
 def unit_problems(unit: BackupUnit, now: float) -> Iterator[Phrase]:
-    """Yield a sentence if the last backup has failed, is overdue, or has gone."""
+    """Yield a sentence if the last backup has failed, or is damaged, overdue or gone."""
     state, interval = unit.read_state(), VOTING_SECONDS if unit.changes().voting else IDLE_SECONDS
     newest = [file.path for file in state.files if file.is_complete][-1:]
     if state.failure:
         yield Phrase("The last scheduled backup reported: {failure}", failure=state.failure)
+    elif state.attempted > (state.completed or 0):
+        yield Phrase("The last backup holds a damaged vote, so the earlier ones are kept.")
     elif now - (state.completed or 0) > interval + VOTING_SECONDS:
         yield Phrase("There is no recent scheduled backup. Start or restart the site.")
     elif newest and not stamp(newest[0].parent, newest[0].name):
