@@ -29,7 +29,6 @@ STAFF_ONLY = (
     "form_validation.py",
     "health/*",
     "standby/*",
-    "integrity_check_subprocess.py",
     "mailings/control.py",
     "mailings/forms.py",
     "mailings/reach.py",

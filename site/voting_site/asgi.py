@@ -32,8 +32,8 @@ from voting_site.desk.hosted.scheduler import advancing_elections  # noqa: E402
 from voting_site.desk.hosted.trustee_app_router import TrusteeAppRouter  # noqa: E402
 from voting_site.elections.ballot_publication_tasks import publishing_all_votes  # noqa: E402
 from voting_site.elections.channel_changes import log_changed_settings  # noqa: E402
+from voting_site.elections.committee_reports import reporting_to_committees  # noqa: E402
 from voting_site.elections.integrity_alert_emails import run_in_background  # noqa: E402
-from voting_site.elections.integrity_scheduler import scheduled_checks  # noqa: E402
 from voting_site.elections.mounts import election_mounts, web_api_of  # noqa: E402
 from voting_site.elections.registry import SiteElection, proof_pool  # noqa: E402
 from voting_site.elections.time_to_finish import WATCH_SECONDS, ClosingWatch  # noqa: E402
@@ -112,7 +112,7 @@ async def lifespan(_: Starlette) -> AsyncIterator[None]:
         run_in_background(log_changed_settings)  # an election that hangs must not keep the site from starting
         await stack.enter_async_context(sending_messages())
         await stack.enter_async_context(periodic_cleanup())
-        await stack.enter_async_context(scheduled_checks())
+        await stack.enter_async_context(reporting_to_committees())
         await stack.enter_async_context(publishing_all_votes())
         await stack.enter_async_context(advancing(ClosingWatch().look, every=WATCH_SECONDS))
         await stack.enter_async_context(advancing_elections())

@@ -15,6 +15,7 @@ from evote.office import Exchange
 from evote.phrases import Phrase
 from evote.web._hosting.file_watch import FileWatch
 from evote.web._hosting.host import Host
+from evote.web._hosting.integrity.problems import FINDING_KINDS
 from evote.web._hosting.jobs.job import BusyError
 from evote.web._hosting.notifications import Message
 from evote.web._hosting.problems import Translated
@@ -27,6 +28,7 @@ from voting_site.desk.hosted.election import HostedElection
 from voting_site.desk.hosted.steps import SiteSteps
 from voting_site.elections.registry import SiteElection, served_elections
 from voting_site.form_validation import FormError
+from voting_site.health.disks import is_told_for_the_site
 from voting_site.votes import all_votes, using_vote, vote_locations, vote_of
 
 
@@ -108,7 +110,11 @@ class SiteHost(Host):
         if message.kind == "backup":  # the job itself has failed, or hangs
             return email_backup_failure(message.cause)
         if message.audience == "organiser" and not message.is_event:
-            return mail_alert(DeskElection(folder), message)
+            # An election that commands run has no organiser, and its committee is emailed each check's report.
+            is_reported = message.kind in FINDING_KINDS and not message.cause and not self.is_managed(folder)
+            return (
+                is_reported or is_told_for_the_site(message.kind) or mail_alert(DeskElection(folder), message)
+            )
         return False
 
     def told_earlier(self, folder: Path, events: Sequence[Message]) -> Mapping[str, float]:  # noqa: ARG002

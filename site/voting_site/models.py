@@ -8,8 +8,8 @@ from django.db import models
 from django.utils import timezone
 from django.utils.translation import gettext_lazy as _
 
+from evote.web._hosting.integrity.findings import UNCHECKED
 from voting_site.accounts.models import Account
-from voting_site.integrity_check_subprocess import UNCHECKED
 
 
 class HelpDeskAction(models.Model):

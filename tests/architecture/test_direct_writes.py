@@ -41,7 +41,6 @@ _EXCEPTIONS = {  # reason -> file -> number of direct writes
     "a backup, or a folder that is being restored": {"evote/web/_hosting/backup/file.py": 4},
     "a lock or cache of this machine": {
         "evote/verify/parallel/cache.py": 4,
-        "voting_site/elections/integrity_scheduler.py": 1,
         "voting_site/health/disks.py": 1,
         "voting_site/overload/admission_queue.py": 2,
         "voting_site/standby/supervisor_lock.py": 3,

@@ -3,13 +3,12 @@
 
 from __future__ import annotations
 
-import asyncio
 import shutil
-from concurrent.futures import ThreadPoolExecutor
 from contextlib import AbstractContextManager
 from importlib import import_module
 from pathlib import Path
 from unittest.mock import patch
+from weakref import WeakSet
 
 import pytest
 import time_machine
@@ -25,7 +24,6 @@ from support.desk_client import Laptop
 from support.exposed_keys import draft_with_groups, earlier_dealer, unpack_exposed_keys
 from support.hosted import HostedElection
 from support.hosted_desk import BUREAU, OPENS, Bureau, Site, mails_to
-from support.waiting import DEADLINE
 
 # ruff: noqa: F811 - the fixtures
 ADMIN = "admin@example.org"
@@ -38,22 +36,9 @@ def upgraded() -> AbstractContextManager[object]:
 
 
 def start_worker() -> None:
-    """Run the checks' scheduler until it has looked at the site's one vote."""
-    from voting_site.elections import integrity_scheduler
+    from voting_site.elections.committee_reports import compare_new_elections
 
-    async def start() -> None:
-        done, loop = asyncio.Event(), asyncio.get_running_loop()
-
-        def is_due(_served: object) -> bool:
-            loop.call_soon_threadsafe(done.set)
-            return False
-
-        with patch.object(integrity_scheduler, "_is_due", is_due):
-            async with integrity_scheduler.scheduled_checks():
-                await asyncio.wait_for(done.wait(), DEADLINE)
-
-    with ThreadPoolExecutor(1) as pool:  # a browser's loop may be running in this thread
-        pool.submit(asyncio.run, start()).result()
+    compare_new_elections(WeakSet())
 
 
 def evote(*words: object) -> str:
@@ -74,12 +59,12 @@ def test_start_after_upgrade_names_both_releases_and_the_page_that_accepts_it(se
             for body in mails_to(ADMIN):
                 assert f"{before.release} ({before.digest.hex()[:12]})" in body
                 assert all(words in body for words in ("9.0.0 (0000", "incident", "/desk/elections/club/"))
-            assert len(mails_to(ADMIN)) == 2  # the bureau's and the organiser's
+            assert len(mails_to(ADMIN)) == 1
             sealed.desk.fill({"software-reason": "Upgrade"}).press("Accept the new software")
             assert not sealed.look().alert
 
 
-def test_exposed_key_is_named_on_the_desk_by_the_check_and_in_both_emails(
+def test_exposed_key_is_named_on_the_desk_by_the_check_and_in_the_email(
     site: Site, tmp_path: Path, capsys: pytest.CaptureFixture
 ) -> None:
     """KEY-15. A laptop that was not upgraded deals the key."""
@@ -105,8 +90,7 @@ def test_exposed_key_is_named_on_the_desk_by_the_check_and_in_both_emails(
         start_worker()
         site.tick()
         assert ["may be able to read every ballot" in one.body for one in mail.outbox if ADMIN in one.to] == [
-            True,
-            True,
+            True
         ]
 
 

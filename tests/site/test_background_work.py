@@ -12,6 +12,7 @@ import pytest
 from django.utils import timezone
 
 from evote.storage import try_lock
+from evote.web._hosting.integrity import schedule
 from support.local_site import LocalSite
 from support.many_votes import ManyVotes, start_votes, votes  # noqa: F401 - fixtures
 from support.waiting import DEADLINE
@@ -21,17 +22,18 @@ from support.waiting import DEADLINE
 
 def check_together(votes: ManyVotes, worker: object) -> None:
     """Start a scheduled check of one vote, and an officer's of another."""
-    from voting_site.elections import integrity_scheduler
+    from voting_site.elections.integrity_alert_emails import run_in_background
     from voting_site.elections.registry import served_elections
+    from voting_site.office.bureau_dashboard import last_check
 
     elections = [served_elections(votes.add(name))[0] for name in "ab"]
-    with patch.multiple(integrity_scheduler, _run_worker=worker, _is_due=lambda _served: True):
+    with patch.multiple(schedule, examine_in_subprocess=worker, is_due=Mock(return_value=True)):
         for thread in [
-            integrity_scheduler.run_in_background(integrity_scheduler.run_check, served, officer)
+            run_in_background(schedule.run_check, served, officer)
             for served, officer in zip(elections, ("", "member"), strict=True)
         ]:
             thread.join()
-    assert all(map(integrity_scheduler.last_check, elections))
+    assert all(map(last_check, elections))
 
 
 def test_checks_that_are_due_together_run_one_at_a_time(votes: ManyVotes) -> None:
@@ -56,17 +58,16 @@ def test_check_that_hangs_gives_up_its_turn(votes: ManyVotes) -> None:
         both.wait(DEADLINE)
         return []
 
-    with patch("voting_site.elections.integrity_scheduler.MAX_TURN_SECONDS", 0.01):
+    with patch.object(schedule, "MAX_TURN_SECONDS", 0.01):
         check_together(votes, worker)
 
 
 @pytest.mark.e2e
 def test_check_after_upgrade_names_the_command_for_a_vote_without_desk(site: LocalSite) -> None:
-    from voting_site.elections.integrity_scheduler import run_check
     from voting_site.elections.registry import served_elections
 
     with patch.object(import_module("evote.software"), "release", return_value="9.0.0"):
-        run_check(served_elections()[0], "member")
+        schedule.run_check(served_elections()[0], "member")
     (alert,) = site.mails_to("bureau@example.org")
     assert all(words in alert.body for words in ("9.0.0", "incident", "evote amend software"))
 

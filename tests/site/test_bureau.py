@@ -10,17 +10,18 @@ import sqlite3
 import subprocess
 import time
 from collections.abc import Callable
-from contextlib import closing
+from contextlib import closing, nullcontext
 from pathlib import Path
-from unittest.mock import Mock, PropertyMock
+from unittest.mock import Mock, patch
 
 import pytest
 from django.core import mail
-from django.test import override_settings
 
-from evote import BallotBox, RecordFolder
+from evote import BallotBox
 from evote.board.operations_journal import Journal
-from evote.errors import InvalidBallot, ParameterError, StorageError
+from evote.box.integrity_problem_types import AlertKind, make_alert
+from evote.errors import InvalidBallot
+from evote.web._hosting.integrity import examination, schedule
 from evote.web._hosting.screens.time_formatting import from_timestamp as time_at
 from support import honest_server
 from support.form_client import text_of
@@ -39,9 +40,7 @@ from support.site_stages import (
     close,
 )
 from support.waiting import DEADLINE
-from voting_site import integrity_check_subprocess
 from voting_site.demo import VOTERS
-from voting_site.votes import Vote
 
 LOOKS = "/bureau/attendance/"
 BUREAU = "bureau@example.org"
@@ -194,7 +193,8 @@ def test_interrupted_integrity_check_is_reported_as_inconclusive(
     def interrupted(command: list[str], timeout: float, **_: object) -> None:
         raise subprocess.TimeoutExpired(command, timeout)
 
-    monkeypatch.setattr("voting_site.elections.integrity_scheduler.subprocess.run", interrupted)
+    monkeypatch.setattr(subprocess, "run", interrupted)
+    monkeypatch.setattr(schedule, "examine_in_subprocess", examination.examine_in_subprocess)
     assert "could not be completed, which says nothing about the election" in checked(member)
     assert not member.page.select("main .notice.bad")
     assert site.mails_to(BUREAU)[0].subject.endswith("A check needs attention")
@@ -205,14 +205,14 @@ def test_integrity_check_runs_when_due_and_failed_alert_email_is_retried(
     start_site: Callable[..., LocalSite], monkeypatch: pytest.MonkeyPatch
 ) -> None:
     site = start_site(CHECK_MINUTES="10")
-    from voting_site.elections import integrity_alert_emails, integrity_scheduler
+    from voting_site.elections import integrity_alert_emails
     from voting_site.elections.registry import served_elections
 
     def watched(seconds: int) -> tuple[int, int]:
         """Return how many checks and mails there have been, some seconds later."""
         site.clock.shift(seconds)
         integrity_alert_emails.mail_overdue()
-        integrity_scheduler.run_check(served_elections()[0])
+        schedule.run_check(served_elections()[0])
         return operations(site.election).count(("service", "integrity-checked")), len(site.mails_to(BUREAU))
 
     assert served_elections()[0].box  # the site has started
@@ -252,26 +252,17 @@ def test_two_workers_run_one_integrity_check_and_alert_survives_mail_outage(tmp_
     assert operations(election).count(("service", "integrity-checked")) == 1
 
 
-def test_integrity_check_schedule_avoids_publication_and_closing_times(site: LocalSite) -> None:
-    from voting_site.elections.integrity_scheduler import first_free_start
-
-    starts = [
-        first_free_start(due, 200, (1000, 1200, 5000), 9000) for due in (700, 900, 1030, 4990, 8700, 8900)
-    ]
-    assert starts == [700, 1260, 1260, 5060, 8700, None]
-
-
 def test_integrity_check_runs_once_and_emails_alert_without_site_database(
     site: LocalSite, caplog: pytest.LogCaptureFixture
 ) -> None:
-    from voting_site.elections.integrity_scheduler import run_check, run_in_background
+    from voting_site.elections.integrity_alert_emails import run_in_background
     from voting_site.elections.registry import served_elections
 
     (site.election / "private" / "register.key").unlink()
     os.utime(site.election / "private" / "checking.lock", (0, NOW - 3660))
     (site.folder / "site.db").write_bytes(b"")
     for _ in range(2):
-        run_in_background(run_check, served_elections()[0]).join()
+        run_in_background(schedule.run_check, served_elections()[0]).join()
     assert "OperationalError" in caplog.text
     (alert,) = site.mails_to(BUREAU)
     assert "a key of the service is missing" in alert.body
@@ -353,80 +344,42 @@ def test_bureau_timeline_and_turnout_chart_end_at_closing(site: LocalSite) -> No
     assert [text_of(one)[-5:] for one in steps[1:4]] == ["10:01", "11:00", "10:11"]
 
 
-def test_next_integrity_check_follows_interval_and_is_skipped_near_closing(
-    start_site: Callable[..., LocalSite],
-) -> None:
-    site = start_site(CHECK_MINUTES="10")
-    from voting_site.elections import integrity_scheduler
-
-    place = Mock(folder=site.election, vote=Vote())
-    place.name, place.phase = site.place, integrity_scheduler.Phase.OPEN
-    place.public.publication_times, place.public.timetable.closes = (), CLOSES
-
-    def after(start: int) -> float | None:
-        os.utime(site.election / "private" / "checking.lock", (start, start))
-        return integrity_scheduler.next_check(place)
-
-    assert [after(NOW + one) for one in (-601, 0, 60, 61)] == [NOW, NOW + 600, NOW + 660, NOW]
-    for ago, (seconds, room) in enumerate(((0, 60), (50, 160), (1000, 300))):
-        report(site, -ago, actor="service", seconds=seconds)
-        place.public.timetable.closes = NOW + 600 + room
-        assert [after(NOW - 1), after(NOW)] == [NOW + 599, None]
-    place.phase = integrity_scheduler.Phase.GRACE
-    assert after(NOW - 1) is None
-
-
 def test_integrity_check_does_not_start_when_disabled_or_already_running(
     start_site: Callable[..., LocalSite], monkeypatch: pytest.MonkeyPatch
 ) -> None:
     site = start_site(CHECK_MINUTES="0")
-    from voting_site.elections import integrity_scheduler
     from voting_site.elections.registry import served_elections
+    from voting_site.office.bureau_dashboard import last_check
 
     (place,) = served_elections()
-    monkeypatch.setattr(integrity_scheduler, "time", Mock(wraps=time, sleep=Mock()))
+    monkeypatch.setattr(schedule, "time", Mock(wraps=time, sleep=Mock()))
     site.clock.shift(1200)
-    integrity_scheduler.run_check(place)
-    assert not integrity_scheduler.is_checking(place)
-    with integrity_scheduler._try_check_lock(place):
-        assert integrity_scheduler.is_checking(place)
-        integrity_scheduler.run_check(place, "member")
-    assert integrity_scheduler.last_check(place) is None
+    schedule.run_check(place)
+    assert not schedule.is_checking(place)
+    with schedule._try_check_lock(place):
+        assert schedule.is_checking(place)
+        with patch.object(schedule, "hold_lock", lambda lock: nullcontext(os.utime(lock, (1, 1)))):
+            schedule.run_check(place, "member")  # the holder was a check
+        assert last_check(place) is None
+        with patch.object(schedule, "hold_lock", nullcontext):
+            schedule.run_check(place, "member")  # it was a backup
+        assert last_check(place).actor == "member"
     assert "Nothing needs attention." in officer(site, "member").text
 
 
-def test_identical_alerts_are_deduplicated_for_ten_minutes(
-    site: LocalSite, monkeypatch: pytest.MonkeyPatch
-) -> None:
-    from voting_site.elections import integrity_alert_emails
+def test_identical_alerts_are_deduplicated_for_ten_minutes(site: LocalSite) -> None:
+    from voting_site.elections.registry import served_elections
     from voting_site.models import IntegrityReport
 
-    monkeypatch.setattr(integrity_alert_emails, "time", clock := Mock())
-    site.clock.shift(59)
-    for clock.monotonic.return_value, text, mails in (
-        (0, "a", 1),
-        (599, "a", 1),
-        (599, "b", 2),
-        (600, "a", 3),
-    ):
-        integrity_alert_emails.raise_alert(
-            site.place, {"kind": integrity_check_subprocess.REFUSED, "en": text, "fr": text}, Vote()
-        )
+    for seconds, contest, mails in ((59, "a", 1), (599, "a", 1), (0, "b", 2), (1, "a", 3)):
+        site.clock.shift(seconds)
+        served_elections()[0].alert(make_alert(AlertKind.COPY_REFUSED, contest, "A copy."))
         assert len(site.mails_to(BUREAU)) == mails
     assert site.mails_to(BUREAU)[0].subject.endswith("Alert on the voting site")
-    assert set(IntegrityReport.objects.values_list("time", "mail_due")) == {(time_at(NOW), None)}
-
-
-def test_integrity_check_reports_invalid_data_as_refused_and_io_error_as_unchecked(
-    monkeypatch: pytest.MonkeyPatch,
-) -> None:
-    for error, kind in (
-        (ParameterError("It is wrong."), "refused"),
-        (StorageError("It is away."), "unchecked"),
-        (OSError(), "unchecked"),
-    ):
-        monkeypatch.setattr(integrity_check_subprocess, "BallotBox", Mock(open=Mock(side_effect=error)))
-        assert [one["kind"] for one in integrity_check_subprocess.examine("folder", "member")] == [kind]
+    assert set(IntegrityReport.objects.values_list("time", "mail_due")) == {
+        (time_at(NOW), None),
+        (time_at(NOW + 600), None),
+    }
 
 
 def test_attendance_lookup_works_in_grace_period_and_ignores_unknown_voter(site: LocalSite) -> None:
@@ -434,15 +387,3 @@ def test_attendance_lookup_works_in_grace_period_and_ignores_unknown_voter(site:
     member = officer(site, "member")
     assert "Nobody has been looked up" in words(member.post(LOOKS, voter="9999"))
     assert "CSPM, collège 3 Not voted yet" in words(member.post(LOOKS, voter="1003"))
-
-
-@pytest.mark.usefixtures("site")
-def test_scheduler_leaves_ballot_box_alone_until_vote_has_opened(tmp_path: Path) -> None:
-    """When an election goes online, several threads would open its box at once, and the last would log an error."""
-    from voting_site.elections import integrity_scheduler  # it needs Django's settings
-
-    served = Mock(vote=Vote(), record=RecordFolder(tmp_path))
-    type(served).phase = phase = PropertyMock(side_effect=StorageError("{text}", text="Being opened."))
-    with override_settings(CHECK_MINUTES=10):
-        assert not integrity_scheduler.is_scheduled(served)
-    phase.assert_not_called()

@@ -53,7 +53,7 @@ def measured() -> str:
     from voting_site.health.probes import PROBES
 
     health, disks = Health(), Disks()
-    with patch("voting_site.health.disks.LOW_BYTES", 1):
+    with patch("evote.storage.disk_health.LOW_BYTES", 1):
         disks.measure()
         health.reports = {probe: (float("inf"), gauges_of(probe())) for probe in (disks.values, *PROBES)}
     return metrics_of(health)
@@ -245,7 +245,7 @@ def test_disk_problems_are_emailed_once_with_retries_and_without_the_database(vo
             disks.warn()
         return [(*one.to, one.subject.rpartition(" / ")[2]) for one in mail.outbox]
 
-    with patch("voting_site.health.disks.LOW_BYTES", 1 << 62), connection.execute_wrapper(queries := Mock()):
+    with patch("evote.storage.disk_health.LOW_BYTES", 1 << 62), connection.execute_wrapper(queries := Mock()):
         assert mails_within(2) == [(both[0], "The server’s disk is nearly full")]
         for _ in range(2):
             with patch("os.fsync", side_effect=OSError(errno.ENOSPC, "No space left on device")):

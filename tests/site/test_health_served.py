@@ -19,6 +19,7 @@ import pytest
 from django.core.management import call_command
 from prometheus_client.parser import text_string_to_metric_families
 
+from evote.web._hosting.integrity.examination import examine
 from support.disk_and_clock import fill
 from support.django_in_process import configured, site_environment
 from support.ports import reserved_port
@@ -28,7 +29,6 @@ from support.voter_client import Device
 from support.waiting import DEADLINE, wait_until
 from voting_site.demo import VOTERS
 from voting_site.health.metrics import _MEANINGS, gauges_of, render
-from voting_site.integrity_check_subprocess import examine
 from voting_site.votes import put_online
 
 pytestmark = pytest.mark.e2e
@@ -36,10 +36,11 @@ pytestmark = pytest.mark.e2e
 SERVER = """
 import django
 django.setup()
+from evote.storage import disk_health
 from voting_site import serve
 from voting_site.health import disks, worker
 from voting_site.overload import waiting_room
-disks.CHECK_SECONDS, disks.LOW_BYTES, worker.PROBE_SECONDS = 0.3, 100_000, 2
+disks.CHECK_SECONDS, disk_health.LOW_BYTES, worker.PROBE_SECONDS = 0.3, 100_000, 2
 {more}
 if __name__ == "__main__":
     serve.main()

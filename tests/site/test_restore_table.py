@@ -33,6 +33,7 @@ from evote.manifest import KeyPolicy
 from evote.storage import read_files
 from evote.web._hosting.backup.file import BackupWriter
 from evote.web._hosting.backup.state import ScheduleState
+from evote.web._hosting.integrity.examination import examine
 from evote.web._hosting.screens.restore_notices import restore_state
 from support.backed_up_site import backup_clock
 from support.django_in_process import configured
@@ -43,7 +44,6 @@ from support.second_verifier import second_report
 from support.site_commands import environment, evote_site
 from support.waiting import DEADLINE
 from voting_site.configuration import FOLDER
-from voting_site.integrity_check_subprocess import examine
 
 # ruff: noqa: F811 - that fixture
 

@@ -162,6 +162,7 @@ def _waited_for(start: Callable[..., Thread], *given: object) -> Thread:
 @contextmanager
 def _own_state() -> Iterator[None]:
     """Start from what a new process would hold in memory, and close what the test leaves open."""
+    from evote.web._hosting.integrity import schedule
     from support.outbox import sending_on_demand
     from voting_site.desk.laptop import local_test_site, wizard_thread
     from voting_site.elections import integrity_alert_emails, registry
@@ -176,6 +177,8 @@ def _own_state() -> Iterator[None]:
     )
     with ExitStack() as stack:
         stack.enter_context(patch.object(registry, "ProofProcesses", ThreadPoolExecutor))
+        # A subprocess would not follow the stopped clock.
+        stack.enter_context(patch.object(schedule, "examine_in_subprocess", schedule.examine))
         stack.enter_context(sending_on_demand(_senders.submit))
         stack.enter_context(
             patch.object(
@@ -192,7 +195,7 @@ def _own_state() -> Iterator[None]:
                 patch.multiple(openid, oauth=fresh["oauth"], service=ExternalService(at_once=6, seconds=600))
             )
         stack.enter_context(patch.object(mail, "outbox", [], create=True))
-        for memory in (integrity_alert_emails._last_raised, wizard_thread.wizards, local_test_site._sites):
+        for memory in (wizard_thread.wizards, local_test_site._sites):
             stack.enter_context(patch.dict(memory, clear=True))
         for one in caches:
             one.cache_clear()

@@ -8,6 +8,7 @@ import time
 from collections.abc import Iterator
 from contextlib import contextmanager
 from pathlib import Path
+from unittest.mock import patch
 
 import httpx
 import time_machine
@@ -49,9 +50,13 @@ class Site:
 
     def tick(self) -> None:
         """Let the scheduler run until mail has followed the other steps."""
-        for _ in range(2):
-            for thread in self.scheduler.start_due():
-                thread.join()
+        with patch.dict(self.scheduler.jobs):
+            self.scheduler.jobs.pop(
+                "check", None
+            )  # after a jump of the clock, it would race with the publication
+            for _ in range(2):
+                for thread in self.scheduler.start_due():
+                    thread.join()
         send_due()
 
     def look(self) -> Desk:

@@ -8,10 +8,8 @@
 from __future__ import annotations
 
 import io
-import json
 import os
 import re
-import subprocess
 import threading
 import time
 from collections.abc import Callable, Iterator
@@ -20,7 +18,6 @@ from dataclasses import dataclass
 from functools import cached_property
 from pathlib import Path
 from socket import socket
-from types import SimpleNamespace
 from unittest.mock import patch
 
 import pytest
@@ -47,7 +44,6 @@ from support.folders import copy_folder
 from support.ports import listening_socket
 from support.site_browser import Person
 from support.waiting import DEADLINE, wait_until
-from voting_site.integrity_check_subprocess import examine
 
 SETTINGS = {
     "ORGANISER": "Hôpital Saint-Éloi",
@@ -126,26 +122,14 @@ class LocalSite:
         return wait_until(found, pattern)[1]
 
 
-def _examine_here(command: list[str], **_: object) -> subprocess.CompletedProcess:
-    return subprocess.CompletedProcess(command, 0, json.dumps(examine(*command[-2:])))
-
-
 @contextmanager
-def _checks_in_process(election: Path) -> Iterator[None]:
-    """Run integrity checks in a thread. Their lock file tells when the last one began, so it follows the stopped clock."""
-    from voting_site.elections import integrity_scheduler
+def _awaited_checks(election: Path) -> Iterator[None]:
+    """Date the last integrity check by the stopped clock, and have pages wait for those that they start."""
     from voting_site.office import bureau_dashboard
 
-    def touch(file: Path) -> None:
-        file.touch()
-        os.utime(file, (time.time(), time.time()))
-
-    touch(election / "private" / "checking.lock")
-    processes = SimpleNamespace(**vars(subprocess) | {"run": _examine_here})
-    with (
-        patch.multiple(integrity_scheduler, subprocess=processes, os=SimpleNamespace(utime=touch)),
-        patch.object(bureau_dashboard, "CHECK_WAIT_SECONDS", DEADLINE),
-    ):
+    (lock := election / "private" / "checking.lock").touch()
+    os.utime(lock, (time.time(), time.time()))
+    with patch.object(bureau_dashboard, "CHECK_WAIT_SECONDS", DEADLINE):
         yield
 
 
@@ -183,7 +167,7 @@ def start_site(
         stack.enter_context(
             configured(site_environment(folder, **{"ELECTIONS": elections} | SETTINGS | settings))
         )
-        stack.enter_context(_checks_in_process(folder / "election"))
+        stack.enter_context(_awaited_checks(folder / "election"))
         scheme = "http" if "WITHOUT_TLS" in settings else "https"
         return LocalSite(f"{scheme}://{settings.get('HOST', HOST)}", folder, clock)
 

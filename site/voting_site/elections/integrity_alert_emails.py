@@ -4,10 +4,9 @@
 from __future__ import annotations
 
 import logging
-import math
 import threading
-import time
 from collections.abc import Callable
+from contextlib import suppress
 from datetime import timedelta
 
 from django.conf import settings
@@ -19,21 +18,19 @@ from django.utils.translation import gettext as _
 from django.utils.translation import override
 
 from evote.box import AlertKind
-from evote.frontend.text import translate, translate_event_detail
+from evote.frontend.text import translate
+from evote.web._hosting.integrity.findings import NOTICE, UNCHECKED, Finding
+from evote.web._hosting.integrity.problems import describe_kind
 from evote.web._hosting.screens.page_locale import language
+from evote.web._hosting.served_election import ELECTION_FAILURES
 from voting_site import site_settings
-from voting_site.integrity_check_subprocess import NOTICE, REFUSED, UNCHECKED, Finding
 from voting_site.models import IntegrityReport
 from voting_site.outbox.letterhead import Letterhead
 from voting_site.outbox.messaging import send_alert
 from voting_site.votes import Vote, current_vote, using_vote, vote_with_key
 
 RETRY_INTERVAL = timedelta(minutes=1)
-DUPLICATE_ALERT_SECONDS = 600
-"""The time during which a process does not repeat the same alert."""
 log = logging.getLogger("voting_site")
-_alert_lock = threading.Lock()
-_last_raised: dict[tuple[str, str, str], float] = {}
 
 
 def run_in_background(work: Callable[..., object], *args: object) -> threading.Thread:
@@ -53,22 +50,12 @@ def run_in_background(work: Callable[..., object], *args: object) -> threading.T
 
 
 def raise_alert(election: str, found: Finding, vote: Vote) -> None:
-    """Store an integrity alert and email it to the election bureau, in the background.
-
-    Each process drops duplicates of an alert for ten minutes.
-    """
-
-    def report_unless_duplicate() -> None:
-        with _alert_lock:
-            key = (election, found["kind"], found["en"])
-            if time.monotonic() < _last_raised.get(key, -math.inf) + DUPLICATE_ALERT_SECONDS:
-                return
-            _last_raised[key] = time.monotonic()
-        # Rounded like the register, since the time shows when somebody voted.
-        minute = timezone.now().replace(second=0, microsecond=0)
-        file_report(IntegrityReport(vote=vote.key, election=election, time=minute, findings=[found]))
-
-    run_in_background(report_unless_duplicate)
+    """Store an alert of the ballot box and email it to the election bureau, in the background."""
+    # Rounded like the register, since the time shows when somebody voted.
+    minute = timezone.now().replace(second=0, microsecond=0)
+    run_in_background(
+        file_report, IntegrityReport(vote=vote.key, election=election, time=minute, findings=[found])
+    )
 
 
 def file_report(report: IntegrityReport) -> None:
@@ -102,7 +89,20 @@ def _mail(report: IntegrityReport) -> bool:
     The details are left out: reading them needs a sign-in. Only the software's releases, which are public, are named.
     """
     with using_vote(vote_with_key(report.vote) or Vote()):
-        return not (report.findings and alert_recipients()) or send_alert(_alert_mail(report))
+        told = site_settings.current().alert_addresses if _is_told_by_the_clock(report) else ()
+        recipients = [address for address in alert_recipients() if address not in told]
+        return not (report.findings and recipients) or send_alert(_alert_mail(report, recipients))
+
+
+def _is_told_by_the_clock(report: IntegrityReport) -> bool:
+    """Tell whether the job `notify` tells the organiser of these findings, who then needs no second email."""
+    from voting_site.elections.registry import served_elections  # which imports this module
+
+    if current_vote().desk_id and not current_vote().rehearsal:
+        with suppress(*ELECTION_FAILURES):
+            is_upgrade = all(found["kind"] == AlertKind.SOFTWARE_CHANGED for found in report.findings)
+            return is_upgrade or all(served.is_under_way for served in served_elections())
+    return False
 
 
 def alert_recipients() -> list[str]:
@@ -110,7 +110,7 @@ def alert_recipients() -> list[str]:
     return list(dict.fromkeys([*site_settings.current().alert_addresses, *current_vote().alerts_to]))
 
 
-def _alert_mail(report: IntegrityReport) -> EmailMessage:
+def _alert_mail(report: IntegrityReport, recipients: list[str]) -> EmailMessage:
     subjects, bodies = [], []
     for code, _name in settings.LANGUAGES:
         with override(code):
@@ -119,18 +119,9 @@ def _alert_mail(report: IntegrityReport) -> EmailMessage:
             subjects.append(_("Alert on the voting site") if grave else _("A check needs attention"))
             context = {
                 "report": report,
-                "kinds": [*map(_describe_kind, kinds)],
+                "kinds": [translate(language(), describe_kind(kind)) for kind in kinds],
                 "advice": [one[code] for one in report.findings if one["kind"] == AlertKind.SOFTWARE_CHANGED],
                 "address": current_vote().url,
             }
             bodies.append(render_to_string("office/alert.txt", context))
-    return Letterhead.current().unsigned_mail(" / ".join(subjects), "\n".join(bodies), alert_recipients())
-
-
-def _describe_kind(kind: str) -> str:
-    ours = {
-        UNCHECKED: _("the check could not be completed, which says nothing about the election"),
-        NOTICE: _("a file was repaired, or part of the check could not be made"),
-        REFUSED: _("the election’s files or settings were refused"),
-    }
-    return ours.get(kind) or translate(language(), translate_event_detail(kind, str))
+    return Letterhead.current().unsigned_mail(" / ".join(subjects), "\n".join(bodies), recipients)

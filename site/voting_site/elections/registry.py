@@ -13,15 +13,17 @@ from django.utils.crypto import salted_hmac
 from fastapi import FastAPI
 
 from evote import BallotBox
-from evote.box import Alert, ProofProcesses, log_alert, log_for_operator
+from evote.box import ProofProcesses, log_for_operator
+from evote.frontend.text import Phrase
 from evote.office import Exchange
 from evote.web import create_app
+from evote.web._hosting.integrity.findings import Finding
 from evote.web._hosting.page_memo import once_per_page
+from evote.web._hosting.probes import COMMAND_RESTORE_ADVICE
 from evote.web._hosting.served_election import ELECTION_FAILURES, IDLE_SECONDS, ElectionCache, ServedElection
 from voting_site.accounts.voter_usernames import full_name_of
 from voting_site.elections.integrity_alert_emails import raise_alert
 from voting_site.elections.web_api_authentication import authenticate_bureau, authenticate_voter
-from voting_site.integrity_check_subprocess import finding_from_alert
 from voting_site.votes import Vote, all_votes, current_vote
 
 
@@ -51,10 +53,31 @@ class SiteElection(ServedElection):
         except ELECTION_FAILURES:
             return False
 
-    def alert(self, alert: Alert) -> None:
-        """Log an integrity alert from the ballot box, and report it to the election bureau in the background."""
-        log_alert(alert)
-        raise_alert(self.name, finding_from_alert(alert), self.vote)
+    @property
+    def restore_advice(self) -> Phrase:
+        """The command that restores the site."""
+        return COMMAND_RESTORE_ADVICE
+
+    @property
+    def check_turn_lock(self) -> Path:
+        """The lock by which the site runs one check at a time."""
+        folder: Path = settings.DESK / ".desk" if settings.DESK else settings.ELECTIONS[0] / "private"
+        return folder / "site-check.lock"
+
+    @property
+    def check_interval(self) -> float:
+        """The setting CHECK_MINUTES, in seconds. A rehearsal is not checked."""
+        return 0 if self.vote.rehearsal else 60 * settings.CHECK_MINUTES
+
+    def report(self, findings: list[Finding], actor: str = "", seconds: int = 0) -> None:
+        """Store findings for the committee's page, and email them."""
+        from voting_site.elections.committee_reports import report_check  # which imports this module
+
+        if actor:
+            report_check(self, findings, actor, seconds)
+        else:
+            for found in findings:
+                raise_alert(self.name, found, self.vote)
 
     @property
     def api(self) -> str:

@@ -25,12 +25,12 @@ from evote.manifest import Software
 from evote.office import Exchange
 from evote.record import Amendment, SoftwareChange
 from evote.software import software
+from evote.web._hosting.integrity.findings import Finding
 from evote.web._hosting.served_election import ELECTION_FAILURES
 from voting_site.desk_names import desk_name
 from voting_site.elections.integrity_alert_emails import file_report
 from voting_site.elections.key_notice import key_notice_of
 from voting_site.elections.registry import SiteElection
-from voting_site.integrity_check_subprocess import Finding
 from voting_site.models import IntegrityReport
 
 _QUIET_TIME: Final = timedelta(hours=1)

@@ -3,10 +3,8 @@
 
 from __future__ import annotations
 
-import errno
 import fcntl
 import os
-import tempfile
 from collections.abc import Iterator
 from contextlib import ExitStack, contextmanager
 from pathlib import Path
@@ -17,15 +15,13 @@ from django.conf import settings
 from django.utils.translation import gettext as _
 
 from evote.box import log_for_operator
+from evote.web._hosting.probes import measure_disk
 from voting_site.health.staff_mail import email_staff, remember_contacts
 
 CHECK_SECONDS: Final = 60
-LOW_BYTES: Final = 500_000_000
-LOW_FILES: Final = 1000
 RECOVERY_CHECKS: Final = 5
 """A problem has ended after so many good checks in a row, so that a disk at its limit causes no flood of emails."""
-_TEST_BYTES: Final = 256 << 10  # a few free blocks are not enough for a cast
-_NOT_THE_DISK: Final = (errno.ENOENT, errno.ENOTDIR, errno.EMFILE, errno.ENFILE, errno.ENOMEM)
+_watched: set[Disks] = set()
 
 
 class Disks:
@@ -47,20 +43,16 @@ class Disks:
 
     def measure(self) -> None:
         """Update `writable` and `low`."""
-        writable, low = True, False
-        for folder in self.folders:
-            try:
-                if is_low(folder):
-                    low = True
-                    log_for_operator(f"The disk of {folder} is nearly full.")
-                _test_write(folder)
-            except OSError as error:
-                if error.errno not in _NOT_THE_DISK:
-                    writable = False
-                    log_for_operator(
-                        f"Votes cannot be stored: {folder} cannot be written ({error.strerror})."
-                    )
-        self.writable, self.low = writable, low
+        disks = {folder: measure_disk(folder) for folder in self.folders}
+        for folder, disk in disks.items():
+            if disk.is_low:
+                log_for_operator(f"The disk of {folder} is nearly full.")
+            if disk.failure:
+                log_for_operator(
+                    f"Votes cannot be stored: {folder} cannot be written ({disk.failure.strerror})."
+                )
+        self.writable = not any(disk.failure for disk in disks.values())
+        self.low = any(disk.is_low for disk in disks.values())
 
     def warn(self) -> None:
         """Email what the last measurement found to whoever has not been told yet."""
@@ -82,20 +74,12 @@ class Disks:
             email_staff(_low_mail, told=self._told_low)
 
 
-def is_low(folder: Path, least_bytes: int = 0) -> bool:
-    """Tell whether a folder's disk is short of inodes, or has less than `least_bytes` left, by default `LOW_BYTES`."""
-    disk = os.statvfs(folder)
-    if disk.f_bavail * disk.f_frsize < (least_bytes or LOW_BYTES):
-        return True
-    return disk.f_files > 0 and disk.f_favail < LOW_FILES
-
-
-def _test_write(folder: Path) -> None:
-    """Write a file without a name, which no crash leaves behind. It tests this machine's disk, and so no `Storage`."""
-    with tempfile.TemporaryFile(dir=folder) as file:
-        file.write(os.urandom(_TEST_BYTES))  # zeros could be compressed
-        file.flush()
-        os.fsync(file.fileno())
+def is_told_for_the_site(kind: str) -> bool:
+    """Tell whether a vote's problem is one of the whole site's disk, about which `Disks.warn` sends one email."""
+    if kind not in ("disk", "disk-low"):
+        return False
+    found = [measure_disk(folder) for disks in list(_watched) for folder in disks.folders]
+    return any(disk.failure if kind == "disk" else disk.is_low for disk in found)
 
 
 def _full_mail() -> tuple[str, str]:
@@ -136,9 +120,11 @@ def watching_disks() -> Iterator[Disks]:
                 stopping.wait(CHECK_SECONDS)
 
     Thread(target=watch, name="disks", daemon=True).start()
+    _watched.add(disks)
     try:
         yield disks
     finally:
+        _watched.discard(disks)
         stopping.set()
 
 

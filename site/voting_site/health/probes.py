@@ -6,22 +6,22 @@ from __future__ import annotations
 import os
 import time
 from collections.abc import Callable
-from contextlib import suppress
 from functools import lru_cache
 from typing import Final
 
 from django.conf import settings
 
-from evote.errors import NotEligible
+from evote.box import log_for_operator
 from evote.frontend.files import configured_spare, restriction, writable_spare
 from evote.manifest import Software
 from evote.record import paths
 from evote.software import software
+from evote.web._hosting.probes import is_low, store_problems
+from evote.web._hosting.problems import Problems
 from evote.web._hosting.served_election import ELECTION_FAILURES
 from voting_site.backup_state import last_backup_time
 from voting_site.configuration import site_folder
 from voting_site.elections.registry import log_failure, served_elections, unfinished_elections
-from voting_site.health.disks import is_low
 from voting_site.outbox.channels import health_of
 from voting_site.outbox.models import EMAIL, TEXT
 from voting_site.votes import all_votes
@@ -49,9 +49,12 @@ def _elections() -> Values:
                 if not (served.is_finished or served.is_purged or served.ending):
                     differs |= served.public.software != _installed(time.monotonic() // _SOFTWARE_SECONDS)
                     halted |= restriction(served.folder) == "halted"
-                    overdue |= served.box.is_publication_overdue()  # reads the box's database
-                    with suppress(NotEligible):
-                        served.box.status("-")  # reads the register's
+                    for problem in store_problems(served, count=False):
+                        overdue |= problem.kind == "late-publication"
+                        if problem.cause:
+                            unavailable = True
+                            log_for_operator(f"The vote at {vote.path} cannot be served: {problem.cause}")
+                    unavailable |= any(problem.kind == "damaged" for problem in Problems().of(served.folder))
         except ELECTION_FAILURES as error:
             unavailable = True
             log_failure(vote, error)

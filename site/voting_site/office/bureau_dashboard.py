@@ -23,14 +23,14 @@ from django.views.decorators.http import require_http_methods
 from evote.box import Phase
 from evote.frontend.text import contest_name
 from evote.record import Closing, MinutesAct, Opening, paths
+from evote.web._hosting.integrity import schedule
+from evote.web._hosting.integrity.findings import NOTICE, UNCHECKED
 from evote.web._hosting.screens.page_locale import language
 from evote.web._hosting.screens.time_formatting import day_and_time, from_timestamp
 from evote.web._hosting.screens.vote_status import vote_status_of
 from voting_site.accounts.models import SignInCode
-from voting_site.elections import integrity_scheduler
 from voting_site.elections.integrity_alert_emails import alert_recipients, run_in_background
 from voting_site.elections.registry import SiteElection, served_elections
-from voting_site.integrity_check_subprocess import NOTICE, UNCHECKED
 from voting_site.mailings import reach
 from voting_site.models import AttendanceLookup, HelpDeskAction, IntegrityReport
 from voting_site.office import turnout
@@ -68,7 +68,7 @@ def bureau(request: HttpRequest) -> HttpResponse:
     if request.method == "POST":
         end = time.monotonic() + CHECK_WAIT_SECONDS
         for thread in [
-            run_in_background(integrity_scheduler.run_check, served, request.user.get_username())
+            run_in_background(schedule.run_check, served, request.user.get_username())
             for served in served_elections()
         ]:
             thread.join(end - time.monotonic())
@@ -92,19 +92,19 @@ def _help_desk_actions() -> QuerySet[HelpDeskAction]:
 
 
 def _election_context(request: HttpRequest, served: SiteElection) -> dict[str, Any]:
-    due = integrity_scheduler.next_check(served)
+    due = schedule.next_check(served)
     return {
         "served": served,
         "turnout": turnout.by_contest(served),
         "chart": turnout.by_hour(served, request.GET.get("day", ""), request.GET.get("contest", "")),
         "timeline": _timeline(served),
-        "check": integrity_scheduler.last_check(served),
+        "check": last_check(served),
         "found": [
             (report.time, found[language()])
             for report in _with_findings(served)[:HISTORY_LENGTH]
             for found in report.findings
         ],
-        "checking": integrity_scheduler.is_checking(served),
+        "checking": schedule.is_checking(served),
         "next_check": from_timestamp(due) if due else None,
     }
 
@@ -143,7 +143,7 @@ def _findings(served: SiteElection) -> Iterator[AttentionItem]:
 
     Each appears once, with its latest time. A warning is added if the scheduled checks are overdue.
     """
-    last = integrity_scheduler.last_check(served)
+    last = last_check(served)
     recent = _with_findings(served).filter(Q(time__gt=timezone.now() - DAY) | Q(pk=last.pk if last else 0))
     latest = {found[language()]: (report, found) for report in reversed(recent) for found in report.findings}
     for text, (report, found) in latest.items():
@@ -155,12 +155,19 @@ def _findings(served: SiteElection) -> Iterator[AttentionItem]:
             yield AttentionItem(words % values)
         else:
             yield AttentionItem(_("Found on %(time)s: %(text)s") % values, grave=found["kind"] != NOTICE)
-    if integrity_scheduler.is_scheduled(served):
+    if schedule.is_scheduled(served):
         since = last.time if last else from_timestamp(served.record.read(paths.OPEN, Opening).time)
         if timezone.now() - since > timedelta(minutes=2 * settings.CHECK_MINUTES + 10):
             yield AttentionItem(
                 _("No integrity check has finished since %(time)s.") % {"time": day_and_time(since)}
             )
+
+
+def last_check(served: SiteElection) -> IntegrityReport | None:
+    """Return the report of an election's newest integrity check, or None if there has been none."""
+    return (
+        IntegrityReport.objects.filter(vote=served.vote.key, election=served.name).exclude(actor="").first()
+    )
 
 
 def _with_findings(served: SiteElection) -> QuerySet[IntegrityReport]:

@@ -86,7 +86,10 @@ def propose_continuation(directory: Location, *, now: float) -> Amendment:
     """
     verify_unrestricted(directory, "halted")
     if not (restored := read_restored(directory)) or not restriction(directory):
-        raise StateError("The vote is not halted, so there is nothing to continue.", check="BAK-7")
+        raise StateError(
+            "The vote is not halted, so there is nothing to continue. If it has lost ballots, restore a backup first.",
+            check="BAK-7",
+        )
     return propose_reference_key(directory, cause="lost", reason=restored.reason, now=now)
 
 

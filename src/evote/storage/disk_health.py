@@ -31,7 +31,7 @@ def measure_disk(folder: Path) -> DiskHealth:
             file.write(os.urandom(_TEST_BYTES))  # zeros could be compressed
             file.flush()
             os.fsync(file.fileno())
-    except OSError as error:
+    except OSError as error:  # the failure is what is measured
         if error.errno not in _NOT_THE_DISK:
             return DiskHealth(low, OSError(error.errno, error.strerror, str(folder)))
     return DiskHealth(low, None)

@@ -10,7 +10,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Mapping
 from contextlib import closing
-from typing import Any, Final, NamedTuple
+from typing import Any, Final, Literal, NamedTuple
 
 import psycopg
 from psycopg.conninfo import conninfo_to_dict
@@ -30,6 +30,7 @@ class Shortcoming(NamedTuple):
 
     sentence: str
     is_advice: bool = False
+    kind: Literal["setting", "pooler", "unchecked"] = "setting"
 
 
 class _Setting(NamedTuple):
@@ -82,11 +83,12 @@ def shortcomings(address: str | Mapping[str, Any], functions: Iterable[str]) -> 
                 if not _have_own_sessions(connection, other):
                     yield Shortcoming(
                         "a pooler shares sessions between connections, so locks do not keep writers apart; "
-                        "set its pool_mode to session, or connect directly."
+                        "set its pool_mode to session, or connect directly.",
+                        kind="pooler",
                     )
     except psycopg.Error as error:
         reason = " ".join(str(error).split()).rstrip(".")
-        yield Shortcoming(f"could not be checked ({reason}).")
+        yield Shortcoming(f"could not be checked ({reason}).", kind="unchecked")
 
 
 def _connect(address: str | Mapping[str, Any]) -> SharedConnection:

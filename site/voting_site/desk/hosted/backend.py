@@ -12,6 +12,7 @@ from django.http import HttpRequest
 
 from evote.frontend.files import detach_spare
 from evote.office import Exchange
+from evote.web._hosting.opening import may_open
 from voting_site import site_settings
 from voting_site.backup_state import record_erasure
 from voting_site.desk.backend import DeskBackend
@@ -75,11 +76,11 @@ class HostedBackend(DeskBackend):
         return True
 
     def may_open(self, desk_election: DeskElection) -> bool:
-        """Wait until every voter has their account."""
+        """Wait until every voter has their account, and the stores can take ballots."""
         from voting_site.desk.hosted.election import HostedElection  # needs the database
 
         hosted = HostedElection(desk_election)
-        return hosted.has_accounts or not hosted.is_managed
+        return (hosted.has_accounts or not hosted.is_managed) and may_open(desk_election.folder)
 
     def corrected_contacts(self, desk_election: DeskElection) -> dict[str, dict[str, str]]:
         """Read the corrections from the voters' accounts."""

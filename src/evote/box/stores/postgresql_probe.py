@@ -8,14 +8,17 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Mapping
 from pathlib import Path
-from typing import Any, Final, NamedTuple
+from typing import TYPE_CHECKING, Any, Final, NamedTuple
 
 from evote.board.record_folder import ElectionFolder
 from evote.box.stores.connect import connect, read_url
 from evote.box.stores.database_locations import STORES_FILE, StoresFile, has_stores_file
 from evote.errors import EvoteError
 from evote.storage.files import read_document
-from evote.storage.shared_folder import require_driver
+from evote.storage.shared_folder import SharedFolder, require_driver
+
+if TYPE_CHECKING:
+    from evote.storage.postgresql_requirements import Shortcoming
 
 _STORE_FUNCTIONS: Final = ("pg_logical_emit_message",)
 _FENCE_FUNCTIONS: Final = (*_STORE_FUNCTIONS, "pg_terminate_backend")
@@ -61,6 +64,19 @@ def probe_own_databases(elections: Iterable[Path], site: str = "") -> ProbeRepor
     return ProbeReport([*unreadable, *report.problems], report.advice)
 
 
+def election_shortcomings(folder: Path) -> dict[str, list[str]]:
+    """Return the unmet requirements of one election's register and box, as sentences by `Shortcoming.kind`."""
+    if shared := SharedFolder.find(folder):
+        databases = [_Database(name, shared.conninfo(name), _FENCE_FUNCTIONS) for name in ("register", "box")]
+    else:
+        databases = list(_stores_of(folder))
+    found: dict[str, list[str]] = {}
+    for shortcoming, sentence in _shortcomings(databases):
+        if not shortcoming.is_advice:
+            found.setdefault(shortcoming.kind, []).append(sentence)
+    return found
+
+
 def _stores_of(folder: Path) -> Iterator[_Database]:
     private = ElectionFolder(folder).private
     if not has_stores_file(private):
@@ -73,16 +89,21 @@ def _stores_of(folder: Path) -> Iterator[_Database]:
 
 def _probe(databases: list[_Database]) -> ProbeReport:
     report = ProbeReport([], [])
+    for shortcoming, sentence in _shortcomings(databases):
+        (report.advice if shortcoming.is_advice else report.problems).append(sentence)
+    return report
+
+
+def _shortcomings(databases: list[_Database]) -> Iterator[tuple[Shortcoming, str]]:
+    """Yield each shortcoming once, with a sentence that names the databases that have it."""
     if not databases:
-        return report
+        return
     require_driver()
-    from evote.storage.postgresql_requirements import Shortcoming, shortcomings
+    from evote.storage.postgresql_requirements import shortcomings
 
     concerned: dict[Shortcoming, list[str]] = {}
     for database in databases:
         for shortcoming in shortcomings(database.address, database.functions):
             concerned.setdefault(shortcoming, []).append(database.name)
     for shortcoming, names in concerned.items():
-        sentences = report.advice if shortcoming.is_advice else report.problems
-        sentences.append(f"PostgreSQL ({', '.join(names)}): {shortcoming.sentence}")
-    return report
+        yield shortcoming, f"PostgreSQL ({', '.join(names)}): {shortcoming.sentence}"

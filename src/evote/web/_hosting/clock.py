@@ -9,7 +9,8 @@ from __future__ import annotations
 import logging
 import math
 from collections.abc import Iterable, Iterator
-from contextlib import ExitStack, contextmanager
+from contextlib import ExitStack, contextmanager, suppress
+from dataclasses import replace
 from functools import partial
 from pathlib import Path
 from threading import Lock, Thread
@@ -26,8 +27,10 @@ from evote.web._hosting.heartbeat import Heartbeat
 from evote.web._hosting.host import Host
 from evote.web._hosting.jobs.advance import AdvanceJob
 from evote.web._hosting.jobs.backup import BackupJob
+from evote.web._hosting.jobs.check import CheckJob
 from evote.web._hosting.jobs.job import BusyError, Job, JobRun
 from evote.web._hosting.jobs.notify import NotifyJob
+from evote.web._hosting.jobs.probe import ProbeJob
 from evote.web._hosting.jobs.publish import PublishJob
 from evote.web._hosting.problems import Problems
 
@@ -35,6 +38,8 @@ log = logging.getLogger("evote.web")
 JOBS: Final[tuple[type[Job], ...]] = (
     PublishJob,
     AdvanceJob,
+    ProbeJob,
+    CheckJob,
     BackupJob,
     NotifyJob,
 )
@@ -149,6 +154,7 @@ class VoteClock(job_runner.JobRunner):
             except (BusyError, NotActive):
                 pass
             except Exception as error:  # noqa: BLE001 - whatever it is, the organiser is told and other votes go on
+                self._probe_first(run)
                 waits = in_background and not job.retries_at_once
                 self._fail(
                     folder,
@@ -163,6 +169,16 @@ class VoteClock(job_runner.JobRunner):
                 if not is_held_elsewhere:
                     self._deadlines.pop((folder, name), None)
         return 0
+
+    def _probe_first(self, failed: JobRun) -> None:
+        """Look for the cause of a new failure before `notify` can see it, so that the organiser gets one message."""
+        probe = self.jobs.get(ProbeJob.name)
+        if not (isinstance(probe, ProbeJob) and failed.is_vote) or failed.job == probe.name:
+            return
+        if self.jobs[failed.job].writes and not self.problems.of_job(failed.folder, failed.job).failure:
+            with suppress(Exception):  # the failure is then told by itself
+                run = replace(failed, job=probe.name)
+                run.report(probe.find(run, is_failing=True) or ())
 
     def _enter(self, job: Job, run: JobRun, stack: ExitStack) -> bool:
         """Take a job's lock, and tell whether there is anything to work on."""

@@ -8,6 +8,7 @@ import math
 import time
 from abc import ABC, abstractmethod
 from collections.abc import Callable, Hashable
+from contextlib import suppress
 from functools import cached_property
 from pathlib import Path
 from threading import Lock
@@ -17,12 +18,16 @@ from evote._internal.clock import Clock, system_clock
 from evote._internal.host_process import reset_after_fork
 from evote.board.file_closure_markers import is_voter_data_purged
 from evote.board.record_folder import RecordFolder
-from evote.box import BallotBox, Phase
+from evote.board.restore_marker import restriction
+from evote.box import Alert, BallotBox, Phase, log_alert
 from evote.box.voter_names import contest_ids_of
 from evote.errors import CouldNotCheck, EvoteError
 from evote.manifest import AnyContest, Manifest
+from evote.phrases import Phrase
 from evote.record import Seal, paths
 from evote.record.sealed_election_data import PublicElection
+from evote.web._hosting.integrity.findings import Finding, finding_from_alert
+from evote.web._hosting.integrity.state import changing_check_state
 from evote.web._hosting.page_memo import once_per_page
 from evote.web._hosting.result_publishing import is_published, results_folder
 from evote.web._hosting.screens.endings import Ending, ending_of
@@ -34,6 +39,8 @@ ELECTION_FAILURES: Final = (EvoteError, OSError)
 """What is raised if an election's files or databases cannot be used."""
 IDLE_SECONDS: Final = 60
 """The ballot box of a finished or replaced election is closed once it has not been used for this long."""
+QUIET_SECONDS: Final = 600
+"""The time during which a process does not repeat an alert of the ballot box."""
 _OPENING_WAIT_SECONDS: Final = 5
 
 
@@ -59,11 +66,12 @@ class ServedElection(ABC):
         self._final_public: PublicElection | None = None
         self._opened: tuple[BallotBox, FastAPI] | None = None
         self._last_used = -math.inf
+        self._alerted_at: dict[str, float] = {}
         self._opening, self._state = Lock(), Lock()  # the first may be held for long, the second never
 
     @abstractmethod
     def _open_box(self) -> tuple[BallotBox, FastAPI]:
-        """Open the ballot box, and create its web API."""
+        """Open the ballot box, with `alert` as its `on_alert`, and create its web API."""
 
     @property
     @abstractmethod
@@ -99,6 +107,50 @@ class ServedElection(ABC):
     @abstractmethod
     def is_opening_held(self) -> bool:
         """Whether the organiser keeps the vote from opening."""
+
+    @property
+    @abstractmethod
+    def restore_advice(self) -> Phrase:
+        """How this host restores a vote that has lost ballots. Trustees read it too."""
+
+    @property
+    @abstractmethod
+    def check_turn_lock(self) -> Path:
+        """The lock by which the integrity checks of all the host's votes take turns."""
+
+    @property
+    def check_interval(self) -> float:
+        """The seconds between scheduled integrity checks; 0 for none."""
+        return 3600
+
+    def report(self, findings: list[Finding], actor: str = "", seconds: int = 0) -> None:  # noqa: B027 - optional
+        """Keep a check's findings for the committee. Without an `actor` they are the box's own, and a cast waits."""
+
+    def alert(self, alert: Alert) -> None:
+        """Log an alert of the ballot box, and leave it for the clock, which may run in another process."""
+        log_alert(alert)
+        found, now = finding_from_alert(alert), self.clock()
+        with self._state:
+            if 0 <= now - self._alerted_at.get(found["en"], -math.inf) < QUIET_SECONDS:
+                return
+            self._alerted_at[found["en"]] = now
+        with suppress(*ELECTION_FAILURES), changing_check_state(self.folder) as state:
+            state.alerts[found["kind"]] = int(
+                now // 60 * 60
+            )  # rounded like the register: somebody was voting
+        self.report([found])
+
+    @property
+    def is_under_way(self) -> bool:
+        """Whether the vote was opened, and may yet be closed. Reading it opens no database."""
+        if (
+            not self.record.has(paths.OPEN)
+            or self.record.has(paths.CLOSE)
+            or self.is_purged
+            or self.is_finished
+        ):
+            return False
+        return restriction(self.folder) in ("", "halted") and not self.ending
 
     def was_resealed(self) -> bool:
         """Tell whether the folder now has another seal. Once the vote has opened it cannot, and nothing is read."""

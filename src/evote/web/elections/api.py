@@ -37,6 +37,7 @@ from evote.web._hosting.screens.theme_colour_contrast import DEFAULT
 from evote.web.elections import adapters
 from evote.web.elections.backups import erase_backups
 from evote.web.elections.embedded_election import EmbeddedElection, SealedVotes
+from evote.web.elections.health import HealthCheck
 from evote.web.elections.host import EmbeddedHost, run_for_ever
 from evote.web.elections.report_job import ReportJob
 from evote.web.elections.router import Router
@@ -122,6 +123,7 @@ class Elections:
         self._router = Router(self._settings, self._sealed)
         self._host = EmbeddedHost(self._settings, self._sealed, notify)
         self._clock = VoteClock(self._host, [ReportJob(self._host, on_change)] if on_change else [])
+        self._health = HealthCheck(self._settings, self._clock)
 
     # The votes
 
@@ -280,6 +282,15 @@ class Elections:
         return adapters.django_urls(self._router, self._settings.path, authenticate)
 
     # The clock
+
+    def check(self) -> list[str]:
+        """Return a sentence for each thing that is wrong now; none if all is well. Call it from your monitoring.
+
+        It probes each running vote's databases and disk, and adds the votes' alerts, a silent clock and missing
+        backups. Any process may call it, and it waits at most 20 seconds for a database. The sentences are in the
+        first of the `languages` and may name files and servers, so do not publish them.
+        """
+        return self._health.sentences()
 
     def tick(self) -> None:
         """Do what is due in every vote, one after another in this thread, and return.

@@ -7,6 +7,7 @@ import hmac
 import time
 from contextlib import suppress
 from functools import cached_property, partial
+from pathlib import Path
 from typing import Final
 from urllib.parse import quote
 
@@ -15,6 +16,7 @@ from starlette.requests import Request
 
 from evote.box import BallotBox, log_for_operator
 from evote.box.voter_names import voter_names
+from evote.phrases import Phrase
 from evote.record import paths
 from evote.storage.files import change_stamp
 from evote.web._hosting.installation import restart_notice
@@ -54,7 +56,8 @@ class EmbeddedElection(ServedElection):
         return _seal_stamp(self._settings, self.vote_name) == self._stamp
 
     def _open_box(self) -> tuple[BallotBox, FastAPI]:
-        box, address = BallotBox.open(self.folder, clock=self.clock), f"{self._settings.url}/{self.vote_name}"
+        box = BallotBox.open(self.folder, on_alert=self.alert, clock=self.clock)
+        address = f"{self._settings.url}/{self.vote_name}"
         return box, create_app(
             box, authenticate=_signed_in_voter, host=address, record=self.folder / "record"
         )
@@ -77,6 +80,20 @@ class EmbeddedElection(ServedElection):
     def storage_prefix(self) -> str:
         """Keeps the entries in the browser's storage apart from the host's own."""
         return "evote:"
+
+    @property
+    def restore_advice(self) -> Phrase:
+        """The calls that restore this vote."""
+        return Phrase(
+            "The administrator calls {restore}, and then {resume}.",
+            restore=f'votes.restore("{self.vote_name}", accept_loss=True)',
+            resume=f'votes["{self.vote_name}"].continue_vote()',
+        )
+
+    @property
+    def check_turn_lock(self) -> Path:
+        """A lock beside those of the jobs."""
+        return self._settings.folder / "locks" / "check-turn.lock"
 
     def derive_secret(self, purpose: str, owner: str) -> str:
         """Derive a secret from the election's own, so that the host need configure none."""

@@ -6,7 +6,7 @@ from __future__ import annotations
 import re
 from collections.abc import Sequence
 from dataclasses import dataclass, field
-from functools import cached_property
+from functools import cached_property, partial
 from pathlib import Path
 from typing import Final, TypeGuard
 from urllib.parse import urlsplit
@@ -18,6 +18,7 @@ from evote.errors import ParameterError
 from evote.office.remote.exchange import Exchange
 from evote.storage.files import is_file, make_folder, paths_in
 from evote.web._hosting.backup.folders import SettingNames, real_path, verify_apart, verify_spare_apart
+from evote.web._hosting.opening import may_open
 from evote.web._hosting.screens.page_locale import screen_languages
 from evote.web._hosting.screens.theme_colour_contrast import parse_accent
 
@@ -80,7 +81,13 @@ class Settings:
     def exchange(self, name: str) -> Exchange:
         """Return a vote's `Exchange`."""
         used_keys = self.folder / "used-keys"
-        return Exchange(self.folder_of(name), clock=self.clock, zone=self.zone.key, used_keys=used_keys)
+        return Exchange(
+            self.folder_of(name),
+            clock=self.clock,
+            zone=self.zone.key,
+            used_keys=used_keys,
+            may_open=partial(may_open, self.folder_of(name)),
+        )
 
     def lock_path(self, name: str, job: str) -> Path:
         """Return the lock file of a vote's job. It lies outside the vote's folder, which may be deleted meanwhile."""

@@ -11,9 +11,10 @@ from typing import Final
 
 from evote._internal.clock import Clock, system_clock
 from evote.box import BallotBox
-from evote.errors import REFUSALS, EvoteError, NotActive
+from evote.errors import REFUSALS, EvoteError
 from evote.notices import collect_notices
 from evote.phrases import Phrase
+from evote.storage.server_term import NotActive
 from evote.web._hosting.integrity.findings import (
     NOTICE,
     REFUSED,

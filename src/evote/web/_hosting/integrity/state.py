@@ -67,6 +67,14 @@ def changing_check_state(folder: Path) -> Iterator[CheckState]:
         overwrite(path, json.dumps(asdict(state)).encode().ljust(size), sync=False)
 
 
+def reserve_check_state(folder: Path) -> None:
+    """Create the file while the disk has room for it."""
+    with suppress(EvoteError):
+        if not is_file(_path(folder)):
+            with changing_check_state(folder):
+                pass
+
+
 def _path(folder: Path) -> Path:
     return folder / "private" / "findings.lock"
 

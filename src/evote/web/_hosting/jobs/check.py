@@ -1,0 +1,38 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The job that checks the integrity of every open vote.
+
+Spec: BOX-13
+"""
+
+from __future__ import annotations
+
+import math
+
+from evote._internal.clock import system_clock
+from evote.phrases import Phrase
+from evote.web._hosting.integrity import schedule
+from evote.web._hosting.integrity.examination import TIMEOUT_SECONDS
+from evote.web._hosting.integrity.problems import check_problems
+from evote.web._hosting.jobs.job import Job, JobRun
+from evote.web._hosting.problems import Problem
+
+
+class CheckJob(Job):
+    """Runs the scheduled check, and states what the last one found, whoever asked for it."""
+
+    name = "check"
+    deadline = 2 * TIMEOUT_SECONDS  # it may have to wait for other votes' checks
+    failure = Problem("unchecked", Phrase("The integrity check could not be made. The server keeps trying."))
+
+    def run(self, run: JobRun) -> float:
+        """Check the vote if that is due. Findings stand until the next check, or the closing, which checks too."""
+        served = self.host.served(run.folder)
+        if not (served and served.is_under_way):
+            run.report(())
+            return math.inf
+        # A subprocess has only the system's clock, by which a publication might look late.
+        in_thread = not run.in_background or served.clock is not system_clock
+        if schedule.is_due(served, in_thread=in_thread):
+            schedule.run_check(served, in_thread=in_thread)
+        run.report(check_problems(served))
+        return schedule.next_check(served, in_thread=in_thread) or math.inf

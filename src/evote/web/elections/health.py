@@ -1,0 +1,103 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""`Elections.check`: everything that is wrong now, for the host's monitoring."""
+
+from __future__ import annotations
+
+import time
+from collections.abc import Callable, Iterator
+from functools import partial
+from pathlib import Path
+from threading import Lock, Thread
+from typing import Final
+
+from evote.errors import EvoteError
+from evote.languages import translate
+from evote.phrases import Joined, Phrase
+from evote.web._hosting.clock import VoteClock
+from evote.web._hosting.jobs.job import JobRun
+from evote.web._hosting.jobs.probe import ProbeJob
+from evote.web._hosting.problems import Problem, Translated, exchange_alerts
+from evote.web.elections.backups import backup_warnings
+from evote.web.elections.settings import Settings
+
+WAIT_SECONDS: Final = 20
+_HUNG: Final = Phrase("A task has not finished in time. A disk, a database or a process may be hanging.")
+
+
+class _Inquiry(Thread):
+    """Collects sentences in a thread, since a disk or a database may hang."""
+
+    def __init__(
+        self, source: Callable[[], Iterator[Phrase]], describe: Callable[[Exception], Phrase]
+    ) -> None:
+        super().__init__(daemon=True)
+        self._source, self._describe, self._found = source, describe, list[Phrase]()
+        self.start()
+
+    def run(self) -> None:
+        try:
+            self._found.extend(self._source())
+        except Exception as error:  # noqa: BLE001 - a monitor gets a sentence, whatever has failed
+            self._found.append(
+                Phrase("Could not be checked or finished: {reason}", reason=self._describe(error))
+            )
+
+    def answer(self, deadline: float) -> list[Phrase]:
+        self.join(max(0, deadline - time.monotonic()))
+        return [*self._found, _HUNG] if self.is_alive() else self._found
+
+
+class HealthCheck:
+    """Probes all votes at once. It takes no job's lock, saves nothing and notifies nobody."""
+
+    def __init__(self, settings: Settings, clock: VoteClock) -> None:
+        self._settings, self._clock = settings, clock
+        self._inquiries: dict[str, _Inquiry] = {}
+        self._lock = Lock()
+
+    def sentences(self) -> list[str]:
+        """Return what is wrong with the host, and then with each vote, after its name."""
+        host, language = self._clock.host, next(iter(self._settings.languages))
+        try:
+            votes = {f"{folder.name}: ": partial(self._of_vote, folder) for folder in host.folders()}
+        except (EvoteError, OSError) as error:
+            return [translate(language, host.describe(error))]
+        sources: dict[str, Callable[[], Iterator[Phrase]]] = {"": self._of_host, **votes}
+        with self._lock:  # what still hangs gets no second thread
+            running = {prefix: inquiry for prefix, inquiry in self._inquiries.items() if inquiry.is_alive()}
+            inquiries = self._inquiries = {
+                prefix: running.get(prefix) or _Inquiry(source, host.describe)
+                for prefix, source in sources.items()
+            }
+        deadline = time.monotonic() + WAIT_SECONDS
+        found = (
+            prefix + translate(language, sentence)
+            for prefix, inquiry in inquiries.items()
+            for sentence in inquiry.answer(deadline)
+        )
+        return list(dict.fromkeys(found))
+
+    def _of_host(self) -> Iterator[Phrase]:
+        yield from map(_with_cause, self._clock.heartbeat.problems())
+        yield from backup_warnings(self._settings)
+
+    def _of_vote(self, folder: Path) -> Iterator[Phrase]:
+        host, problems = self._clock.host, self._clock.problems
+        if not host.has(folder):
+            return
+        with host.working_on(folder, in_background=True):
+            by_job = problems.by_job(folder)
+            known = [one for job, its in by_job.items() if job != ProbeJob.name for one in its.problems]
+            yield from map(_with_cause, known)
+            for problem in ProbeJob(host).find(JobRun(folder, ProbeJob.name, problems)) or ():
+                if all(problem.kind != other.kind for other in known):
+                    yield _with_cause(problem)
+            status = host.exchange(folder).status()
+            if not status.abandoned:
+                for alert in exchange_alerts(status):
+                    cause = Translated(alert.detail("en"), alert.detail("fr"))
+                    yield _with_cause(Problem(alert.kind, alert.text, cause=cause))
+
+
+def _with_cause(problem: Problem) -> Phrase:
+    return Joined(" ", filter(None, (problem.text, problem.cause)))
