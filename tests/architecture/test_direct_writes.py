@@ -31,6 +31,7 @@ _EXCEPTIONS = {  # reason -> file -> number of direct writes
         "evote/office/ceremony/share_files.py": 3,
         "voting_site/desk/encrypted_election_transfer.py": 4,
         "voting_site/settings.py": 1,
+        "voting_site/sqlite_checkpoints.py": 1,
     },
     "before the folder is shared": {
         "voting_site/command/site_folder_creation.py": 4,
