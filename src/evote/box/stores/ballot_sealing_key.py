@@ -207,6 +207,13 @@ def slot_keys_in(folder: Location) -> dict[str, SlotKey]:
     return {name: key for name in (FILE, _NEXT) if (key := _read(folder / name))}
 
 
+def erase_slot_keys_in(folder: Location) -> None:
+    """Erase the slot keys in one folder, and not those in its spare."""
+    _erase_unfinished([folder])
+    for path in _paths([folder], FILE, _NEXT):
+        _remove(path)
+
+
 def _paths(folders: Sequence[Location], *names: str) -> Iterator[Location]:
     yield from (folder / name for name in names for folder in folders)
 

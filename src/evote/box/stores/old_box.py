@@ -36,13 +36,14 @@ def count_old_box(private: Path, *, on_server: bool) -> int | None:
     named = read_document(stores, StoresFile).box_url if is_file(stores) else ""
     url = read_url(named) if named else sqlite_url(private / "box.db")
     if url.get_backend_name() != "sqlite":
-        return _count_on_server(url, private) if on_server else 0
+        return count_box_on_server(url, private) if on_server else 0
     if not is_file(file := Path(url.database or "").absolute()):
         return 0
     return _count(sa.create_engine(url.set(database=file.as_uri(), query={"mode": "ro", "uri": "true"})))
 
 
-def _count_on_server(url: sa.URL, private: Path) -> int:
+def count_box_on_server(url: sa.URL, private: Path) -> int:
+    """Return the number of an election's ballots in a PostgreSQL database, or 0 if they cannot be read."""
     owner = database_owner_id(private, create=False) if has_database_owner(private) else ""
     postgresql.configure_failover(engine := connect(url))  # it sets the timeouts
     return _count(engine, owner) or 0

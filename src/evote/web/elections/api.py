@@ -13,6 +13,7 @@ from starlette.types import ASGIApp
 from evote._internal.clock import Clock, system_clock
 from evote.ballot.receipt_qr_code import base_url
 from evote.board.file_closure_markers import is_voter_data_purged
+from evote.board.restore_marker import RestoreOutcome
 from evote.box import BallotBox
 from evote.box.stores.database_locations import database_owner_id, has_database_owner, prefer_own_schemas
 from evote.box.stores.schema_removal import drop_shared_stores
@@ -29,17 +30,22 @@ from evote.office.spare_erasure import detach_spare
 from evote.phrases import Phrase
 from evote.record import paths
 from evote.storage.files import hold_lock, is_file, is_folder, make_folder, move, remove_tree
+from evote.web._hosting.backup.folders import real_path
 from evote.web._hosting.backup.key import checked_key
 from evote.web._hosting.clock import VoteClock
 from evote.web._hosting.installation import load_installation
+from evote.web._hosting.jobs.job import Job
 from evote.web._hosting.notifications import Notification
 from evote.web._hosting.screens.theme_colour_contrast import DEFAULT
 from evote.web.elections import adapters
 from evote.web.elections.backups import erase_backups
+from evote.web.elections.database_urls import checked_databases
+from evote.web.elections.databases import DatabasesJob, switch_databases, use_databases
 from evote.web.elections.embedded_election import EmbeddedElection, SealedVotes
 from evote.web.elections.health import HealthCheck
 from evote.web.elections.host import EmbeddedHost, run_for_ever
 from evote.web.elections.report_job import ReportJob
+from evote.web.elections.restoring.steps import VoteRestore
 from evote.web.elections.router import Router
 from evote.web.elections.settings import (
     Settings,
@@ -73,6 +79,8 @@ class Elections:
             the last reported stage with an alert.
         notify: Called by `tick` and `run` with each `Notification` that your site should pass on to the organiser,
             the trustees or the voters. If it raises, that one is offered again, and the others do not wait.
+        databases: The URLs of the register and the box in PostgreSQL, for new and restored votes; by default each
+            vote has two SQLite files. The clock passes a new password on to the votes that use them.
         backup_to: An existing folder on another disk, in which the clock keeps encrypted backups of each vote.
         backup_key: Their key, which `backup_to` needs. Make it once with `openssl rand -hex 32`, and keep a copy
             away from this machine.
@@ -97,6 +105,7 @@ class Elections:
         zone: str = "",
         on_change: Callable[[str, ExchangeStatus], object] | None = None,
         notify: Callable[[Notification], object] | None = None,
+        databases: tuple[str, str] | None = None,
         backup_to: Path | str | None = None,
         backup_key: str | None = None,
         spare: Path | str | None = None,
@@ -114,6 +123,7 @@ class Elections:
             accent=checked_accent(accent),
             zone=zone_by_name(zone) if zone else display_zone(),
             clock=clock,
+            databases=checked_databases(databases),
             backup_to=checked_folder("backup_to", backup_to),
             backup_key=None if backup_to is None and backup_key is None else checked_key(backup_key),
             spare=checked_folder("spare", spare),
@@ -122,7 +132,8 @@ class Elections:
         self._sealed = SealedVotes(self._settings)
         self._router = Router(self._settings, self._sealed)
         self._host = EmbeddedHost(self._settings, self._sealed, notify)
-        self._clock = VoteClock(self._host, [ReportJob(self._host, on_change)] if on_change else [])
+        own_jobs: list[Job] = [ReportJob(self._host, on_change)] if on_change else []
+        self._clock = VoteClock(self._host, [*own_jobs, DatabasesJob(self._host, self._settings.databases)])
         self._health = HealthCheck(self._settings, self._clock)
 
     # The votes
@@ -136,12 +147,7 @@ class Elections:
                 the key, the draft must have three to nine trustees, since they make it together (DKG-1).
             StateError: The name is taken.
         """
-        if not is_name(name):
-            raise ParameterError(
-                "{name} cannot be a vote's name: use 1 to 64 small letters, digits, hyphens and underscores, "
-                "and begin with a letter or digit.",
-                name=repr(name)[:80],
-            )
+        _verify_name(name)
         if not draft.policy.is_server_held:  # the clock will invite all the trustees, and nobody else
             verify_circle_size(
                 len(draft.policy.members),
@@ -153,6 +159,8 @@ class Elections:
                 raise StateError("There is already a vote called {name}.", name=name)
             office = Office.create(self._settings.folder_of(name), draft, clock=self._settings.clock)
             prefer_own_schemas(office.folder / "private")
+            if self._settings.databases:
+                use_databases(office, self._settings.databases)
             mark_hosted(office.folder)
             self._clock.adopt(self._settings.folder_of(name))
         return self[name]
@@ -249,6 +257,44 @@ class Elections:
                 check="ARC-6",
             )
 
+    # After a loss or a move
+
+    def restore(
+        self, name: str, *, file: Path | str | None = None, dry_run: bool = False, accept_loss: bool = False
+    ) -> RestoreOutcome:
+        """Restore a vote from its newest sound backup, back it up again, and return what became of it.
+
+        Switch the old machine off first. An open vote is `halted` until its `continue_vote` is called, since ballots
+        may be lost. If the call is interrupted, repeat it.
+
+        Args:
+            name: The vote's.
+            file: The backup to take instead: a file, or a folder that the guide of an earlier release had you write.
+            dry_run: Only try the backup, in a temporary folder, as if the vote were lost. This harms nothing.
+            accept_loss: Restore even if the vote's folder is still there, its tables in PostgreSQL are damaged, or
+                it cannot continue. That folder and those tables are set aside, and `check` names them.
+
+        Raises:
+            StateError: It needs `accept_loss`, no backup can be used, or a newer one is better. Nothing was changed.
+            CouldNotCheck: The spare folder, a disk or a database cannot be reached.
+        """
+        _verify_name(name)
+        restore = VoteRestore(
+            self._settings, name, None if file is None else real_path(file), accept_loss=accept_loss
+        )
+        return restore.rehearse() if dry_run else restore.carry_out(self._clock, self._sealed)
+
+    def switch_databases(self) -> None:
+        """Have every vote in PostgreSQL use `databases`, to which you have moved the register and the box.
+
+        Stop the workers and the clock before you copy the databases, and start them after this call.
+
+        Raises:
+            StateError: A vote is missing there, out of date or damaged. No vote was switched.
+            CouldNotCheck: They cannot be reached; call this again later.
+        """
+        switch_databases(self._settings, self._clock)
+
     # Serving
 
     def wsgi(
@@ -312,3 +358,12 @@ class Elections:
 def _database_owner(folder: Path) -> str:
     private = folder / "private"
     return database_owner_id(private, create=False) if has_database_owner(private) else ""
+
+
+def _verify_name(name: object) -> None:
+    if not is_name(name):
+        raise ParameterError(
+            "{name} cannot be a vote's name: use 1 to 64 small letters, digits, hyphens and underscores, "
+            "and begin with a letter or digit.",
+            name=repr(name)[:80],
+        )

@@ -15,6 +15,7 @@ from fastapi import FastAPI
 from starlette.requests import Request
 
 from evote.box import BallotBox, log_for_operator
+from evote.box.stores.database_locations import STORES_FILE
 from evote.box.voter_names import voter_names
 from evote.phrases import Phrase
 from evote.record import paths
@@ -154,5 +155,10 @@ class SealedVotes:
 
 
 def _seal_stamp(settings: Settings, name: str) -> str:
-    """Tell apart the votes that have had one name: another process may have deleted or restored it."""
-    return change_stamp(settings.folder_of(name) / "record" / paths.SEAL)
+    """Tell apart the votes that have had one name: another process may have deleted or restored it.
+
+    The stamp also changes with the databases' URLs, so that every worker reconnects.
+    """
+    folder = settings.folder_of(name)
+    seal = change_stamp(folder / "record" / paths.SEAL)
+    return seal and f"{seal} {change_stamp(folder / 'private' / STORES_FILE)}"

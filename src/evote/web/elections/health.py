@@ -18,6 +18,7 @@ from evote.web._hosting.jobs.job import JobRun
 from evote.web._hosting.jobs.probe import ProbeJob
 from evote.web._hosting.problems import Problem, Translated, exchange_alerts
 from evote.web.elections.backups import backup_warnings
+from evote.web.elections.restoring.set_aside import restore_leftovers
 from evote.web.elections.settings import Settings
 
 WAIT_SECONDS: Final = 20
@@ -80,6 +81,7 @@ class HealthCheck:
     def _of_host(self) -> Iterator[Phrase]:
         yield from map(_with_cause, self._clock.heartbeat.problems())
         yield from backup_warnings(self._settings)
+        yield from restore_leftovers(self._settings)
 
     def _of_vote(self, folder: Path) -> Iterator[Phrase]:
         host, problems = self._clock.host, self._clock.problems

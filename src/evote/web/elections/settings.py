@@ -46,6 +46,7 @@ class Settings:
     accent: str
     zone: ZoneInfo
     clock: Clock
+    databases: tuple[str, str] | None = field(default=None, repr=False)
     backup_to: Path | None = None
     backup_key: bytes | None = field(default=None, repr=False)
     spare: Path | None = None

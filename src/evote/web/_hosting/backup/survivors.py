@@ -107,22 +107,22 @@ def ballot_loss(held: int, kept: int) -> Phrase | None:
 
 
 def is_sealed(folder: Path) -> bool:
-    """Tell whether this is a sealed election's working folder. One on a dead disk is not."""
-    with suppress(EvoteError, OSError):
+    """Tell whether this is a sealed election's working folder."""
+    with suppress(EvoteError, OSError):  # a dead disk must not stop the restore
         return is_folder(folder / "private") and ElectionFolder(folder).is_sealed
     return False
 
 
 def is_servable(folder: Path) -> bool:
     """Tell whether a folder has a sealed election that no restore has stopped."""
-    with suppress(EvoteError):
+    with suppress(EvoteError):  # a damaged folder cannot be served
         return is_sealed(folder) and restriction(folder) in ("", "halted")
     return False
 
 
 def has_ended(folder: Path) -> bool:
     """Tell whether an election is known to be counted or cancelled."""
-    with suppress(EvoteError):
+    with suppress(EvoteError):  # the caller then takes it for a vote under way
         return phase_of(folder) in (Phase.TALLIED, Phase.CANCELLED)
     return False
 
@@ -131,6 +131,6 @@ def _is_readable(folder: Path) -> bool:
     try:
         read_log_head(folder / "private")
         read_restored(folder)
-    except EvoteError:
+    except EvoteError:  # damaged, or on a dead disk
         return False
     return True

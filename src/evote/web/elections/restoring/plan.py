@@ -1,0 +1,194 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Decides how to restore a vote, and what that would lose. It changes only temporary copies.
+
+Spec: BAK-36, BAK-37
+"""
+
+from __future__ import annotations
+
+from contextlib import suppress
+from dataclasses import dataclass, field, replace
+from itertools import takewhile
+from operator import ge
+from pathlib import Path
+from typing import Final
+
+from evote.board.restore_marker import RestoreOutcome
+from evote.box.shared_box_resources import BoxContext
+from evote.box.stores.connect import read_url, save_locations
+from evote.box.stores.database_locations import database_owner_id, has_database_owner
+from evote.box.stores.old_box import count_box_on_server
+from evote.box.stores.surviving_tables import store_state
+from evote.errors import REFUSALS, CouldNotCheck, StateError
+from evote.office.election_snapshot import load_snapshot
+from evote.office.restore import mark_read_only
+from evote.phrases import Phrase, printable
+from evote.storage.files import is_folder
+from evote.web._hosting.backup.folders import real_path
+from evote.web._hosting.backup.rehearsal import Rehearsal, Trial
+from evote.web._hosting.backup.survivors import Outcome, Survivors, ballot_loss, has_ended, is_sealed
+from evote.web.elections.database_urls import Urls, are_same_databases
+from evote.web.elections.restoring.files import VoteFiles
+from evote.web.elections.restoring.set_aside import holds_vote
+from evote.web.elections.settings import Settings
+
+STORES: Final = ("register", "box")
+_STOPPED: Final = {
+    "read-only": Phrase(
+        "It would be read-only: its log went on after this backup, or a key is missing from the spare folder."
+    ),
+    "cancel-only": Phrase(
+        "It could only be cancelled: the spare folder is missing or outdated, or lacks its slot key."
+    ),
+    "sealed-since": Phrase("It would be a draft again, although it was sealed after this backup."),
+    "unconfirmed": Phrase(
+        "It would be read-only: it is closed, and no spare folder shows whether its log went on."
+    ),
+}
+_UNUSABLE_STORES: Final = Phrase(
+    "Its tables in PostgreSQL are damaged, or do not agree with the backup, so they would be set aside."
+)
+
+
+@dataclass
+class Plan:
+    """What a restore will do.
+
+    Attributes:
+        original: The folder that was backed up, if it is still there and is not the one being replaced.
+        replaces_stores: Whether what is in PostgreSQL must be set aside.
+        losses: Why the restore needs `accept_loss`.
+    """
+
+    file: Path
+    urls: Urls = field(repr=False)
+    original: Path | None
+    outcome: RestoreOutcome = "read-only"
+    replaces_stores: bool = False
+    losses: list[Phrase] = field(default_factory=list)
+
+
+def still_there(folder: Path) -> Phrase:
+    """Return why a restore beside a vote's folder is refused."""
+    return Phrase(
+        "Its folder {folder} is still there, and may hold ballots that no backup has: serve it if you can.",
+        folder=printable(folder),
+    )
+
+
+def plan_restore(
+    settings: Settings,
+    name: str,
+    file: Path | None,
+    survivors: Survivors,
+    scratch: Path | None,
+    *,
+    dry_run: bool,
+) -> Plan:
+    """Choose a backup and try it. A dry run opens neither PostgreSQL nor the folder that was backed up."""
+    files = VoteFiles(settings, name)
+    if not (file or files.scheduled):
+        raise StateError(
+            "There is no backup of the vote {name}: check backup_to, or name one with file.",
+            name=name,
+            check="BAK-36",
+        )
+    rehearsal = Rehearsal(files.unpack, survivors, scratch)
+    chosen = rehearsal.choose([file] if file else files.scheduled)
+    original = files.originals.get(chosen.file)
+    if (
+        dry_run
+        or not (original and holds_vote(original))
+        or real_path(original) == real_path(settings.folder_of(name))
+    ):
+        original = None
+    else:
+        rehearsal = replace(rehearsal, survivors=replace(survivors, found=[*survivors.found, original]))
+    former = files.databases[chosen.file]
+    plan = Plan(
+        chosen.file,
+        settings.databases or former,
+        original,
+        losses=[still_there(original)] if original else [],
+    )
+    with rehearsal.trying(chosen.file) as trial:
+        verify_mounted(settings.spare, trial.folder)
+        if file and is_sealed(trial.folder) and not has_ended(trial.folder):
+            newer = takewhile(lambda one: one != file, files.scheduled)
+            rehearsal.verify_none_is_better(
+                trial.folder, newer, than=None if file in files.scheduled else trial
+            )
+        if trial.damage:
+            _give_up(trial, rehearsal.survivors)
+            plan.losses.append(
+                Phrase("It would be read-only, since its backup is damaged. {reason}", reason=trial.damage)
+            )
+        outcome = trial.outcome
+        if not dry_run and any(plan.urls) and has_database_owner(trial.folder / "private"):
+            outcome = _try_databases(plan, trial, rehearsal.survivors, former)
+    if outcome in _STOPPED and not trial.damage:
+        plan.losses.append(_STOPPED[outcome])
+    if outcome == "sealed-since":
+        plan.outcome = "draft"
+    elif outcome != "unconfirmed":
+        plan.outcome = outcome
+    return plan
+
+
+def verify_mounted(spare: Path | None, folder: Path) -> None:
+    """Refuse to decide on a vote under way while its spare may only be unmounted."""
+    if spare and not is_folder(spare) and not has_ended(folder):
+        raise CouldNotCheck(
+            "{folder} is missing: mount the spare folder or, if its disk is new, create that folder.",
+            folder=printable(spare),
+            check="BAK-1",
+        )
+
+
+def _give_up(trial: Trial, survivors: Survivors) -> None:
+    """Make the copy of a damaged backup read-only; raise if even that is impossible."""
+    with suppress(*REFUSALS):
+        mark_read_only(trial.folder, trial.time, load_snapshot(trial.folder))
+        survivors.apply_table(trial.folder, trial.time, dry_run=True)
+        return
+    raise StateError(
+        "{file} cannot be restored. {reason}", file=printable(trial.file), reason=trial.damage, check="BAK-36"
+    )
+
+
+def _try_databases(plan: Plan, trial: Trial, survivors: Survivors, former: Urls) -> Outcome:
+    """Try the backup with the stores that have survived in PostgreSQL, and note in the plan what becomes of them."""
+    private = trial.folder / "private"
+    owner, outcome, kept = database_owner_id(private, create=False), trial.outcome, trial.ballots
+    states = [
+        store_state(url, kind, owner) if url else "empty" for url, kind in zip(plan.urls, STORES, strict=True)
+    ]
+    if set(states) != {"empty"}:
+        expected = _counts(trial.folder)
+        register, box = (
+            url if state == "filled" else "" for url, state in zip(plan.urls, states, strict=True)
+        )
+        save_locations(private, register, box, "")  # a lost store stays the backup's, in SQLite
+        found = _counts(trial.folder)
+        counts_agree = all(map(ge, found, expected)) if register and box else found == expected  # BAK-16
+        try:
+            with_them = survivors.apply_table(trial.folder, trial.time, dry_run=True).outcome
+        except REFUSALS:
+            with_them = None
+        if with_them == "read-only":  # the box knows a later log, which setting it aside must not hide
+            outcome = with_them
+        if outcome == "draft" and any(found):
+            outcome = "sealed-since"
+        if counts_agree and with_them == outcome != "sealed-since" and "incomplete" not in states:
+            kept = found[1]
+        else:
+            plan.replaces_stores = True
+            plan.losses += filter(None, (_UNUSABLE_STORES, ballot_loss(max(found), kept)))
+    if former[1] and not are_same_databases(former, plan.urls):
+        plan.losses += filter(None, [ballot_loss(count_box_on_server(read_url(former[1]), private), kept)])
+    return outcome
+
+
+def _counts(folder: Path) -> tuple[int, int]:
+    with BoxContext.open(folder) as context:
+        return context.register.confirmed(), context.ballots.store.count()

@@ -1,0 +1,108 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""What a restore replaces is kept until somebody erases it, and `check` names it meanwhile.
+
+Spec: BAK-36, BAK-37
+"""
+
+from __future__ import annotations
+
+import os
+import secrets
+from collections.abc import Iterator
+from contextlib import suppress
+from pathlib import Path
+from typing import Final
+
+from evote.board import DRAFT_FILE
+from evote.box.stores.database_locations import has_database_owner
+from evote.box.stores.surviving_tables import database_name, schemas_set_aside
+from evote.errors import EvoteError
+from evote.phrases import Phrase, printable
+from evote.storage.files import (
+    exists,
+    make_folder,
+    move,
+    paths_in,
+    read_bounded,
+    storing,
+    try_lock,
+    write_durably,
+)
+from evote.web.elections.database_urls import saved_urls
+from evote.web.elections.settings import Settings, is_name
+
+WORK_FOLDER: Final = "restoring"
+_SET_ASIDE: Final = "set-aside"
+_NOTE: Final = ".path"
+
+
+def holds_vote(folder: Path) -> bool:
+    """Tell whether a vote, even a damaged one, can be seen in a folder."""
+    with suppress(EvoteError):  # a dead disk
+        return exists(folder / DRAFT_FILE) or has_database_owner(folder / "private")
+    return False
+
+
+def _new_path(settings: Settings, name: str, suffix: str = "") -> Path:
+    with storing(parent := settings.folder / _SET_ASIDE):
+        make_folder(parent, mode=0o700)
+    return parent / f"{name}.{secrets.token_hex(4)}{suffix}"
+
+
+def set_folder_aside(settings: Settings, name: str) -> Path | None:
+    """Move a vote's folder, if there is one, to where it is not served, and return its new path."""
+    if not exists(folder := settings.folder_of(name)):
+        return None
+    with storing(folder):
+        move(folder, aside := _new_path(settings, name))
+    return aside
+
+
+def note_old_folder(settings: Settings, name: str, folder: Path) -> None:
+    """Remember a replaced folder that lies elsewhere, perhaps on a disk that cannot be written."""
+    if folder not in old_folders(settings, name):
+        write_durably(_new_path(settings, name, _NOTE), os.fsencode(folder), mode=0o600)
+
+
+def old_folders(settings: Settings, name: str = "*") -> Iterator[Path]:
+    """Yield the folders that restores have replaced, and that are still there."""
+    for path in paths_in(settings.folder / _SET_ASIDE, f"{name}.*"):
+        if path.suffix != _NOTE:
+            yield path
+        elif holds_vote(noted := Path(os.fsdecode(read_bounded(path, 4096)))):
+            yield noted
+
+
+def restore_leftovers(settings: Settings) -> Iterator[Phrase]:
+    """Yield a sentence for each copy of the voters' data that a restore has left."""
+    with suppress(EvoteError):  # the probes report a disk or a database that fails
+        for folder in old_folders(settings):
+            yield Phrase(
+                "A restore has replaced {folder}, which holds secrets: erase it once it is no longer needed.",
+                folder=printable(folder),
+            )
+        yield from _interrupted(settings)
+    urls = set(settings.databases or ())
+    with suppress(EvoteError):  # as above
+        for name in settings.names():
+            urls.update(filter(None, saved_urls(settings.folder_of(name))))
+    for url in sorted(urls):
+        with suppress(EvoteError):  # as above
+            for schema in schemas_set_aside(url):
+                yield Phrase(
+                    "A restore has set tables aside in the schema {schema} of the database {name}: drop that schema "
+                    "once it is no longer needed.",
+                    schema=printable(schema),
+                    name=database_name(url),
+                )
+
+
+def _interrupted(settings: Settings) -> Iterator[Phrase]:
+    for folder in paths_in(settings.folder / WORK_FOLDER):
+        if is_name(folder.name):
+            with try_lock(settings.lock_path(folder.name, "restore")) as is_free:
+                if is_free and exists(folder):
+                    yield Phrase(
+                        "A restore or a dry run was interrupted, and {folder} holds secrets: repeat that call.",
+                        folder=printable(folder),
+                    )

@@ -1,0 +1,191 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Carries a restore out in `restoring/NAME`, and only then puts the vote in place.
+
+Spec: BAK-36
+"""
+
+from __future__ import annotations
+
+import logging
+import os
+from collections.abc import Iterator, Sequence
+from contextlib import ExitStack, contextmanager, suppress
+from pathlib import Path
+
+from evote.board.restore_marker import RESTORED_SIZE_FILE, RestoreOutcome, read_restored
+from evote.box import locks
+from evote.box.stores.ballot_sealing_key import erase_slot_keys_in
+from evote.box.stores.database_locations import database_owner_id
+from evote.box.stores.surviving_tables import set_store_aside
+from evote.errors import CouldNotCheck, EvoteError, StateError
+from evote.office.election_snapshot import load_snapshot
+from evote.office.remote.server_key import erase_server_key_in
+from evote.office.remote.stored_state import make_private_folder
+from evote.office.restore import CONTINUING, mark_read_only
+from evote.office.restore_sources import read_owner
+from evote.phrases import Joined, Phrase
+from evote.storage.files import (
+    exists,
+    hold_lock,
+    is_file,
+    is_folder,
+    make_folder,
+    move,
+    paths_in,
+    read_bounded,
+    remove_tree,
+    storing,
+    write_durably,
+)
+from evote.storage.shared_folder import SharedFolder
+from evote.web._hosting.backup.survivors import Survivors
+from evote.web._hosting.backup.vote_file import USED_KEYS, VOTE
+from evote.web._hosting.clock import VoteClock
+from evote.web.elections.backups import back_up_now
+from evote.web.elections.database_urls import are_same_databases, saved_urls
+from evote.web.elections.embedded_election import SealedVotes
+from evote.web.elections.restoring.files import VoteFiles
+from evote.web.elections.restoring.plan import STORES, Plan, plan_restore, still_there, verify_mounted
+from evote.web.elections.restoring.set_aside import (
+    WORK_FOLDER,
+    holds_vote,
+    note_old_folder,
+    old_folders,
+    set_folder_aside,
+)
+from evote.web.elections.settings import Settings
+
+log = logging.getLogger("evote.web")
+
+
+class VoteRestore:
+    """One call of `Elections.restore`."""
+
+    def __init__(self, settings: Settings, name: str, file: Path | None, *, accept_loss: bool) -> None:
+        if SharedFolder.find(
+            settings.folder
+        ):  # its copies would use the live databases, and miss the standby
+            raise StateError(
+                "A vote cannot be restored in a shared folder: use another folder.", check="BAK-36"
+            )
+        self._settings, self._name, self._file, self._accept_loss = settings, name, file, accept_loss
+        self._folder, self._work = settings.folder_of(name), settings.folder / WORK_FOLDER / name
+        self._restored = self._work / VOTE
+
+    def rehearse(self) -> RestoreOutcome:
+        """Return the outcome, or raise as a restore would if the vote's folder were lost."""
+        with self._working():
+            return self._plan(dry_run=True).outcome
+
+    def carry_out(self, clock: VoteClock, sealed: SealedVotes) -> RestoreOutcome:
+        """Restore the vote, or finish an interrupted restore, and back it up."""
+        with self._working(), hold_lock(self._settings.lock_path(self._name, "create")):
+            if holds_vote(self._folder):
+                self._verify_accepted([still_there(self._folder)])
+            with clock.paused(self._folder):
+                with ExitStack() as casts:
+                    if is_folder(private := self._folder / "private"):
+                        casts.enter_context(locks.all_locks(private, handed_over_too=True))
+                    if not self._has_begun():
+                        self._prepare(self._plan(dry_run=False))
+                    outcome = self._apply_table()
+                    self._put_in_place(outcome)
+                sealed.close(self._name)
+                clock.adopt(self._folder)
+                for problem in back_up_now(
+                    self._settings, self._name
+                ):  # the clock reports it, and tries again
+                    log.error("The vote %s is restored, but not backed up yet: %s", self._name, problem)
+        return outcome
+
+    def _has_begun(self) -> bool:
+        """Tell whether the copy may have signed an entry. Only that copy can then continue the log."""
+        return is_file(self._restored / "private" / RESTORED_SIZE_FILE)
+
+    @contextmanager
+    def _working(self) -> Iterator[None]:
+        with storing(self._settings.folder):
+            make_folder(self._settings.folder, mode=0o700)
+        with hold_lock(self._settings.lock_path(self._name, "restore")):
+            if not self._has_begun():
+                remove_tree(self._work)
+            make_private_folder(self._work)
+            try:
+                yield
+            finally:
+                if not self._has_begun():
+                    remove_tree(self._work)
+
+    def _survivors(self) -> Survivors:
+        """Return the spare and the old folders. The one that is being replaced can stand in for the spare."""
+        named = filter(None, (self._settings.spare, self._folder if self._accept_loss else None))
+        return Survivors([*named], [*old_folders(self._settings, self._name)], clock=self._settings.clock)
+
+    def _plan(self, *, dry_run: bool) -> Plan:
+        plan = plan_restore(
+            self._settings, self._name, self._file, self._survivors(), self._work, dry_run=dry_run
+        )
+        self._verify_accepted(plan.losses)
+        return plan
+
+    def _verify_accepted(self, losses: Sequence[Phrase]) -> None:
+        if losses and not self._accept_loss:
+            raise StateError(
+                "The vote {name} cannot be restored safely, and nothing was changed. {reasons} To restore it all the "
+                "same, pass accept_loss=True.",
+                name=self._name,
+                reasons=Joined(" ", losses),
+                check="BAK-36",
+            )
+
+    def _prepare(self, plan: Plan) -> None:
+        folder, time = VoteFiles(self._settings, self._name).unpack(plan.file, self._work)
+        write_durably(self._work / "time", b"%d" % time)
+        if plan.original:
+            note_old_folder(self._settings, self._name, plan.original)
+        for url, kind in zip(plan.urls, STORES, strict=True):
+            if url and plan.replaces_stores:
+                set_store_aside(url, kind, database_owner_id(folder / "private", create=False))
+        ballots = load_snapshot(folder, register=plan.urls[0], box=plan.urls[1])
+        if plan.outcome == "read-only":
+            mark_read_only(folder, time, ballots)
+        os.sync()
+
+    def _apply_table(self) -> RestoreOutcome:
+        # The folder that stood in for the spare may have been set aside already.
+        if (
+            is_file(applied := self._work / "applied")
+            and not holds_vote(self._folder)
+            and (done := read_restored(self._restored))
+        ):
+            return done.outcome
+        if (urls := self._settings.databases) and are_same_databases(saved_urls(self._restored), urls):
+            # An interrupted restore may have an old password.
+            load_snapshot(self._restored, register=urls[0], box=urls[1])
+        verify_mounted(self._settings.spare, self._restored)
+        time = int(read_bounded(self._work / "time", 20))
+        outcome, doubt = self._survivors().apply_table(self._restored, time, dry_run=False)
+        if outcome == "unconfirmed":  # the spare has gone since the plan was made
+            raise CouldNotCheck("{text}", text=doubt, check="BAK-4")
+        write_durably(applied, b"")
+        return "draft" if outcome == "sealed-since" else outcome
+
+    def _put_in_place(self, outcome: RestoreOutcome) -> None:
+        make_private_folder(used_keys := self._settings.folder / USED_KEYS)
+        for key in paths_in(self._work / USED_KEYS, "?" * 64):
+            if not exists(used_keys / key.name):
+                write_durably(used_keys / key.name, read_bounded(key, 4096))
+        aside = set_folder_aside(self._settings, self._name)
+        with storing(self._folder):
+            make_folder(self._folder.parent)
+            move(self._restored, self._folder)
+        if aside and outcome in CONTINUING:
+            _erase_keys(aside / "private", read_owner(self._folder / "private"))
+
+
+def _erase_keys(private: Path, owner: bytes) -> None:
+    """Erase the keys of a folder that can no longer be served: with two backups, they would show who voted how."""
+    with suppress(EvoteError):  # it may be damaged, and `check` asks for its erasure
+        if read_owner(private) == owner:
+            erase_slot_keys_in(private)
+            erase_server_key_in(private)
