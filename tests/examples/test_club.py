@@ -10,6 +10,8 @@ import sys
 import warnings
 from collections.abc import Iterator
 from contextlib import ExitStack, suppress
+from functools import partial
+from hashlib import sha256
 from importlib import import_module
 from pathlib import Path
 from types import ModuleType, SimpleNamespace
@@ -209,32 +211,27 @@ def test_guide_creates_a_vote_breaks_its_tie_and_deletes_it(voting, capsys) -> N
 
 
 @pytest.mark.e2e
-@pytest.mark.parametrize("stores", ["sqlite", "postgresql"])
-def test_guide_restores_an_open_vote_after_the_loss_of_the_folder(voting, stores, tmp_path, request) -> None:
+def test_guide_restores_an_open_vote_after_the_loss_of_the_folder(voting, tmp_path, monkeypatch) -> None:
+    monkeypatch.setattr("os.sync", lambda: None)
+    for disk in ("backups", "spare"):
+        (tmp_path / "mnt" / disk / "votes").mkdir(parents=True)
+    voting.club.BACKUP_KEY = sha256(b"a backup key").hexdigest()
+    voting.Elections = partial(voting.Elections, clock=lambda: voting.club.now())  # noqa: PLW0108 - it is replaced
+    exec(block(GUIDE, "backup_to=").replace("/mnt", str(tmp_path / "mnt")), vars(voting))
     votes, now = voting.votes, int(voting.club.now())
     vote = votes.create("agm", hosted_draft(KeyPolicy.server_held("The club"), opens=now))
-    if stores == "postgresql":
-        voting.club.REGISTER_URL, voting.club.BOX_URL = request.getfixturevalue("postgres").fresh_urls()
-        exec(block(GUIDE, "use_stores"), {"vote": vote, "club": voting.club})
     vote.office.import_roll({"voter_id": member} for member in voting.club.MEMBERS)
     vote.submit()
     votes.tick()
-    exec(block(GUIDE, "def back_up"), names := {})
-    (tmp_path / "spare").mkdir()
     cast(voting, "agm", "ada", Choice.list("together"))
-    names["back_up"]("agm", tmp_path / "backup", tmp_path / "spare")
+    move_to(voting, voting.club.now() + 601)
     cast(voting, "agm", "bo", Choice.list("renewal"))
     close_boxes(voting)
     shutil.rmtree(voting.club.FOLDER)
 
-    assert names["restore"]("agm", tmp_path / "backup") == "halted"
-    assert list(Path(voting.club.FOLDER, "used-keys").glob("?" * 64))
-    votes["agm"].continue_vote()
-    assert votes.box("agm").check_integrity().alerts == ()
-    has_survived = stores == "postgresql"  # the databases were not lost
-    assert votes.box("agm").turnout() == {"council": 1 + has_survived}
-    if not has_survived:
-        cast(voting, "agm", "bo", Choice.list("renewal"))
+    exec(block(GUIDE, "votes.restore"), vars(voting))
+    assert votes.box("agm").turnout() == {"council": 1}
+    cast(voting, "agm", "bo", Choice.list("renewal"))
     cast(voting, "agm", "cy", Choice.list("together"))
     move_to(voting, vote.office.election.timetable.grace_ends + 1)
     assert votes.results("agm")["council"].questions[0].outcome.votes == (2, 1)

@@ -121,22 +121,30 @@ def test_what_release_44e14316_stored_still_works(parts: list[str], tmp_path: Pa
     assert python(FIFTH / "stored.py", *parts, folder=unpack(FIFTH / "stored.tar.xz", tmp_path)) == ""
 
 
-@pytest.mark.parametrize("is_restored", [False, True], ids=["as it was", "from its backup"])
+@pytest.mark.parametrize("restored_by", ["", "the recipe", "Elections"])
 def test_embedded_vote_backed_up_by_the_recipe_of_44e14316_is_counted(
-    is_restored: bool, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+    restored_by: str, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.chdir(unpack(FIFTH / "embedded-backup.tar.xz", tmp_path))
     (spare,) = (tmp_path / "spare").iterdir()
     for file in tmp_path.rglob("private/spare"):  # the spare folder cannot be mounted at its former path
         file.write_text(str(spare))
     program = load_program(FIFTH / "program.py", monkeypatch)
-    folder = "restored" if is_restored else "votes"
+    folder = "restored" if restored_by else "votes"
     votes = Elections(folder, url=program["URL"], sign_in="/login")
-    if is_restored:
+    if restored_by == "Elections":
+        monkeypatch.setattr("os.sync", lambda: None)
+        assert (
+            votes.restore("agm", file="backup", dry_run=True)
+            == votes.restore("agm", file="backup")
+            == "halted"
+        )
+    elif restored_by:
         monkeypatch.setitem(sys.modules, "club", SimpleNamespace(FOLDER=folder))
         monkeypatch.setitem(sys.modules, "voting", SimpleNamespace(votes=votes))
         restore = load_program(FIFTH / "backup_recipe.py", monkeypatch)["restore"]
         assert restore("agm", Path("backup")) == "halted"
+    if restored_by:
         votes["agm"].continue_vote()
         votes.tick()
         program["cast"](votes, "agm", "7", "ben-blanc", "no")  # the backup lacks this member's ballot
