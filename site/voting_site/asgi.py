@@ -30,13 +30,12 @@ from evote.web._hosting.security_headers import CSP_HEADER, HEADERS, PUBLISHED_P
 from voting_site.desk.hosted.rehearsal import remove_old_rehearsals  # noqa: E402
 from voting_site.desk.hosted.scheduler import advancing_elections  # noqa: E402
 from voting_site.desk.hosted.trustee_app_router import TrusteeAppRouter  # noqa: E402
-from voting_site.elections.ballot_publication_tasks import publishing_all_votes  # noqa: E402
 from voting_site.elections.channel_changes import log_changed_settings  # noqa: E402
 from voting_site.elections.committee_reports import reporting_to_committees  # noqa: E402
 from voting_site.elections.integrity_alert_emails import run_in_background  # noqa: E402
+from voting_site.elections.log_followers import following_logs  # noqa: E402
 from voting_site.elections.mounts import election_mounts, web_api_of  # noqa: E402
 from voting_site.elections.registry import SiteElection, proof_pool  # noqa: E402
-from voting_site.elections.time_to_finish import WATCH_SECONDS, ClosingWatch  # noqa: E402
 from voting_site.health.worker import reporting_health  # noqa: E402
 from voting_site.overload.waiting_room import WaitingRoom  # noqa: E402
 from voting_site.sending.sender import sending_messages  # noqa: E402
@@ -113,8 +112,7 @@ async def lifespan(_: Starlette) -> AsyncIterator[None]:
         await stack.enter_async_context(sending_messages())
         await stack.enter_async_context(periodic_cleanup())
         await stack.enter_async_context(reporting_to_committees())
-        await stack.enter_async_context(publishing_all_votes())
-        await stack.enter_async_context(advancing(ClosingWatch().look, every=WATCH_SECONDS))
+        await stack.enter_async_context(following_logs())
         await stack.enter_async_context(advancing_elections())
         await stack.enter_async_context(advancing(remove_old_rehearsals, every=3600))
         await stack.enter_async_context(advancing(finish_removals, every=3600))

@@ -19,7 +19,8 @@ from evote.web._hosting.integrity.problems import FINDING_KINDS
 from evote.web._hosting.jobs.job import BusyError
 from evote.web._hosting.notifications import Message
 from evote.web._hosting.problems import Translated
-from evote.web._hosting.served_election import ELECTION_FAILURES
+from evote.web._hosting.served_election import ELECTION_FAILURES, ServedElection
+from voting_site.accounts.signed_in_voters import signed_in_to
 from voting_site.backup.unit import SiteBackups, email_backup_failure
 from voting_site.configuration import site_folder
 from voting_site.desk.election_folders import DeskElection, read_json
@@ -71,6 +72,15 @@ class SiteHost(Host):
         """Return an election if it is online."""
         vote = vote_of(folder)
         return served_elections(vote)[vote.folders.index(folder)] if vote else None
+
+    @property
+    def session_seconds(self) -> int:
+        """How long a session lasts without a request."""
+        return int(settings.SESSION_COOKIE_AGE)
+
+    def signed_in_at_closing(self, served: ServedElection) -> Mapping[str, float]:
+        """Read the sessions."""
+        return signed_in_to(served.folder, served.public.timetable.closes)
 
     def lock_path(self, folder: Path, job: str) -> Path:
         """Return the lock file of an election's job."""

@@ -109,12 +109,11 @@ def test_signed_in_abstainer_delays_the_count_only_by_the_time_to_finish(voting:
 def test_closing_that_another_process_brings_forward_finds_the_sessions(voting: Site) -> None:
     from voting_site.accounts.models import sign_out_everywhere
     from voting_site.accounts.voter_usernames import voter_users
-    from voting_site.elections.time_to_finish import ClosingWatch
     from voting_site.votes import find_vote, using_vote
 
     sign_in(voting, 1)
-    watch = ClosingWatch()
-    watch.look()
+    voting.scheduler.jobs = {"grace": voting.scheduler.jobs["grace"]}
+    voting.tick()
     assert states(voting, "123") == ["not voted"] * 3, "a sign-in alone must delay no closing"
     for voter in (4, 5):  # their only ballot is not opened
         sign_in(voting, voter, loads_page=False)
@@ -122,7 +121,7 @@ def test_closing_that_another_process_brings_forward_finds_the_sessions(voting: 
         sign_out_everywhere(voter_users().get(username__endswith="5"))
 
     Exchange(voting.desk.office.folder).close_early(reason="It is late.")  # knows of no session
-    watch.look()
+    voting.tick()
     assert states(voting, "12345") == ["in progress"] * 4 + ["not voted"]
 
 

@@ -163,8 +163,8 @@ def test_damaged_file_of_a_vote_never_raises_nor_gives_it_the_roots_accounts(vot
 
 
 @pytest.mark.e2e
-def test_publication_tasks_follow_votes_and_finished_ones_keep_no_database_open(votes: ManyVotes) -> None:
-    from voting_site.elections.ballot_publication_tasks import Publishers, publishing_all_votes
+def test_workers_follow_unfinished_votes_and_finished_ones_keep_no_database_open(votes: ManyVotes) -> None:
+    from voting_site.elections.log_followers import Followers, following_logs
     from voting_site.elections.registry import close_unused_boxes
 
     first, finished = votes.add("a"), votes.add("b", "published")
@@ -174,20 +174,18 @@ def test_publication_tasks_follow_votes_and_finished_ones_keep_no_database_open(
     second_file.rename(hidden := second_file.with_suffix(".later"))
 
     async def follow() -> list[set[str]]:
-        publishers, seen = Publishers(), []
+        followers, seen = Followers(), []
         for change in (
             lambda: None,
             lambda: hidden.rename(second_file),
             (votes.desk / ".desk/votes/a.json").unlink,
         ):
             change()
-            await publishers.update()
-            await asyncio.gather(*(one.has_tried.wait() for one in publishers.running.values()))
-            seen.append(
-                {served.vote.name for served, one in publishers.running.items() if not one.stop.is_set()}
-            )
-        await publishers.stop()
-        async with publishing_all_votes():
+            await followers.update()
+            await asyncio.gather(*(one.has_tried.wait() for one in followers.running.values()))
+            seen.append({served.vote.name for served in followers.running})
+        await followers.stop()
+        async with following_logs():
             assert election_of(second).web_api_if_open()
         return seen
 

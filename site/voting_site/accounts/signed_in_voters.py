@@ -5,16 +5,19 @@ from __future__ import annotations
 
 import time
 from collections.abc import Mapping
+from pathlib import Path
 from typing import Any, Final
 
 from django.contrib import auth
 from django.contrib.sessions.backends.base import SessionBase
 from django.contrib.sessions.backends.db import SessionStore
 from django.contrib.sessions.models import Session
+from django.db import connection
 from django.utils.crypto import constant_time_compare
 
 from evote.web._hosting.screens.time_formatting import from_timestamp
 from voting_site.accounts.voter_usernames import voter_id, voter_users
+from voting_site.votes import using_vote, vote_of
 
 SIGNED_IN_AT_KEY: Final = "since"
 """Session key of the time of the sign-in, in POSIX seconds."""
@@ -40,3 +43,14 @@ def signed_in_voters(until: float) -> dict[str, float]:
         ):
             found.setdefault(voter_id(user), signed_in_at(session))
     return found
+
+
+def signed_in_to(folder: Path, until: float) -> dict[str, float]:
+    """Return the `signed_in_voters` of an election, in any thread."""
+    if (vote := vote_of(folder)) is None:
+        return {}
+    try:
+        with using_vote(vote):
+            return signed_in_voters(until)
+    finally:
+        connection.close()  # a background thread must give it back to the small pool

@@ -252,9 +252,10 @@ class DeskElection:
         )
 
     def _connect_signed_in_voters(self, box: BallotBox) -> None:
-        from voting_site.elections.time_to_finish import connect_signed_in_voters  # a laptop has no sessions
+        from evote.web._hosting.jobs.grace import connect_voters
+        from voting_site.accounts.signed_in_voters import signed_in_to  # a laptop has no sessions
 
-        connect_signed_in_voters(self.folder, box)
+        connect_voters(box, signed_in_to(self.folder, box.public.timetable.closes))
 
     def desk_path(self, name: str) -> Path:
         """Return the path of a private file that the admin app (the desk) keeps inside this election's folder."""

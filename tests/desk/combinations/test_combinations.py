@@ -41,7 +41,7 @@ def test_election_ends_with_the_plain_count(plan: Plan, hold_election) -> None:
 @pytest.mark.exhaustive
 def test_early_closing_that_cuts_off_a_proxy_holder_is_noticed(hold_election) -> None:
     with (
-        patch("voting_site.elections.time_to_finish.connect_signed_in_voters"),
+        patch("evote.web._hosting.jobs.grace.connect_voters"),
         pytest.raises(AssertionError, match=r"(holder|giver) cannot vote"),
     ):
         hold_election(Plan(1, proxies=True, early_closing=True, sign_in="link"))

@@ -93,7 +93,6 @@ class Scheduler(VoteClock):
         host = SiteHost()
         self._mail, self._unwatched = MailJob(host), set[Path]()
         super().__init__(host, [self._mail])
-        del self.jobs["publish"]
 
     def _work(self) -> dict[Path, list[str]]:
         work = super()._work()

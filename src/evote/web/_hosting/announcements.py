@@ -102,16 +102,19 @@ class ProxyChange(NamedTuple):
         return [*sentences, _("If you gave no such proxy, report it now.")]
 
 
+def proxy_parties(served: ServedElection) -> set[ProxyParty]:
+    """Return both parties to each proxy in force."""
+    return {ProxyParty(voter, *pair) for pair in Office(served.folder).proxies().items() for voter in pair}
+
+
 def proxy_changes(served: ServedElection, announced: AbstractSet[ProxyParty]) -> list[ProxyChange]:
     """Return how the proxies in force differ from those announced, revocations first; nothing once voting is over."""
-    if not served.manifest.proxy_limit or served.is_finished:
-        return []
-    in_force = Office(served.folder).proxies()
-    due = {ProxyParty(voter, *pair) for pair in in_force.items() for voter in pair}
+    due = proxy_parties(served)
     if due == announced or vote_status_of(served).phase not in ("before", "open", "grace"):
         return []
+    givers = {party.giver for party in due}
     revoked = [
-        ProxyChange(party, is_revoked=True, is_replaced=party.giver in in_force)
+        ProxyChange(party, is_revoked=True, is_replaced=party.giver in givers)
         for party in sorted(announced - due)
     ]
     return revoked + [ProxyChange(party) for party in sorted(due - announced)]

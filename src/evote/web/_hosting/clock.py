@@ -28,6 +28,7 @@ from evote.web._hosting.host import Host
 from evote.web._hosting.jobs.advance import AdvanceJob
 from evote.web._hosting.jobs.backup import BackupJob
 from evote.web._hosting.jobs.check import CheckJob
+from evote.web._hosting.jobs.grace import GraceJob
 from evote.web._hosting.jobs.job import BusyError, Job, JobRun
 from evote.web._hosting.jobs.notify import NotifyJob
 from evote.web._hosting.jobs.probe import ProbeJob
@@ -37,6 +38,7 @@ from evote.web._hosting.problems import Problems
 log = logging.getLogger("evote.web")
 JOBS: Final[tuple[type[Job], ...]] = (
     PublishJob,
+    GraceJob,
     AdvanceJob,
     ProbeJob,
     CheckJob,

@@ -34,8 +34,8 @@ class _Entry(NamedTuple):
 class Deliveries:
     """The deliveries of one vote. No method raises because of a disk."""
 
-    def __init__(self, folder: Path) -> None:
-        self._file = folder / "private" / "notified.json"
+    def __init__(self, folder: Path, name: str = "notified.json") -> None:
+        self._file = folder / "private" / name
         self._salt = secrets.token_hex(16)  # tells apart the votes that have had one name
         self._entries: dict[str, _Entry] = {}
         self._unsaved: dict[str, _Entry] = {}
@@ -61,12 +61,18 @@ class Deliveries:
         """Write what the file lacks, if that is possible."""
         with suppress(EvoteError, OSError):
             if self._unsaved and is_folder(self._file.parent):  # a callback may have deleted the vote
-                write_durably(self._file, json.dumps([self._salt, self._entries]).encode(), mode=0o600)
+                write_durably(
+                    self._file, json.dumps([self._salt, self._entries], sort_keys=True).encode(), mode=0o600
+                )
                 self._unsaved = {}
 
     def is_told(self, message: Message) -> bool:
         """Tell whether a message has been delivered."""
         return self._entries.get(message.key, _Entry()).is_told
+
+    def told_keys(self) -> set[str]:
+        """Return the keys of the messages that have been delivered."""
+        return {key for key, entry in self._entries.items() if entry.is_told}
 
     def id_of(self, message: Message) -> str:
         """Return an id that lasts until the message is delivered and its state has ended."""
@@ -79,7 +85,8 @@ class Deliveries:
         self.load()
         if salt == self._salt:
             endings = self._entries.get(message.key, _Entry()).endings
-            self._update({message.key: _Entry(endings, is_told=True, time=now, is_event=message.is_event)})
+            time = 0 if message.is_event else now  # when a voter revoked a proxy must not be kept
+            self._update({message.key: _Entry(endings, is_told=True, time=time, is_event=message.is_event)})
 
     def forget_ended(self, present: Collection[str], now: float) -> float:
         """Forget the states that have ended, and return when the next may be forgotten."""

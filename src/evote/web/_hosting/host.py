@@ -3,6 +3,7 @@
 
 from __future__ import annotations
 
+import math
 from abc import ABC, abstractmethod
 from collections.abc import Mapping, Sequence
 from contextlib import AbstractContextManager
@@ -60,6 +61,21 @@ class Host(ABC):
     @abstractmethod
     def served(self, folder: Path) -> ServedElection | None:
         """Return a vote as it is served, or None if it is not sealed and online."""
+
+    # Who is signed in
+
+    @property
+    @abstractmethod
+    def session_seconds(self) -> int:
+        """How long a voter stays signed in after their last page."""
+
+    @abstractmethod
+    def signed_in_at_closing(self, served: ServedElection) -> Mapping[str, float]:
+        """Return the voters whose session lasts beyond the closing time, each with the POSIX time of its start."""
+
+    def erase_sessions(self, folder: Path, *, ended_by: float) -> float:  # noqa: ARG002
+        """Erase a vote's ended sessions, unless the host does so by itself, and return when the next may end."""
+        return math.inf
 
     # Running jobs
 

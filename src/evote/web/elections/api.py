@@ -38,6 +38,7 @@ from evote.web._hosting.jobs.job import Job
 from evote.web._hosting.notifications import Notification
 from evote.web._hosting.screens.theme_colour_contrast import DEFAULT
 from evote.web.elections import adapters
+from evote.web.elections.announce_job import AnnounceJob
 from evote.web.elections.backups import erase_backups
 from evote.web.elections.database_urls import checked_databases
 from evote.web.elections.databases import DatabasesJob, switch_databases, use_databases
@@ -133,6 +134,7 @@ class Elections:
         self._router = Router(self._settings, self._sealed)
         self._host = EmbeddedHost(self._settings, self._sealed, notify)
         own_jobs: list[Job] = [ReportJob(self._host, on_change)] if on_change else []
+        own_jobs.append(AnnounceJob(self._host, has_callback=notify is not None))
         self._clock = VoteClock(self._host, [*own_jobs, DatabasesJob(self._host, self._settings.databases)])
         self._health = HealthCheck(self._settings, self._clock)
 
@@ -235,6 +237,7 @@ class Elections:
             folder = self._settings.folder_of(name)
             self._verify_deletable(name)
             self._sealed.close(name)
+            self._settings.visits(name).erase()
             detach_spare(folder)
             make_folder(removed.parent, mode=0o700)
             move(folder, removed)  # first, so that no other process opens it again, or finds half a vote

@@ -14,15 +14,17 @@ from urllib.parse import quote
 from fastapi import FastAPI
 from starlette.requests import Request
 
-from evote.box import BallotBox, log_for_operator
+from evote.box import BallotBox, Phase, log_for_operator
 from evote.box.stores.database_locations import STORES_FILE
 from evote.box.voter_names import voter_names
 from evote.phrases import Phrase
 from evote.record import paths
 from evote.storage.files import change_stamp
 from evote.web._hosting.installation import restart_notice
+from evote.web._hosting.screens.voter_contests import is_closing_near
 from evote.web._hosting.served_election import ELECTION_FAILURES, ElectionCache, ServedElection
 from evote.web.app import create_app
+from evote.web.elections.recent_visits import SESSION_SECONDS
 from evote.web.elections.settings import Settings
 
 VOTER: Final = "evote.voter"
@@ -107,6 +109,31 @@ class EmbeddedElection(ServedElection):
     def name_of(self, voter: str) -> str:
         """Return a voter's name on the roll, or else their id."""
         return voter_names(self.box).get(voter) or voter
+
+    def note_visit(self, voter: str) -> None:
+        """Remember that a member is here, if the closing may be brought forward during their visit (BOX-8)."""
+        if not self.manifest.early_closing:
+            return
+        now, phase, hours = self.clock(), self.phase, self.public.timetable
+        if phase == Phase.OPEN or (
+            phase == Phase.SEALED and hours.opens - SESSION_SECONDS < now < hours.closes
+        ):
+            try:
+                self._settings.visits(self.vote_name).note(self.box, voter, now)
+            except ELECTION_FAILURES as error:  # they can still vote
+                log_for_operator(f"Visits to the vote {self.vote_name} cannot be noted: {error}")
+
+    def connect_near_closing(self, voter: str) -> None:
+        """Let a member whose visit spans the closing time cast all their ballots, without waiting for the clock."""
+        if not is_closing_near(self, SESSION_SECONDS):
+            return
+        since: float | None = self.clock()
+        if self.phase != Phase.OPEN:
+            since = None
+            with suppress(*ELECTION_FAILURES):  # the job `grace` reports it
+                since = self._settings.visits(self.vote_name).at_closing(self.box).get(voter)
+        if since is not None:
+            self.box.connect(voter, signed_in_at=since)
 
     @property
     def is_opening_held(self) -> bool:

@@ -20,8 +20,10 @@ from evote.web._hosting.host import Host
 from evote.web._hosting.job_runner import POLL_SECONDS
 from evote.web._hosting.jobs.advance import HostSteps
 from evote.web._hosting.notifications import Message, Notification
+from evote.web._hosting.served_election import ServedElection
 from evote.web.elections.backups import VoteBackups
 from evote.web.elections.embedded_election import EmbeddedElection, SealedVotes
+from evote.web.elections.recent_visits import SESSION_SECONDS
 from evote.web.elections.settings import Settings, is_name
 
 log = logging.getLogger("evote.web")
@@ -38,6 +40,7 @@ class EmbeddedHost(Host):
 
     def folders(self) -> list[Path]:
         """Return the folders whose names a vote could have."""
+        self._erase_visits_of_lost_votes()
         return [folder for folder in paths_in(self.settings.folder / "elections") if is_name(folder.name)]
 
     def has(self, folder: Path) -> bool:
@@ -55,6 +58,26 @@ class EmbeddedHost(Host):
     def served(self, folder: Path) -> EmbeddedElection | None:
         """Return a vote as it is sealed now, if it is."""
         return self._sealed.get(folder.name)
+
+    @property
+    def session_seconds(self) -> int:
+        """The length of a visit, since the host's own sessions are unknown here."""
+        return SESSION_SECONDS
+
+    def signed_in_at_closing(self, served: ServedElection) -> Mapping[str, float]:
+        """Return the members whose visit lasts beyond the closing time."""
+        return self.settings.visits(served.folder.name).at_closing(served.box)
+
+    def erase_sessions(self, folder: Path, *, ended_by: float) -> float:
+        """Erase the visits that have ended. A new one wakes no job, but cannot end before the returned time."""
+        return min(self.settings.visits(folder.name).erase(ended_by), ended_by + SESSION_SECONDS)
+
+    def _erase_visits_of_lost_votes(self) -> None:
+        """No job runs for a vote whose folder is gone."""
+        with suppress(EvoteError, OSError):  # the next look tries again
+            for note in paths_in(self.settings.folder / "visits"):
+                if is_name(note.name) and not self.settings.has(note.name):
+                    self.settings.visits(note.name).erase()
 
     def lock_path(self, folder: Path, job: str) -> Path:
         """Return the lock file of a vote's job."""

@@ -12,7 +12,6 @@ from urllib.parse import parse_qs
 from markupsafe import escape
 from starlette.responses import FileResponse, Response
 
-from evote.box import Phase
 from evote.box.voter_names import voter_names
 from evote.software import read_trustee_page
 from evote.storage.files import paths_in
@@ -23,10 +22,11 @@ from evote.web._hosting.screens.proxy_notices import revoke_proxy
 from evote.web._hosting.screens.question_text import file_kind
 from evote.web._hosting.screens.results_page import results_context
 from evote.web._hosting.screens.vote_status import vote_status_of
-from evote.web._hosting.screens.voter_contests import VoterContest, ballots_of, is_closing_near
+from evote.web._hosting.screens.voter_contests import VoterContest, ballots_of
 from evote.web._hosting.security_headers import CSP_HEADER, PUBLISHED_POLICY
 from evote.web.elections.embedded_election import EmbeddedElection
-from evote.web.elections.visit import CSRF_FIELD, PAGE_HEADERS, SESSION_SECONDS, Visit
+from evote.web.elections.recent_visits import SESSION_SECONDS
+from evote.web.elections.visit import CSRF_FIELD, PAGE_HEADERS, Visit
 
 log = logging.getLogger("evote.web")
 
@@ -77,9 +77,8 @@ def ballot(visit: Visit, served: EmbeddedElection, contest: str, proxy_key: str 
 
 
 def _ballots(visit: Visit, served: EmbeddedElection) -> list[VoterContest]:
-    # The host does not say when a session began, so only a page before the closing time earns the grace period (BOX-8).
-    if served.phase == Phase.OPEN and is_closing_near(served, SESSION_SECONDS):
-        served.box.connect(visit.voter, signed_in_at=served.clock())
+    served.note_visit(visit.voter)
+    served.connect_near_closing(visit.voter)
     return list(ballots_of(visit.voter, [served]))
 
 

@@ -24,7 +24,7 @@ from evote.web._hosting.served_election import ELECTION_FAILURES
 from evote.web._hosting.static_files import static_response
 from evote.web.app import BodyLimits, ResponseGuard
 from evote.web.elections import pages
-from evote.web.elections.embedded_election import EmbeddedElection, SealedVotes
+from evote.web.elections.embedded_election import VOTER, EmbeddedElection, SealedVotes
 from evote.web.elections.settings import STATIC, Settings, is_name
 from evote.web.elections.visit import PAGE_HEADERS, Visit
 from evote.web.errors import AnotherOrigin, NotFound, Unavailable, error_response
@@ -107,7 +107,7 @@ class Router:
             app = RedirectResponse(address, 303, PAGE_HEADERS)
         elif page.startswith("v1/"):
             scope = {**scope, "root_path": f"/{name}"}
-            app = await run_sync(self._web_api, name, limiter=self._threads)
+            app = await run_sync(self._web_api, name, scope[VOTER], limiter=self._threads)
         elif page.startswith("trustee/"):
             scope = {**scope, "root_path": f"/{name}/trustee"}
             app = await run_sync(self._trustee_app, name, page, limiter=self._threads)
@@ -115,9 +115,11 @@ class Router:
             app = ResponseGuard(BodyLimits(self._serve_page, _BODY_SECONDS))
         await app(scope, receive, send)
 
-    def _web_api(self, name: str) -> ASGIApp:
+    def _web_api(self, name: str, voter: str) -> ASGIApp:
         try:
             served = self._sealed.get(name) if self._settings.has(name) else None
+            if served and voter:  # a ballot may have been on the screen for longer than a visit lasts
+                served.note_visit(voter)
             return served.web_api() if served else error_response(NotFound())
         except ELECTION_FAILURES as error:
             _log_failure(name, error)

@@ -18,9 +18,11 @@ from evote.errors import ParameterError
 from evote.office.remote.exchange import Exchange
 from evote.storage.files import is_file, make_folder, paths_in
 from evote.web._hosting.backup.folders import SettingNames, real_path, verify_apart, verify_spare_apart
+from evote.web._hosting.jobs.grace import connect_voters
 from evote.web._hosting.opening import may_open
 from evote.web._hosting.screens.page_locale import screen_languages
 from evote.web._hosting.screens.theme_colour_contrast import parse_accent
+from evote.web.elections.recent_visits import RecentVisits
 
 _NAME: Final = re.compile(r"[a-z0-9][a-z0-9_-]{0,63}")
 SETTING_NAMES: Final = SettingNames("spare", "backup_to")
@@ -87,8 +89,13 @@ class Settings:
             clock=self.clock,
             zone=self.zone.key,
             used_keys=used_keys,
+            before_closing=lambda box: connect_voters(box, self.visits(name).at_closing(box)),
             may_open=partial(may_open, self.folder_of(name)),
         )
+
+    def visits(self, name: str) -> RecentVisits:
+        """Return a vote's note of visits."""
+        return RecentVisits(self.folder / "visits" / name, self.folder / "locks" / f"{name}.visits.lock")
 
     def lock_path(self, name: str, job: str) -> Path:
         """Return the lock file of a vote's job. It lies outside the vote's folder, which may be deleted meanwhile."""

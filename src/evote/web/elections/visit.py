@@ -26,10 +26,9 @@ from evote.web._hosting.screens.vote_status import vote_status_of
 from evote.web._hosting.security_headers import CSP_HEADER, HEADERS, page_policy
 from evote.web.document_response import accepts_gzip
 from evote.web.elections.embedded_election import VOTER, EmbeddedElection
+from evote.web.elections.recent_visits import SESSION_SECONDS
 from evote.web.elections.settings import Settings
 
-SESSION_SECONDS: Final = 600
-"""How long a visit lasts after its last page. The host's own session is unknown here."""
 PAGE_HEADERS: Final = HEADERS | {
     "Cross-Origin-Opener-Policy": "same-origin",
     "X-Robots-Tag": "noindex, nofollow",

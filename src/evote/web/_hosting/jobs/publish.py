@@ -1,27 +1,42 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The job that publishes ballots."""
+"""The job that publishes ballots. It runs the most often, so it also notices a hung box and a clock that jumps.
+
+Spec: BOX-9, BOX-20
+"""
 
 from __future__ import annotations
 
 import math
+from typing import Final
 
+from evote.box.stores.throttled_problem_logging import ClockJumpDetector, log_if_slow
 from evote.record import paths
+from evote.web._hosting.host import Host
 from evote.web._hosting.jobs.job import Job, JobRun
+
+_EVERY_SECONDS: Final = 10
 
 
 class PublishJob(Job):
-    """Publishes the ballots of an open vote."""
+    """Publishes the ballots of an open vote, settles interrupted casts, and asks silent witnesses again."""
 
     name = "publish"
+    deadline = 120
+
+    def __init__(self, host: Host) -> None:
+        super().__init__(host)
+        self._jumps = ClockJumpDetector()
 
     def run(self, run: JobRun) -> float:
         """Publish what is due."""
+        self._jumps.check()
         served = self.host.served(run.folder)
-        if (
-            not (served and served.record.has(paths.OPEN))
-            or served.record.has(paths.CLOSE)
-            or served.is_finished
-        ):
+        if not served or served.is_finished or served.is_purged:
+            return math.inf
+        if not served.record.has(paths.OPEN) or served.record.has(paths.CLOSE):
             return math.inf  # the opening changes a file
-        served.box.publish()
-        return self.host.clock() + 10
+        # Under `tick`, no other thread of the clock watches the deadline.
+        hung = f"The box of {run.folder.name} does not answer. Does a database hang, or a disk?"
+        with log_if_slow(self.deadline, hung):
+            served.box.publish()
+        return self.host.clock() + _EVERY_SECONDS

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Keeps one ballot publication task for each unfinished election while votes come and go, in every worker."""
+"""Keeps each unfinished election's box open in every worker, and its log read, so that no voter waits for either."""
 
 from __future__ import annotations
 
@@ -10,7 +10,9 @@ from collections.abc import AsyncIterator
 from contextlib import asynccontextmanager, suppress
 from typing import Final
 
-from evote.web import logging_file_limit, publishing
+from anyio import to_thread
+
+from evote.web import logging_file_limit
 from voting_site.elections.mounts import web_api_of
 from voting_site.elections.registry import (
     SiteElection,
@@ -23,70 +25,66 @@ POLL_SECONDS: Final = 2
 """How often the list of votes is read, and how soon a ballot box that could not be opened is tried again."""
 START_SECONDS: Final = 20
 """How long a new worker waits for ballot boxes to open before it serves, so that the first voter need not."""
+_FOLLOWING_SECONDS: Final = 10
 _CLOSING_SECONDS: Final = 20
 """How often unused ballot boxes are closed."""
 log = logging.getLogger("voting_site")
 
 
-class _Publisher:
-    """The task that opens one election's ballot box, and publishes its ballots until it is told to stop."""
+class _Follower:
+    """The task that opens one election's ballot box, and follows its log until it is cancelled."""
 
     def __init__(self, served: SiteElection) -> None:
-        self.has_tried, self.stop = asyncio.Event(), asyncio.Event()
+        self.has_tried = asyncio.Event()
         self.task = asyncio.create_task(self._run(served))
 
     async def _run(self, served: SiteElection) -> None:
-        while not self.stop.is_set():
+        while True:
             try:
                 await web_api_of(served)
                 self.has_tried.set()
-                async with publishing(served.box):
-                    await self.stop.wait()
+                await to_thread.run_sync(served.box.follow_log)
+                await asyncio.sleep(_FOLLOWING_SECONDS)
             except Exception as error:  # noqa: BLE001 - whatever it is, the other elections go on
                 log_failure(served.vote, error)
                 self.has_tried.set()
-                await _wait(self.stop, POLL_SECONDS)
+                await asyncio.sleep(POLL_SECONDS)
 
 
-class Publishers:
-    """The publication tasks of this process."""
+class Followers:
+    """The tasks of this process."""
 
     def __init__(self) -> None:
-        self.running: dict[SiteElection, _Publisher] = {}
+        self.running: dict[SiteElection, _Follower] = {}
         self._next_closing = time.monotonic()
 
     async def update(self) -> None:
         """Start a task for each new election, stop those of finished or replaced ones, and close unused boxes."""
         wanted = await asyncio.to_thread(unfinished_elections)
-        for served, publisher in list(self.running.items()):
-            if served not in wanted:
-                publisher.stop.set()
-            if publisher.task.done():
-                del self.running[served]
+        for served in self.running.keys() - wanted:
+            self.running.pop(served).task.cancel()
         for served in wanted:
             if served not in self.running:
-                self.running[served] = _Publisher(served)
+                self.running[served] = _Follower(served)
         if time.monotonic() >= self._next_closing:
             self._next_closing = time.monotonic() + _CLOSING_SECONDS
             await asyncio.to_thread(close_unused_boxes, set(self.running))
 
     async def stop(self) -> None:
-        """Stop all tasks, and wait for publications that are under way."""
-        for publisher in self.running.values():
-            publisher.stop.set()
-            if not publisher.has_tried.is_set():  # its database may hang
-                publisher.task.cancel()
+        """Stop all tasks."""
+        for follower in self.running.values():
+            follower.task.cancel()
         await asyncio.gather(*(one.task for one in self.running.values()), return_exceptions=True)
 
 
 @asynccontextmanager
-async def publishing_all_votes() -> AsyncIterator[None]:
-    """Publish the ballots of every vote on schedule while this context is open."""
-    publishers, ending = Publishers(), asyncio.Event()
+async def following_logs() -> AsyncIterator[None]:
+    """Open the ballot boxes, and follow their logs while this context is open."""
+    followers, ending = Followers(), asyncio.Event()
 
     async def update() -> None:
         try:
-            await publishers.update()
+            await followers.update()
         except Exception as error:  # noqa: BLE001 - the disk may be away for a while
             log.error("The list of votes cannot be read: %s", type(error).__name__)  # noqa: TRY400 - no traceback
 
@@ -96,14 +94,14 @@ async def publishing_all_votes() -> AsyncIterator[None]:
 
     with logging_file_limit():
         await update()
-        await asyncio.gather(*(_wait(one.has_tried, START_SECONDS) for one in publishers.running.values()))
+        await asyncio.gather(*(_wait(one.has_tried, START_SECONDS) for one in followers.running.values()))
         following = asyncio.create_task(follow())
         try:
             yield
         finally:
             ending.set()
             await following
-            await publishers.stop()
+            await followers.stop()
 
 
 async def _wait(event: asyncio.Event, seconds: float) -> bool:

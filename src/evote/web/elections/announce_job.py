@@ -1,0 +1,158 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The job that passes announcements for voters to `notify`.
+
+Their recipients and names are in the register. So it runs apart from the job that tells the organiser, which a hung
+database must not stop.
+"""
+
+from __future__ import annotations
+
+import math
+from collections import Counter
+from collections.abc import Iterator
+from contextlib import suppress
+from pathlib import Path
+from typing import Final
+
+from evote.box.voter_names import sorted_voter_ids, voter_names
+from evote.web._hosting.announcements import (
+    Announcement,
+    ProxyParty,
+    announcements,
+    proxy_changes,
+    proxy_parties,
+)
+from evote.web._hosting.deliveries import Deliveries
+from evote.web._hosting.jobs.job import JobRun
+from evote.web._hosting.jobs.notify import NotifyJob
+from evote.web._hosting.notifications import Message
+from evote.web._hosting.problems import Translated
+from evote.web._hosting.screens.page_locale import FixedLocale, using_locale
+from evote.web._hosting.screens.page_locale import gettext as _
+from evote.web._hosting.screens.time_formatting import time_with_zone
+from evote.web._hosting.screens.vote_status import vote_status_of
+from evote.web._hosting.served_election import ELECTION_FAILURES, ServedElection
+from evote.web.elections.host import EmbeddedHost
+
+_FILE: Final = "announced.json"
+
+
+class AnnounceJob(NotifyJob):
+    """Tells voters of an early closing, a loss, an end without a result, and their proxies."""
+
+    name = "announce"
+
+    def __init__(self, host: EmbeddedHost, *, has_callback: bool) -> None:
+        super().__init__(host)
+        self._settings, self._has_callback = host.settings, has_callback
+
+    def first_look(self, folder: Path) -> None:
+        """Note what has already happened to a vote from an earlier release, so that nothing old is announced."""
+        with suppress(*ELECTION_FAILURES):  # `run` tries again
+            self._begin(folder, Deliveries(folder, _FILE))
+
+    def _begin(self, folder: Path, deliveries: Deliveries) -> None:
+        if deliveries.load():
+            return
+        old: set[str] = set()
+        if served := self.host.served(folder):  # no database is opened, since every job waits for this
+            if served.is_purged:
+                return
+            old.update(map(_key_of, announcements(served)))
+            old.update(map(_ProxyKeys(served, deliveries).next_key, proxy_parties(served)))
+        if not deliveries.load():  # another process may have begun, and taken steps since
+            deliveries.begin(dict.fromkeys(old, 0), old)
+
+    def run(self, run: JobRun) -> float:
+        """Deliver what is new. Without a callback it counts as told, so that adding one announces nothing old."""
+        if not (run.is_vote and (served := self.host.served(run.folder))) or served.is_purged:
+            return math.inf
+        deliveries = self._deliveries.setdefault(run.folder, Deliveries(run.folder, _FILE))
+        self._begin(run.folder, deliveries)
+        language = next(iter(self._settings.languages))
+        with using_locale(FixedLocale(language, self._settings.zone, language)):
+            messages = [*self._to_everybody(served, deliveries), *self._about_proxies(served, deliveries)]
+        if self._has_callback:
+            self._deliver(run, deliveries, messages)
+        elif keys := {message.key for message in messages}:
+            deliveries.begin(dict.fromkeys(keys, 0), keys)
+        return math.inf
+
+    def _to_everybody(self, served: ServedElection, deliveries: Deliveries) -> Iterator[Message]:
+        for news in announcements(served):
+            if (key := _key_of(news)) not in deliveries.told_keys():
+                yield self._message(
+                    served, key, news.kind, _text_of(news, served), sorted_voter_ids(served.box)
+                )
+
+    def _about_proxies(self, served: ServedElection, deliveries: Deliveries) -> Iterator[Message]:
+        if served.is_finished:
+            return
+        keys = _ProxyKeys(served, deliveries)
+        for change in proxy_changes(served, keys.announced()):
+            party, roll = change.party, voter_names(served.box)
+            if party.voter in roll:
+                kind = "proxy-revoked" if change.is_revoked else "proxy-recorded"
+                named = ProxyParty(*(voter if voter in roll else "…" for voter in party))
+                text = change._replace(party=named).text(served)
+                yield self._message(served, keys.next_key(party), kind, text, (party.voter,))
+
+    def _message(
+        self, served: ServedElection, key: str, kind: str, text: str, voters: tuple[str, ...]
+    ) -> Message:
+        text = f"{text}\n\n{self._settings.url}/{served.folder.name}/"
+        return Message(key, kind, Translated(text, text), "voters", voters, is_event=True)
+
+
+def _key_of(news: Announcement) -> str:
+    return f"{news.kind} {news.occasion}" if news.occasion else "no-result"
+
+
+def _text_of(news: Announcement, served: ServedElection) -> str:
+    status = vote_status_of(served)
+    if status.ending:
+        return status.ending.explanation + "\n" + _("If the vote is held again, you will need to vote again.")
+    if news.kind == "loss":
+        lines = [status.restore_notice]
+    else:
+        lines = [
+            _("The closing was brought forward."),
+            _("Reason: %(reason)s") % {"reason": status.closed_early},
+        ]
+    if status.phase == "open":
+        lines.append(_("Voting closes on %(time)s.") % {"time": time_with_zone(status.closes)})
+    elif news.kind != "loss":
+        lines.append(_("Online voting is closed") + ".")
+    return "\n".join(lines)
+
+
+class _ProxyKeys:
+    """Derives from the delivered keys which proxies stand announced.
+
+    A key has keyed digests in place of ids, and numbers the messages to one party. These say in turn that the proxy
+    was recorded and revoked.
+    """
+
+    def __init__(self, served: ServedElection, deliveries: Deliveries) -> None:
+        self._served = served
+        keys = (key.split() for key in deliveries.told_keys() if key.startswith("proxy "))
+        self._counts = Counter(tuple(words[1:-1]) for words in keys)
+        self._off_the_roll: set[str] = set()
+
+    def announced(self) -> set[ProxyParty]:
+        """Return those last told as recorded. A digest stands for the id of whoever has left the roll."""
+        standing = [digests for digests, count in self._counts.items() if count % 2]
+        wanted = {digest for digests in standing for digest in digests}
+        ids = {self._digest(party.voter): party.voter for party in proxy_parties(self._served)}
+        if not wanted <= ids.keys():
+            ids |= {self._digest(voter): voter for voter in voter_names(self._served.box)}
+        self._off_the_roll = wanted - ids.keys()
+        return {ProxyParty(*(ids.get(digest, digest) for digest in digests)) for digests in standing}
+
+    def next_key(self, party: ProxyParty) -> str:
+        """Return the key of the next message to a party."""
+        digests = tuple(map(self._digest, party))
+        return f"proxy {' '.join(digests)} {self._counts[digests]}"
+
+    def _digest(self, voter: str) -> str:
+        return voter if voter in self._off_the_roll else self._served.derive_secret("announced", voter)[:16]
