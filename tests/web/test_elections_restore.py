@@ -17,7 +17,7 @@ from unittest.mock import patch
 import pytest
 from sqlalchemy import make_url
 
-from evote import CouldNotCheck, ParameterError, StateError
+from evote import Choice, CouldNotCheck, ParameterError, StateError, encrypt_ballot
 from evote.storage import read_files
 from evote.web import Elections
 from evote.web.elections.backups import back_up_now
@@ -81,7 +81,8 @@ def machines(tmp_path: Path) -> Iterator[Machines]:
 
 
 def counted(host: Host) -> tuple[int, ...]:
-    host.cast("3", "together")
+    box = host.votes.box("agm")
+    box.cast("3", encrypt_ballot(box.public, box.slot("3", "council"), Choice.list("together")).to_bytes())
     host.count()
     return host.votes.results("agm")["council"].questions[0].outcome.votes
 
