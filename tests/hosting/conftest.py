@@ -6,8 +6,11 @@ from __future__ import annotations
 from collections.abc import Callable, Iterator
 from contextlib import ExitStack
 from pathlib import Path
+from unittest.mock import Mock
 
 import pytest
+
+from evote.errors import StateError
 
 pytest.register_assert_rewrite("hosting")
 
@@ -19,6 +22,12 @@ from hosting.stores import Stores  # noqa: E402
 from support.folders import copy_folder  # noqa: E402
 from support.postgres import Cluster, private_servers  # noqa: E402
 from support.shared import built_once  # noqa: E402
+
+
+@pytest.fixture(autouse=True)
+def _without_pdf(monkeypatch: pytest.MonkeyPatch) -> None:
+    """Publish the minutes only as HTML, as where typst is not installed."""
+    monkeypatch.setattr("evote.documents.render.render_pdf", Mock(side_effect=StateError("No PDF.")))
 
 
 @pytest.fixture(scope="session")
