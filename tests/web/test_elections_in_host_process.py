@@ -129,6 +129,8 @@ def test_record_names_the_software_that_ran(module: Path, tmp_path: Path, monkey
             host.votes.tick()
         elif event == "late import":
             monkeypatch.setitem(sys.modules, "evote.late", SimpleNamespace(__file__=str(module)))
+        host.at(host.clock.now + 61)
+        assert ("restart" in [alert.kind for alert in vote.status().alerts]) == (event == "accepted")
         host.count()
         assert vote.status().stage == "ended"
     record = "".join(file.read_text() for file in (vote.office.folder / "record").rglob("*.json"))
@@ -145,3 +147,4 @@ def test_worker_asks_for_a_restart_after_an_upgrade(host: Host, module: Path, mo
             module.write_text(code)
             assert worker.browser().get("agm/proof/").status_code == 200
             assert ("restart every process" in caplog.text) == (code == "newer")
+            assert ("restart every process" in str(worker.votes.check())) == (code == "newer")

@@ -12,6 +12,7 @@ from pathlib import Path
 from evote.manifest import Software
 from evote.phrases import Phrase
 from evote.software import first_software, read_trustee_page, running_software, software
+from evote.web._hosting.problems import Problem
 from evote.web._hosting.screens.assets import content_of, library_files
 from evote.web._hosting.screens.rendering import template_sources
 
@@ -33,3 +34,10 @@ def restart_notice() -> Phrase | None:
         "The software was changed on the disk, but the earlier version still runs. If this is an upgrade, restart "
         "every process that serves the votes."
     )
+
+
+def restart_problems(approved: Software) -> list[Problem]:
+    """Return a problem if a vote's software is installed, but this process is older. No other alert shows that."""
+    if first_software() != approved and software() == approved and (notice := restart_notice()):
+        return [Problem("restart", notice)]
+    return []

@@ -14,6 +14,7 @@ from evote.errors import EvoteError
 from evote.languages import translate
 from evote.phrases import Joined, Phrase
 from evote.web._hosting.clock import VoteClock
+from evote.web._hosting.installation import restart_notice
 from evote.web._hosting.jobs.job import JobRun
 from evote.web._hosting.jobs.probe import ProbeJob
 from evote.web._hosting.problems import Problem, Translated, exchange_alerts
@@ -80,6 +81,8 @@ class HealthCheck:
 
     def _of_host(self) -> Iterator[Phrase]:
         yield from map(_with_cause, self._clock.heartbeat.problems())
+        if notice := restart_notice():
+            yield notice
         yield from backup_warnings(self._settings)
         yield from restore_leftovers(self._settings)
 

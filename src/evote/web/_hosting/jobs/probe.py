@@ -14,6 +14,7 @@ from evote.storage.disk_health import disk_of
 from evote.storage.files import change_stamp
 from evote.web._hosting import probes
 from evote.web._hosting.host import Host
+from evote.web._hosting.installation import restart_problems
 from evote.web._hosting.integrity.problems import box_problems
 from evote.web._hosting.jobs.job import Job, JobRun
 from evote.web._hosting.problems import Problem
@@ -76,6 +77,7 @@ class ProbeJob(Job):
                 *stores,
                 *probes.spare_problems(run.folder),
                 *box_problems(served),
+                *restart_problems(served.public.software),
             )
         }
         may_catch_up = self._may_catch_up(run, is_late="late-publication" in found)
