@@ -55,7 +55,7 @@ class VoteBackups(BackupUnit):
         """Look at the vote, and at the settings. A trustee's new link is backed up at once, to void the old one."""
         urgent = [str(self._subfolder), str(self._settings.spare), key_fingerprint(self._key)]
         urgent.append(stamp(self.folder, "private/stores.json"))
-        with suppress(EvoteError):
+        with suppress(EvoteError):  # other jobs report a damaged state
             urgent += (token.digest.hex() for token in stored_state.read_state(self.folder).tokens)
         return read_changes([self.folder], urgent=urgent, erased=self._erased_shares())
 
@@ -142,7 +142,7 @@ def backup_warnings(settings: Settings) -> Iterator[Phrase]:
                 yield Phrase("{vote}: {problem}", vote=backups.folder.name, problem=problem)
         if settings.backup_to:
             yield from _backups_of_lost_votes(settings, settings.backup_to)
-    except StorageError as error:
+    except StorageError as error:  # reported instead
         yield error.phrase
 
 

@@ -47,7 +47,7 @@ def is_plainly_damaged(folder: Path, taken: ElectionSnapshot) -> bool:
     try:
         read_state(folder)
         verify_spare_not_ahead(folder / "private")
-    except EvoteError:
+    except EvoteError:  # in doubt, the earlier backups stay
         return True
     return taken.missing > 0 or any(problem.kind == "damaged" for problem in Problems().of(folder))
 
@@ -61,5 +61,5 @@ def attempt_in_subprocess(module: str, *arguments: str, secret: bytes = b"") -> 
     try:
         done = subprocess.run(command, input=secret, capture_output=True, check=True, timeout=TIMEOUT_SECONDS)
         return Outcome.model_validate_json(done.stdout)
-    except (OSError, ValueError, subprocess.SubprocessError):
+    except (OSError, ValueError, subprocess.SubprocessError):  # the caller reports it
         return None

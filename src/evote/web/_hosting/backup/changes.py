@@ -89,7 +89,7 @@ def _other_entries(folder: Path) -> str:
         while last and is_routine(read_document(record / paths.event_path(last), Event)):
             last -= 1
         return f"{size - events}-{last}"
-    except _UNREADABLE:
+    except _UNREADABLE:  # the backup reports it
         return ""
 
 
@@ -101,7 +101,7 @@ def stamp(folder: Path, name: str) -> str:
     """Return a text that changes when a file or folder does; "" if it cannot be seen."""
     try:
         found = os.stat(f"{folder}/{name}")  # noqa: PTH116 - a Path costs more than the call
-    except OSError:
+    except OSError:  # its return is then a change
         return ""
     return f"{found.st_ino}-{found.st_mtime_ns}"
 

@@ -54,7 +54,7 @@ class BackupSchedule:
         changes = self._unit.changes()  # first, so that a change during the backup brings another
         try:
             new = KeptFile(path=self._unit.next_file(now), period=replay_period(changes.voting))
-        except (EvoteError, OSError) as error:
+        except (EvoteError, OSError) as error:  # reported, and tried again
             outcome, unreplaced = Outcome(problems=[str(error)]), []
         else:
             state.files.append(new)
@@ -86,7 +86,7 @@ class BackupSchedule:
             try:
                 self._unit.erase_unlisted(new.path, now)
                 state.erasures = set(changes.erasures)
-            except (EvoteError, OSError) as error:
+            except (EvoteError, OSError) as error:  # reported, and tried again
                 yield f"Backups that hold erased data remain: {error}"
         kept = files_to_keep(earlier, new)
         yield from self._delete([file for file in earlier if file not in kept])
@@ -97,7 +97,7 @@ class BackupSchedule:
                 if exists(file.path):  # a read-only disk refuses even to remove what is not there
                     remove_file(file.path)
                 self.state.files.remove(file)
-            except (EvoteError, OSError):
+            except (EvoteError, OSError):  # reported, and tried again
                 yield f"The backup {file.path} cannot be deleted."
 
     def _save(self) -> None:
@@ -105,5 +105,5 @@ class BackupSchedule:
             if is_folder(self._unit.folder):  # a lost folder must stay free for its restore
                 self.state.save(self._unit.folder)
             self._stamp = stamp(self._unit.folder, STATE_FILE)
-        except (EvoteError, OSError) as error:
+        except (EvoteError, OSError) as error:  # the state is still in memory
             log_for_operator(f"The list of backups cannot be saved: {error}")

@@ -25,7 +25,7 @@ def update_spares(setting: str, spare: Path | None, folders: Iterable[Path]) -> 
             if is_file(folder / "private/log.key"):
                 with between_checks(folder):
                     attach_spare(folder, spare)
-        except EvoteError as error:
+        except EvoteError as error:  # the other elections still get theirs
             problems.append(
                 Phrase("{setting}, for {vote}: {error}", setting=setting, vote=folder.name, error=error)
             )
@@ -41,5 +41,5 @@ def leftover_keys(spare: Path | None, folders: Iterable[Path]) -> Iterator[Phras
                 "secrecy of ballots: erase it, unless you will restore a later backup.",
                 folder=folder,
             )
-    except EvoteError as error:
+    except EvoteError as error:  # reported instead
         yield error.phrase

@@ -67,7 +67,7 @@ class ScheduleState(BaseModel):
         """Return the state of a site or vote. If it is missing or damaged, a backup is due and no file is known."""
         try:
             return cls.model_validate_json(read_bounded(folder / STATE_FILE, _MAX_BYTES))
-        except (EvoteError, OSError, ValueError):
+        except (EvoteError, OSError, ValueError):  # backups must go on
             return cls()
 
     def save(self, folder: Path) -> None:

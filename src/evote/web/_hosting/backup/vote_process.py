@@ -51,7 +51,7 @@ class BackupRequest(BaseModel, frozen=True, hide_input_in_errors=True):
                         folder, self.used_keys, self.target, bytes.fromhex(self.key), clock
                     )
             outcome.is_written, outcome.is_complete = True, not is_plainly_damaged(folder, taken)
-        except (EvoteError, OSError) as error:
+        except (EvoteError, OSError) as error:  # the schedule reports it
             outcome.problems = [str(error)]
         return outcome
 
