@@ -3,6 +3,7 @@
 
 from __future__ import annotations
 
+import re
 from itertools import product
 from typing import NamedTuple
 
@@ -21,7 +22,7 @@ class Setup(NamedTuple):
 
 
 def setups(*sample: str, only: str = "") -> pytest.MarkDecorator:
-    """Run a test in each setup whose name contains `only`; at every merge, in those whose name contains a `sample`."""
+    """Run a test in each setup whose name matches `only`; at every merge, in those whose name contains a `sample`."""
     return pytest.mark.parametrize(
         "setup",
         [
@@ -33,6 +34,6 @@ def setups(*sample: str, only: str = "") -> pytest.MarkDecorator:
                 else pytest.mark.exhaustive,
             )
             for setup in map(Setup._make, product(HOSTS, DATABASES, KEYS))
-            if only in str(setup)
+            if re.search(only, str(setup))
         ],
     )

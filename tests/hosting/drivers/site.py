@@ -75,10 +75,13 @@ class SiteHost(Host):
 
     def tick(self) -> None:
 
+        from voting_site.mailings.announcements import announce_restores
+
         super().tick()
         if shutil.disk_usage(
             self.home
         ).free:  # the sender needs its database, and alerts must do without both
+            announce_restores()
             send_due()
 
     def _collect_mail(self) -> None:
