@@ -83,7 +83,7 @@ def temporary_backup(temporary: Path, target: Path) -> Iterator[IO[bytes]]:
             yield file
     except EvoteError:
         raise
-    except OSError as error:
+    except OSError as error:  # told with the final name, which the operator knows
         text = Phrase(
             "{file} cannot be written ({reason}), so no backup was made.",
             file=str(target),
