@@ -89,7 +89,11 @@ class Site:
 
 @contextmanager
 def hosting(folder: Path, now: float = START, **settings: str) -> Iterator[Site]:
-    with time_machine.travel(now, tick=False) as clock, server(folder, **settings) as desk:
+    with (
+        time_machine.travel(now, tick=False) as clock,
+        patch("evote.web._hosting.jobs.publish.ClockJumpDetector"),  # the tests move the clock
+        server(folder, **settings) as desk,
+    ):
         yield Site(desk, clock)
 
 

@@ -13,8 +13,8 @@ from evote import RecordFolder
 from evote.encoding.canonical_document_base import Part
 from evote.office.remote import advance
 from evote.software import software
-from evote.web import publishing
 from evote.web._hosting import job_runner
+from evote.web._hosting.jobs import publish
 
 _PACKAGES = (
     "evote.board",
@@ -56,7 +56,7 @@ def load() -> None:
     with patch("voting_site.standby.term_start.proof_pool"):  # each worker starts its own
         import_module("voting_site.standby.term_start").preload()
     job_runner.RETRY_SECONDS = advance._RETRY_SECONDS = 1
-    publishing.__wrapped__.__kwdefaults__["every"] = 1
+    publish._EVERY_SECONDS = 1
 
 
 @cache
