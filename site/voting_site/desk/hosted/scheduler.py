@@ -22,8 +22,8 @@ from evote.web._hosting.jobs.job import Job, JobRun
 from evote.web._hosting.problems import Problems
 from voting_site.desk.election_folders import CLOSING_FILE, DeskElection
 from voting_site.desk.hosted.election import ACCOUNTS_FILE, HostedElection
+from voting_site.desk.hosted.host import SiteHost
 from voting_site.desk.hosted.status import is_checking
-from voting_site.hosting import SiteHost
 
 log = logging.getLogger("voting_site")
 

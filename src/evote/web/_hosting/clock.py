@@ -91,7 +91,7 @@ class VoteClock(job_runner.JobRunner):
 
     def _overdue(self) -> Iterator[tuple[Path, str]]:
         for key, deadline in self._deadlines.copy().items():
-            if monotonic() > deadline and self._deadlines.pop(key, None):
+            if monotonic() > deadline and self._deadlines.pop(key, 0):
                 yield key
 
     def _work(self) -> dict[Path, list[str]]:
