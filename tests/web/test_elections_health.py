@@ -12,6 +12,7 @@ from threading import Event
 from unittest.mock import Mock, patch
 
 import pytest
+from psycopg.conninfo import make_conninfo
 from sqlalchemy import make_url
 
 from evote import KeyPolicy
@@ -79,7 +80,7 @@ def test_lost_ballot_is_told_once_with_the_restore_that_works(host: Host, told: 
 def test_hourly_check_finds_altered_ballot_and_keeps_time_of_last_sound_one(host: Host, told: list) -> None:
     host.at(OPENS + 48 * HOUR)
     assert not told
-    damage(host, "UPDATE sealed SET square = zeroblob(length(square))")
+    damage(host, "UPDATE sealed SET sealed = zeroblob(length(sealed))")
     host.at(OPENS + 49 * HOUR)
     assert kinds(told) == ["damaged"]
     with patch.object(examination, "BallotBox", Mock(open=Mock(side_effect=OSError))):
@@ -136,7 +137,7 @@ def test_vote_stays_sealed_behind_pooler_that_shares_sessions(
     servers, postgres, tmp_path: Path, told: list
 ) -> None:
     direct = [*map(make_url, postgres.fresh_urls())]
-    roles = [f"user={url.username} password={url.password}" for url in direct]
+    roles = [make_conninfo(user=url.username, password=url.password) for url in direct]
     with (
         pgbouncer(servers, postgres, roles, pool_mode="transaction") as port,
         hosting(tmp_path, notify=told.append, languages=["en"]) as host,

@@ -5,6 +5,7 @@ from __future__ import annotations
 
 import logging
 import threading
+import time
 from collections.abc import Callable
 from contextlib import suppress
 from datetime import timedelta
@@ -22,7 +23,7 @@ from evote.frontend.text import translate
 from evote.web._hosting.integrity.findings import NOTICE, UNCHECKED, Finding
 from evote.web._hosting.integrity.problems import describe_kind
 from evote.web._hosting.screens.page_locale import language
-from evote.web._hosting.served_election import ELECTION_FAILURES
+from evote.web._hosting.served_election import ELECTION_FAILURES, is_under_way
 from voting_site import site_settings
 from voting_site.models import IntegrityReport
 from voting_site.outbox.letterhead import Letterhead
@@ -96,12 +97,10 @@ def _mail(report: IntegrityReport) -> bool:
 
 def _is_told_by_the_clock(report: IntegrityReport) -> bool:
     """Tell whether the job `notify` tells the organiser of these findings, who then needs no second email."""
-    from voting_site.elections.registry import served_elections  # which imports this module
-
     if current_vote().desk_id and not current_vote().rehearsal:
-        with suppress(*ELECTION_FAILURES):
+        with suppress(*ELECTION_FAILURES):  # better a second email than none
             is_upgrade = all(found["kind"] == AlertKind.SOFTWARE_CHANGED for found in report.findings)
-            return is_upgrade or all(served.is_under_way for served in served_elections())
+            return is_upgrade or all(is_under_way(folder, time.time()) for folder in current_vote().folders)
     return False
 
 

@@ -3,17 +3,19 @@
 
 from __future__ import annotations
 
+from contextlib import suppress
 from functools import cache, partial
 from pathlib import Path
 
 from django.conf import settings
+from django.db import DatabaseError
 from django.http import Http404
 from django.urls import reverse
 from django.utils.crypto import salted_hmac
 from fastapi import FastAPI
 
 from evote import BallotBox
-from evote.box import ProofProcesses, log_for_operator
+from evote.box import AlertKind, ProofProcesses, log_for_operator
 from evote.frontend.text import Phrase
 from evote.office import Exchange
 from evote.web import create_app
@@ -22,8 +24,10 @@ from evote.web._hosting.page_memo import once_per_page
 from evote.web._hosting.probes import COMMAND_RESTORE_ADVICE
 from evote.web._hosting.served_election import ELECTION_FAILURES, IDLE_SECONDS, ElectionCache, ServedElection
 from voting_site.accounts.voter_usernames import full_name_of
-from voting_site.elections.integrity_alert_emails import raise_alert
+from voting_site.elections.integrity_alert_emails import file_report, raise_alert
+from voting_site.elections.software_check import software_finding
 from voting_site.elections.web_api_authentication import authenticate_bureau, authenticate_voter
+from voting_site.models import IntegrityReport
 from voting_site.votes import Vote, all_votes, current_vote
 
 
@@ -71,13 +75,20 @@ class SiteElection(ServedElection):
 
     def report(self, findings: list[Finding], actor: str = "", seconds: int = 0) -> None:
         """Store findings for the committee's page, and email them."""
-        from voting_site.elections.committee_reports import report_check  # which imports this module
-
-        if actor:
-            report_check(self, findings, actor, seconds)
-        else:
+        if not actor:
             for found in findings:
                 raise_alert(self.name, found, self.vote)
+            return
+        with suppress(*ELECTION_FAILURES):  # the finding then names no release
+            findings = [
+                software_finding(self, self.vote) if found["kind"] == AlertKind.SOFTWARE_CHANGED else found
+                for found in findings
+            ]
+        subject = {"vote": self.vote.key, "election": self.name}
+        try:
+            file_report(IntegrityReport(actor=actor, findings=findings, seconds=seconds, **subject))
+        except DatabaseError as error:  # the check itself has not failed, and the email has left
+            log_for_operator(f"The report of a check could not be stored: {type(error).__name__}")
 
     @property
     def api(self) -> str:

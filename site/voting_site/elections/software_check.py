@@ -26,28 +26,28 @@ from evote.office import Exchange
 from evote.record import Amendment, SoftwareChange
 from evote.software import software
 from evote.web._hosting.integrity.findings import Finding
-from evote.web._hosting.served_election import ELECTION_FAILURES
+from evote.web._hosting.served_election import ELECTION_FAILURES, ServedElection
 from voting_site.desk_names import desk_name
 from voting_site.elections.integrity_alert_emails import file_report
 from voting_site.elections.key_notice import key_notice_of
-from voting_site.elections.registry import SiteElection
 from voting_site.models import IntegrityReport
+from voting_site.votes import Vote
 
 _QUIET_TIME: Final = timedelta(hours=1)
 """Other workers and restarts do not repeat the alert within this time."""
 
 
-def compare_software(served: SiteElection) -> None:
+def compare_software(served: ServedElection, vote: Vote) -> None:
     """Alert the bureau and the organiser if the installed software is not the one that the election must run."""
-    if served.vote.rehearsal or served.ending:
+    if vote.rehearsal or served.ending:
         return
     # Only the desk has a proposal signed. It is read first, since it becomes the accepted software.
-    proposed = proposed_software(served.folder, served.public) if served.vote.desk_id else None
+    proposed = proposed_software(served.folder, served.public) if vote.desk_id else None
     if software() in (proposed, served.public.software):
         return
-    if served.vote.desk_id:
+    if vote.desk_id:
         Exchange(served.folder).retry()  # for the organiser's and the trustees' pages
-    findings, subject = [software_finding(served)], {"vote": served.vote.key, "election": served.name}
+    findings, subject = [software_finding(served, vote)], {"vote": vote.key, "election": served.name}
     with hold_lock(served.folder / "private" / "software-alert.lock"):
         recent = IntegrityReport.objects.filter(time__gt=timezone.now() - _QUIET_TIME, **subject)
         with suppress(DatabaseError):  # then the bureau is emailed, at the risk of a duplicate
@@ -66,12 +66,12 @@ def proposed_software(folder: Path, election: PublicElection) -> Software | None
     return None
 
 
-def software_finding(served: SiteElection) -> Finding:
+def software_finding(served: ServedElection, vote: Vote) -> Finding:
     """Return the finding that the software has changed, with both releases and the next step."""
     found, installed = {"kind": AlertKind.SOFTWARE_CHANGED.value}, software()
     for code, _name in settings.LANGUAGES:
         with override(code):
-            if served.vote.desk_id:
+            if vote.desk_id:
                 step = _("The organiser has it accepted on this page: %(address)s") % {
                     "address": settings.SITE_ADDRESS
                     + reverse("desk:election", args=[desk_name(served.folder)])

@@ -50,12 +50,12 @@ _POOLER: Final = Problem(
         "The vote can neither open nor take ballots while a pooler shares its database sessions. Set pool_mode to "
         "session, or connect directly."
     ),
-    "SRV-36",
+    "BOX-2",
 )
 _SETTINGS: Final = Problem(
     "postgresql",
     Phrase("PostgreSQL is not set up as required, which endangers ballots or their secrecy."),
-    "SRV-36",
+    "BOX-2",
 )
 
 
@@ -72,7 +72,7 @@ def store_problems(served: ServedElection, *, count: bool = True) -> list[Proble
         return [_LATE] if served.box.is_publication_overdue() else []
     except NotActive:
         raise
-    except ELECTION_FAILURES as error:
+    except ELECTION_FAILURES as error:  # the failure is what is reported
         if isinstance(error, StateError) and error.check in LOSS_RULES:
             return [damage(served, describe_error(error))]
         return [UNAVAILABLE._replace(cause=describe_error(error))]
@@ -100,7 +100,7 @@ def postgresql_problems(folder: Path) -> list[Problem]:
         found = election_shortcomings(folder)
     except NotActive:
         raise
-    except ELECTION_FAILURES as error:
+    except ELECTION_FAILURES as error:  # the failure is what is reported
         return [UNAVAILABLE._replace(cause=describe_error(error))]
     problems = {"pooler": _POOLER, "setting": _SETTINGS, "unchecked": UNAVAILABLE}
     return [problems[kind]._replace(cause=Joined(" ", sentences)) for kind, sentences in found.items()]

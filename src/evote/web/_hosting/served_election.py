@@ -143,14 +143,7 @@ class ServedElection(ABC):
     @property
     def is_under_way(self) -> bool:
         """Whether the vote was opened, and may yet be closed. Reading it opens no database."""
-        if (
-            not self.record.has(paths.OPEN)
-            or self.record.has(paths.CLOSE)
-            or self.is_purged
-            or self.is_finished
-        ):
-            return False
-        return restriction(self.folder) in ("", "halted") and not self.ending
+        return is_under_way(self.folder, self.clock(), lambda: self.public)
 
     def was_resealed(self) -> bool:
         """Tell whether the folder now has another seal. Once the vote has opened it cannot, and nothing is read."""
@@ -255,6 +248,16 @@ class ServedElection(ABC):
         """Return the contests that have this voter on their roll, whether or not they have voted."""
         own = contest_ids_of(self.box, voter)
         return [contest for contest in self.manifest.contests if contest.id in own]
+
+
+def is_under_way(folder: Path, now: float, public: Callable[[], PublicElection] | None = None) -> bool:
+    """Tell whether a vote was opened, and may yet be closed. `public` saves reading its record again."""
+    record = RecordFolder(folder / "record")
+    if not record.has(paths.OPEN) or record.has(paths.CLOSE) or record.has(paths.END):
+        return False
+    if is_voter_data_purged(folder) or restriction(folder) not in ("", "halted"):
+        return False
+    return not ending_of(folder, public() if public else record.election(), now)
 
 
 _Key = TypeVar("_Key", bound=Hashable)

@@ -62,7 +62,7 @@ class HealthCheck:
         host, language = self._clock.host, next(iter(self._settings.languages))
         try:
             votes = {f"{folder.name}: ": partial(self._of_vote, folder) for folder in host.folders()}
-        except (EvoteError, OSError) as error:
+        except (EvoteError, OSError) as error:  # the failure is the answer
             return [translate(language, host.describe(error))]
         sources: dict[str, Callable[[], Iterator[Phrase]]] = {"": self._of_host, **votes}
         with self._lock:  # what still hangs gets no second thread

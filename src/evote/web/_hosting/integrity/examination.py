@@ -34,12 +34,12 @@ def examine(folder: Path | str, actor: str, clock: Clock = system_clock) -> list
         try:
             with BallotBox.open(folder, clock=clock) as box:
                 found = [finding_from_alert(alert) for alert in box.check_integrity(actor=actor).alerts]
-        except NotActive:
+        except NotActive:  # the other server checks
             return None
         except REFUSALS as error:
             not_the_writer = error.check == "BRD-17"  # which says nothing about the election
             found = [make_finding(UNCHECKED if not_the_writer else REFUSED, error) | {"check": error.check}]
-        except (EvoteError, OSError) as error:
+        except (EvoteError, OSError) as error:  # reported as "could not be checked"
             found = [make_finding(UNCHECKED, error)]
     return found + [make_finding(NOTICE, sentence) for sentence in noticed.sentences.values()]
 
@@ -52,7 +52,7 @@ def examine_in_subprocess(folder: Path, actor: str) -> list[Finding] | None:
             command, stdin=subprocess.DEVNULL, capture_output=True, check=True, timeout=TIMEOUT_SECONDS
         )
         findings: list[Finding] | None = json.loads(done.stdout)
-    except (OSError, ValueError, subprocess.SubprocessError):
+    except (OSError, ValueError, subprocess.SubprocessError):  # which says nothing about the election
         return [make_finding(UNCHECKED, Phrase("The checking program was interrupted, or took too long."))]
     return findings
 

@@ -42,7 +42,7 @@ def check_problems(served: ServedElection) -> Iterator[Problem]:
             " ", (Translated(found["en"], found["fr"]) for found in findings if found["kind"] == kind)
         )
         text = Phrase("The last integrity check reports: {finding}.", finding=describe_kind(kind))
-        yield UNAVAILABLE._replace(cause=cause) if kind == REFUSED else Problem(kind, text, "BOX-13", cause)
+        yield UNAVAILABLE._replace(cause=cause) if kind == REFUSED else Problem(kind, text, cause=cause)
 
 
 def box_problems(served: ServedElection) -> Iterator[Problem]:
@@ -51,6 +51,4 @@ def box_problems(served: ServedElection) -> Iterator[Problem]:
         if (
             kind != AlertKind.BALLOT_LOST
         ):  # the probe counts too, and advises no restore once the data is back
-            yield Problem(
-                kind, Phrase("The ballot box reports: {finding}.", finding=describe_kind(kind)), "BOX-13"
-            )
+            yield Problem(kind, Phrase("The ballot box reports: {finding}.", finding=describe_kind(kind)))

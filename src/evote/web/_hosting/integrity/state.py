@@ -51,7 +51,7 @@ def last_sound_check(folder: Path) -> float:
 
 def read_check_state(folder: Path) -> CheckState:
     """Return what is remembered; nothing if the file cannot be read."""
-    with suppress(EvoteError):
+    with suppress(EvoteError):  # no backup then counts as checked
         if is_file(path := _path(folder)):
             with hold_lock(path):
                 return _parse(path)
@@ -69,7 +69,7 @@ def changing_check_state(folder: Path) -> Iterator[CheckState]:
 
 def reserve_check_state(folder: Path) -> None:
     """Create the file while the disk has room for it."""
-    with suppress(EvoteError):
+    with suppress(EvoteError):  # the probe reports the disk
         if not is_file(_path(folder)):
             with changing_check_state(folder):
                 pass
