@@ -77,7 +77,7 @@ class DatabasesJob(Job):
         else:
             try:
                 _save(run.folder, self._urls)
-            except StorageError as error:
+            except StorageError as error:  # reported as untested, and tried again
                 run.report([_UNTESTED._replace(cause=error.phrase)])
                 return self.host.clock() + RETRY_SECONDS if run.in_background else 0
             run.report([])

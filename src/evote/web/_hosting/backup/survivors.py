@@ -18,7 +18,7 @@ from evote.board.record_folder import ElectionFolder
 from evote.board.restore_marker import RestoreOutcome, read_restored, restriction
 from evote.board.spare_folder import read_log_head
 from evote.box.election_phase import Phase, phase_of
-from evote.errors import CouldNotCheck, EvoteError
+from evote.errors import REFUSALS, CouldNotCheck, EvoteError
 from evote.office.restore import CONTINUING, restore_election
 from evote.office.restore_sources import count_old_ballots, is_sealed_elsewhere
 from evote.phrases import Phrase
@@ -54,7 +54,7 @@ class Survivors:
     @property
     def readable(self) -> list[Path]:
         """All of them but the damaged ones, whose damage may be the reason for the restore."""
-        return [one for one in (*self.named, *self.found) if _is_readable(one)]
+        return [one for one in (*self.named, *self.found) if _is_readable(one, is_named=one in self.named)]
 
     def apply_table(self, folder: Path, backup_time: int, *, dry_run: bool) -> Decision:
         """Decide what becomes of a loaded snapshot and, unless it is `unconfirmed`, apply that."""
@@ -89,7 +89,7 @@ class Survivors:
         """Return a sentence if an old box holds more ballots than the restored one, or may do so."""
         try:
             held = count_old_ballots(folder, [*self.named, *self.found], on_server=on_server)
-        except EvoteError as error:
+        except EvoteError as error:  # an unknown loss must be accepted too
             return Phrase("The ballots of its old box could not be counted. {error}", error=error.phrase)
         return ballot_loss(held, kept)
 
@@ -127,10 +127,14 @@ def has_ended(folder: Path) -> bool:
     return False
 
 
-def _is_readable(folder: Path) -> bool:
+def _is_readable(folder: Path, *, is_named: bool) -> bool:
     try:
         read_log_head(folder / "private")
         read_restored(folder)
-    except EvoteError:  # damaged, or on a dead disk
+    except CouldNotCheck:
+        if is_named:  # it may hold the keys, so its disk's failure must not decide the outcome
+            raise
+        return False
+    except REFUSALS:
         return False
     return True
