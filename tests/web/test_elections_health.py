@@ -11,6 +11,7 @@ from pathlib import Path
 from threading import Event
 from unittest.mock import Mock, patch
 
+import psycopg
 import pytest
 from psycopg.conninfo import make_conninfo
 from sqlalchemy import make_url
@@ -139,23 +140,23 @@ def test_vote_stays_sealed_behind_pooler_that_shares_sessions(
     direct = [*map(make_url, postgres.fresh_urls())]
     roles = [make_conninfo(user=url.username, password=url.password) for url in direct]
     with (
-        pgbouncer(servers, postgres, roles, pool_mode="transaction") as port,
+        pgbouncer(servers, postgres, roles, pool_mode="transaction", admin_users=direct[0].username) as port,
         hosting(tmp_path, notify=told.append, languages=["en"]) as host,
     ):
         vote = host.votes.create("agm", hosted_draft(KeyPolicy.server_held("The club")))
-
-        def connect_to(port: int) -> None:
-            register, box = (url.set(port=port).render_as_string(hide_password=False) for url in direct)
-            vote.office.use_stores(register=register, box=box)
-
-        connect_to(port)
+        pooled = (url.set(query={"host": f"127.0.0.1:{port}"}) for url in direct)
+        vote.office.use_stores(*(url.render_as_string(hide_password=False) for url in pooled))
         vote.office.import_roll({"voter_id": voter, "name": voter} for voter in "1234")
         vote.submit()
         host.at(START)
         host.at(OPENS)
         assert (vote.status().stage, kinds(told)) == ("scheduled", ["pooler"])
-        connect_to(postgres.port)
         postgres.sql(f'ALTER DATABASE "{direct[0].database}" SET log_duration = on')
+        with psycopg.connect(
+            roles[0], host="127.0.0.1", port=port, dbname="pgbouncer", autocommit=True
+        ) as console:
+            console.execute("SET pool_mode = 'session'")
+            console.execute("RECONNECT")
         host.at(OPENS + 60)
         assert (vote.status().stage, alerts(host)) == ("voting", {"postgresql"})
         assert "log_duration is on" in sentences(host)[0]
