@@ -313,7 +313,12 @@ def test_open_vote_moves_to_two_servers_then_to_new_databases_or_one_machine(
         [sys.executable, "-m", "voting_site.backup.scheduled_process", file],
         env=environment(EVOTE_SITE=str(first), DJANGO_SETTINGS_MODULE="voting_site.settings"),
     )
-    assert json.loads(scheduled) == {"is_written": True, "is_complete": True, "problems": []}
+    assert json.loads(scheduled) == {
+        "is_written": True,
+        "is_complete": True,
+        "problems": [],
+        "spare_problems": [],
+    }
     for name, chunk in read_backup(io.BytesIO(file.read_bytes()), bytes.fromhex(KEY)):
         assert ".server" not in name
         assert SharedFolder(first).site_key().hex().encode() not in chunk
