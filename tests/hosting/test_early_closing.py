@@ -21,13 +21,13 @@ def test_both_ballots_of_a_proxy_holder_count_and_an_old_visit_earns_nothing(hos
 
     host.wait_until(host.close_early() + MINUTE)
 
+    assert len(host.messages(DAN)) == told + 1
     with pytest.raises(Refused):
         host.cast(long_gone)
     with pytest.raises(Refused):
         host.vote(DAN)
     host.cast(holder, giver=GIVER)
     host.cast(reader)
-    assert len(host.messages(DAN)) == told + 1
     host.wait(MINUTE)
     host.settle()
     assert host.stage() in ("minutes", "ended"), "The count waits for a voter who has left."

@@ -120,6 +120,7 @@ class SiteHost(Host):
     def visit(self, voter: str, vote: str = VOTE) -> Browser:
         address, key = self._invitation(voter, vote)
         tab = Tab(self._desk.application).visit(f"{address}sign-in/link/").fill(key=key)
+        tab.http.follow_redirects = False  # which would open the ballot of a voter who has only one
         tab.press("Continue to the vote")
         election = self.exchange(vote).office.election.id.hex()[:12]
         return Browser(vote, voter, tab.http, f"{address}vote/{election}/v1")
