@@ -93,9 +93,9 @@ def _from_row(row: list[object]) -> Problem:
 def read_problems(directory: Location) -> dict[str, JobProblems]:
     """Return the saved problems by job. A file that cannot be read is left out, and its job will write it again."""
     saved = {}
-    with suppress(EvoteError, OSError):
+    with suppress(EvoteError, OSError):  # the jobs fail on such a folder, and say so
         for path in paths_in(directory / "private" / "problems", "*.json", leftovers=True):
-            with suppress(EvoteError, OSError, ValueError, TypeError, RecursionError):
+            with suppress(EvoteError, OSError, ValueError, TypeError, RecursionError):  # damaged
                 found, failure, retry_at = json.loads(read_bounded(path, _MAX_BYTES))
                 saved[path.name.removesuffix(".json")] = JobProblems(
                     tuple(map(_from_row, found)), _from_row(failure) if failure else None, float(retry_at)
@@ -113,6 +113,6 @@ def save_problems(directory: Location, job: str, known: JobProblems) -> bool:
             write_durably(path, known.to_bytes(), mode=0o600)
         else:
             return False
-    except (EvoteError, OSError):
+    except (EvoteError, OSError):  # the caller keeps them in memory
         return False
     return True

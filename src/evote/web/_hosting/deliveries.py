@@ -42,7 +42,9 @@ class Deliveries:
 
     def load(self) -> bool:
         """Take in what other processes have saved, and tell whether `begin` was ever called."""
-        with suppress(EvoteError, OSError, ValueError, TypeError, OverflowError, RecursionError):
+        with suppress(
+            EvoteError, OSError, ValueError, TypeError, OverflowError, RecursionError
+        ):  # use memory
             salt, rows = json.loads(read_bounded(self._file, _MAX_BYTES))
             saved = {
                 key: _Entry(int(endings), bool(is_told), float(time), bool(is_event))
@@ -59,7 +61,7 @@ class Deliveries:
 
     def save(self) -> None:
         """Write what the file lacks, if that is possible."""
-        with suppress(EvoteError, OSError):
+        with suppress(EvoteError, OSError):  # they stay in memory
             if self._unsaved and is_folder(self._file.parent):  # a callback may have deleted the vote
                 write_durably(
                     self._file, json.dumps([self._salt, self._entries], sort_keys=True).encode(), mode=0o600

@@ -39,7 +39,7 @@ class Heartbeat:
     def problems(self) -> list[Problem]:
         """Return a problem if no clock has looked at the votes for five minutes."""
         times = [self._last]
-        with suppress(EvoteError, OSError, ValueError):
+        with suppress(EvoteError, OSError, ValueError):  # an unreadable heartbeat is none
             if self._file:
                 times.append(int(read_bounded(self._file, 20)))
         return [] if any(abs(self._clock() - time) < _SILENT_SECONDS for time in times) else [_SILENT]

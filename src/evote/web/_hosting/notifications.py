@@ -113,7 +113,7 @@ def _is_being_accepted(folder: Path, now: float) -> bool:
     The job that signs runs beside this one, and notes the difference a moment before it removes it.
     """
     before = Snapshot(folder, now)
-    with suppress(EvoteError, OSError):
+    with suppress(EvoteError, OSError):  # no amendment is pending
         change = before.acts.read(before.next_amendment, Amendment).change
         if isinstance(change, SoftwareChange) and change.software == software():
             return True

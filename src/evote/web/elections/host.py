@@ -107,7 +107,7 @@ class EmbeddedHost(Host):
         if not self._notify:
             return message.is_event
         title = folder.name
-        with suppress(EvoteError, OSError):
+        with suppress(EvoteError, OSError):  # a damaged vote goes by its name
             if not self.has(folder):  # the last call has deleted it
                 return False
             title = self.exchange(folder).office.draft.event

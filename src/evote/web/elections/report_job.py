@@ -76,7 +76,7 @@ class ReportJob(Job):
                 self._failed_at[folder] = self.host.clock()
                 return 0
             self._unsaved[folder] = report
-        with suppress(EvoteError, OSError):
+        with suppress(EvoteError, OSError):  # it stays in memory
             if folder in self._unsaved and self.host.has(folder):  # the callback may have deleted the vote
                 write_durably(folder / _FILE, report)
             self._unsaved.pop(folder, None)
@@ -85,7 +85,7 @@ class ReportJob(Job):
     def _last_report(self, folder: Path) -> bytes:
         try:
             return self._unsaved.get(folder) or read_bounded(folder / _FILE, 1 << 16)
-        except (EvoteError, OSError):
+        except (EvoteError, OSError):  # a repeated report is better than a lost one
             return b""
 
     def _status(self, run: JobRun) -> ExchangeStatus | None:

@@ -87,7 +87,7 @@ class NotifyJob(Job):
 
         is_complete = True
         if run.is_vote:
-            with suppress(EvoteError, OSError):
+            with suppress(EvoteError, OSError):  # `_states` meets it too
                 until = self.next_step_time(run) if self.host.is_managed(folder) else math.inf
             is_complete = _collect(messages, lambda: self._states(folder)) & _collect(messages, events)
         now = self.host.clock()
