@@ -91,7 +91,7 @@ def start(
         host = running.enter_context(copy(stage, root, has_backups=True))
         if without:
             del host.clock.jobs[without]
-        host.wait(MINUTE)
+        host.wait(MINUTE, ticks=2)  # attaching the spare causes a second backup
         assert host.messages() == []
         return host
 

@@ -73,6 +73,9 @@ def test_damaged_state(busy_host: Host) -> None:
 @setups("embedded-sqlite-server")
 def test_full_disk(disk: Path, start: Callable[..., Host]) -> None:
     faults.resize(disk, 4 << 30)
+    for name in ("spare", "backups"):  # they have their own disks
+        (disk.parent / name).mkdir()
+        (disk / name).symlink_to(disk.parent / name)
     host = start("open", disk)
     with faults.filled(disk):
         assert_told_once(host, "disk")
@@ -127,7 +130,10 @@ def test_missing_spare(busy_host: Host) -> None:
 
 
 def assert_only_other_result_is_published(host: Host) -> None:
-    assert ["record.tar" in host.page("results/", vote).text for vote in host.observed.votes] == [False, True]
+    assert ['/record.tar"' in host.page("results/", vote).text for vote in host.observed.votes] == [
+        False,
+        True,
+    ]
     assert host.exchange().status().alerts
 
 
@@ -149,6 +155,7 @@ def test_record_that_does_not_verify(busy_host: Host) -> None:
     (result,) = (busy_host.folder() / "record/seats").iterdir()
     with faults.replaced(result, result.read_bytes().replace(b"[1,1", b"[2,0")):
         assert_told_once(busy_host, "verif")
+        assert "Approved?" not in busy_host.page("results/").text
         assert_only_other_result_is_published(busy_host)
     finish(busy_host)
 

@@ -8,6 +8,7 @@ from django.shortcuts import render
 from django.views.decorators.http import require_GET
 
 from evote.frontend.files import read_trustee_page
+from evote.web._hosting.jobs.advance import has_failed_verification
 from evote.web._hosting.screens.results_page import results_context
 from voting_site.elections.registry import served_elections
 from voting_site.presentation.page_context import overall_phase
@@ -17,8 +18,11 @@ from voting_site.serving.downloads import download
 @require_GET
 def results(request: HttpRequest) -> HttpResponse:
     """Show the votes, seats, elected candidates and turnout of every contest, and the files to download."""
-    context = results_context(served_elections(), is_counted=overall_phase() == "counted")
-    return render(request, "results.html", context)
+    elections = served_elections()
+    is_counted = overall_phase() == "counted" and not any(
+        has_failed_verification(one.folder) for one in elections
+    )
+    return render(request, "results.html", results_context(elections, is_counted=is_counted))
 
 
 @require_GET

@@ -19,12 +19,17 @@ from evote.office.remote.seat import advance_lock
 from evote.office.remote.status import ExchangeStatus
 from evote.phrases import Phrase
 from evote.web._hosting.jobs.job import Job, JobRun
-from evote.web._hosting.problems import Problem
+from evote.web._hosting.problems import Problem, Problems
 from evote.web._hosting.result_publishing import is_published, publish
 
 UNVERIFIED: Final = Problem(
     "record", Phrase("The record does not verify, so no result is published. Run evote verify on it.")
 )
+
+
+def has_failed_verification(folder: Path) -> bool:
+    """Tell whether the clock has found that a vote's record does not verify. No page may then show its figures."""
+    return not is_published(folder) and any(one.kind == UNVERIFIED.kind for one in Problems().of(folder))
 
 
 class HostSteps:
