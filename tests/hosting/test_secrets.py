@@ -92,7 +92,7 @@ def test_nothing_that_is_kept_links_a_voter_to_a_ballot(host: Host) -> None:
     assert not holding(files_under(host.spare), keys)
 
 
-@setups("embedded-sqlite-server")
+@setups("sqlite-server")
 def test_visit_is_not_noted_in_the_vote_and_no_cast_causes_a_backup(host: Host) -> None:
     def kept() -> object:
         with Stores(host.folder()).transaction("register") as register:
@@ -138,4 +138,5 @@ def test_purge_during_a_backup_leaves_no_voter_in_any(host: Host, monkeypatch: p
         purges[0].result(DEADLINE)
     host.wait(MINUTE)
     assert not holding(decrypted_backups(host), PEOPLE)
+    assert not files_under(host.spare)
     finish(host)
