@@ -10,7 +10,7 @@ from pathlib import Path
 from django.conf import settings
 from django.db import connection
 
-from evote.frontend.files import is_folder, make_folder, paths_in
+from evote.frontend.files import make_folder, paths_in
 from evote.office import Exchange
 from evote.phrases import Phrase
 from evote.web._hosting.file_watch import FileWatch
@@ -38,6 +38,7 @@ class SiteHost(Host):
 
     def __init__(self) -> None:
         super().__init__(shared_files=(*vote_locations(), *filter(None, [settings.SITE_SETTINGS_FILE])))
+        self._entries, self._is_one_election = list[Path](), False  # of the desk's folder
         self._votes_watch = FileWatch(*vote_locations())
         self._online: tuple[object, list[Path]] = None, []
 
@@ -45,14 +46,18 @@ class SiteHost(Host):
         """Return the desk's folders, and those of every vote that is online."""
         if (version := self._votes_watch.version()) is None or version is not self._online[0]:
             self._online = version, [folder for vote in all_votes() for folder in vote.folders]
-        own = []
-        if desk := settings.DESK:
-            own = [desk] if DeskElection(desk).exists else paths_in(desk, "[!.]*")
+        entries = paths_in(settings.DESK, "[!.]*") if settings.DESK else []
+        if entries != self._entries:
+            self._entries, self._is_one_election = (
+                entries,
+                bool(entries) and DeskElection(settings.DESK).exists,
+            )
+        own = [settings.DESK] if self._is_one_election else entries
         return list(dict.fromkeys([*own, *self._online[1]]))
 
     def has(self, folder: Path) -> bool:
         """Tell whether the site runs or serves the election in a folder."""
-        if folder.name == "lost+found" or not (is_folder(folder) and DeskElection(folder).exists):
+        if folder.name == "lost+found" or not (folder.is_dir() and DeskElection(folder).exists):
             return False
         if vote_of(folder) or self.is_managed(folder):
             return True
@@ -84,9 +89,9 @@ class SiteHost(Host):
 
     def lock_path(self, folder: Path, job: str) -> Path:
         """Return the lock file of an election's job."""
-        path = DeskElection(folder).desk_path(f"{'alerts' if job == 'notify' else job}-job.lock")
-        make_folder(path.parent, mode=0o700)  # an election made by commands has none
-        return path
+        if not (desk := folder / "private/desk").is_dir():  # an election made by commands has none
+            make_folder(desk := DeskElection(folder).desk_path(""), mode=0o700)
+        return desk / f"{'alerts' if job == 'notify' else job}-job.lock"
 
     @contextmanager
     def working_on(self, folder: Path, *, in_background: bool) -> Iterator[None]:

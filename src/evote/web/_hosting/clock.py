@@ -185,7 +185,8 @@ class VoteClock(job_runner.JobRunner):
     def _enter(self, job: Job, run: JobRun, stack: ExitStack) -> bool:
         """Take a job's lock, and tell whether there is anything to work on."""
         try:
-            if run.is_vote and not self.host.has(run.folder):
+            is_known = run.is_unchanged and run.folder in self._seen
+            if run.is_vote and not (is_known or self.host.has(run.folder)):
                 return False
             if (run.is_vote or not job.delivers) and not stack.enter_context(
                 try_lock(job.lock_path(run.folder))
