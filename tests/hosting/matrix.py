@@ -10,6 +10,8 @@ from typing import NamedTuple
 import pytest
 
 HOSTS, DATABASES, KEYS = ("embedded", "site"), ("sqlite", "postgresql"), ("server", "trustees")
+ALL, USUAL = "", "sqlite-server|postgresql-trustees"
+"""The usual setups give each host both databases and both holders of the key, at half the cost of all."""
 
 
 class Setup(NamedTuple):
@@ -21,7 +23,7 @@ class Setup(NamedTuple):
         return "-".join(self)
 
 
-def setups(*sample: str, only: str = "") -> pytest.MarkDecorator:
+def setups(*sample: str, only: str = USUAL) -> pytest.MarkDecorator:
     """Run a test in each setup whose name matches `only`; at every merge, in those whose name contains a `sample`."""
     return pytest.mark.parametrize(
         "setup",

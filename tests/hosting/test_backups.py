@@ -10,7 +10,7 @@ import pytest
 from hosting import faults
 from hosting.drivers.host import CLEO, DAN, GIVER, HOLDER, MINUTE, PUBLISHES, Host, Refused
 from hosting.ending import continue_halted_votes, finish
-from hosting.matrix import setups
+from hosting.matrix import ALL, setups
 from support.hosted_desk import CLOSES, DAY, HOUR
 from support.postgres import files_under
 
@@ -31,7 +31,7 @@ def lose_and_restore_after(host: Host, change: Callable[[], object]) -> None:
         host.vote(CLEO)
 
 
-@setups("postgresql-trustees")
+@setups("postgresql-trustees", only=ALL)
 def test_restore_after_an_extension(host: Host) -> None:
     lose_and_restore_after(
         host, lambda: host.exchange().office.extend_vote(CLOSES + DAY, reason="A power cut.")

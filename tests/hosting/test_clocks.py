@@ -128,7 +128,7 @@ class DyingWorkers:
         self._host.note_checkpoints()
 
 
-@setups("embedded-sqlite-server", only="sqlite-server|postgresql-trustees")
+@setups("embedded-sqlite-server")
 @pytest.mark.parametrize("job", DUTIES)
 def test_workers_die_in_a_job(job: str, host: Host, monkeypatch: pytest.MonkeyPatch) -> None:
     workers, tick = DyingWorkers(host, job), host.tick

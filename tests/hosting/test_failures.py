@@ -83,7 +83,7 @@ def test_full_disk(disk: Path, start: Callable[..., Host]) -> None:
     finish(host)
 
 
-@setups("site-postgresql-trustees", only="postgresql")
+@setups("site-postgresql-trustees", only="postgresql-trustees")
 def test_stopped_database(busy_host: Host, cluster: Cluster) -> None:
     with faults.stopped(cluster):
         assert_told_once(busy_host, "database")
@@ -92,7 +92,7 @@ def test_stopped_database(busy_host: Host, cluster: Cluster) -> None:
     finish(busy_host)
 
 
-@setups("embedded-postgresql-trustees", only="postgresql")
+@setups("embedded-postgresql-trustees", only="postgresql-trustees")
 def test_hung_database(busy_host: Host, cluster: Cluster, monkeypatch: pytest.MonkeyPatch) -> None:
     """The jobs have threads, as on a server. Their deadlines pass at each look, unless they have ended."""
     host, threads, looks = busy_host, [], 0
@@ -180,7 +180,7 @@ def test_disk_that_is_rolled_back(busy_host: Host, cluster: Cluster | None) -> N
     finish(host, lost=[DAN])
 
 
-@setups("postgresql-trustees", only="postgresql")
+@setups("embedded-postgresql-trustees", only="postgresql")
 def test_pooler_in_transaction_mode_keeps_the_vote_sealed(
     start: Callable[..., Host], cluster: Cluster, servers: Servers
 ) -> None:

@@ -17,7 +17,7 @@ from evote.web._hosting.backup.file import BackupWriter
 from evote.web._hosting.result_publishing import is_published
 from hosting.drivers.host import BACKUP_KEY, CLEO, DAN, GIVER, HOLDER, MINUTE, PUBLISHES, VOTERS, Host
 from hosting.ending import count, finish
-from hosting.matrix import setups
+from hosting.matrix import ALL, setups
 from hosting.stores import Stores
 from support.hosted_desk import HOUR
 from support.hosted_leftovers import Cast
@@ -59,7 +59,7 @@ def ballot_traces(host: Host) -> list[str | bytes]:
     ]
 
 
-@setups("sqlite-server")
+@setups("sqlite-server", only=ALL)
 def test_nothing_that_is_kept_links_a_voter_to_a_ballot(host: Host) -> None:
     keys = set(secret_keys(host.folder()))
 
