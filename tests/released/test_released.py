@@ -18,6 +18,7 @@ import pytest
 import time_machine
 
 from evote.documents.record_reader import read_record
+from evote.errors import StateError
 from evote.manifest import Election
 from evote.manifest.templates import small_list_election
 from evote.software import client_folder
@@ -134,9 +135,12 @@ def test_embedded_vote_backed_up_by_the_recipe_of_44e14316_is_counted(
     votes = Elections(folder, url=program["URL"], sign_in="/login")
     if restored_by == "Elections":
         monkeypatch.setattr("os.sync", lambda: None)
+        with pytest.raises(StateError, match="would stop it"):
+            votes.restore("agm", file="backup")
+        assert not (spare / "restore-id").exists()
         assert (
             votes.restore("agm", file="backup", dry_run=True)
-            == votes.restore("agm", file="backup")
+            == votes.restore("agm", file="backup", accept_loss=True)
             == "halted"
         )
     elif restored_by:

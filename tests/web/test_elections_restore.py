@@ -167,6 +167,40 @@ def test_interrupted_restore_serves_nothing_and_can_be_repeated(machines: Machin
     assert list(host.folder.glob("used-keys/" + "?" * 64))
 
 
+def test_replaced_folder_is_not_served_once_its_copy_may_have_signed(machines: Machines) -> None:
+    host = machines.voting(spare=None)  # so nothing else would keep it from signing another entry
+    with (
+        patch(f"{STEPS}.VoteRestore._put_in_place", side_effect=KeyboardInterrupt),
+        pytest.raises(KeyboardInterrupt),
+    ):
+        host.votes.restore("agm", accept_loss=True)
+    assert list(host.votes) == []
+    assert host.votes.restore("agm", accept_loss=True) == "halted"
+    assert not list(host.folder.glob("set-aside/*/private/slot.key"))
+    host.votes["agm"].continue_vote()
+    assert counted(host) == (2, 0)
+
+
+def test_second_restore_erases_the_keys_that_the_first_set_aside(machines: Machines) -> None:
+    host = machines.voting()
+    away = machines.file.parent.rename(machines.root / "away")
+    machines.file.parent.mkdir()
+    machines.damage_box()
+    machines.back_up(host)
+    assert host.votes.restore("agm", accept_loss=True) == "read-only"
+    assert host.votes.restore("agm", file=away / machines.file.name, accept_loss=True) == "halted"
+    assert not list(host.folder.glob("set-aside/*/private/slot.key"))
+
+
+def test_refusal_of_a_shortened_file_names_the_way_on(machines: Machines) -> None:
+    newest = machines.back_up(host := machines.voting())
+    machines.lose_folder()
+    newest.write_bytes(newest.read_bytes()[:-50])
+    machines.refuses(host, f"{newest.name}.*out of its folder, and restore the backup before it")
+    newest.rename(machines.root / "damaged")
+    assert host.votes.restore("agm") == "halted"
+
+
 @pytest.mark.exhaustive
 @pytest.mark.parametrize("stores", ["sqlite", "postgresql"])
 def test_vote_is_restored_at_each_stage(machines: Machines, postgres: Cluster, stores: str) -> None:
@@ -239,6 +273,18 @@ def test_damaged_tables_are_set_aside_only_on_request(machines, postgres: Cluste
     assert len(leftovers(host)) == 2
     host.votes["agm"].continue_vote()
     assert counted(host) == (2, 0)
+
+
+@pytest.mark.e2e
+def test_clock_that_is_still_connected_does_not_bring_its_password_back(machines, postgres: Cluster) -> None:
+    register, box = postgres.fresh_urls()
+    postgres.sql("CREATE ROLE overlapping LOGIN PASSWORD 'first' IN ROLE evote_box")
+    first, second = (changed(box, username="overlapping", password=one) for one in ("first", "second"))
+    old = machines.voting(databases=(register, first))
+    postgres.sql("ALTER ROLE overlapping PASSWORD 'second'")
+    machines.host(databases=(register, second)).votes.tick()
+    old.votes.tick()
+    assert b":second@" in (machines.vote / "private/stores.json").read_bytes()
 
 
 @pytest.mark.e2e

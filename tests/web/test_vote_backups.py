@@ -4,7 +4,9 @@
 from __future__ import annotations
 
 import shutil
+import sqlite3
 from collections.abc import Iterator
+from contextlib import closing
 from hashlib import sha256
 from pathlib import Path
 from unittest.mock import patch
@@ -154,6 +156,28 @@ def test_purge_during_a_backup_replaces_every_file(host: Host) -> None:
         host.at(FileClosure.read(vote).purgeable_at + 86_400)
     host.votes.tick()
     assert [*map(names_a_voter, files(host))] == [False]
+
+
+def test_erasure_keeps_the_earlier_files_of_an_open_vote_whose_damage_no_check_has_seen(host: Host) -> None:
+    """BAK-34. On a site, the erasure is that of another vote."""
+
+    def cast_meanwhile(_context: object) -> list[bytes]:
+        host.cast("2", "together")
+        return []
+
+    def back_up_after(erasure: str) -> str:
+        with patch.object(VoteBackups, "_erased_shares", return_value=[erasure]):
+            return " ".join(map(str, back_up_now(host.votes._settings, "agm")))
+
+    host.cast("1", "together")
+    with patch("evote.box.copied_stores._logged_digests", cast_meanwhile):
+        assert not back_up_after("one")
+    (good,) = files(host)
+    with closing(sqlite3.connect(host.votes["agm"].office.folder / "private/box.db")) as box, box:
+        box.execute("UPDATE sealed SET sealed = zeroblob(length(sealed))")
+    for _ in range(2):
+        assert "was altered" in back_up_after("another")
+    assert good in files(host)
 
 
 def test_delete_waits_for_the_disk_and_spares_a_namesakes_backups(host: Host, tmp_path: Path) -> None:

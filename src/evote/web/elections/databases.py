@@ -134,6 +134,8 @@ def _opened(folder: Path, urls: Urls) -> Iterator[tuple[RegisterStore, BoxStore]
 
 
 def _save(folder: Path, urls: Urls) -> None:
+    for url in urls:  # this process's open connections outlive their password
+        verify_reachable(url)
     with _opened(folder, urls) as stores:
         spare = read_document(folder / "private" / STORES_FILE, StoresFile).spare_folder
         save_locations(folder / "private", *urls, spare, stores)

@@ -5,13 +5,16 @@ from __future__ import annotations
 
 import subprocess
 import sys
+from collections.abc import Iterable, Iterator
 from contextlib import AbstractContextManager, nullcontext
 from pathlib import Path
 from typing import Final
 
 from pydantic import BaseModel
 
+from evote.board.handed_over_marker import is_handed_over
 from evote.board.spare_folder import verify_spare_not_ahead
+from evote.box.copied_stores import find_damage_during_casts
 from evote.errors import EvoteError
 from evote.office.election_snapshot import ElectionSnapshot
 from evote.office.remote.stored_state import read_state
@@ -50,6 +53,16 @@ def is_plainly_damaged(folder: Path, taken: ElectionSnapshot) -> bool:
     except EvoteError:  # in doubt, the earlier backups stay
         return True
     return taken.missing > 0 or any(problem.kind == "damaged" for problem in Problems().of(folder))
+
+
+def unseen_damage(voting: Iterable[Path]) -> Iterator[str]:
+    """Read every ballot of these open votes, and yield a sentence for each whose last snapshot may be useless."""
+    for folder in voting:
+        try:
+            if not is_handed_over(folder / "private") and (damage := find_damage_during_casts(folder)):
+                yield f"{folder.name} is damaged: {damage}."
+        except (EvoteError, OSError) as error:  # in doubt, the earlier backups stay
+            yield f"{folder.name} could not be checked: {error}"
 
 
 def attempt_in_subprocess(module: str, *arguments: str, secret: bytes = b"") -> Outcome | None:

@@ -160,7 +160,8 @@ def _checkpoint(folder: Path, source: Path) -> Checkpoint | None:
 
 def _unreadable(file: Path, reason: Phrase) -> StateError:
     return StateError(
-        "{file} cannot be used. {reason} If it is damaged, move it elsewhere and try again.",
+        "{file} cannot be used. {reason} If it is damaged and you have no other copy, move it out of its folder, "
+        "and restore the backup before it. Ballots that only this file holds are then lost.",
         file=printable(file),
         reason=reason,
         check="BAK-17",

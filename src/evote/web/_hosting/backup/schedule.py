@@ -13,7 +13,7 @@ from evote._internal.clock import Clock, system_clock
 from evote.box import log_for_operator
 from evote.errors import EvoteError
 from evote.storage.files import exists, is_folder, remove_file
-from evote.web._hosting.backup.attempt import Outcome
+from evote.web._hosting.backup.attempt import Outcome, unseen_damage
 from evote.web._hosting.backup.changes import Changes, replay_period, stamp
 from evote.web._hosting.backup.retention import files_to_keep
 from evote.web._hosting.backup.state import STATE_FILE, KeptFile
@@ -75,6 +75,10 @@ class BackupSchedule:
         state, has_erasure = self.state, bool(changes.erasures - self.state.erasures)
         new.finished, new.checks = int(self._clock()), {one: last_sound_check(one) for one in changes.voting}
         earlier = state.files[:-1]
+        if has_erasure and new.is_complete:  # it is about to become the only file
+            damage = [*unseen_damage(changes.voting)]
+            new.is_complete = not damage
+            yield from damage
         if new.is_complete:
             state.completed = now
         if has_erasure and not new.is_complete:

@@ -45,6 +45,10 @@ _STOPPED: Final = {
         "It would be read-only: it is closed, and no spare folder shows whether its log went on."
     ),
 }
+_UNKNOWN_ORIGINAL: Final = Phrase(
+    "This backup does not say where the vote was. If it is still served, a restore would stop it: to test the "
+    "backup, pass dry_run=True."
+)
 _UNUSABLE_STORES: Final = Phrase(
     "Its tables in PostgreSQL are damaged, or do not agree with the backup, so they would be set aside."
 )
@@ -111,6 +115,8 @@ def plan_restore(
         original,
         losses=[still_there(original)] if original else [],
     )
+    if not dry_run and chosen.file not in files.originals:
+        plan.losses.append(_UNKNOWN_ORIGINAL)
     with rehearsal.trying(chosen.file) as trial:
         verify_mounted(settings.spare, trial.folder)
         if file and is_sealed(trial.folder) and not has_ended(trial.folder):

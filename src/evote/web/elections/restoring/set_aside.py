@@ -14,9 +14,12 @@ from pathlib import Path
 from typing import Final
 
 from evote.board import DRAFT_FILE
+from evote.box.stores.ballot_sealing_key import erase_slot_keys_in
 from evote.box.stores.database_locations import has_database_owner
 from evote.box.stores.surviving_tables import database_name, schemas_set_aside
 from evote.errors import EvoteError
+from evote.office.remote.server_key import erase_server_key_in
+from evote.office.restore_sources import read_owner
 from evote.phrases import Phrase, printable
 from evote.storage.files import (
     exists,
@@ -49,13 +52,31 @@ def _new_path(settings: Settings, name: str, suffix: str = "") -> Path:
     return parent / f"{name}.{secrets.token_hex(4)}{suffix}"
 
 
-def set_folder_aside(settings: Settings, name: str) -> Path | None:
-    """Move a vote's folder, if there is one, to where it is not served, and return its new path."""
-    if not exists(folder := settings.folder_of(name)):
-        return None
-    with storing(folder):
-        move(folder, aside := _new_path(settings, name))
-    return aside
+def set_folder_aside(settings: Settings, name: str, *, note: Path | None = None) -> None:
+    """Move a vote's folder, if there is one, to where it is not served. Its new path is first written to `note`."""
+    if exists(folder := settings.folder_of(name)):
+        aside = _new_path(settings, name)
+        if note:
+            write_durably(note, os.fsencode(aside), mode=0o600)
+        with storing(folder):
+            move(folder, aside)
+
+
+def noted_folder(note: Path) -> Path | None:
+    """Return the folder that a note names, if a vote is there."""
+    if exists(note) and holds_vote(folder := Path(os.fsdecode(read_bounded(note, 4096)))):
+        return folder
+    return None
+
+
+def erase_keys_set_aside(settings: Settings, name: str) -> None:
+    """Erase the keys in the former folders of a vote that continues: with two backups, they link voters to ballots."""
+    owner = read_owner(settings.folder_of(name) / "private")
+    for folder in paths_in(settings.folder / _SET_ASIDE, f"{name}.*"):
+        with suppress(EvoteError):  # it may be damaged, and `check` asks for its erasure
+            if folder.suffix != _NOTE and read_owner(private := folder / "private") == owner:
+                erase_slot_keys_in(private)
+                erase_server_key_in(private)
 
 
 def note_old_folder(settings: Settings, name: str, folder: Path) -> None:
@@ -69,7 +90,7 @@ def old_folders(settings: Settings, name: str = "*") -> Iterator[Path]:
     for path in paths_in(settings.folder / _SET_ASIDE, f"{name}.*"):
         if path.suffix != _NOTE:
             yield path
-        elif holds_vote(noted := Path(os.fsdecode(read_bounded(path, 4096)))):
+        elif noted := noted_folder(path):
             yield noted
 
 

@@ -9,20 +9,17 @@ from __future__ import annotations
 import logging
 import os
 from collections.abc import Iterator, Sequence
-from contextlib import ExitStack, contextmanager, suppress
+from contextlib import ExitStack, contextmanager
 from pathlib import Path
 
-from evote.board.restore_marker import RESTORED_SIZE_FILE, RestoreOutcome, read_restored
+from evote.board.restore_marker import RESTORED_SIZE_FILE, RestoreOutcome
 from evote.box import locks
-from evote.box.stores.ballot_sealing_key import erase_slot_keys_in
 from evote.box.stores.database_locations import database_owner_id
 from evote.box.stores.surviving_tables import set_store_aside
-from evote.errors import CouldNotCheck, EvoteError, StateError
+from evote.errors import CouldNotCheck, StateError
 from evote.office.election_snapshot import load_snapshot
-from evote.office.remote.server_key import erase_server_key_in
 from evote.office.remote.stored_state import make_private_folder
 from evote.office.restore import CONTINUING, mark_read_only
-from evote.office.restore_sources import read_owner
 from evote.phrases import Joined, Phrase
 from evote.storage.files import (
     exists,
@@ -48,8 +45,10 @@ from evote.web.elections.restoring.files import VoteFiles
 from evote.web.elections.restoring.plan import STORES, Plan, plan_restore, still_there, verify_mounted
 from evote.web.elections.restoring.set_aside import (
     WORK_FOLDER,
+    erase_keys_set_aside,
     holds_vote,
     note_old_folder,
+    noted_folder,
     old_folders,
     set_folder_aside,
 )
@@ -70,7 +69,7 @@ class VoteRestore:
             )
         self._settings, self._name, self._file, self._accept_loss = settings, name, file, accept_loss
         self._folder, self._work = settings.folder_of(name), settings.folder / WORK_FOLDER / name
-        self._restored = self._work / VOTE
+        self._restored, self._replaced = self._work / VOTE, self._work / "replaced"
 
     def rehearse(self) -> RestoreOutcome:
         """Return the outcome, or raise as a restore would if the vote's folder were lost."""
@@ -99,8 +98,10 @@ class VoteRestore:
         return outcome
 
     def _has_begun(self) -> bool:
-        """Tell whether the copy may have signed an entry. Only that copy can then continue the log."""
-        return is_file(self._restored / "private" / RESTORED_SIZE_FILE)
+        """Tell whether only this copy can continue the log: it may have signed, or the old folder is set aside."""
+        return is_folder(self._restored) and (
+            is_file(self._restored / "private" / RESTORED_SIZE_FILE) or bool(noted_folder(self._replaced))
+        )
 
     @contextmanager
     def _working(self) -> Iterator[None]:
@@ -116,15 +117,14 @@ class VoteRestore:
                 if not self._has_begun():
                     remove_tree(self._work)
 
-    def _survivors(self) -> Survivors:
+    def _survivors(self, replaced: Path | None) -> Survivors:
         """Return the spare and the old folders. The one that is being replaced can stand in for the spare."""
-        named = filter(None, (self._settings.spare, self._folder if self._accept_loss else None))
+        named = filter(None, (self._settings.spare, replaced))
         return Survivors([*named], [*old_folders(self._settings, self._name)], clock=self._settings.clock)
 
     def _plan(self, *, dry_run: bool) -> Plan:
-        plan = plan_restore(
-            self._settings, self._name, self._file, self._survivors(), self._work, dry_run=dry_run
-        )
+        survivors = self._survivors(self._folder if self._accept_loss else None)
+        plan = plan_restore(self._settings, self._name, self._file, survivors, self._work, dry_run=dry_run)
         self._verify_accepted(plan.losses)
         return plan
 
@@ -150,24 +150,19 @@ class VoteRestore:
         if plan.outcome == "read-only":
             mark_read_only(folder, time, ballots)
         os.sync()
+        # Before the copy signs anything: if this call is interrupted, the clock would go on with the old log.
+        set_folder_aside(self._settings, self._name, note=self._replaced)
 
     def _apply_table(self) -> RestoreOutcome:
-        # The folder that stood in for the spare may have been set aside already.
-        if (
-            is_file(applied := self._work / "applied")
-            and not holds_vote(self._folder)
-            and (done := read_restored(self._restored))
-        ):
-            return done.outcome
         if (urls := self._settings.databases) and are_same_databases(saved_urls(self._restored), urls):
             # An interrupted restore may have an old password.
             load_snapshot(self._restored, register=urls[0], box=urls[1])
         verify_mounted(self._settings.spare, self._restored)
         time = int(read_bounded(self._work / "time", 20))
-        outcome, doubt = self._survivors().apply_table(self._restored, time, dry_run=False)
+        survivors = self._survivors(noted_folder(self._replaced))
+        outcome, doubt = survivors.apply_table(self._restored, time, dry_run=False)
         if outcome == "unconfirmed":  # the spare has gone since the plan was made
             raise CouldNotCheck("{text}", text=doubt, check="BAK-4")
-        write_durably(applied, b"")
         return "draft" if outcome == "sealed-since" else outcome
 
     def _put_in_place(self, outcome: RestoreOutcome) -> None:
@@ -175,17 +170,9 @@ class VoteRestore:
         for key in paths_in(self._work / USED_KEYS, "?" * 64):
             if not exists(used_keys / key.name):
                 write_durably(used_keys / key.name, read_bounded(key, 4096))
-        aside = set_folder_aside(self._settings, self._name)
+        set_folder_aside(self._settings, self._name)  # one that was made after an interruption
         with storing(self._folder):
             make_folder(self._folder.parent)
             move(self._restored, self._folder)
-        if aside and outcome in CONTINUING:
-            _erase_keys(aside / "private", read_owner(self._folder / "private"))
-
-
-def _erase_keys(private: Path, owner: bytes) -> None:
-    """Erase the keys of a folder that can no longer be served: with two backups, they would show who voted how."""
-    with suppress(EvoteError):  # it may be damaged, and `check` asks for its erasure
-        if read_owner(private) == owner:
-            erase_slot_keys_in(private)
-            erase_server_key_in(private)
+        if outcome in CONTINUING:
+            erase_keys_set_aside(self._settings, self._name)
