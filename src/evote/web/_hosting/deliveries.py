@@ -42,9 +42,9 @@ class Deliveries:
 
     def load(self) -> bool:
         """Take in what other processes have saved, and tell whether `begin` was ever called."""
-        with suppress(
+        with suppress(  # what is in memory is used
             EvoteError, OSError, ValueError, TypeError, OverflowError, RecursionError
-        ):  # use memory
+        ):
             salt, rows = json.loads(read_bounded(self._file, _MAX_BYTES))
             saved = {
                 key: _Entry(int(endings), bool(is_told), float(time), bool(is_event))
