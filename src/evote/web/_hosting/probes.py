@@ -37,7 +37,11 @@ COMMAND_RESTORE_ADVICE: Final = Phrase(
     "The administrator stops the site, and runs evote-site restore with --accept-loss. The vote can then be continued."
 )
 _LATE: Final = Problem("late-publication", Phrase("A publication of ballots is overdue."), "BOX-9")
-_SPARE: Final = Problem("spare", Phrase("The spare folder is missing: it may hold an old slot key."), "BAK-1")
+_SPARE: Final = Problem(
+    "spare",
+    Phrase("The spare folder is missing, so a backup might not restore the vote. Mount that folder again."),
+    "BAK-1",
+)
 _FULL: Final = Problem(
     "disk", Phrase("The server's disk is full or cannot be written, so ballots cannot be stored.")
 )

@@ -40,6 +40,7 @@ from evote.web._hosting.screens.theme_colour_contrast import DEFAULT
 from evote.web.elections import adapters
 from evote.web.elections.announce_job import AnnounceJob
 from evote.web.elections.backups import erase_backups
+from evote.web.elections.callbacks import synchronous, verify_callback
 from evote.web.elections.database_urls import checked_databases
 from evote.web.elections.databases import DatabasesJob, switch_databases, use_databases
 from evote.web.elections.embedded_election import EmbeddedElection, SealedVotes
@@ -129,6 +130,11 @@ class Elections:
             backup_key=None if backup_to is None and backup_key is None else checked_key(backup_key),
             spare=checked_folder("spare", spare),
         )
+        verify_callback(
+            "notify", notify
+        )  # not `on_change`: a site that an earlier release started must still start
+        notify = synchronous("notify", notify) if notify else None
+        on_change = synchronous("on_change", on_change) if on_change else None
         load_installation()
         self._sealed = SealedVotes(self._settings)
         self._router = Router(self._settings, self._sealed)

@@ -6,7 +6,7 @@ Spec: BAK-31, BAK-34
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from contextlib import suppress
 from pathlib import Path
 
@@ -15,15 +15,25 @@ from evote.errors import CouldNotCheck, EvoteError, StorageError
 from evote.office.remote import stored_state
 from evote.phrases import Phrase
 from evote.record import paths
-from evote.storage.files import hold_lock, is_folder, make_folder, paths_in, remove_empty_folder, remove_file
+from evote.storage.files import (
+    hold_lock,
+    is_folder,
+    make_folder,
+    open_plain,
+    paths_in,
+    remove_empty_folder,
+    remove_file,
+)
 from evote.web._hosting.backup.attempt import Outcome
 from evote.web._hosting.backup.changes import Changes, read_changes, stamp
+from evote.web._hosting.backup.file import VOTE_FORMAT, BackupError, read_header
 from evote.web._hosting.backup.folders import why_unwritable
 from evote.web._hosting.backup.key import key_fingerprint
 from evote.web._hosting.backup.readiness import setting_problems, unit_problems
 from evote.web._hosting.backup.schedule import BackupSchedule
 from evote.web._hosting.backup.spare import leftover_keys
 from evote.web._hosting.backup.state import STATE_FILE, ScheduleState
+from evote.web._hosting.backup.survivors import is_sealed
 from evote.web._hosting.backup.unit import BackupUnit
 from evote.web._hosting.backup.vote_file import USED_KEYS, list_backups, next_backup, own_backups
 from evote.web._hosting.backup.vote_process import BackupRequest
@@ -93,6 +103,15 @@ class VoteBackups(BackupUnit):
         )
         return request.attempt_apart() if in_subprocess else request.attempt(self._settings.clock)
 
+    def key_problems(self) -> Iterator[Phrase]:
+        """Yield a sentence if this process could not open the newest backup, as when the clock has another key."""
+        for path in [file.path for file in self.read_state().files if file.is_complete][-1:]:
+            try:
+                with open_plain(path) as file:
+                    read_header(file, self._key, VOTE_FORMAT)
+            except BackupError as error:
+                yield Phrase("{file} cannot be restored. {reason}", file=path, reason=error.phrase)
+
     def _writing_lock(self) -> Path:
         return self._settings.lock_path(self.folder.name, "writing-backup")
 
@@ -126,8 +145,13 @@ def back_up_now(settings: Settings, name: str) -> list[Phrase]:
     return [Phrase("{text}", text=schedule.state.failure)] if schedule.state.failure else []
 
 
-def backup_warnings(settings: Settings) -> Iterator[Phrase]:
-    """Yield what would prevent a restore, and what lost votes have left behind."""
+def backup_warnings(
+    settings: Settings, is_explained: Callable[[Path], bool] = lambda _folder: False
+) -> Iterator[Phrase]:
+    """Yield what would prevent a restore, and what lost votes have left behind.
+
+    A failed backup is left out if `is_explained` says that its vote has an alert for it.
+    """
     if not (settings.backup_to or settings.spare):
         yield Phrase("If this machine is lost, so are its votes. Set backup_to, backup_key and spare.")
         return
@@ -135,15 +159,20 @@ def backup_warnings(settings: Settings) -> Iterator[Phrase]:
     yield from setting_problems(SETTING_NAMES, settings.backup_to, has_spare=bool(settings.spare))
     if settings.spare:
         yield from why_unwritable(SETTING_NAMES.spare, settings.spare)
-    yield from leftover_keys(settings.spare, folders)
     try:
         for backups in filter(None, (VoteBackups.of(settings, folder) for folder in folders)):
-            for problem in unit_problems(backups, settings.clock()):
+            state = backups.read_state()
+            if not (state.attempted or is_sealed(backups.folder)):  # the clock has yet to see a new vote
+                continue
+            if state.failure and is_explained(backups.folder):
+                continue
+            for problem in [*unit_problems(backups, settings.clock())] or backups.key_problems():
                 yield Phrase("{vote}: {problem}", vote=backups.folder.name, problem=problem)
         if settings.backup_to:
             yield from _backups_of_lost_votes(settings, settings.backup_to)
     except StorageError as error:  # reported instead
         yield error.phrase
+    yield from leftover_keys(settings.spare, folders)  # after the advice to restore, which needs them
 
 
 def _backups_of_lost_votes(settings: Settings, backup_to: Path) -> Iterator[Phrase]:

@@ -21,11 +21,12 @@ from evote.box.stores.connect import open_stores, resolve_locations, save_locati
 from evote.box.stores.database_locations import STORES_FILE, StoreLocations, StoresFile
 from evote.box.stores.interfaces import BoxStore, RegisterStore
 from evote.box.stores.surviving_tables import verify_reachable
-from evote.errors import REFUSALS, EvoteError, ParameterError, StateError, StorageError
+from evote.errors import REFUSALS, CouldNotCheck, EvoteError, ParameterError, StateError, StorageError
 from evote.office.organiser_api import Office
 from evote.office.setup.validation import verify_separate_database_users
 from evote.phrases import Phrase
-from evote.storage.files import read_document, remove_tree
+from evote.record import paths
+from evote.storage.files import is_file, read_document, remove_tree
 from evote.web._hosting.clock import VoteClock
 from evote.web._hosting.host import Host
 from evote.web._hosting.job_runner import RETRY_SECONDS
@@ -83,6 +84,24 @@ class DatabasesJob(Job):
             run.report([])
             run.problems.retry_now(run.folder)
         return math.inf
+
+
+def database_warnings(settings: Settings) -> Iterator[Phrase]:
+    """Yield a sentence if `databases` cannot be reached, unless the probe of an open vote would say so."""
+    if not (urls := settings.databases):
+        return
+    for folder in map(settings.folder_of, settings.names()):
+        is_open = is_file(folder / "record" / paths.OPEN) and not is_file(folder / "record" / paths.END)
+        if is_open and not is_file(folder / "record" / paths.CLOSE) and saved_urls(folder) == urls:
+            return
+    try:
+        for url in urls:
+            verify_reachable(url)
+    except CouldNotCheck as error:  # reported instead
+        yield Phrase(
+            "The databases cannot be reached, so this process can neither create nor restore a vote. {reason}",
+            reason=error.phrase,
+        )
 
 
 def use_databases(office: Office, urls: Urls) -> None:

@@ -15,10 +15,13 @@ from evote.languages import translate
 from evote.phrases import Joined, Phrase
 from evote.web._hosting.clock import VoteClock
 from evote.web._hosting.installation import restart_notice
+from evote.web._hosting.jobs.backup import BackupJob
 from evote.web._hosting.jobs.job import JobRun
 from evote.web._hosting.jobs.probe import ProbeJob
+from evote.web._hosting.notifications import ROOT_CAUSES
 from evote.web._hosting.problems import Problem, Translated, exchange_alerts
 from evote.web.elections.backups import backup_warnings
+from evote.web.elections.databases import database_warnings
 from evote.web.elections.restoring.set_aside import restore_leftovers
 from evote.web.elections.settings import Settings
 
@@ -72,36 +75,52 @@ class HealthCheck:
                 for prefix, source in sources.items()
             }
         deadline = time.monotonic() + WAIT_SECONDS
-        found = (
-            prefix + translate(language, sentence)
-            for prefix, inquiry in inquiries.items()
-            for sentence in inquiry.answer(deadline)
-        )
+        answers = {prefix: inquiry.answer(deadline) for prefix, inquiry in inquiries.items()}
+        general = answers.pop("")
+        of_votes = [(prefix, sentence) for prefix, its in answers.items() for sentence in its]
+        # A fault of the host is left out where a vote gives it as its cause.
+        of_host = [("", one) for one in general if not any(f" {one}" in str(its) for _, its in of_votes)]
+        found = (prefix + translate(language, sentence) for prefix, sentence in (*of_host, *of_votes))
         return list(dict.fromkeys(found))
 
     def _of_host(self) -> Iterator[Phrase]:
         yield from map(_with_cause, self._clock.heartbeat.problems())
         if notice := restart_notice():
             yield notice
-        yield from backup_warnings(self._settings)
+        yield from backup_warnings(self._settings, self._explains_failed_backup)
         yield from restore_leftovers(self._settings)
+        yield from database_warnings(self._settings)
+
+    def _explains_failed_backup(self, folder: Path) -> bool:
+        problems = self._clock.problems
+        return bool(problems.of_job(folder, BackupJob.name).found) or _has_root_cause(problems.of(folder))
 
     def _of_vote(self, folder: Path) -> Iterator[Phrase]:
         host, problems = self._clock.host, self._clock.problems
         if not host.has(folder):
             return
         with host.working_on(folder, in_background=True):
-            by_job = problems.by_job(folder)
-            known = [one for job, its in by_job.items() if job != ProbeJob.name for one in its.problems]
+            saved = [its for job, its in problems.by_job(folder).items() if job != ProbeJob.name]
+            known = [problem for its in saved for problem in its.found]
             yield from map(_with_cause, known)
-            for problem in ProbeJob(host).find(JobRun(folder, ProbeJob.name, problems)) or ():
-                if all(problem.kind != other.kind for other in known):
-                    yield _with_cause(problem)
+            try:
+                for problem in ProbeJob(host).find(JobRun(folder, ProbeJob.name, problems)) or ():
+                    if all(problem.kind != other.kind for other in known):
+                        known.append(problem)
+                        yield _with_cause(problem)
+            finally:  # a probe that raises explains no failure
+                for failure in filter(None, (its.failure for its in saved)):
+                    if failure.kind == "delivery" or not _has_root_cause(known):
+                        yield _with_cause(failure)
             status = host.exchange(folder).status()
             if not status.abandoned:
                 for alert in exchange_alerts(status):
                     cause = Translated(alert.detail("en"), alert.detail("fr"))
                     yield _with_cause(Problem(alert.kind, alert.text, cause=cause))
+
+
+def _has_root_cause(problems: list[Problem]) -> bool:
+    return any(problem.kind in ROOT_CAUSES for problem in problems)
 
 
 def _with_cause(problem: Problem) -> Phrase:

@@ -48,6 +48,10 @@ class BackupError(EvoteError):
         super().__init__("{text}", text=text)
 
 
+class WrongKeyError(BackupError):
+    """A backup's header is sound, but was made with another key."""
+
+
 class BackupWriter:
     """Encrypts named chunks into an open file."""
 
@@ -125,7 +129,7 @@ def read_header(file: IO[bytes], key: bytes | None = None, kind: bytes = SITE_FO
     if header[64:] != hashlib.sha256(header[:64]).digest():
         raise BackupError(DAMAGED)
     if key is not None and not hmac.compare_digest(header, _header(key, header[:32])):
-        raise BackupError(Phrase("This key does not open this backup: it is mistyped, or another site's."))
+        raise WrongKeyError(Phrase("This key does not open this backup: it is mistyped, or another site's."))
     return header
 
 

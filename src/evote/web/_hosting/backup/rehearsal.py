@@ -22,7 +22,7 @@ from evote.office.restore_sources import find_sources, read_owner
 from evote.phrases import Phrase, printable
 from evote.record.checkpoint import Checkpoint
 from evote.storage.files import is_file, read_bounded, storing
-from evote.web._hosting.backup.file import BackupError
+from evote.web._hosting.backup.file import BackupError, WrongKeyError
 from evote.web._hosting.backup.survivors import STOPPED, Outcome, Survivors, is_servable
 
 _MAX_CHECKPOINT_BYTES: Final = 1 << 20
@@ -74,6 +74,13 @@ class Rehearsal:
         with trial_folder(self.scratch) as temporary:
             try:
                 folder, time = self.unpack(file, temporary)
+            except WrongKeyError as error:
+                raise StateError(
+                    "{file} cannot be used. {reason} Try again with the key that it was made with.",
+                    file=printable(file),
+                    reason=error.phrase,
+                    check="BAK-17",
+                ) from None
             except BackupError as error:
                 raise _unreadable(file, error.phrase) from None
             trial = Trial(file, folder, time, read_owner(folder / "private"), _checkpoint(folder, file))

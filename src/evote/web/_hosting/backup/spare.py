@@ -37,8 +37,8 @@ def leftover_keys(spare: Path | None, folders: Iterable[Path]) -> Iterator[Phras
     try:
         for folder in unused_spares(spare, folders) if spare else []:
             yield Phrase(
-                "{folder} holds keys that no election of this site uses. With the backups they endanger the "
-                "secrecy of ballots: erase it, unless you will restore a later backup.",
+                "{folder} holds keys that no election of this site uses. Keep it if you will restore their "
+                "election. Otherwise erase it: with the backups, they endanger the secrecy of ballots.",
                 folder=folder,
             )
     except EvoteError as error:  # reported instead

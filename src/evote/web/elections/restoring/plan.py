@@ -92,6 +92,12 @@ def plan_restore(
     """Choose a backup and try it. A dry run opens neither PostgreSQL nor the folder that was backed up."""
     files = VoteFiles(settings, name)
     if not (file or files.scheduled):
+        if settings.backup_to and not is_folder(settings.backup_to):
+            raise CouldNotCheck(
+                "{folder} is missing: mount the disk of the backups, or correct backup_to.",
+                folder=printable(settings.backup_to),
+                check="BAK-36",
+            )
         raise StateError(
             "There is no backup of the vote {name}: check backup_to, or name one with file.",
             name=name,
