@@ -68,7 +68,7 @@ def take_over(folder: SharedFolder) -> Term:
     with closing(Lease(folder, 60)) as lease:
         lease.create_tables()
         sql(folder, "files", "UPDATE lease SET expires = clock_timestamp()")
-        term = lease.acquire()
+        term = lease.acquire(force=True)  # a test may have moved the clock
         lease.fence(term)
     folder.write_term(term)
     return term

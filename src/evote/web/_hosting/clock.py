@@ -153,9 +153,11 @@ class VoteClock(job_runner.JobRunner):
                 is_held_elsewhere = True  # the deadline runs on, since the holder may be frozen
                 if not in_background and monotonic() > self._deadlines.get((folder, name), math.inf):
                     self._fail(folder, name, _HUNG)
-            except (BusyError, NotActive):
+            except BusyError:
                 pass
             except Exception as error:  # noqa: BLE001 - whatever it is, the organiser is told and other votes go on
+                if _is_lost_lease(error):
+                    return 0
                 self._probe_first(run)
                 waits = in_background and not job.retries_at_once
                 self._fail(
@@ -197,7 +199,7 @@ class VoteClock(job_runner.JobRunner):
                     return False
                 self._look_first(run.folder)
         except (EvoteError, OSError) as error:
-            if isinstance(error, NotActive) or not job.delivers:
+            if _is_lost_lease(error) or not job.delivers:
                 raise
         return True
 
@@ -205,6 +207,11 @@ class VoteClock(job_runner.JobRunner):
         log.error("The job %s of the vote %s failed, and will be tried again: %s", name, folder.name, cause)
         if failure := self.jobs[name].failure:
             self.problems.set_failure(folder, name, failure._replace(cause=cause), retry_at)
+
+
+def _is_lost_lease(error: BaseException) -> bool:
+    """Tell whether an error is or stems from `NotActive`, which a refused write turns into a `StorageError`."""
+    return isinstance(error, NotActive) or bool(error.__context__ and _is_lost_lease(error.__context__))
 
 
 class _LockHeldError(Exception):
