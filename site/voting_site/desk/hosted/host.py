@@ -11,8 +11,8 @@ from django.conf import settings
 from django.db import connection
 
 from evote.frontend.files import make_folder, paths_in
+from evote.frontend.text import Phrase
 from evote.office import Exchange
-from evote.phrases import Phrase
 from evote.web._hosting.file_watch import FileWatch
 from evote.web._hosting.host import Host
 from evote.web._hosting.integrity.problems import FINDING_KINDS
