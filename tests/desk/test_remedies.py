@@ -31,14 +31,13 @@ def buttons_of_alerts(site: Site) -> dict[str, str]:
     with (
         patch.object(Exchange, "status", lambda self: replace(real(self), alerts=tuple(alerts))),
         patch("voting_site.outbox.status.problems", return_value=["mail"]),
-        patch("voting_site.desk.hosted.alerts.failures_of", return_value=["job"]),
         patch("voting_site.desk.roll.voter_import.sign_in_warning", return_value="accounts"),
     ):
         shown = site.desk.step().page.select("#alerts > *")
     buttons = [alert.select_one(".button") for alert in shown]
     assert all(buttons)
-    assert len(buttons) >= len(alerts) + 2
-    return dict(zip([*KINDS, "used-key", "mail", "job"], map(text_of, buttons), strict=False))
+    assert len(buttons) >= len(alerts) + 1
+    return dict(zip([*KINDS, "used-key", "mail"], map(text_of, buttons), strict=False))
 
 
 def test_every_alert_has_a_button_and_a_late_opening_leads_to_the_hours(site: Site) -> None:
@@ -48,7 +47,7 @@ def test_every_alert_has_a_button_and_a_late_opening_leads_to_the_hours(site: Si
         **dict.fromkeys(("draft", "key", "roll"), "Return to preparation"),
         "late": "Change the hours",
         **dict.fromkeys(("meeting", "used-key"), "Open a new key meeting"),
-        **dict.fromkeys(("failure", "mail", "job"), "Try again now"),
+        **dict.fromkeys(("failure", "mail"), "Try again now"),
     }
     assert "The opening time has passed" in site.return_at(OPENS).alert
     assert "never opened" in site.return_at(CLOSES).alert

@@ -55,8 +55,12 @@ def alerts_of(status: ElectionStatus, offered: set[str]) -> Iterator[DeskAlert]:
             _("The opening time has passed, but the vote is not open."), _later_hours(status), is_grave=False
         )
     given_up = exchange_alerts(progress) if progress.abandoned else []
-    alerts = {_with_detail(alert, progress): alert for alert in progress.alerts if alert not in given_up}
-    for text, alert in alerts.items():
+    alerts = {  # several jobs may fail for one cause
+        (_with_detail(alert, progress), alert.check): alert
+        for alert in progress.alerts
+        if alert not in given_up
+    }
+    for (text, _check), alert in alerts.items():
         if not (is_missed and alert.kind == "late"):
             yield DeskAlert(text, _remedy_for(alert, status, offered))
     if progress.closing_lapsed and not progress.restriction:
