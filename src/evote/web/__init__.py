@@ -22,6 +22,7 @@ if TYPE_CHECKING:
     from evote.web.background_ballot_publisher import logging_file_limit, publishing
     from evote.web.background_steps import advancing
     from evote.web.elections.api import Elections
+    from evote.web.elections.vote import Vote
     from evote.web.errors import AnotherVoter, BureauOnly, NotSignedIn, RequestRefused
     from evote.web.route_dependencies import Hook, verify_same_voter
     from evote.web.trustee_app import create_trustee_app
@@ -35,6 +36,7 @@ __all__ = [
     "NotSignedIn",
     "Notification",
     "RequestRefused",
+    "Vote",
     "advancing",
     "create_app",
     "create_trustee_app",

@@ -23,7 +23,6 @@ from evote.keys.dkg.session_parameters import verify_circle_size
 from evote.languages import display_zone, zone_by_name
 from evote.manifest import Draft
 from evote.office.organiser_api import Office
-from evote.office.remote.exchange import Exchange
 from evote.office.remote.status import ExchangeStatus
 from evote.office.remote.stored_state import mark_hosted
 from evote.office.spare_erasure import detach_spare
@@ -57,6 +56,7 @@ from evote.web.elections.settings import (
     checked_link,
     is_name,
 )
+from evote.web.elections.vote import Vote
 
 
 class Elections:
@@ -146,7 +146,7 @@ class Elections:
 
     # The votes
 
-    def create(self, name: str, draft: Draft) -> Exchange:
+    def create(self, name: str, draft: Draft) -> Vote:
         """Create a vote, and return its `Exchange`: import the roll through its `office`, then `submit` it.
 
         Raises:
@@ -173,11 +173,11 @@ class Elections:
             self._clock.adopt(self._settings.folder_of(name))
         return self[name]
 
-    def __getitem__(self, name: str) -> Exchange:
-        """Return a vote's `Exchange`, for every decision about it; raise `KeyError` if there is no such vote."""
+    def __getitem__(self, name: str) -> Vote:
+        """Return a vote; raise `KeyError` if there is no such vote."""
         if name not in self:
             raise KeyError(name)
-        return self._settings.exchange(name)
+        return Vote(self, name)
 
     def __contains__(self, name: object) -> bool:
         """Tell whether there is a vote of this name."""

@@ -8,7 +8,7 @@ from collections.abc import Sequence
 from dataclasses import dataclass, field
 from functools import cached_property, partial
 from pathlib import Path
-from typing import Final, TypeGuard
+from typing import Any, Final, TypeGuard
 from urllib.parse import urlsplit
 from zoneinfo import ZoneInfo
 
@@ -83,15 +83,17 @@ class Settings:
 
     def exchange(self, name: str) -> Exchange:
         """Return a vote's `Exchange`."""
-        used_keys = self.folder / "used-keys"
-        return Exchange(
-            self.folder_of(name),
-            clock=self.clock,
-            zone=self.zone.key,
-            used_keys=used_keys,
-            before_closing=lambda box: connect_voters(box, self.visits(name).at_closing(box)),
-            may_open=partial(may_open, self.folder_of(name)),
-        )
+        return Exchange(self.folder_of(name), **self.exchange_options(name))
+
+    def exchange_options(self, name: str) -> dict[str, Any]:
+        """Return the keyword arguments of a vote's `Exchange`."""
+        return {
+            "clock": self.clock,
+            "zone": self.zone.key,
+            "used_keys": self.folder / "used-keys",
+            "before_closing": lambda box: connect_voters(box, self.visits(name).at_closing(box)),
+            "may_open": partial(may_open, self.folder_of(name)),
+        }
 
     def visits(self, name: str) -> RecentVisits:
         """Return a vote's note of visits."""
