@@ -31,7 +31,7 @@ def lose_and_restore_after(host: Host, change: Callable[[], object]) -> None:
         host.vote(CLEO)
 
 
-@setups("postgresql-trustees", only=ALL)
+@setups("embedded-postgresql-trustees", only=ALL)
 def test_restore_after_an_extension(host: Host) -> None:
     lose_and_restore_after(
         host, lambda: host.exchange().office.extend_vote(CLOSES + DAY, reason="A power cut.")
@@ -79,7 +79,7 @@ def test_rehearsal_and_restore_beside_the_live_folder_leave_the_vote_alone(host:
     host.vote(CLEO)
     before = files_under(host.spare), files_under(host.backups)
     assert "halted" in host.rehearse()
-    with pytest.raises(Refused, match=r"accept[-_]loss"):
+    with pytest.raises(Refused, match=r"accept_loss|still running"):
         host.restore_beside()
     assert (files_under(host.spare), files_under(host.backups)) == before
     host.vote(DAN)

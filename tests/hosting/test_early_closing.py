@@ -11,7 +11,7 @@ from hosting.matrix import ALL, setups
 from support.hosted_desk import HOUR
 
 
-@setups("embedded-sqlite-server", "site-postgresql-trustees", only=ALL)
+@setups("embedded-sqlite-server", "site-sqlite-trustees", only=ALL)
 def test_both_ballots_of_a_proxy_holder_count_and_an_old_visit_earns_nothing(host: Host) -> None:
     long_gone = host.visit(DAN)
     host.wait(8 * HOUR)

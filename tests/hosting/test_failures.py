@@ -51,7 +51,7 @@ def restore_over_damage(host: Host) -> None:
     continue_halted_votes(host)
 
 
-@setups("embedded-postgresql-trustees")
+@setups("embedded-sqlite-server")
 def test_box_that_has_lost_a_ballot(busy_host: Host) -> None:
     busy_host.wait(HOUR + MINUTE)
     faults.lose_ballot(busy_host)
@@ -83,7 +83,7 @@ def test_full_disk(disk: Path, start: Callable[..., Host]) -> None:
     finish(host)
 
 
-@setups("site-postgresql-trustees", only="postgresql-trustees")
+@setups(only="postgresql-trustees")
 def test_stopped_database(busy_host: Host, cluster: Cluster) -> None:
     with faults.stopped(cluster):
         assert_told_once(busy_host, "database")
@@ -120,7 +120,7 @@ def test_hung_database(busy_host: Host, cluster: Cluster, monkeypatch: pytest.Mo
     finish(host)
 
 
-@setups("embedded-sqlite-server")
+@setups()
 def test_missing_spare(busy_host: Host) -> None:
     with faults.unmounted(busy_host.spare):
         assert_told_once(busy_host, "spare", votes=2)

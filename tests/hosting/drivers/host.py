@@ -223,6 +223,8 @@ class Host(ABC):
     def close_early(self) -> int:
         """Bring the closing forward, and return its new time."""
         self.exchange().close_early(reason="The meeting is over.")
+        self.let_trustees_act()
+        self.exchange().advance()  # as the request with the last signature does
         self.settle()
         return self.exchange().office.election.timetable.closes
 

@@ -37,6 +37,7 @@ from support.hosted_desk import BUREAU, HOURS
 from support.outbox import send_due
 from support.site_commands import evote_site
 from voting_site.configuration import FOLDER
+from voting_site.serving_lock import marked_as_running
 
 _SETTINGS = f"""
 HOST = "{HOST}"
@@ -144,7 +145,8 @@ class SiteHost(Host):
         self._restore_into(self.home)
 
     def restore_beside(self) -> None:
-        with self.stopped():  # only because a process has one set of Django's settings
+        # A process has one set of Django's settings, so only the lock stands for the running site.
+        with self.stopped(), marked_as_running(self.home):
             self._restore_into(self.root / "beside")
 
     def rehearse(self) -> str:

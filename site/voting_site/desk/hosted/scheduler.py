@@ -10,6 +10,8 @@ from collections.abc import AsyncIterator, Iterator
 from contextlib import asynccontextmanager, contextmanager, suppress
 from pathlib import Path
 
+from django.conf import settings
+
 from evote.errors import EvoteError, StateError
 from evote.frontend.files import (
     hold_lock,
@@ -20,10 +22,12 @@ from evote.web._hosting.host import Host
 from evote.web._hosting.job_runner import POLL_SECONDS
 from evote.web._hosting.jobs.job import Job, JobRun
 from evote.web._hosting.problems import Problems
+from voting_site.configuration import site_folder
 from voting_site.desk.election_folders import CLOSING_FILE, DeskElection
 from voting_site.desk.hosted.election import ACCOUNTS_FILE, HostedElection
 from voting_site.desk.hosted.host import SiteHost
 from voting_site.desk.hosted.status import is_checking
+from voting_site.serving_lock import marked_as_running
 
 log = logging.getLogger("voting_site")
 
@@ -127,9 +131,11 @@ async def advancing_elections() -> AsyncIterator[None]:
             except (EvoteError, OSError) as error:
                 log.error("The elections could not be listed: %s", type(error).__name__)  # noqa: TRY400
             await asyncio.sleep(POLL_SECONDS)
+            await asyncio.to_thread(mark_again)
 
-    task = asyncio.create_task(watch())
-    try:
-        yield
-    finally:
-        task.cancel()
+    with marked_as_running(None if settings.SHARED else site_folder()) as mark_again:
+        task = asyncio.create_task(watch())
+        try:
+            yield
+        finally:
+            task.cancel()
