@@ -35,10 +35,11 @@ class EvoteError(Exception):
             A ready-made `Phrase` is also accepted. Never contains a secret.
         check: Identifier of the specification's rule that was broken, or "".
         subject: The file, entry, contest or person concerned, or "".
-        values: The values for the template.
+        values: The values for the template. One called `argument` also sets that attribute.
 
     Attributes:
         phrase: The sentence, to be rendered in the reader's language; `str` of the error is English.
+        argument: The name of the call's argument that is at fault, or "". A form shows the message beside that field.
 
     Spec: LNG-1
     """
@@ -50,6 +51,7 @@ class EvoteError(Exception):
         super().__init__(str(self.phrase))
         self.check = check
         self.subject = subject
+        self.argument = str(values.get("argument", ""))
 
 
 _DEVICE_GONE: Final = Phrase(
@@ -193,6 +195,10 @@ class InvalidProposal(ParameterError, VerificationError):
     """
 
 
+class InvalidArgument(ParameterError, EncodingError):
+    """A `ParameterError` where earlier releases raised `EncodingError`. Callers need not name it."""
+
+
 REFUSALS: Final = (
     ParameterError,
     StateError,
@@ -224,6 +230,7 @@ def verify_type(name: str, value: object, *kinds: type) -> None:
         raise ParameterError(
             "Pass `{name}` as {wanted}, not as {given}.",
             name=name,
+            argument=name,
             wanted=kinds[0].__name__,
             given=type(value).__name__,
         )
@@ -246,6 +253,16 @@ def concerning(subject: str, *kinds: type[EvoteError]) -> Iterator[None]:
         yield
     except kinds as error:
         error.subject = subject
+        raise
+
+
+@contextmanager
+def about_argument(argument: str) -> Iterator[None]:
+    """Context manager that blames this argument for any refusal that the block raises."""
+    try:
+        yield
+    except REFUSALS as error:
+        error.argument = argument
         raise
 
 
