@@ -21,6 +21,7 @@ from support.hosted_desk import BUREAU, CLOSES, HOURS, OPENS, Site, api_of, link
 # ruff: noqa: F811
 
 KINDS = [*library_status.DIFFERENCES, *re.findall(r'Alert\(\s*"(\w+)"', inspect.getsource(library_status))]
+KINDS.remove("lapsed")  # it reports what can no longer be changed
 
 
 def buttons_of_alerts(site: Site) -> dict[str, str]:

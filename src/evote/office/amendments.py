@@ -207,6 +207,7 @@ def _propose(
                     directory=directory,
                     name=name,
                     check="ACT-7",
+                    subject=name,
                 )
         folder.propose(name, act)
         return act

@@ -12,6 +12,7 @@ from typing import Any, Final
 
 from django.utils.translation import gettext as _
 
+from evote.errors import ParameterError
 from evote.frontend.text import display_zone
 from evote.software import software
 from evote.web._hosting.jobs.advance import advance_vote
@@ -170,12 +171,14 @@ def _extend(status: ElectionStatus, form: Form) -> None:
         partial(timetable_form.parse_time, form, "closes", display_zone(), old),
         partial(parse_reason, form, "extend"),
     )
-    if closes <= old:
-        raise FormError(_("Choose a time after the present closing."), "closes_day")
-    timetable_form.verify_duration(office.election.timetable.opens, closes)
     grace_ends = office.election.timetable.grace_ends + closes - old
     paper = paper_fields.postponed(office.election.in_force.paper, form, grace_ends)
-    office.extend_vote(closes, reason=reason, paper=paper)
+    try:
+        status.desk_election.exchange.extend_vote(closes, reason=reason, paper=paper)
+    except ParameterError as error:
+        if error.argument == "closes":
+            raise FormError(str(as_form_error(error)), "closes_day") from None
+        raise
 
 
 def _close_early(status: ElectionStatus, form: Form) -> None:
@@ -218,7 +221,7 @@ def _suspend_or_resume(action: str, status: ElectionStatus, form: Form) -> None:
 
 
 def _accept_software(status: ElectionStatus, form: Form) -> None:
-    status.desk_election.office.accept_software(reason=parse_reason(form, "software"))
+    status.desk_election.exchange.accept_software(reason=parse_reason(form, "software"))
 
 
 def _withdraw(status: ElectionStatus, form: Form) -> None:

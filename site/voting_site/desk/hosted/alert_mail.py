@@ -13,14 +13,14 @@ from django.db import DatabaseError
 from django.utils import translation
 from django.utils.translation import gettext as _
 
-from evote.office import Alert, ExchangeStatus
+from evote.office import ExchangeStatus
 from evote.software import software
 from evote.web._hosting.notifications import Message
 from evote.web._hosting.served_election import ELECTION_FAILURES
 from voting_site import site_settings
 from voting_site.desk.election_folders import DeskElection, DeskNotes
 from voting_site.desk.hosted.restore_summary import describe_backup
-from voting_site.desk.hosted.status import alert_text, tie_notice
+from voting_site.desk.hosted.status import tie_notice
 from voting_site.elections.software_check import describe_software_change
 from voting_site.form_validation import FormError, translated
 from voting_site.office.organisers.accounts import organisers
@@ -63,7 +63,7 @@ def _wording(desk_election: DeskElection, progress: ExchangeStatus, message: Mes
     """Say it as the election's page does."""
     if message.kind == "tie":
         return tie_notice(progress)
-    text = alert_text(Alert(message.kind, message.text, ""), progress)
+    text = translated(message.text)
     if message.kind == progress.restriction:
         text += f" {describe_backup(desk_election)}"
     elif message.kind == "software" and (approved := desk_election.office.election.software) != software():

@@ -15,13 +15,13 @@ from django.urls import reverse
 from django.utils.translation import gettext as _
 
 from evote.frontend.files import read_restored
-from evote.office import Alert, ExchangeStatus
+from evote.office import Alert
 from evote.web._hosting.problems import exchange_alerts
 from evote.web._hosting.screens.page_locale import language
 from voting_site.desk.hosted.restore_summary import describe_backup
-from voting_site.desk.hosted.status import alert_text
 from voting_site.desk.roll import voter_import
 from voting_site.desk.status import ElectionStatus
+from voting_site.form_validation import translated
 from voting_site.outbox import status as outbox
 from voting_site.support import support_for
 
@@ -56,9 +56,7 @@ def alerts_of(status: ElectionStatus, offered: set[str]) -> Iterator[DeskAlert]:
         )
     given_up = exchange_alerts(progress) if progress.abandoned else []
     alerts = {  # several jobs may fail for one cause
-        (_with_detail(alert, progress), alert.check): alert
-        for alert in progress.alerts
-        if alert not in given_up
+        (_with_detail(alert), alert.check): alert for alert in progress.alerts if alert not in given_up
     }
     for (text, _check), alert in alerts.items():
         if not (is_missed and alert.kind == "late"):
@@ -84,9 +82,9 @@ def alerts_of(status: ElectionStatus, offered: set[str]) -> Iterator[DeskAlert]:
         yield DeskAlert(text, _edit(status, "", "electors"), is_grave=False)
 
 
-def _with_detail(alert: Alert, progress: ExchangeStatus) -> str:
+def _with_detail(alert: Alert) -> str:
     failing = _("The server could not take the next step, and keeps trying.")
-    text = failing if alert.kind == "failure" else alert_text(alert, progress)
+    text = failing if alert.kind == "failure" else translated(alert.text)
     return f"{text} {alert.detail(language())}".strip()
 
 
@@ -101,6 +99,8 @@ def _remedy_for(alert: Alert, status: ElectionStatus, offered: set[str]) -> Reme
     if alert.check == "BAK-20":  # the next step gives the choices
         return Remedy(describe_backup(status.desk_election), "")
     match alert.kind:
+        case "lapsed":  # it is too late for any remedy
+            return Remedy("", "")
         case "late" if "hours" in offered or status.may_change:
             return _later_hours(status)
         case "software" if "software" in offered:

@@ -19,6 +19,7 @@ from evote.errors import StateError
 from evote.frontend.text import read_provisional_results, translate
 from evote.manifest import Drawing, DrawingSubject, Election
 from evote.web._hosting.screens.page_locale import language
+from evote.web._hosting.slip_names import slip_names
 from voting_site.desk.election_folders import DeskElection
 from voting_site.desk.election_templates import titles_of
 from voting_site.form_validation import FormError, collect_errors, parse_name
@@ -33,18 +34,10 @@ class Draw:
     election: Election
     subjects: Sequence[DrawingSubject]
 
-    def _names_in(self, subject: DrawingSubject) -> dict[str, str]:
-        """Map the id of each list of a contest to the name on its slip."""
-        options = self.election.question(subject.contest)[1].options
-        names = {option.id: option.name for option in options if option.id in subject.items}
-        if len({name.casefold() for name in names.values()}) < len(names):
-            return {list_id: f"{name} ({list_id})" for list_id, name in names.items()}
-        return names
-
     @cached_property
     def slips(self) -> list[str]:
         """The names on the slips, in alphabetical order."""
-        names = (name for subject in self.subjects for name in self._names_in(subject).values())
+        names = (name for subject in self.subjects for name in slip_names(self.election, subject).values())
         return [name for _key, name in sorted({name.casefold(): name for name in names}.items())]
 
     @property
@@ -64,7 +57,10 @@ class Draw:
         places = {name.casefold(): place for place, name in enumerate(drawn)}
         found = {}
         for subject in self.subjects:
-            by_place = {places[name.casefold()]: list_id for list_id, name in self._names_in(subject).items()}
+            by_place = {
+                places[name.casefold()]: list_id
+                for list_id, name in slip_names(self.election, subject).items()
+            }
             found[subject.contest] = [by_place[place] for place in sorted(by_place)]
         return found
 

@@ -10,7 +10,7 @@ from typing import Final
 from django.conf import settings
 from django.utils.translation import gettext as _
 
-from evote.office import Alert, ElectionStage, ExchangeStatus
+from evote.office import ElectionStage, ExchangeStatus
 from evote.web._hosting.result_publishing import is_published, shows_provisional_result
 from evote.web._hosting.screens.counting_notices import period_in_words
 from voting_site.desk.election_folders import LAPTOP, STEPS
@@ -19,7 +19,6 @@ from voting_site.desk.hosted.amendment_text import pending_amendment
 from voting_site.desk.hosted.paper_steps import describe_paper_step
 from voting_site.desk.stage import DeskStage
 from voting_site.desk.status import ElectionStatus, NextStep, add_missing_keys
-from voting_site.form_validation import translated
 
 SIGNING_MINUTES: Final = (5, 15, 60)
 """How long the trustees may be given to sign an early closing."""
@@ -175,16 +174,6 @@ def _waiting_for(status: ElectionStatus) -> str:
 def is_checking(progress: ExchangeStatus) -> bool:
     """Tell whether the checking period is still running, at least by the server's clock."""
     return time.time() < progress.checking_until
-
-
-def alert_text(alert: Alert, progress: ExchangeStatus) -> str:
-    """Word an alert, naming no trustees where the server holds the key."""
-    if alert.kind == "software" and progress.server_held:
-        return _(
-            "The server’s software is not the one that was sealed. A vote that has not opened yet waits until you "
-            "accept it."
-        )
-    return translated(alert.text)
 
 
 def tie_notice(progress: ExchangeStatus) -> str:

@@ -17,10 +17,12 @@ from typing import ClassVar
 
 from evote._internal.clock import Clock, system_clock
 from evote.box import BallotBox
+from evote.encoding.times import posix_seconds
 from evote.errors import EvoteError, ParameterError, StateError
 from evote.languages import display_zone, zone_by_name
+from evote.manifest import PaperVoting
 from evote.office.organiser_api import Office
-from evote.office.remote import key_meeting, submission
+from evote.office.remote import decisions, key_meeting, submission
 from evote.office.remote.advance import Advance
 from evote.office.remote.refusal import ExchangeRefusal
 from evote.office.remote.remarks import changed_organiser_remarks
@@ -68,6 +70,8 @@ class Exchange:
 
     STATION: ClassVar[str] = STATION
     """The participant id of the bureau's laptop, which brings a key and posts for any trustee."""
+    # For `close_early`, `cancel_vote` and `continue_vote`, programs that use this class expect an alert instead.
+    _raises_for_any_amendment: ClassVar[bool] = False
 
     def __init__(
         self,
@@ -283,6 +287,50 @@ class Exchange:
             if (labelled := changed_organiser_remarks(self._snapshot(), text)) is not None:
                 write_durably(organiser_remarks_path(self._office.folder), labelled.encode(), mode=0o600)
 
+    def extend_vote(
+        self, closes: datetime | int, *, reason: str, paper: PaperVoting | None = None
+    ) -> Amendment:
+        """Postpone the closing. If the server holds the key, the new time is in force when this returns.
+
+        Otherwise `status().awaited` names the trustees, of whom a quorum must sign before the present closing time.
+        If they do not, `status` has the alert `lapsed`.
+
+        Args:
+            closes: The new closing time, with its zone, within a year of the opening. The grace period follows it.
+            reason: Why; it is published.
+            paper: Later hours for a polling station that would otherwise open before online voting ends.
+
+        Raises:
+            ParameterError: `closes` is not such a time.
+            StateError: The vote is not sealed, its closing time has passed, another decision is waiting, or the server
+                could not put this one into force.
+        """
+        seconds = posix_seconds("closes", closes)
+
+        def propose() -> Amendment:
+            decisions.verify_extension(self._snapshot(), seconds)
+            return self._office.extend_vote(seconds, reason=reason, paper=paper)
+
+        return self._amend(propose, at_once=True)
+
+    def accept_software(self, *, reason: str) -> Amendment:
+        """Accept the installed software in place of the sealed one, after an upgrade. `reason` is published.
+
+        If the server holds the key, it takes effect or raises. Otherwise `status().awaited` names those who may sign.
+        """
+        return self._amend(lambda: self._office.accept_software(reason=reason), at_once=True)
+
+    def withdraw_decision(self) -> None:
+        """Take back the amendment that is waiting, such as an extension, so that another can be proposed.
+
+        Raises `StateError` if there is none, or a quorum has signed it (ACT-8).
+        """
+        with advance_lock(self._office.folder):
+            snapshot = self._snapshot()
+            if not (snapshot.is_sealed and snapshot.is_proposed(snapshot.next_amendment)):
+                raise StateError("No decision is waiting for signatures.", check="ACT-8")
+            self._office.withdraw(snapshot.next_amendment)
+
     def close_early(self, closes: datetime | int | None = None, *, reason: str) -> Amendment:
         """Do `Office.close_early`, and advance: a server that holds the key signs and applies the act at once.
 
@@ -301,8 +349,11 @@ class Exchange:
         """Do `Office.continue_vote`, and advance: a server that holds the key signs and applies the act at once."""
         return self._amend(self._office.continue_vote)
 
-    def _amend(self, propose: Callable[[], Amendment]) -> Amendment:
-        """Propose and advance under one lock, so that no slow step makes the act lapse, or decrypts in between."""
+    def _amend(self, propose: Callable[[], Amendment], *, at_once: bool = False) -> Amendment:
+        """Propose and advance under one lock, so that no slow step makes the act lapse, or decrypts in between.
+
+        With `at_once`, an act that a server-held key fails to sign is withdrawn, and the call raises.
+        """
         with advance_lock(self._office.folder):
             if not self._snapshot().is_sealed:
                 raise StateError(
@@ -310,8 +361,21 @@ class Exchange:
                     state=Phrase("not sealed yet"),
                     check="ACT-7",
                 )
-            act = propose()
+            try:
+                act = propose()
+            except StateError as error:
+                if (error.check, error.subject) != ("ACT-7", self._snapshot().next_amendment):
+                    raise
+                # The office's advice is a command, with a path of the server.
+                raise StateError(
+                    "Another decision is waiting for signatures. Wait for it, or withdraw it first.",
+                    check="ACT-7",
+                ) from None
+            if read_state(self._office.folder).failures:  # a step that has just failed would be skipped
+                self.retry()
             self._take_due_steps()
+            if at_once or self._raises_for_any_amendment:
+                decisions.verify_outcome(self._office, act, withdraw=at_once)
         return act
 
     def abandon_vote(self, *, reason: str) -> Event:

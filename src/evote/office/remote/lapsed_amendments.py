@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What a server does with an amendment that has come too late, and how it tells of an early closing that has.
+"""What a server does with an amendment that has come too late, and how it tells of it.
 
 An act states its closing time before it is checked and signed, and nobody knows in advance how long that takes.
 
@@ -15,12 +15,19 @@ from evote.office.amendments import SERVER_SIGNING_SECONDS, NoLongerProposed, pr
 from evote.office.lifecycle import ElectionStage
 from evote.office.organiser_api import Office
 from evote.office.remote.snapshot import Snapshot
-from evote.office.remote.stored_state import set_state
+from evote.office.remote.stored_state import Lapse, set_state
+from evote.phrases import Phrase
 from evote.record import Amendment
 from evote.storage.file_location_type import Location
 
 _MAX_SIGNING_SECONDS: Final = 300
 """After a longer delay, such as an outage, the organiser must decide again."""
+_ALERT_SECONDS: Final = 86_400  # nothing can repair a lapse, so its alert must end by itself
+_LAPSES: Final = {
+    "hours": Phrase("The extension did not take effect in time. The closing time has not changed."),
+    "cancel": Phrase("The cancellation did not take effect in time. The vote is not cancelled."),
+}
+_OTHER_LAPSE: Final = Phrase("An amendment did not take effect in time, and was withdrawn.")
 
 
 def drop_lapsed_amendment(office: Office[Location], snapshot: Snapshot) -> None:
@@ -29,6 +36,8 @@ def drop_lapsed_amendment(office: Office[Location], snapshot: Snapshot) -> None:
     act = snapshot.acts.read(name, Amendment)
     if act.closes_early:  # first, so that no crash or failure leaves the organiser without a word
         set_state(office.folder, lapsed_closing=act.number)
+    else:
+        set_state(office.folder, lapse=Lapse.make(what=act.change.what, time=int(snapshot.now)))
     seconds = _time_for_another_attempt(snapshot, act)
     is_replaced = bool(seconds) and not snapshot.acts.is_signed(name, snapshot.election.keys)
     if not is_replaced:
@@ -54,6 +63,18 @@ def _time_for_another_attempt(snapshot: Snapshot, act: Amendment) -> int:
         return 0
     seconds = min(SERVER_SIGNING_SECONDS + 2 * elapsed, _MAX_SIGNING_SECONDS)
     return seconds if snapshot.now + seconds < snapshot.election.timetable.closes else 0
+
+
+def end_of_lapse_alert(snapshot: Snapshot) -> int:
+    """Return when the alert about the last lapse ends; 0 if there was none."""
+    return lapse.time + _ALERT_SECONDS if (lapse := snapshot.state.lapse) else 0
+
+
+def describe_lapse(snapshot: Snapshot) -> Phrase | None:
+    """Say which amendment has recently lapsed, if any. For an early closing, see `has_closing_lapsed`."""
+    if (lapse := snapshot.state.lapse) and snapshot.now < end_of_lapse_alert(snapshot):
+        return _LAPSES.get(lapse.what, _OTHER_LAPSE)
+    return None
 
 
 def has_closing_lapsed(snapshot: Snapshot) -> bool:

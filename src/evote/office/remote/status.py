@@ -18,7 +18,7 @@ from evote.office import endings
 from evote.office.amendments import soonest_closing
 from evote.office.key_notice import read_key_notice
 from evote.office.lifecycle import PROJECTIONS, ElectionStage, ExchangeStage
-from evote.office.remote.lapsed_amendments import has_closing_lapsed
+from evote.office.remote.lapsed_amendments import describe_lapse, has_closing_lapsed
 from evote.office.remote.saved_problems import Problem, read_problems
 from evote.office.remote.snapshot import Participant, RemoteDuty, Snapshot
 from evote.office.remote.used_keys import KEY_ALREADY_USED
@@ -33,6 +33,12 @@ DIFFERENCES: Final = {
     "draft": Phrase("The election's description differs from the sealed one. Restore it, or seal again."),
     "key": Phrase("The election's key differs from the sealed one. Seal again."),
     "roll": Phrase("The electoral roll differs from the sealed one. Seal again."),
+}
+_SERVER_HELD_DIFFERENCES: Final = DIFFERENCES | {
+    "software": Phrase(
+        "The server's software is not the one that was sealed. A vote that has not opened yet waits until you "
+        "accept it."
+    )
 }
 _RESTORED: Final = {
     "halted": Phrase(
@@ -71,7 +77,7 @@ class Alert:
         kind: `software`, `draft`, `key` or `roll` differs from the seal; the opening is `late`; the key `meeting` is
             for other trustees than the draft's; or an automatic step ended in `failure`. A restore has left the vote
             `halted`, `cancel-only` or `read-only`, or a `restored-draft`. The clock of `Elections` or of the site adds
-            the kinds of problem that its jobs find.
+            the kinds of problem that its jobs find. An amendment that has `lapsed` is an alert for one day.
         text: A sentence for the organiser and the trustees.
         check: The rule concerned, if any.
     """
@@ -257,7 +263,10 @@ def _alerts(snapshot: Snapshot) -> Iterator[Alert]:
         restored = read_restored(snapshot.directory)
         yield Alert(kind, (_AFTER_DATA_LOSS if restored and restored.cause else _RESTORED)[kind], "BAK-20")
     if state.difference and snapshot.is_sealed and not snapshot.stage.has_reached(ElectionStage.ENDED):
-        yield Alert(state.difference, DIFFERENCES[state.difference], "RMT-15")
+        texts = _SERVER_HELD_DIFFERENCES if snapshot.is_server_held else DIFFERENCES
+        yield Alert(state.difference, texts[state.difference], "RMT-15")
+    if lapse := describe_lapse(snapshot):
+        yield Alert("lapsed", lapse, "RMT-15")
     if _is_late(snapshot):
         yield Alert("late", Phrase("The opening time has passed, and the vote is not open."), "RMT-15")
     if snapshot.meeting == "online":

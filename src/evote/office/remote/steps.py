@@ -33,7 +33,7 @@ from evote.office.count.paper_acts import apply_paper, is_obsolete
 from evote.office.lifecycle import SHARE_CHECK_SECONDS, ElectionStage
 from evote.office.organiser_api import Office
 from evote.office.remote import key_meeting, remarks, server_key, submission
-from evote.office.remote.lapsed_amendments import drop_lapsed_amendment
+from evote.office.remote.lapsed_amendments import drop_lapsed_amendment, end_of_lapse_alert
 from evote.office.remote.relay import relay_folder
 from evote.office.remote.snapshot import RemoteDuty, Snapshot
 from evote.office.remote.status import read_status
@@ -93,7 +93,7 @@ class Steps:
         # In the grace period `due` would ask the register, which may hang.
         if snapshot.state.failures or snapshot.stage is ElectionStage.GRACE or any(self.due()):
             return now
-        moments = [snapshot.plan.timetable.opens]
+        moments = [snapshot.plan.timetable.opens, end_of_lapse_alert(snapshot)]
         if snapshot.is_sealed:
             hours = snapshot.election.timetable
             # The grace period follows the connected voters, and each kind of amendment lapses by its own rule.

@@ -50,6 +50,13 @@ class Failure(Part):
     french: str
 
 
+class Lapse(Part):
+    """An amendment that was withdrawn because it came too late: the kind of its change, and when that was noticed."""
+
+    what: str
+    time: Time
+
+
 class StoredState(Document):
     """What the server must remember about a hosted election, beyond the files that every election has.
 
@@ -68,6 +75,7 @@ class StoredState(Document):
         key_registered: Whether the key is in the server's list of used keys.
         sums_published: Whether the count has started.
         lapsed_closing: The number of the last early closing that did not take effect in time, if any.
+        lapse: The last other amendment that did not.
     """
 
     max_bytes: ClassVar[int] = 4 << 20
@@ -93,6 +101,7 @@ class StoredState(Document):
     key_registered: bool = False
     sums_published: bool = False
     lapsed_closing: Count | None = None
+    lapse: Lapse | None = None
     remarks: tuple[TrusteeRemarks, ...] = ()
     remarks_closed: bool = False
     failures: tuple[Failure, ...] = ()
