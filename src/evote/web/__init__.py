@@ -22,6 +22,7 @@ if TYPE_CHECKING:
     from evote.web.background_ballot_publisher import logging_file_limit, publishing
     from evote.web.background_steps import advancing
     from evote.web.elections.api import Elections
+    from evote.web.elections.lots import Tie
     from evote.web.elections.vote import Vote
     from evote.web.errors import AnotherVoter, BureauOnly, NotSignedIn, RequestRefused
     from evote.web.route_dependencies import Hook, verify_same_voter
@@ -36,6 +37,7 @@ __all__ = [
     "NotSignedIn",
     "Notification",
     "RequestRefused",
+    "Tie",
     "Vote",
     "advancing",
     "create_app",

@@ -3,11 +3,15 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from datetime import datetime
 from typing import TYPE_CHECKING
 
-from evote.manifest import Draft, Timetable
+from evote.box.proxies import Proxy
+from evote.manifest import Draft, Drawing, Timetable
 from evote.office.remote.exchange import Exchange
+from evote.web.elections import lots, proxies
+from evote.web.elections.lots import Tie
 
 if TYPE_CHECKING:
     from pathlib import Path
@@ -19,7 +23,12 @@ class Vote(Exchange):
     """One vote of `Elections`, with every question and decision about it. Get it from `create` or `votes[name]`.
 
     It remembers nothing and keeps nothing open, so it is always up to date, and any thread may use it.
+
+    If the server holds the key, `extend_vote`, `close_early`, `cancel_vote`, `continue_vote` and `accept_software` take
+    effect or raise. Otherwise the trustees in `status().awaited` are notified, and so is the organiser if they are late.
     """
+
+    _raises_for_any_amendment = True
 
     def __init__(self, votes: Elections, name: str, folder: Path | None = None) -> None:
         self._votes, self._settings, self._name = votes, votes._settings, name
@@ -60,3 +69,48 @@ class Vote(Exchange):
         if snapshot.is_opened or (snapshot.is_sealed and snapshot.state.submission in ("", "sealed")):
             return self.office.election.timetable
         return self.draft.timetable
+
+    # Lots
+
+    def open_ties(self) -> tuple[Tie, ...]:
+        """Return the ties that the count waits for, with the names to draw; none at any other stage."""
+        return lots.open_ties(self._snapshot())
+
+    def lists_to_draw(self) -> tuple[Tie, ...]:
+        """Return the contests whose lists must be put in order by lot. Give each to `draw_by_hand`, in `prepare`."""
+        return lots.lists_to_draw(self.draft)
+
+    def draw_by_hand(
+        self, contest: str, order: Sequence[str], *, witnesses: Sequence[str], remark: str = ""
+    ) -> Drawing:
+        """Record lots that people have drawn. After the last tie, the clock finishes the count.
+
+        Args:
+            contest: The `id` of a `Tie`.
+            order: The ids of all its `options`, in the order drawn. An earlier one wins over a later one.
+            witnesses: The names of those who drew or watched, at least one. They are published.
+            remark: How it was done. It is published.
+
+        Raises:
+            ParameterError: Its `argument` says which one is wrong.
+            StateError: No lots are awaited there, for instance because they are already recorded.
+        """
+        return lots.draw_by_hand(self.office, contest, order, witnesses, remark)
+
+    # Proxies
+
+    def allow_proxies(self, limit: int) -> None:
+        """Let a member hold up to `limit` proxies, at most 100. The seal fixes it, so call this in `prepare`."""
+        self.office.allow_proxies(limit)
+
+    def add_proxy(self, giver: str, holder: str) -> Proxy:
+        """Let `holder` vote for `giver`. Both are ids on the roll. Raises `StateError` once the vote has opened."""
+        return proxies.add_proxy(self.office, giver, holder)
+
+    def revoke_proxy(self, giver: str) -> None:
+        """Give a member back the ballots that their holder has not cast; possible until the vote closes."""
+        self.office.revoke_proxy(giver)
+
+    def proxies(self) -> dict[str, str]:
+        """Return the proxies in force: the holder's id, by the giver's."""
+        return self.office.proxies()
