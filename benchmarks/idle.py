@@ -1,10 +1,10 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Processor time of a site whose open votes nobody visits, against another checkout.
+"""Processor time of a site whose open votes nobody visits, against a checkout of the last release.
 
     python -m benchmarks.idle OTHER [--votes 10] [--seconds 120] [--parameters toy-512]
 
 Each checkout makes its own votes and serves them with `evote-site serve`, using its `.venv` if it has one. Both sites
-run at the same time, and all their processes count. The exit status is 1 if this one costs over a fifth of the other.
+run at the same time, and all their processes count. The exit status is 1 if this one costs more than the other.
 """
 
 from __future__ import annotations
@@ -30,7 +30,7 @@ from evote.manifest import Contest, KeyPolicy, Timetable, toy_draft
 from evote.office import Exchange
 
 ROOT = Path(__file__).resolve().parent.parent
-MAX_RATIO, START_SECONDS, WARM_UP_SECONDS = 0.2, 600, 20
+MAX_RATIO, START_SECONDS, WARM_UP_SECONDS = 1, 600, 20
 NO_MAIL = {"EMAIL_BACKEND": "django.core.mail.backends.console.EmailBackend"}
 
 

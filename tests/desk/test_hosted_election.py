@@ -711,6 +711,24 @@ def test_voters_and_organiser_are_told_of_a_hold_a_suspension_and_the_grace_peri
     assert not any(words in desk.text for words in ("Write a reminder", "their voter ID yet"))
 
 
+def test_alert_that_an_earlier_release_has_emailed_is_not_repeated(sealed: Site) -> None:
+    from django.test import override_settings
+
+    private = sealed.desk.office.folder / "private"
+    with (
+        override_settings(ALERTS_TO=["admin@example.org"]),
+        patch.object(import_module("evote.software"), "software_digest", return_value=bytes(32)),
+    ):
+        sealed.return_at(START + 2 * HOUR)  # the alert is raised and emailed before the upgrade
+        sealed.tick()
+        for key, emails in (("software RMT-15", 1), ("tie", 2)):
+            (private / "notified.json").unlink()
+            (private / "desk/alerts-mailed.json").write_text(f'{{"{key}": {START}.5}}')
+            sealed.scheduler = type(sealed.scheduler)()
+            sealed.tick()
+            assert len(mails_to("admin@example.org")) == emails
+
+
 def test_mail_job_that_meets_a_new_seal_raises_no_alert(sealed: Site) -> None:
     from django.test import override_settings
 

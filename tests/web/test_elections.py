@@ -194,7 +194,9 @@ def test_deleted_vote_leaves_its_name_to_another_in_every_process(host: Host) ->
     with hosting(host.folder) as other:
         other.clock.now = OPENS
         other.cast("1", "together")
-        away = patch("evote.web.elections.api.drop_shared_stores", side_effect=CouldNotCheck("No database."))
+        away = patch(
+            "evote.web.elections.deletion.drop_shared_stores", side_effect=CouldNotCheck("No database.")
+        )
         with away, pytest.raises(CouldNotCheck):
             host.votes.delete("agm")
         host.votes.delete("agm")
@@ -247,4 +249,4 @@ def test_run_starts_each_job_in_a_thread_of_its_own(host: Host) -> None:
 
     with patch("evote.web.elections.host.time.sleep", pause), pytest.raises(KeyboardInterrupt):
         host.votes.run()
-    assert {job for _, job in started} == set(host.votes._clock.jobs)
+    assert {job for _, job in started} == set(host.votes._clock.jobs) - {"deletion"}

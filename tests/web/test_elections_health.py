@@ -67,6 +67,12 @@ def damage(host: Host, statement: str) -> None:
         assert box.execute(statement).rowcount
 
 
+def test_damaged_index_of_copies_harms_neither_publication_nor_count(host: Host, told: list) -> None:
+    damage(host, "UPDATE sealed SET square = zeroblob(32)")
+    host.at(OPENS + 74 * HOUR)
+    assert kinds(told) == ["result"]
+
+
 def test_lost_ballot_is_told_once_with_the_restore_that_works(host: Host, told: list) -> None:
     assert not sentences(host)
     damage(host, "DELETE FROM sealed")

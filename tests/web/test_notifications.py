@@ -135,6 +135,62 @@ def test_hung_job_and_frozen_lock_holder_are_reported_but_a_standby_is_not(host,
     assert "not finished in time" in vote.status().alerts[0].detail()
 
 
+@pytest.mark.parametrize("lost", ["elections/agm", "elections", ""])
+def test_vote_that_vanishes_is_reported_until_it_is_back(host, notify, on_change, tmp_path, lost) -> None:
+    host.open()
+    away = (host.folder / lost).rename(tmp_path / "away")
+    for _ in range(3):
+        host.at(OPENS)
+    assert (kinds(notify), last_report(on_change)) == (["missing"], ("voting", {"missing"}))
+    (host.folder / lost).mkdir()  # an empty mount point
+    host.at(OPENS)
+    with hosting(host.folder, languages=["en"]) as worker:
+        assert any(line.startswith("agm: The vote's files are missing") for line in worker.votes.check())
+        (host.folder / lost).rename(tmp_path / "mount point")
+        away.rename(host.folder / lost)
+        host.at(OPENS)
+        assert last_report(on_change) == ("voting", set())
+        worker.votes.delete("agm")
+    host.at(OPENS)
+    assert kinds(notify) == ["missing"]
+    assert "agm" not in str(host.votes.check())
+
+
+def test_clock_finishes_a_deletion_and_spares_the_next_vote_of_that_name(host, notify) -> None:
+    host.open()
+    with patch("evote.web.elections.deletion.drop_shared_stores", side_effect=FULL):
+        with pytest.raises(OSError, match="No space"):
+            host.votes.delete("agm")
+        host.at(OPENS)
+        host.at(OPENS)
+    assert "agm: " in str(host.votes.check())
+    host.open()
+    assert (kinds(notify), list((host.folder / "deleted").iterdir())) == (["deletion"], [])
+
+
+@pytest.mark.parametrize(("job", "now"), [("publish", OPENS + 60), ("advance", GRACE_ENDS)])
+def test_publication_or_count_may_take_hours(host, notify, job, now) -> None:
+    host.open()
+    with hold_lock(host.folder / f"locks/agm.{job}.lock"):
+        for hours, expected in ((0, []), (2, []), (13, ["failure"])):
+            with patch("evote.web._hosting.clock.monotonic", return_value=hours * 3600):
+                host.at(now)
+            assert kinds(notify) == expected
+
+
+def test_clock_that_stops_can_wait_for_its_publication(host) -> None:
+    host.create()
+    clock, release = host.votes._clock, Event()
+    with patch.object(clock.jobs["publish"], "run", lambda _: release.wait()):
+        threads = clock.start_due()
+        clock.wait_for("publish", 0)
+        release.set()
+        clock.wait_for("publish", 60)
+        assert not clock._threads[host.folder / "elections/agm", "publish"].is_alive()
+        for thread in threads:
+            thread.join()
+
+
 def test_worker_sees_the_heartbeat_stop(host) -> None:
     host.create()
     host.at(START)

@@ -13,6 +13,7 @@ from typing import Final
 from anyio import to_thread
 
 from evote.web import logging_file_limit
+from evote.web._hosting.file_watch import FileWatch
 from voting_site.elections.mounts import web_api_of
 from voting_site.elections.registry import (
     SiteElection,
@@ -20,11 +21,14 @@ from voting_site.elections.registry import (
     log_failure,
     unfinished_elections,
 )
+from voting_site.votes import vote_locations
 
 POLL_SECONDS: Final = 2
 """How often the list of votes is read, and how soon a ballot box that could not be opened is tried again."""
 START_SECONDS: Final = 20
 """How long a new worker waits for ballot boxes to open before it serves, so that the first voter need not."""
+_POLLS_PER_READING: Final = 5
+"""While that list is unchanged, the elections are read only at every fifth poll."""
 _FOLLOWING_SECONDS: Final = 10
 _CLOSING_SECONDS: Final = 20
 """How often unused ballot boxes are closed."""
@@ -89,8 +93,11 @@ async def following_logs() -> AsyncIterator[None]:
             log.error("The list of votes cannot be read: %s", type(error).__name__)  # noqa: TRY400 - no traceback
 
     async def follow() -> None:
+        watch, polls = FileWatch(*vote_locations()), 0
         while not await _wait(ending, POLL_SECONDS):
-            await update()
+            polls += 1
+            if polls % _POLLS_PER_READING == 0 or await asyncio.to_thread(watch.version) is None:
+                await update()
 
     with logging_file_limit():
         await update()

@@ -9,6 +9,7 @@ import math
 from collections.abc import AsyncIterator, Iterator
 from contextlib import asynccontextmanager, contextmanager, suppress
 from pathlib import Path
+from typing import Final
 
 from django.conf import settings
 
@@ -21,6 +22,7 @@ from evote.web._hosting.clock import VoteClock
 from evote.web._hosting.host import Host
 from evote.web._hosting.job_runner import POLL_SECONDS
 from evote.web._hosting.jobs.job import Job, JobRun
+from evote.web._hosting.jobs.publish import PublishJob
 from evote.web._hosting.problems import Problems
 from voting_site.configuration import site_folder
 from voting_site.desk.election_folders import CLOSING_FILE, DeskElection
@@ -30,6 +32,8 @@ from voting_site.desk.hosted.status import is_checking
 from voting_site.serving_lock import marked_as_running
 
 log = logging.getLogger("voting_site")
+_STOPPING_SECONDS: Final = 120
+"""How long a worker that stops waits for its publications. The next one finishes any that is cut short."""
 
 
 def retry_now(desk_election: DeskElection) -> None:
@@ -139,3 +143,4 @@ async def advancing_elections() -> AsyncIterator[None]:
             yield
         finally:
             task.cancel()
+        await asyncio.to_thread(scheduler.wait_for, PublishJob.name, _STOPPING_SECONDS)

@@ -29,7 +29,7 @@ from evote.web._hosting.jobs.advance import AdvanceJob
 from evote.web._hosting.jobs.backup import BackupJob
 from evote.web._hosting.jobs.check import CheckJob
 from evote.web._hosting.jobs.grace import GraceJob
-from evote.web._hosting.jobs.job import BusyError, Job, JobRun
+from evote.web._hosting.jobs.job import BusyError, Job, JobRun, MissingVoteError
 from evote.web._hosting.jobs.notify import NotifyJob
 from evote.web._hosting.jobs.probe import ProbeJob
 from evote.web._hosting.jobs.publish import PublishJob
@@ -64,6 +64,7 @@ class VoteClock(job_runner.JobRunner):
         self._votes: dict[Path, FileWatch] = {}
         self._first_looks: dict[Path, Lock] = {}
         self._seen: set[Path] = set()
+        self._units: set[Path] = set()
         self._deadlines: dict[tuple[Path, str], float] = {}
 
     @contextmanager
@@ -98,6 +99,7 @@ class VoteClock(job_runner.JobRunner):
         try:
             folders = self.host.folders()
         except NotActive:
+            self._deadlines.clear()
             return {}
         except (EvoteError, OSError) as error:  # the jobs of the known votes will fail too, and say so
             if not self._votes:
@@ -108,11 +110,19 @@ class VoteClock(job_runner.JobRunner):
         for gone in self._votes.keys() - folders:
             self._forget(gone)
         self._votes = {folder: self._votes.get(folder) or FileWatch(folder) for folder in folders}
-        work: dict[Path, list[str]] = {folder: [] for folder in folders}
+        of_votes: list[str] = []
+        of_units: dict[Path, list[str]] = {}
         for name, job in self.jobs.items():
-            units = list(work) if job.delivers else job.units()
-            for folder in folders if units is None else units:
-                work.setdefault(folder, []).append(name)
+            if (units := job.units()) is None:
+                of_votes.append(name)
+            for folder in list(of_units) if job.delivers else units or ():
+                of_units.setdefault(folder, []).append(name)
+        for gone in self._units - of_units.keys():
+            self._forget(gone)
+        self._units = set(of_units)
+        work = dict.fromkeys(folders, of_votes)
+        for folder, names in of_units.items():  # a unit may also be a vote
+            work[folder] = [name for name in self.jobs if name in names or name in work.get(folder, ())]
         return work
 
     def _versions(self, folder: Path) -> tuple[object, ...]:
@@ -138,6 +148,7 @@ class VoteClock(job_runner.JobRunner):
     def _run_job(self, folder: Path, name: str, *, in_background: bool, is_unchanged: bool) -> float:
         job, is_held_elsewhere = self.jobs[name], False
         run = JobRun(folder, name, self.problems, in_background, is_unchanged, folder in self._votes)
+        was_waiting = (folder, name) in self._deadlines
         self._deadlines.setdefault((folder, name), monotonic() + job.deadline)
         with ExitStack() as stack:
             try:
@@ -147,10 +158,15 @@ class VoteClock(job_runner.JobRunner):
                 stack.enter_context(self.host.working_on(folder, in_background=in_background))
                 if not self._enter(job, run, stack):
                     return math.inf
-                self._deadlines[folder, name] = monotonic() + job.deadline
+                self._deadlines[folder, name] = monotonic() + job.time_allowed(folder)
                 until = job.run(run)
+            except MissingVoteError as missing:
+                run.report([missing.problem] if name == ProbeJob.name else ())
+                return math.inf  # its return changes the watched files
             except _LockHeldError:
                 is_held_elsewhere = True  # the deadline runs on, since the holder may be frozen
+                if not was_waiting:
+                    self._deadlines[folder, name] = monotonic() + job.time_allowed(folder)
                 if not in_background and monotonic() > self._deadlines.get((folder, name), math.inf):
                     self._fail(folder, name, _HUNG)
             except BusyError:
@@ -187,8 +203,7 @@ class VoteClock(job_runner.JobRunner):
     def _enter(self, job: Job, run: JobRun, stack: ExitStack) -> bool:
         """Take a job's lock, and tell whether there is anything to work on."""
         try:
-            is_known = run.is_unchanged and run.folder in self._seen
-            if run.is_vote and not (is_known or self.host.has(run.folder)):
+            if run.is_vote and not self.host.has(run.folder):
                 return False
             if (run.is_vote or not job.delivers) and not stack.enter_context(
                 try_lock(job.lock_path(run.folder))

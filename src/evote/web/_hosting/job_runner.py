@@ -11,6 +11,7 @@ from collections.abc import Callable, Iterable, Mapping, Sequence
 from functools import partial
 from pathlib import Path
 from threading import Thread
+from time import monotonic
 from typing import Final, NamedTuple
 
 from evote._internal.clock import Clock
@@ -63,7 +64,7 @@ class JobRunner(ABC):
         for folder, jobs in self._work().items():
             versions = (shared_version, *self._versions(folder))
             for job in jobs:
-                if not ((key := (folder, job)) in self._threads or self._is_idle(key, versions)):
+                if not (self._is_idle(key := (folder, job), versions) or key in self._threads):
                     self._idle.pop(key, None)
                     started.append(self._start(key, partial(self._run, key, versions, in_background=True)))
         return started
@@ -77,6 +78,13 @@ class JobRunner(ABC):
                 if not self._is_idle((folder, job), versions):
                     self._run((folder, job), versions, in_background=False)
                     versions = (shared_version, *self._versions(folder))  # it may have made the next job due
+
+    def wait_for(self, job: str, seconds: float) -> None:
+        """Wait until this process's runs of a job have ended, for at most this long."""
+        deadline = monotonic() + seconds
+        for (_, name), thread in self._threads.copy().items():
+            if name == job and thread.is_alive():
+                thread.join(max(0, deadline - monotonic()))
 
     def _start(self, key: tuple[Path, str], work: Callable[[], object]) -> Thread:
         thread = self._threads[key] = Thread(target=work, daemon=True)

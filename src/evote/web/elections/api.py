@@ -15,8 +15,7 @@ from evote.ballot.receipt_qr_code import base_url
 from evote.board.file_closure_markers import is_voter_data_purged
 from evote.board.restore_marker import RestoreOutcome
 from evote.box import BallotBox
-from evote.box.stores.database_locations import database_owner_id, has_database_owner, prefer_own_schemas
-from evote.box.stores.schema_removal import drop_shared_stores
+from evote.box.stores.database_locations import prefer_own_schemas
 from evote.documents import ContestResult, read_contest_result
 from evote.errors import ParameterError, StateError, TooEarly
 from evote.keys.dkg.session_parameters import verify_circle_size
@@ -28,7 +27,7 @@ from evote.office.remote.stored_state import mark_hosted
 from evote.office.spare_erasure import detach_spare
 from evote.phrases import Phrase
 from evote.record import paths
-from evote.storage.files import hold_lock, is_file, is_folder, make_folder, move, remove_tree
+from evote.storage.files import hold_lock, is_file, is_folder, make_folder, move
 from evote.web._hosting.backup.folders import real_path
 from evote.web._hosting.backup.key import checked_key
 from evote.web._hosting.clock import VoteClock
@@ -38,13 +37,14 @@ from evote.web._hosting.notifications import Notification
 from evote.web._hosting.screens.theme_colour_contrast import DEFAULT
 from evote.web.elections import adapters
 from evote.web.elections.announce_job import AnnounceJob
-from evote.web.elections.backups import erase_backups
 from evote.web.elections.callbacks import synchronous, verify_callback
 from evote.web.elections.database_urls import checked_databases
 from evote.web.elections.databases import DatabasesJob, switch_databases, use_databases
+from evote.web.elections.deletion import DeletionJob, finish_deletion
 from evote.web.elections.embedded_election import EmbeddedElection, SealedVotes
 from evote.web.elections.health import HealthCheck
 from evote.web.elections.host import EmbeddedHost, run_for_ever
+from evote.web.elections.known_votes import RememberJob
 from evote.web.elections.report_job import ReportJob
 from evote.web.elections.restoring.steps import VoteRestore
 from evote.web.elections.router import Router
@@ -141,6 +141,7 @@ class Elections:
         self._host = EmbeddedHost(self._settings, self._sealed, notify)
         own_jobs: list[Job] = [ReportJob(self._host, on_change)] if on_change else []
         own_jobs.append(AnnounceJob(self._host, has_callback=notify is not None))
+        own_jobs += [RememberJob(self._host, self._host.known), DeletionJob(self._host)]
         self._clock = VoteClock(self._host, [*own_jobs, DatabasesJob(self._host, self._settings.databases)])
         self._health = HealthCheck(self._settings, self._clock)
 
@@ -227,7 +228,7 @@ class Elections:
         Raises:
             KeyError: There is no such vote.
             StateError: It is a real vote that was opened, and `FileClosure` has not purged it (ARC-6).
-            CouldNotCheck: Its databases or backups cannot be reached. It is no longer served; call this again later.
+            CouldNotCheck: Its databases or backups cannot be reached. It is no longer served; the clock finishes.
         """
         if not is_name(name):
             raise KeyError(name)
@@ -237,7 +238,7 @@ class Elections:
             self._clock.paused(self._settings.folder_of(name)),
         ):
             if is_folder(removed):  # an earlier call was interrupted
-                self._erase(removed)
+                finish_deletion(self._host, removed)
                 if name not in self:
                     return
             folder = self._settings.folder_of(name)
@@ -247,14 +248,7 @@ class Elections:
             detach_spare(folder)
             make_folder(removed.parent, mode=0o700)
             move(folder, removed)  # first, so that no other process opens it again, or finds half a vote
-            self._erase(removed)
-
-    def _erase(self, folder: Path) -> None:
-        erase_backups(self._settings, folder)
-        owner = _database_owner(folder)
-        if not (owner and any(_database_owner(self._settings.folder_of(other)) == owner for other in self)):
-            drop_shared_stores(folder)
-        remove_tree(folder)
+            finish_deletion(self._host, removed)
 
     def _verify_deletable(self, name: str) -> None:
         folder, office = self._settings.folder_of(name), self[name].office
@@ -362,11 +356,6 @@ class Elections:
         Several processes may call it at once, and any of them may be killed at any moment.
         """
         run_for_ever(self._clock, self._sealed)
-
-
-def _database_owner(folder: Path) -> str:
-    private = folder / "private"
-    return database_owner_id(private, create=False) if has_database_owner(private) else ""
 
 
 def _verify_name(name: object) -> None:

@@ -16,12 +16,13 @@ from evote.phrases import Joined, Phrase
 from evote.web._hosting.clock import VoteClock
 from evote.web._hosting.installation import restart_notice
 from evote.web._hosting.jobs.backup import BackupJob
-from evote.web._hosting.jobs.job import JobRun
+from evote.web._hosting.jobs.job import JobRun, MissingVoteError
 from evote.web._hosting.jobs.probe import ProbeJob
 from evote.web._hosting.notifications import ROOT_CAUSES
 from evote.web._hosting.problems import Problem, Translated, exchange_alerts
 from evote.web.elections.backups import backup_warnings
 from evote.web.elections.databases import database_warnings
+from evote.web.elections.deletion import DeletionJob, unfinished_deletions
 from evote.web.elections.restoring.set_aside import restore_leftovers
 from evote.web.elections.settings import Settings
 
@@ -89,6 +90,9 @@ class HealthCheck:
             yield notice
         yield from backup_warnings(self._settings, self._explains_failed_backup)
         yield from restore_leftovers(self._settings)
+        for folder in unfinished_deletions(self._settings):
+            if failure := self._clock.problems.of_job(folder, DeletionJob.name).failure:
+                yield Phrase("{vote}: {problem}", vote=folder.name, problem=_with_cause(failure))
         yield from database_warnings(self._settings)
 
     def _explains_failed_backup(self, folder: Path) -> bool:
@@ -97,7 +101,11 @@ class HealthCheck:
 
     def _of_vote(self, folder: Path) -> Iterator[Phrase]:
         host, problems = self._clock.host, self._clock.problems
-        if not host.has(folder):
+        try:
+            if not host.has(folder):
+                return
+        except MissingVoteError as missing:
+            yield _with_cause(missing.problem)
             return
         with host.working_on(folder, in_background=True):
             saved = [its for job, its in problems.by_job(folder).items() if job != ProbeJob.name]

@@ -23,6 +23,7 @@ from evote.web._hosting.notifications import Message, Notification
 from evote.web._hosting.served_election import ServedElection
 from evote.web.elections.backups import VoteBackups
 from evote.web.elections.embedded_election import EmbeddedElection, SealedVotes
+from evote.web.elections.known_votes import KnownVotes
 from evote.web.elections.recent_visits import SESSION_SECONDS
 from evote.web.elections.settings import Settings, is_name
 
@@ -37,15 +38,19 @@ class EmbeddedHost(Host):
     ) -> None:
         super().__init__(settings.clock, heartbeat_file=settings.folder / "locks" / "heartbeat")
         self.settings, self._sealed, self._notify = settings, sealed, notify
+        self.known = KnownVotes(settings)
 
     def folders(self) -> list[Path]:
-        """Return the folders whose names a vote could have."""
+        """Return the folders whose names a vote could have, and those of missing votes."""
         self._erase_visits_of_lost_votes()
-        return [folder for folder in paths_in(self.settings.folder / "elections") if is_name(folder.name)]
+        names = {folder.name for folder in paths_in(self.settings.folder / "elections")} | self.known.names()
+        return [self.settings.folder_of(name) for name in sorted(names) if is_name(name)]
 
     def has(self, folder: Path) -> bool:
-        """Tell whether a folder holds a vote."""
-        return self.settings.has(folder.name)
+        """Tell whether a folder holds a vote; raise `MissingVoteError` if it should."""
+        if not (found := self.settings.has(folder.name)):
+            self.known.verify_not_missing(folder.name)
+        return found
 
     def is_managed(self, folder: Path) -> bool:  # noqa: ARG002
         """Return True, since no vote here is run by commands."""
@@ -108,7 +113,7 @@ class EmbeddedHost(Host):
             return message.is_event
         title = folder.name
         with suppress(EvoteError, OSError):  # a damaged vote goes by its name
-            if not self.has(folder):  # the last call has deleted it
+            if message.kind != "deletion" and not self.has(folder):  # the last call has deleted it
                 return False
             title = self.exchange(folder).office.draft.event
         text = f"{title}\n\n{translate(next(iter(self.settings.languages)), message.text)}"

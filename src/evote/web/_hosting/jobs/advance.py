@@ -7,7 +7,7 @@ Spec: RMT-18, ARC-6
 from __future__ import annotations
 
 import math
-from contextlib import AbstractContextManager, nullcontext
+from contextlib import AbstractContextManager, nullcontext, suppress
 from pathlib import Path
 from typing import Final
 
@@ -21,6 +21,7 @@ from evote.phrases import Phrase
 from evote.web._hosting.jobs.job import Job, JobRun
 from evote.web._hosting.problems import Problem, Problems
 from evote.web._hosting.result_publishing import is_published, publish
+from evote.web._hosting.served_election import ELECTION_FAILURES
 
 UNVERIFIED: Final = Problem(
     "record", Phrase("The record does not verify, so no result is published. Run evote verify on it.")
@@ -86,7 +87,14 @@ class AdvanceJob(Job):
     """Advances every vote that commands do not run."""
 
     name = "advance"
-    deadline = 3600  # the count verifies every ballot
+    deadline = 3600
+
+    def time_allowed(self, folder: Path) -> float:
+        """Allow twelve times as long from the closing time on, since the count verifies every ballot."""
+        with suppress(*ELECTION_FAILURES):  # `run` meets it too
+            if (served := self.host.served(folder)) and self.host.clock() >= served.public.timetable.closes:
+                return 12 * self.deadline
+        return self.deadline
 
     def run(self, run: JobRun) -> float:
         """Take the steps that are due; once the file is closed, only finish its erasure."""

@@ -20,6 +20,14 @@ class BusyError(Exception):
     """A job cannot work just now. That is no failure, and it runs again at the next look."""
 
 
+class MissingVoteError(FileNotFoundError):
+    """Raised by `Host.has` for a vote that has vanished without being deleted."""
+
+    def __init__(self, problem: Problem) -> None:
+        super().__init__(str(problem.text))
+        self.problem = problem
+
+
 @dataclass(frozen=True)
 class JobRun:
     """One run of a job.
@@ -74,6 +82,10 @@ class Job(ABC):
     def lock_path(self, folder: Path) -> Path:
         """Return the file that is locked while it runs."""
         return self.host.lock_path(folder, self.name)
+
+    def time_allowed(self, folder: Path) -> float:  # noqa: ARG002
+        """Return the deadline of a run that starts now. It never raises."""
+        return self.deadline
 
     def first_look(self, folder: Path) -> None:  # noqa: B027 - optional
         """Look at a vote, without a lock, before this process runs any job that may change it."""

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The job that publishes ballots. It runs the most often, so it also notices a hung box and a clock that jumps.
+"""The job that publishes ballots. It also logs a hung box and a clock that jumps.
 
 Spec: BOX-9, BOX-20
 """
@@ -14,14 +14,15 @@ from evote.record import paths
 from evote.web._hosting.host import Host
 from evote.web._hosting.jobs.job import Job, JobRun
 
-_EVERY_SECONDS: Final = 10
+_EVERY_SECONDS: Final = 60
+_SLOW_SECONDS: Final = 120
 
 
 class PublishJob(Job):
     """Publishes the ballots of an open vote, settles interrupted casts, and asks silent witnesses again."""
 
     name = "publish"
-    deadline = 120
+    deadline = 6 * 3600  # a large publication is slow; `probe` finds a late one, and a hung database
 
     def __init__(self, host: Host) -> None:
         super().__init__(host)
@@ -35,8 +36,9 @@ class PublishJob(Job):
             return math.inf
         if not served.record.has(paths.OPEN) or served.record.has(paths.CLOSE):
             return math.inf  # the opening changes a file
-        # Under `tick`, no other thread of the clock watches the deadline.
+        now = self.host.clock()  # before publishing, or a time that passes meanwhile would be missed
         hung = f"The box of {run.folder.name} does not answer. Does a database hang, or a disk?"
-        with log_if_slow(self.deadline, hung):
+        with log_if_slow(_SLOW_SECONDS, hung):
             served.box.publish()
-        return self.host.clock() + _EVERY_SECONDS
+        coming = (time for time in served.public.publication_times if time > now)
+        return min([self.host.clock() + _EVERY_SECONDS, *coming])
