@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The checks before and after an organiser's amendment of a hosted election. Hold the lock of `advance`.
+"""The checks before and after an organiser's decision in a hosted election.
 
 Spec: AMD-1, RMT-21
 """
@@ -10,7 +10,8 @@ from contextlib import suppress
 from typing import Final
 
 from evote.board.acts_awaiting_signatures import amendment_name
-from evote.errors import EvoteError, ParameterError, StateError
+from evote.encoding import Part, Remark, Text
+from evote.errors import EncodingError, EvoteError, InvalidArgument, ParameterError, StateError
 from evote.office.organiser_api import Office
 from evote.office.remote.saved_problems import Translated
 from evote.office.remote.snapshot import Snapshot
@@ -19,6 +20,25 @@ from evote.record import Amendment
 from evote.storage.file_location_type import Location
 
 _YEAR: Final = 366 * 86_400
+
+
+class _PublishedTexts(Part):
+    """What an organiser types for a decision, with the types that it has in the record."""
+
+    reason: Text | None = None
+    witnesses: tuple[Text, ...] = ()
+    remark: Remark = ""
+
+
+def verify_texts(**texts: object) -> None:
+    """Raise a `ParameterError` that names the argument, for a text that the record would refuse."""
+    for argument, text in texts.items():
+        if argument == "reason" and not (isinstance(text, str) and text.strip()):
+            raise InvalidArgument("Give a reason. It will be published.", check="ENC-5", argument=argument)
+        try:
+            _PublishedTexts.make(**{argument: text})
+        except EncodingError as error:
+            raise InvalidArgument(error.phrase, check=error.check, argument=argument) from None
 
 
 def verify_extension(snapshot: Snapshot, closes: int) -> None:
@@ -35,7 +55,7 @@ def verify_extension(snapshot: Snapshot, closes: int) -> None:
 def verify_outcome(office: Office[Location], act: Amendment, *, withdraw: bool) -> None:
     """Raise `StateError` unless an amendment is in force, or waits for trustees.
 
-    With `withdraw`, one that the server has failed to sign is not left to take effect later.
+    With `withdraw`, one that the server has failed to sign is not left to take effect later. Hold the lock of `advance`.
     """
     snapshot, name = Snapshot(office.folder, office.clock()), amendment_name(act.number)
     if len(snapshot.election.amendments) >= act.number:

@@ -301,10 +301,11 @@ class Exchange:
             paper: Later hours for a polling station that would otherwise open before online voting ends.
 
         Raises:
-            ParameterError: `closes` is not such a time.
+            ParameterError: Its `argument` says which one is wrong.
             StateError: The vote is not sealed, its closing time has passed, another decision is waiting, or the server
                 could not put this one into force.
         """
+        decisions.verify_texts(reason=reason)
         seconds = posix_seconds("closes", closes)
 
         def propose() -> Amendment:
@@ -318,6 +319,7 @@ class Exchange:
 
         If the server holds the key, it takes effect or raises. Otherwise `status().awaited` names those who may sign.
         """
+        decisions.verify_texts(reason=reason)
         return self._amend(lambda: self._office.accept_software(reason=reason), at_once=True)
 
     def withdraw_decision(self) -> None:
@@ -337,12 +339,14 @@ class Exchange:
         If that takes it past the closing time, it proposes a later one (RMT-21), and that act is returned. If the vote
         stays open all the same, `status` has `closing_lapsed`.
         """
+        decisions.verify_texts(reason=reason)
         proposed = self._amend(lambda: self._office.close_early(closes, reason=reason))
         applied = self._office.election.amendments[proposed.number - 1 :]
         return applied[0].replace(signatures=()) if applied else proposed
 
     def cancel_vote(self, *, reason: str) -> Amendment:
         """Do `Office.cancel_vote`, and advance: a server that holds the key signs and applies the act at once."""
+        decisions.verify_texts(reason=reason)
         return self._amend(lambda: self._office.cancel_vote(reason=reason))
 
     def continue_vote(self) -> Amendment:

@@ -12,8 +12,10 @@ from dataclasses import dataclass
 from evote.board.manifest_draft_file import is_frozen
 from evote.errors import ParameterError, StateError, about_argument
 from evote.manifest import Drawing, DrawingSubject, Election
+from evote.manifest.lot_drawing_model import tidy_name
 from evote.office.lifecycle import ElectionStage
 from evote.office.organiser_api import Office
+from evote.office.remote.decisions import verify_texts
 from evote.office.remote.seat import advance_lock
 from evote.office.remote.snapshot import Snapshot
 from evote.storage.file_location_type import Location
@@ -73,8 +75,9 @@ def draw_by_hand(
                 argument="order",
             )
         # A string is a sequence too, and each of its letters would become a witness.
-        if isinstance(witnesses, str) or not (names := [witness for witness in witnesses if witness.strip()]):
+        if isinstance(witnesses, str) or not (names := tuple(filter(None, map(tidy_name, witnesses)))):
             raise ParameterError(
                 "Give a list of those who drew the lots or watched.", check="LOT-5", argument="witnesses"
             )
+        verify_texts(witnesses=names, remark=remark)
         return office.draw_by_hand(name, order, witnesses=names, remark=remark)
