@@ -94,15 +94,20 @@ def is_explained(message: Message, by: Message) -> bool:
 
 
 def alert_messages(folder: Path, status: ExchangeStatus, now: float) -> Iterator[Message]:
-    """Yield the alerts of a vote's `Exchange`, and a tie."""
+    """Yield the alerts of a vote's `Exchange`, an early closing that has lapsed, and a tie."""
     if status.abandoned:  # the organiser has given up on what was wrong
         return
     for alert in exchange_alerts(status):
         key = f"{alert.kind} {alert.check}"
         if alert.kind == status.restriction and (restored := read_restored(folder)):
             key = f"restricted {restored.backup_time}"  # a backup may remember the message about an earlier restore
+        if alert.kind == "lapsed" and (lapse := Snapshot(folder, now).state.lapse):
+            key = f"lapsed {lapse.what}"
         if not (alert.kind == "software" and status.server_held and _is_being_accepted(folder, now)):
             yield Message(key, alert.kind, alert.text, cause=alert.detail())
+    if status.closing_lapsed and not status.restriction:
+        text = Phrase("The early closing did not take effect in time. The vote is still open.")
+        yield Message("lapsed closing", "lapsed", text)
     if status.stage == "tie":
         yield Message("tie", "tie", Phrase("The count ended in a tie. Lots must be drawn."))
 
