@@ -195,10 +195,6 @@ class InvalidProposal(ParameterError, VerificationError):
     """
 
 
-class InvalidArgument(ParameterError, EncodingError):
-    """A `ParameterError` where earlier releases raised `EncodingError`. Callers need not name it."""
-
-
 REFUSALS: Final = (
     ParameterError,
     StateError,

@@ -37,7 +37,7 @@ def test_unknown_question_id_error_lists_valid_questions() -> None:
 @pytest.mark.parametrize("value", [66, Fraction(3, 2), -1])
 def test_majority_or_quorum_outside_zero_to_one_is_rejected(value) -> None:
     for name in ("majority", "quorum"):
-        with pytest.raises(ParameterError, match=f"`{name}` as a fraction from 0 to 1"):
+        with pytest.raises(ParameterError, match="fraction from 0 to 1"):
             Question.of_motion("Accord", **{name: value})
     with pytest.raises(ParameterError, match="from 0 to 1"):
         Question.of_candidates("Board", ["First", "Second"], seats=1, majority=value)

@@ -53,6 +53,9 @@ _ERROR_MESSAGES: Final = {
     "too_short": Phrase("too few items (at least {min_length})"),
     "string_too_long": Phrase("more than {max_length} characters"),
     "string_too_short": Phrase("empty"),
+    "greater_than_equal": Phrase("must be at least {ge}"),
+    "less_than_equal": Phrase("must be at most {le}"),
+    "less_than": Phrase("must be less than {lt}"),
     "int_type": Phrase("must be a whole number"),
     "string_type": Phrase("must be text"),
     "bool_type": Phrase("must be true or false"),
@@ -159,6 +162,10 @@ def _without_cached_properties(copy: _Model) -> _Model:
     return copy
 
 
+class InvalidArgument(ParameterError, EncodingError):
+    """A `ParameterError` where earlier releases raised `EncodingError`. Callers need not name it."""
+
+
 class Part(BaseModel):
     """Base class of immutable, strictly validated JSON objects that are nested in a `Document`."""
 
@@ -167,14 +174,21 @@ class Part(BaseModel):
     )
     optional: ClassVar[frozenset[str]] = frozenset()
     """The fields of versions 3 and 4. Each is None, and is left out of the encoding, unless it is used."""
+    _is_made_from_forms: ClassVar[bool] = False
+    """Whether a wrong field is a `ParameterError` that names it as its `argument`."""
 
     def __init__(self, /, **fields: Any) -> None:
         with suppress(ValidationError):
             super().__init__(**fields)
             return
         try:
-            super().__init__(**_with_tuples(self.usual(fields) | fields))
+            super().__init__(**_with_tuples(self.usual(fields) | fields | self._converted(fields)))
         except ValidationError as error:
+            if self._is_made_from_forms:
+                wrong = [str(key) for problem in error.errors() for key in problem["loc"][:1]]
+                # A default may repeat the mistake of the field from which it derives.
+                argument = min(wrong, key=lambda name: name not in fields, default="")
+                raise InvalidArgument(_describe("", error), argument=argument, check="ENC-5") from None
             raise EncodingError(_describe("", error), check="ENC-5") from None
 
     # Without this mark pydantic would parse JSON through `__init__`, and fill in what a file leaves out.
@@ -206,6 +220,11 @@ class Part(BaseModel):
     @classmethod
     def usual(cls, _fields: Mapping[str, Any], /) -> dict[str, Any]:
         """Return the defaults that `make` uses for omitted fields, given the other fields."""
+        return {}
+
+    @classmethod
+    def _converted(cls, _fields: Mapping[str, Any], /) -> dict[str, Any]:
+        """Return the stored form of the fields that a caller gave in another. No file is parsed through this."""
         return {}
 
     @classmethod

@@ -62,9 +62,9 @@ PublicKeyBytes = Annotated[Bytes, Field(min_length=32, max_length=32)]
 SignatureBytes = Annotated[Bytes, Field(min_length=64, max_length=64)]
 Count = Annotated[int, Field(ge=0, le=_MAX_COUNT)]
 Time = Annotated[int, BeforeValidator(_time_from_text), Field(ge=0, le=MAX_TIME)]
-_IDENTIFIER = r"[a-z0-9](?:[a-z0-9-]{0,62}[a-z0-9])?"
-Identifier = Annotated[str, Field(pattern=rf"^{_IDENTIFIER}$")]
-DottedName = Annotated[str, Field(pattern=rf"^{_IDENTIFIER}(?:\.{_IDENTIFIER})?$")]
+IDENTIFIER = r"[a-z0-9](?:[a-z0-9-]{0,62}[a-z0-9])?"
+Identifier = Annotated[str, Field(pattern=rf"^{IDENTIFIER}$")]
+DottedName = Annotated[str, Field(pattern=rf"^{IDENTIFIER}(?:\.{IDENTIFIER})?$")]
 """The name of a question, or of a sum: one identifier, or two with a dot between them."""
 Remark = Annotated[str, Field(max_length=1000), AfterValidator(_visible)]
 LongRemark = Annotated[str, Field(max_length=100_000), AfterValidator(_visible_lines)]

@@ -7,6 +7,7 @@ Spec: MAN-1, QST
 from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
+from fractions import Fraction
 from itertools import count
 from typing import (
     TYPE_CHECKING,
@@ -23,11 +24,12 @@ from typing import (
 
 from evote.encoding import Field, Identifier, Part
 from evote.encoding.fields import Title
-from evote.errors import ParameterError
+from evote.errors import ParameterError, verify_type
 from evote.manifest.ballot_options import CandidateList, Option
 from evote.manifest.lot_drawing_model import Drawing, DrawingSubject
 from evote.manifest.preference_rules import JudgmentRule
 from evote.manifest.questions import (
+    MAX_SEATS,
     Method,
     Question,
     Seats,
@@ -37,9 +39,12 @@ from evote.manifest.questions import (
     TieRule,
     id_of,
     option_ids,
+    quorum_from,
 )
 from evote.params import MAX_OPTIONS
+from evote.phrases import Phrase
 
+_MAX_QUESTIONS: Final = 50
 LONGEST_NAME: Final = 95
 """The maximum length of `<contest>.<question>`: with ".json", it must fit a tar header's 100 bytes."""
 
@@ -106,6 +111,7 @@ class Contest(Part):
     """
 
     optional: ClassVar[frozenset[str]] = frozenset({"substitutes_of", "substitutes_per_seat"})
+    _is_made_from_forms: ClassVar[bool] = True
 
     id: Identifier
     title: Title
@@ -144,8 +150,16 @@ class Contest(Part):
         Seats go by the highest average, ties by votes and then by lot; seats that a list cannot fill stay vacant.
         No ages are known, so the age ranks only number the candidates.
         """
-        if any(isinstance(people, str) for people in lists.values()):
-            raise ParameterError("Give the candidates of each list as a list of names.")
+        from evote.manifest import form_values
+
+        title, seats = (
+            form_values.text("title", title),
+            form_values.whole_number("seats", seats, most=MAX_SEATS),
+        )
+        if not hasattr(lists, "values") or any(isinstance(people, str) for people in lists.values()):
+            raise ParameterError("Give the candidates of each list as a list of names.", argument="lists")
+        candidates = [form_values.names("lists", people, least=1, most=1000) for people in lists.values()]
+        lists = dict(zip(form_values.distinct_names("lists", lists, least=1), candidates, strict=True))
         ranks, ids = count(1), option_ids(lists, "list")
         made = [
             CandidateList.make(
@@ -245,8 +259,8 @@ def _with_unique_ids(questions: Sequence[Question]) -> list[Question]:
 class _QuestionContestFields(_SharedFields, total=False):
     ballot: Literal["questions"]
     questions: Sequence[Question]
-    quorum: Threshold | None
-    quorum_of: Literal["people"] | None
+    quorum: Threshold | Fraction | int | None
+    quorum_of: Literal["votes", "people"] | None
 
 
 class QuestionContest(Part):
@@ -255,17 +269,18 @@ class QuestionContest(Part):
     `substitutes_of` says that it elects substitutes, and names the contest of the same college's full members.
 
     `quorum` is the fraction of the roll that must vote, even blank, for any question to be decided. It counts votes,
-    with their weights, unless `quorum_of` is `people` (SEA-26).
+    with their weights, unless `quorum_of` is `people` (SEA-26). Set it with `replace(quorum=Fraction(1, 2))`.
     """
 
     optional: ClassVar[frozenset[str]] = frozenset({"substitutes_of", "quorum", "quorum_of"})
+    _is_made_from_forms: ClassVar[bool] = True
 
     id: Identifier
     title: Title
     body: Title
     college: Title
     ballot: Literal["questions"]
-    questions: Annotated[tuple[Question, ...], Field(min_length=1, max_length=50)]
+    questions: Annotated[tuple[Question, ...], Field(min_length=1, max_length=_MAX_QUESTIONS)]
     sections: Annotated[tuple[Section, ...], Field(min_length=1, max_length=1000)]
     accept_small: bool
     substitutes_of: Identifier | None = None
@@ -284,12 +299,28 @@ class QuestionContest(Part):
         return _shared_defaults(fields) | {"ballot": "questions"}
 
     @classmethod
+    def _converted(cls, fields: Mapping[str, Any], /) -> dict[str, Any]:
+        converted: dict[str, Any] = {"quorum_of": None} if fields.get("quorum_of") in ("votes", "") else {}
+        if isinstance(fields.get("quorum"), Threshold | dict | None):
+            return converted
+        quorum = quorum_from(fields["quorum"])
+        return {"quorum": None, "quorum_of": None} if quorum.is_zero else converted | {"quorum": quorum}
+
+    @classmethod
     def of_questions(cls, title: str, questions: Sequence[Question]) -> Self:
         """Make a contest that asks these questions; «General meeting» gets the id `general-meeting`.
 
         The id is cut where it would be too long together with a question's (QST-1).
         Where different titles gave questions one id, the later ones are numbered: read the ids from `questions`.
         """
+        from evote.manifest import form_values
+
+        title = form_values.text("title", title)
+        verify_type("questions", questions, list, tuple)
+        if not 1 <= len(questions) <= _MAX_QUESTIONS:
+            raise form_values.invalid(
+                "questions", Phrase("Ask from 1 to {most} questions.", most=_MAX_QUESTIONS)
+            )
         made = cls.make(id=id_of(title) or "contest", title=title, questions=questions)
         made = made.replace(questions=_with_unique_ids(made.questions))
         return made.replace(id=_derived_id(made))

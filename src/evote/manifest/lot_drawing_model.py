@@ -25,7 +25,8 @@ MAX_ATTEMPTS: Final = 20
 MAX_PARTICIPANTS: Final = 50
 SALT_BYTES: Final = 32
 Purpose = Literal["lists", "tie"]
-Origin = Annotated[str, Field(pattern=r"^[a-z0-9][a-z0-9./-]{0,199}$")]
+ORIGIN_PATTERN = r"^[a-z0-9][a-z0-9./-]{0,199}$"
+Origin = Annotated[str, Field(pattern=ORIGIN_PATTERN)]
 DrawnItems = Annotated[tuple[Identifier, ...], Field(min_length=2, max_length=MAX_OPTIONS - 1)]
 
 

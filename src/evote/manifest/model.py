@@ -72,6 +72,8 @@ class _TimetableFields(TypedDict, total=False):
 class Timetable(Part):
     """Voting times in POSIX seconds; voters who were connected at `closes` may finish until `grace_ends`."""
 
+    _is_made_from_forms: ClassVar[bool] = True
+
     opens: Time
     closes: Time
     grace_ends: Time
@@ -420,17 +422,19 @@ class _DraftFields(TypedDict, total=False):
     proxy_limit: int | None
     issuer: str | None
     checking_minutes: int | None
-    early_closing: Literal[True] | None
+    early_closing: bool | None
     sign_in: Literal["link"] | None
-    ballot_audit: Literal[False] | None
+    ballot_audit: bool | None
     paper: PaperVoting | None
-    shuffled_names: Literal[True] | None
+    shuffled_names: bool | None
     regime: RegimeId | None
     round: int | None
 
 
 class Draft(Election):
     """An election's definition while it can still be edited, before it is sealed as a `Manifest`."""
+
+    _is_made_from_forms: ClassVar[bool] = True
 
     type: Literal["evote/draft"] = "evote/draft"
     version: Literal[1] = 1
@@ -464,6 +468,15 @@ class Draft(Election):
             "witnesses": (),
             "witness_quorum": 0,
         }
+
+    @classmethod
+    def _converted(cls, fields: Mapping[str, Any], /) -> dict[str, Any]:
+        # An option that was not chosen has one encoding: it is left out.
+        off_by_default = ("early_closing", "shuffled_names", "sign_in", "checking_minutes", "proxy_limit")
+        unchosen = [name for name in off_by_default if not fields.get(name)]
+        if fields.get("ballot_audit") is True:
+            unchosen.append("ballot_audit")
+        return dict.fromkeys(unchosen)
 
 
 # The bytes are searched and not parsed, since JSON of an unknown shape can take fifty times its size in memory.

@@ -11,12 +11,12 @@ from collections.abc import Iterable, Mapping, Sequence
 from fractions import Fraction
 from itertools import chain, count
 from math import ceil, floor
-from typing import TYPE_CHECKING, Annotated, Any, ClassVar, Final, Literal, Self, TypedDict, Unpack
+from typing import TYPE_CHECKING, Annotated, Any, ClassVar, Final, Literal, Self, TypedDict, Unpack, get_args
 
 from evote.encoding import Count, Field, Identifier, Part, Text, plain_words
 from evote.encoding.canonical_document_base import discriminated_by, tagged
 from evote.encoding.fields import Title
-from evote.errors import ParameterError, verify_type
+from evote.errors import ParameterError
 from evote.manifest.answers import Answer, lawful_grades, lawful_marks, lawful_ranks
 from evote.manifest.ballot_options import Option, Profession
 from evote.manifest.lot_drawing_model import Drawing, DrawingSubject
@@ -27,12 +27,13 @@ from evote.manifest.option_names import (
     means_none_of_the_above,
     options_named,
 )
-from evote.manifest.preference_rules import JudgmentRule, RankingRule
+from evote.manifest.preference_rules import MAX_GRADES, JudgmentRule, RankingRule
 from evote.params import MAX_OPTIONS
 
 Method = Literal["highest-average", "largest-remainder"]
 TieRule = Literal["most-votes", "most-candidates", "oldest-candidate", "lot"]
-Seats = Annotated[Count, Field(ge=1, le=1000)]
+MAX_SEATS: Final = 1000
+Seats = Annotated[Count, Field(ge=1, le=MAX_SEATS)]
 SubstitutesPerSeat = Annotated[Count, Field(ge=1, le=10)]
 Base = Literal["valid", "voters", "registered"]
 """What a majority is a fraction of: the valid votes, all who voted, or the whole roll."""
@@ -59,7 +60,11 @@ class Threshold(Part):
     @classmethod
     def of_number(cls, minimum: int) -> Threshold:
         """Make a quorum of a fixed number. If votes are weighted, `quorum_of` says whether of votes or of people."""
-        return cls.make(numerator=0, denominator=1, minimum=minimum)
+        from evote.manifest import form_values
+
+        return cls.make(
+            numerator=0, denominator=1, minimum=form_values.whole_number("minimum", minimum, most=10**9)
+        )
 
     def quorum_needed(self, roll: int) -> int:
         """Return the lowest turnout that reaches this quorum, out of a `roll` of that many people or votes.
@@ -105,36 +110,35 @@ def option_ids(names: Iterable[str], stem: str) -> dict[str, str]:
     return found
 
 
-def _threshold(name: str, value: Fraction | int) -> Threshold:
-    """Convert a majority or quorum argument to a `Threshold`; raise `ParameterError` unless it lies from 0 to 1.
+def _threshold(argument: str, value: object) -> Threshold:
+    """Convert a majority or quorum argument to a `Threshold`."""
+    from evote.manifest import form_values
 
-    `name` is the argument's name, for the message.
-    """
-    verify_type(name, value, Fraction, int)  # no float is exactly two thirds
-    if not 0 <= value <= 1:
-        raise ParameterError(
-            "Pass `{name}` as a fraction from 0 to 1, such as Fraction(2, 3), not as {value}.",
-            name=name,
-            value=str(value),
-            check="QST-7",
-        )
-    return Threshold.make(numerator=value.numerator, denominator=value.denominator)
+    share = form_values.fraction(argument, value)
+    return Threshold.make(numerator=share.numerator, denominator=share.denominator)
 
 
-def _options(names: Sequence[str]) -> list[Option]:
+def quorum_from(value: object) -> Threshold:
+    """Convert the argument `quorum` to a `Threshold`; a field that was left empty requires nothing."""
+    return value if isinstance(value, Threshold) else _threshold("quorum", value or 0)
+
+
+def _options(argument: str, given: Sequence[str], *, least: int = 0) -> list[Option]:
     """Build a ballot option for each name, deriving its id from the name or else from its position."""
-    if isinstance(names, str):
-        raise ParameterError("Give the options as a list of names.")
-    for name, times in Counter(names).items():
-        if times > 1:
-            raise ParameterError(
-                "{name} appears twice. If these are two people, add something that tells them apart, such as a "
-                "second first name.",
-                name=name,
-                check="MAN-1",
-            )
-    ids = option_ids(names, "option")
-    return [Option.make(id=ids[name], name=name) for name in names]
+    from evote.manifest import form_values
+
+    ids = option_ids(form_values.distinct_names(argument, given, least=least), "option")
+    return [Option.make(id=option_id, name=name) for name, option_id in ids.items()]
+
+
+def _options_to_order(names: Sequence[str], seats: int) -> tuple[list[Option], int]:
+    """Return the options and seats of a ranking or a judgment. Without names, nobody stands (QST-9)."""
+    from evote.manifest import form_values
+
+    options = _options("names", names)
+    if len(options) == 1:
+        raise ParameterError("Give at least two options to rank or grade.", argument="names", check="RNK-1")
+    return options, form_values.whole_number("seats", seats, most=len(options) or MAX_OPTIONS - 1)
 
 
 class ReservedSeats(Part):
@@ -264,6 +268,7 @@ class Question(Part):
     """
 
     optional: ClassVar[frozenset[str]] = frozenset({"details", "attachment"})
+    _is_made_from_forms: ClassVar[bool] = True
 
     id: Identifier
     title: Title
@@ -289,6 +294,13 @@ class Question(Part):
         return {"drawing": (), "least": 1, "most": 1, "blank": fields.get("least") != 0, "strike": False}
 
     @classmethod
+    def _converted(cls, fields: Mapping[str, Any], /) -> dict[str, Any]:
+        details = fields.get("details")
+        if isinstance(details, str):  # a text area: each line is a paragraph
+            details = [line.replace("\t", " ").strip() for line in details.splitlines() if line.strip()]
+        return {"details": details or None}
+
+    @classmethod
     def of_motion(
         cls,
         title: str,
@@ -296,7 +308,7 @@ class Question(Part):
         *,
         majority: Fraction | int = HALF.fraction,
         of: Base = "valid",
-        quorum: Threshold | Fraction | int = 0,
+        quorum: Threshold | Fraction | int | None = 0,
         quorum_of: Literal["votes", "people"] = "votes",
         adopting: str | None = None,
         abstaining: str | None = None,
@@ -315,23 +327,25 @@ class Question(Part):
             adopting: The one of `answers` that adopts the motion, in any language or wording.
             abstaining: The one of `answers` that abstains.
         """
-        options = _options(answers)
+        from evote.manifest import form_values
+
+        options = _options("answers", answers, least=1)
         ids = {option.name: option.id for option in options}
-        for answer in (adopting, abstaining):
-            if answer not in (None, *ids):
-                raise ParameterError(
-                    "There is no option {id!r}; write one of {ids}.",
-                    id=answer,
-                    ids=", ".join(ids),
-                    check="QST-15",
-                )
+
+        def id_of_answer(argument: str, answer: str) -> str:
+            name = form_values.text(argument, answer)
+            form_values.verify_choice(argument, name, list(ids), "QST-15")
+            return ids[name]
+
+        form_values.verify_choice("of", of, get_args(Base))
+        form_values.verify_choice("quorum_of", quorum_of or "votes", ("votes", "people"))
         rule = AnswerRule.make(
             majority=_threshold("majority", majority),
             of=of,
-            quorum=quorum if isinstance(quorum, Threshold) else _threshold("quorum", quorum),
-            adopting=ids[adopting] if adopting else None,
-            abstentions=[ids[abstaining]] if abstaining else None,
-            quorum_of=None if quorum_of == "votes" else quorum_of,
+            quorum=quorum_from(quorum),
+            adopting=id_of_answer("adopting", adopting) if adopting else None,
+            abstentions=[id_of_answer("abstaining", abstaining)] if abstaining else None,
+            quorum_of="people" if quorum_of == "people" else None,
         )
         question = cls._with_title(title, options=options, result=rule)
         declared = with_declared_meaning(question)
@@ -344,18 +358,25 @@ class Question(Part):
         """Make a question that elects people: a voter picks up to `seats` names, and those with the most votes win.
 
         `majority` and `of` are as in `of_motion`; by default one vote is enough. Ties are broken by lot.
+        Without `names`, the question records that nobody stands, so a form should require that field.
         """
+        from evote.manifest import form_values
+
+        seats = form_values.whole_number("seats", seats, most=MAX_SEATS)
+        form_values.verify_choice("of", of, get_args(Base))
         options = [
             option.replace(candidates=[{"name": option.name, "age_rank": rank}])
-            for rank, option in enumerate(_options(names), 1)
+            for rank, option in enumerate(_options("names", names), 1)
         ]
-        rule = MostVotesRule.make(seats=seats, majority=_threshold("majority", majority), of=of)
+        rule = MostVotesRule.make(seats=seats, majority=_threshold("majority", majority or 0), of=of)
         return cls._with_title(title, options=options, most=max(1, min(seats, len(options))), result=rule)
 
     @classmethod
     def of_grades(cls, title: str, grades: Sequence[str]) -> Self:
         """Make a question that voters answer with one of these grades, given best first; its result is the median."""
-        return cls._with_title(title, options=_options(grades), result=CountsRule.make(grades=True))
+        return cls._with_title(
+            title, options=_options("grades", grades, least=1), result=CountsRule.make(grades=True)
+        )
 
     @classmethod
     def of_ranking(
@@ -367,20 +388,27 @@ class Question(Part):
         method: Literal["schulze", "borda"] = "schulze",
     ) -> Self:
         """Make a question on which voters rank these options; ties are broken by lot."""
-        return cls._with_title(
-            title, options=_options(names), result=RankingRule.make(seats=seats, method=method)
-        )
+        from evote.manifest import form_values
+
+        options, seats = _options_to_order(names, seats)
+        form_values.verify_choice("method", method, ("schulze", "borda"))
+        return cls._with_title(title, options=options, result=RankingRule.make(seats=seats, method=method))
 
     @classmethod
     def of_judgment(cls, title: str, names: Sequence[str], grades: Sequence[str], *, seats: int = 1) -> Self:
         """Make a majority judgment of these options, with `grades` best first; ties are broken by lot."""
-        return cls._with_title(
-            title, options=_options(names), result=JudgmentRule.make(seats=seats, grades=grades)
-        )
+        from evote.manifest import form_values
+
+        options, seats = _options_to_order(names, seats)
+        grades = form_values.distinct_names("grades", grades, least=2, most=MAX_GRADES)
+        return cls._with_title(title, options=options, result=JudgmentRule.make(seats=seats, grades=grades))
 
     @classmethod
     def _with_title(cls, title: str, **fields: Any) -> Self:
         """Build a ballot question whose id is derived from its title, and declare any "None of the above"."""
+        from evote.manifest import form_values
+
+        title = form_values.text("title", title)
         question = cls.make(id=id_of(title) or "question", title=title, **fields)
         names = {option.id: option.name for option in question.options}
         return question.with_none_of_the_above(find_none_of_the_above(question, names))

@@ -6,14 +6,18 @@ Spec: MAN
 
 from __future__ import annotations
 
+import re
 from datetime import datetime, timedelta
 
 from evote.encoding.times import posix_seconds
-from evote.errors import ParameterError, verify_type
+from evote.errors import ParameterError, about_argument, verify_type
+from evote.manifest import form_values
 from evote.manifest.contests import AnyContest, Contest, QuestionContest, with_unique_contest_ids
+from evote.manifest.lot_drawing_model import ORIGIN_PATTERN
 from evote.manifest.model import MAX_GRACE, Draft, Timetable
-from evote.manifest.trustee_threshold_policy import KeyPolicy
+from evote.manifest.trustee_threshold_policy import KeyPolicy, has_disjoint_quorums, verify_policy
 from evote.manifest.validation import verify_election
+from evote.phrases import Phrase
 
 
 def real_draft(
@@ -31,15 +35,15 @@ def real_draft(
     Where different titles gave contests one id, the later ones are numbered: read the ids from `contests`.
 
     Args:
-        origin: The election's unique name, such as "vote.example.org/budget-2027".
+        origin: The election's unique name, such as "vote.example.org/budget-2027". It is written in small
+            letters, without `https://`, and with a dot for each underscore or colon.
         opens: A datetime with a time zone, or POSIX seconds.
         closes: Likewise; no trustee decrypts earlier.
         policy: The trustees, and how many of them must sign and decrypt.
         grace: How long those who are voting at the closing time have to finish: at most 30 minutes, by default none.
 
     Raises:
-        ParameterError: The draft breaks a rule (MAN).
-        EncodingError: A value is out of its range (ENC-5).
+        ParameterError: A value is out of its range, or the draft breaks a rule (MAN). Its `argument` says which.
     """
     for contest in contests:
         verify_type("contests", contest, Contest, QuestionContest)
@@ -48,14 +52,39 @@ def real_draft(
     )
     draft = Draft.make(
         mode="REAL",
-        title=title,
-        origin=origin,
+        title=form_values.text("title", title),
+        origin=_origin(origin),
         timetable=timetable,
         contests=with_unique_contest_ids(contests),
         policy=policy,
     )
-    verify_election(draft)
+    with about_argument("policy"):
+        _verify_policy(draft.policy)
+    with about_argument("contests"):  # everything else has been checked
+        verify_election(draft)
     return draft
+
+
+def _origin(given: str) -> str:
+    # Dots, since a vote's name has none: `a_b` and `a-b` stay apart.
+    origin = re.sub("[_:]", ".", re.sub("^https?://", "", form_values.text("origin", given).lower()))
+    if not re.fullmatch(ORIGIN_PATTERN, origin):
+        reason = Phrase(
+            "Use at most 200 letters without accents, digits, dots, hyphens and slashes, "
+            "and begin with a letter or digit."
+        )
+        raise form_values.invalid("origin", reason)
+    return origin
+
+
+def _verify_policy(policy: KeyPolicy) -> None:
+    if (
+        has_disjoint_quorums(policy) and not policy.accept_disjoint_quorums
+    ):  # the usual advice is about a file
+        raise ParameterError(
+            "The threshold must be more than half of the trustees.", check="MAN-9", subject="policy"
+        )
+    verify_policy(policy)
 
 
 def _timetable(opens: int, closes: int, grace: timedelta) -> Timetable:

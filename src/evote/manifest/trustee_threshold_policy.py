@@ -6,12 +6,14 @@ Spec: MAN-7 to MAN-9
 
 from __future__ import annotations
 
+import re
 from collections import Counter
 from collections.abc import Mapping, Sequence
 from typing import (
     TYPE_CHECKING,
     Annotated,
     Any,
+    ClassVar,
     Final,
     Literal,
     LiteralString,
@@ -23,7 +25,9 @@ from typing import (
 from unicodedata import ucd_3_2_0 as unicode
 
 from evote.encoding import Field, Identifier, Part, Text
+from evote.encoding.fields import IDENTIFIER
 from evote.errors import ParameterError
+from evote.manifest.questions import id_of
 from evote.params import MAX_GROUP_SIZE
 from evote.phrases import Phrase
 
@@ -75,6 +79,8 @@ class _KeyPolicyFields(TypedDict, total=False):
 class KeyPolicy(Part):
     """The trustees who hold key shares, in groups; decrypting needs the threshold of every group."""
 
+    _is_made_from_forms: ClassVar[bool] = True
+
     groups: Annotated[tuple[Group, ...], Field(min_length=1, max_length=10)]
     shape_rules: Annotated[tuple[ShapeRule, ...], Field(max_length=6)]
     accept_disjoint_quorums: bool
@@ -92,14 +98,45 @@ class KeyPolicy(Part):
 
     @classmethod
     def of(cls, trustees: Mapping[str, str], *, threshold: int) -> Self:
-        """Make a single-group key policy in which any `threshold` of the trustees (id -> name) can decrypt."""
+        """Make a single-group key policy in which any `threshold` of the trustees (id -> name) can decrypt.
+
+        Ids are published. Links and notifications use them in the form that `trustee_id` gives: `j.smith` as `j-smith`.
+        """
+        from evote.manifest import form_values
+
         if not hasattr(trustees, "items"):
-            raise ParameterError("Give the trustees as a dictionary from id to name.")
+            raise ParameterError("Give the trustees as a dictionary from id to name.", argument="trustees")
+        names = form_values.names("trustees", trustees.values(), least=1, most=MAX_GROUP_SIZE)
+        ids = [cls.trustee_id(account) for account in trustees]
+        for trustee, times in Counter(ids).items():
+            if times > 1:
+                raise form_values.invalid(
+                    "trustees", Phrase("Two trustees would have the id {id}.", id=trustee), "MAN-1"
+                )
+        threshold = form_values.whole_number("threshold", threshold, most=len(ids))
         members = [
-            {"index": index, "id": trustee, "name": name, "role": "trustee"}
-            for index, (trustee, name) in enumerate(trustees.items(), 1)
+            Member.make(
+                index=index,
+                id=trustee,
+                name=form_values.text("trustees", name, allows_joiners=False),
+                role="trustee",
+            )
+            for index, (trustee, name) in enumerate(zip(ids, names, strict=True), 1)
         ]
         return cls.make(groups=[Group.make(id="bureau", name="Bureau", threshold=threshold, members=members)])
+
+    @staticmethod
+    def trustee_id(account: str | int) -> str:
+        """Return the id that `of` gives to one of your accounts: small letters, digits and hyphens, as in file names.
+
+        Look a trustee up among the accounts that you named, since `j-smith` may be somebody else's account.
+        """
+        from evote.manifest import form_values
+
+        given = form_values.text("trustees", str(account) if account or account == 0 else "")
+        if trustee := given if re.fullmatch(IDENTIFIER, given) else id_of(given):
+            return trustee
+        raise form_values.invalid("trustees", Phrase("A trustee's id needs a Latin letter or a digit."))
 
     @classmethod
     def server_held(cls, name: str) -> Self:
@@ -109,6 +146,9 @@ class KeyPolicy(Part):
 
         Spec: RMT-21
         """
+        from evote.manifest import form_values
+
+        name = form_values.text("name", name, allows_joiners=False)
         member = {"index": 1, "id": SERVER, "name": name, "role": "technician"}
         return cls.make(groups=[Group.make(id=SERVER, name=name, threshold=1, members=[member])])
 

@@ -70,7 +70,7 @@ def test_non_latin_question_and_option_names_get_fallback_ids() -> None:
 
 
 def test_question_constructors_reject_float_majority_and_bare_string() -> None:
-    with pytest.raises(ParameterError, match="as Fraction"):
+    with pytest.raises(ParameterError, match="exact fraction"):
         Question.of_motion("New statutes", majority=2 / 3)
     with pytest.raises(ParameterError, match="list of names"):
         Question.of_candidates("Board", "First", seats=1)
