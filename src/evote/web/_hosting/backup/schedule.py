@@ -57,7 +57,8 @@ class BackupSchedule:
         except (EvoteError, OSError) as error:  # reported, and tried again
             outcome, unreplaced = Outcome(problems=[str(error)]), []
         else:
-            state.files.append(new)
+            # A worker that died in this same second has listed the same name, whose entry would get the file deleted.
+            state.files = [*(file for file in state.files if file.path != new.path), new]
             self._save()  # a subprocess may outlive this one, and its file must not stay for ever
             outcome = self._unit.write(new.path, in_subprocess=in_subprocess)
             new.is_complete = outcome.is_complete
