@@ -11,7 +11,8 @@ from typing import Final
 
 from evote.board.acts_awaiting_signatures import amendment_name
 from evote.encoding import Part, Remark, Text
-from evote.errors import EncodingError, EvoteError, InvalidArgument, ParameterError, StateError
+from evote.encoding.canonical_document_base import InvalidArgument
+from evote.errors import EncodingError, EvoteError, ParameterError, StateError
 from evote.office.organiser_api import Office
 from evote.office.remote.saved_problems import Translated
 from evote.office.remote.snapshot import Snapshot
@@ -55,7 +56,7 @@ def verify_extension(snapshot: Snapshot, closes: int) -> None:
 def verify_outcome(office: Office[Location], act: Amendment, *, withdraw: bool) -> None:
     """Raise `StateError` unless an amendment is in force, or waits for trustees.
 
-    With `withdraw`, one that the server has failed to sign is not left to take effect later. Hold the lock of `advance`.
+    With `withdraw`, one that the server has failed to sign cannot take effect later. Hold the lock of `advance`.
     """
     snapshot, name = Snapshot(office.folder, office.clock()), amendment_name(act.number)
     if len(snapshot.election.amendments) >= act.number:
