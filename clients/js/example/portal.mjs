@@ -13,7 +13,10 @@ import { pipeline } from "node:stream";
 const POLICY = "default-src 'none'; script-src 'self'; worker-src 'self'; connect-src 'self'; style-src 'self'; frame-ancestors 'none'";
 const TYPES = { ".html": "text/html", ".js": "text/javascript", ".css": "text/css" };
 /** Only these headers are passed on, so a browser cannot supply `Portal-Voter` itself. */
-const FORWARDED = ["content-type", "content-length", "transfer-encoding", "accept-encoding", "if-none-match", "evote-voter"];
+const FORWARDED = [
+  "content-type", "content-length", "transfer-encoding", "accept-encoding", "if-none-match",
+  "evote-voter", "evote-for", "evote-mark",
+];
 
 /**
  * Return a request handler.

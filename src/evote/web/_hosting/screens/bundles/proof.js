@@ -3422,10 +3422,12 @@ async function factsOf(one, ballot) {
   const { title: title2, college } = manifest.contests.find(({ id }) => id === contest) ?? {};
   const section = contest && await sectionOf(one, manifest, { ...ballot, contest });
   const facts = text("facts");
-  for (const [name, textContent] of Object.entries({ event: manifest.event, title: title2, college, section })) {
+  const shown = /* @__PURE__ */ new Set();
+  for (const [name, textContent] of Object.entries({ title: title2, event: manifest.event, college, section })) {
     const row = find(`[data-fact="${name}"]`, facts);
-    if (textContent) Object.assign(find("dd", row), { textContent, dir: "auto", lang: manifest.languages[0] });
+    if (textContent && !shown.has(textContent)) Object.assign(find("dd", row), { textContent, dir: "auto", lang: manifest.languages[0] });
     else row.remove();
+    shown.add(textContent);
   }
   return facts;
 }

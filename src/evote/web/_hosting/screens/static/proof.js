@@ -57,10 +57,12 @@ async function factsOf(one, ballot) {
   const { title, college } = manifest.contests.find(({ id }) => id === contest) ?? {};
   const section = contest && (await sectionOf(one, manifest, { ...ballot, contest }));
   const facts = text("facts");
-  for (const [name, textContent] of Object.entries({ event: manifest.event, title, college, section })) {
+  const shown = new Set(); // a simple vote gives one title to the election, its ballot and its college
+  for (const [name, textContent] of Object.entries({ title, event: manifest.event, college, section })) {
     const row = find(`[data-fact="${name}"]`, facts);
-    if (textContent) Object.assign(find("dd", row), { textContent, dir: "auto", lang: manifest.languages[0] });
+    if (textContent && !shown.has(textContent)) Object.assign(find("dd", row), { textContent, dir: "auto", lang: manifest.languages[0] });
     else row.remove();
+    shown.add(textContent);
   }
   return facts;
 }
