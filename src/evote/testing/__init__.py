@@ -1,5 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Conformance suites for pytest, which an adapter to another database or storage must pass.
+"""For your own tests: a `Sandbox` for a site that embeds votes, and conformance suites for adapters.
+
+An adapter to another database or storage must pass its suite, under pytest:
 
     from evote.testing import BoxStoreSuite, RegisterStoreSuite, StorageSuite
 
@@ -18,8 +20,16 @@
 Spec: BOX-2, BOX-3, BOX-4, STO-1
 """
 
-from evote.testing.box_store_conformance import BoxStoreSuite
-from evote.testing.register_store_conformance import RegisterStoreSuite
-from evote.testing.storage_conformance import StorageSuite
+from typing import TYPE_CHECKING
 
-__all__ = ["BoxStoreSuite", "RegisterStoreSuite", "StorageSuite"]
+from evote._internal.lazy_imports import lazy_exports
+
+if TYPE_CHECKING:  # the suites need pytest, and `Sandbox` needs the web packages
+    from evote.testing.box_store_conformance import BoxStoreSuite
+    from evote.testing.register_store_conformance import RegisterStoreSuite
+    from evote.testing.sandbox import Sandbox
+    from evote.testing.storage_conformance import StorageSuite
+
+__all__ = ["BoxStoreSuite", "RegisterStoreSuite", "Sandbox", "StorageSuite"]
+
+__getattr__ = lazy_exports(__name__)

@@ -24,6 +24,7 @@ if TYPE_CHECKING:
     from evote.web.elections.api import Elections
     from evote.web.elections.lots import Tie
     from evote.web.elections.vote import Vote
+    from evote.web.elections.voter_state import VoterState
     from evote.web.errors import AnotherVoter, BureauOnly, NotSignedIn, RequestRefused
     from evote.web.route_dependencies import Hook, verify_same_voter
     from evote.web.trustee_app import create_trustee_app
@@ -39,6 +40,7 @@ __all__ = [
     "RequestRefused",
     "Tie",
     "Vote",
+    "VoterState",
     "advancing",
     "create_app",
     "create_trustee_app",

@@ -10,11 +10,11 @@ from __future__ import annotations
 
 import secrets
 from collections.abc import Iterator
-from contextlib import contextmanager
+from contextlib import contextmanager, suppress
 from typing import Final, Literal
 
 import sqlalchemy as sa
-from sqlalchemy.exc import SQLAlchemyError
+from sqlalchemy.exc import ProgrammingError, SQLAlchemyError
 
 from evote.box.stores import postgresql
 from evote.box.stores.connect import connect, read_url
@@ -63,6 +63,26 @@ def schemas_set_aside(url: str) -> list[str]:
     """Return the schemas that `set_store_aside` has made in a database."""
     with _connected(url) as connection:
         return [name for name in sa.inspect(connection).get_schema_names() if name.startswith(_SET_ASIDE)]
+
+
+def owners_set_aside(url: str) -> dict[str, str]:
+    """Return the election's id for each of `schemas_set_aside`; "" if that is lost, or this role may not read it."""
+    owners = dict.fromkeys(schemas_set_aside(url), "")
+    with _connected(url) as connection:
+        for schema in owners:
+            with suppress(ProgrammingError), connection.begin_nested():
+                table = sa.table(_OWNER_TABLE, sa.column("owner"), schema=schema)
+                owners[schema] = connection.scalar(sa.select(table)) or ""
+    return owners
+
+
+def drop_set_aside(url: str, owner: str) -> None:
+    """Drop the schemas in which an election's tables were set aside."""
+    for schema, found in owners_set_aside(url).items():
+        if found == owner:
+            with _connected(url) as connection:
+                connection.execute(sa.schema.DropSchema(schema, cascade=True))
+                commit(connection, database_name(url))
 
 
 def _own_tables(connection: sa.Connection, url: str, kind: str, owner: str) -> set[str]:

@@ -3,15 +3,18 @@
 
 from __future__ import annotations
 
+import json
 import time
 from pathlib import Path
+from typing import Any
 
 from evote.board import ElectionFolder
 from evote.board.file_closure_markers import provisional_result_time, record_provisional_result
+from evote.board.file_repair import damaged_file_error
 from evote.documents import read_contest_result, render_documents
 from evote.errors import VerificationError
 from evote.office.organiser_api import Office
-from evote.storage import is_file, write_durably
+from evote.storage.files import is_file, read_bounded, write_durably
 from evote.verify import Progress, no_progress
 
 
@@ -23,6 +26,18 @@ def results_folder(election: Path) -> Path:
 def is_published(election: Path) -> bool:
     """Tell whether all of an election's result files exist, by looking for the archive that is written last."""
     return is_file(results_folder(election) / "record.tar")
+
+
+def read_published_results(election: Path) -> dict[str, Any]:
+    """Return an election's published `results.json`."""
+    data = read_bounded(path := results_folder(election) / "results.json", 256 << 20)
+    try:
+        results = json.loads(data)
+    except ValueError:
+        raise damaged_file_error(path) from None
+    if not isinstance(results, dict):
+        raise damaged_file_error(path)
+    return results
 
 
 def show_provisional_result(election: Path) -> None:

@@ -21,7 +21,7 @@ from evote._internal.host_process import is_under_gevent
 from evote.box import log_for_operator
 from evote.web.elections.embedded_election import VOTER
 from evote.web.elections.greenlet_loop import greenlet_loop
-from evote.web.elections.router import Router, is_personal
+from evote.web.elections.router import is_personal
 from evote.web.errors import BodyTooSlow
 
 Authenticate = Callable[[Any], object]
@@ -48,7 +48,7 @@ def _log_wrong_mount(prefix: str) -> None:
     )
 
 
-def asgi_app(router: Router, prefix: str, authenticate: Authenticate) -> ASGIApp:
+def asgi_app(router: ASGIApp, prefix: str, authenticate: Authenticate) -> ASGIApp:
     """Return an application to mount at `prefix`, or to serve on its own."""
 
     async def app(scope: Scope, receive: Receive, send: Send) -> None:
@@ -74,7 +74,7 @@ def asgi_app(router: Router, prefix: str, authenticate: Authenticate) -> ASGIApp
 class _Bridge:
     """Passes WSGI requests to the router, whose event loop starts with the first one, and so after any fork."""
 
-    def __init__(self, router: Router) -> None:
+    def __init__(self, router: ASGIApp) -> None:
         from a2wsgi import ASGIMiddleware
 
         async def app(scope: Scope, receive: Receive, send: Send) -> None:
@@ -127,7 +127,7 @@ class _Bridge:
 
 
 def wsgi_app(
-    router: Router, prefix: str, host: WSGIApplication, authenticate: Authenticate
+    router: ASGIApp, prefix: str, host: WSGIApplication, authenticate: Authenticate
 ) -> WSGIApplication:
     """Return an application that answers below `prefix`, and leaves every other request to `host`."""
     bridge, mount = _Bridge(router), unquote(prefix, encoding="latin-1")  # as WSGI gives paths
@@ -141,7 +141,7 @@ def wsgi_app(
     return app
 
 
-def django_urls(router: Router, prefix: str, authenticate: Authenticate) -> Any:
+def django_urls(router: ASGIApp, prefix: str, authenticate: Authenticate) -> Any:
     """Return the second argument of Django's `path`."""
     from django.core.handlers.asgi import ASGIRequest
     from django.db import connections, transaction

@@ -4,11 +4,12 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterator, Sequence
+from contextlib import contextmanager
 from pathlib import Path
 from typing import Any, NoReturn
 from wsgiref.types import WSGIApplication
 
-from starlette.types import ASGIApp
+from starlette.types import ASGIApp, Receive, Scope, Send
 
 from evote._internal.clock import Clock, system_clock
 from evote.ballot.receipt_qr_code import base_url
@@ -115,7 +116,7 @@ class Elections:
     ) -> None:
         if not (isinstance(url, str) and url.startswith(("https://", "http://"))):
             raise ParameterError("url must be a whole address, such as https://club.example.org/votes.")
-        self._settings = Settings(
+        settings = Settings(
             folder=Path(folder).absolute(),
             url=base_url(url),
             sign_in=checked_link("sign_in", sign_in),
@@ -133,9 +134,13 @@ class Elections:
         verify_callback(
             "notify", notify
         )  # not `on_change`: a site that an earlier release started must still start
-        notify = synchronous("notify", notify) if notify else None
-        on_change = synchronous("on_change", on_change) if on_change else None
+        self._notify = synchronous("notify", notify) if notify else None
+        self._on_change = synchronous("on_change", on_change) if on_change else None
         load_installation()
+        self._assemble(settings)
+
+    def _assemble(self, settings: Settings) -> None:
+        self._settings, notify, on_change = settings, self._notify, self._on_change
         self._sealed = SealedVotes(self._settings)
         self._router = Router(self._settings, self._sealed)
         self._host = EmbeddedHost(self._settings, self._sealed, notify)
@@ -144,6 +149,23 @@ class Elections:
         own_jobs += [RememberJob(self._host, self._host.known), DeletionJob(self._host)]
         self._clock = VoteClock(self._host, [*own_jobs, DatabasesJob(self._host, self._settings.databases)])
         self._health = HealthCheck(self._settings, self._clock)
+
+    @contextmanager
+    def _using(self, settings: Settings) -> Iterator[None]:
+        """Work with other settings and new parts within this block, for `Sandbox`."""
+        former = dict(vars(self))
+        self._assemble(settings)
+        sealed = self._sealed
+        parts = {name: part for name, part in former.items() if vars(self)[name] is not part}
+        try:
+            yield
+        finally:
+            vars(self).update(parts)
+            sealed.close_all()
+
+    async def _route(self, scope: Scope, receive: Receive, send: Send) -> None:
+        """Look the router up for each request, so that what is already mounted follows `_using`."""
+        await self._router(scope, receive, send)
 
     # The votes
 
@@ -205,13 +227,17 @@ class Elections:
             TooEarly: It is not counted and verified yet.
             StateError: It was cancelled or abandoned.
         """
+        served = self._counted(name)
+        found = (read_contest_result(served.record, served.public, one) for one in served.manifest.contests)
+        return {result.contest.id: None if result.is_withheld else result for result in found}
+
+    def _counted(self, name: str) -> EmbeddedElection:
         served = self._served(name)
         if served.ending:
             raise StateError("The vote {name} has ended without a result.", name=name)
         if not served.is_published:
             raise TooEarly("The vote {name} is not counted and verified yet.", name=name)
-        found = (read_contest_result(served.record, served.public, one) for one in served.manifest.contests)
-        return {result.contest.id: None if result.is_withheld else result for result in found}
+        return served
 
     def _served(self, name: str) -> EmbeddedElection:
         if name not in self:
@@ -227,7 +253,7 @@ class Elections:
 
         Raises:
             KeyError: There is no such vote.
-            StateError: It is a real vote that was opened, and `FileClosure` has not purged it (ARC-6).
+            StateError: It is a real vote that was opened, and `close_file` has not purged it (ARC-6).
             CouldNotCheck: Its databases or backups cannot be reached. It is no longer served; the clock finishes.
         """
         if not is_name(name):
@@ -255,7 +281,7 @@ class Elections:
         was_opened = is_file(folder / "record" / paths.OPEN)
         if was_opened and office.election.manifest.mode == "REAL" and not is_voter_data_purged(folder):
             raise StateError(
-                "The vote {name} was opened, so its file must be kept until FileClosure has closed it.",
+                "The vote {name} was opened, so its file must be kept until close_file has closed it.",
                 name=name,
                 check="ARC-6",
             )
@@ -310,7 +336,7 @@ class Elections:
             authenticate: Given the WSGI environ, returns the signed-in member's id on the roll, or None. It is called
                 for personal pages and requests only.
         """
-        return adapters.wsgi_app(self._router, self._settings.path, app, authenticate)
+        return adapters.wsgi_app(self._route, self._settings.path, app, authenticate)
 
     def asgi(self, *, authenticate: Callable[[Any], object]) -> ASGIApp:
         """Return an ASGI application to mount at the path of `url`: `app.mount("/votes", votes.asgi(…))`.
@@ -318,7 +344,7 @@ class Elections:
         Args:
             authenticate: As for `wsgi`, given Starlette's request. It may be a coroutine function.
         """
-        return adapters.asgi_app(self._router, self._settings.path, authenticate)
+        return adapters.asgi_app(self._route, self._settings.path, authenticate)
 
     def django(self, *, authenticate: Callable[[Any], str | None]) -> Any:
         """Return the votes for Django's URL configuration: `path("votes/", votes.django(…))`.
@@ -328,7 +354,7 @@ class Elections:
         Args:
             authenticate: As for `wsgi`, given Django's request.
         """
-        return adapters.django_urls(self._router, self._settings.path, authenticate)
+        return adapters.django_urls(self._route, self._settings.path, authenticate)
 
     # The clock
 

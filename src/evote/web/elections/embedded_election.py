@@ -180,6 +180,10 @@ class SealedVotes:
         self._cache.forget(lambda key: key[0] == name)
         self._cache.close_idle(lambda served: served.vote_name != name, idle_seconds=0)
 
+    def close_all(self) -> None:
+        """Close every ballot box at once."""
+        self._cache.close_idle(lambda _served: False, idle_seconds=0)
+
 
 def _seal_stamp(settings: Settings, name: str) -> str:
     """Tell apart the votes that have had one name: another process may have deleted or restored it.

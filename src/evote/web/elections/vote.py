@@ -1,17 +1,22 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
+# ruff: noqa: SLF001 - `Vote` shares the private parts of `Elections`
 """`Vote`: one vote of `Elections`. Its members only document and delegate."""
 
 from __future__ import annotations
 
 from collections.abc import Sequence
+from copy import copy
 from datetime import datetime
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, Any
+from uuid import UUID
 
 from evote.box.proxies import Proxy
 from evote.manifest import Draft, Drawing, Timetable
 from evote.office.remote.exchange import Exchange
-from evote.web.elections import lots, proxies
+from evote.web._hosting.result_publishing import read_published_results
+from evote.web.elections import file_closing, lots, proxies, voter_state
 from evote.web.elections.lots import Tie
+from evote.web.elections.voter_state import VoterState
 
 if TYPE_CHECKING:
     from pathlib import Path
@@ -31,6 +36,7 @@ class Vote(Exchange):
     _raises_for_any_amendment = True
 
     def __init__(self, votes: Elections, name: str, folder: Path | None = None) -> None:
+        votes = copy(votes)  # so that a vote from a `Sandbox` never reaches the real folder afterwards
         self._votes, self._settings, self._name = votes, votes._settings, name
         self._folder = folder or self._settings.folder_of(name)  # another one while the vote is being created
         super().__init__(self._folder, **self._settings.exchange_options(name))
@@ -114,3 +120,59 @@ class Vote(Exchange):
     def proxies(self) -> dict[str, str]:
         """Return the proxies in force: the holder's id, by the giver's."""
         return self.office.proxies()
+
+    # The members
+
+    def state_of(self, voter: str | int | UUID | None) -> VoterState:
+        """Return where a member stands, to show to that member. It never raises, and does not count as a visit.
+
+        - `not-eligible`: they are not on the roll, or `voter` is None.
+        - `not-open`: the vote has not opened, or is suspended or halted.
+        - `can-vote`: they can cast a ballot now, their own or by proxy.
+        - `voted`: they have cast a ballot, and can cast no other.
+        - `represented`: the holder of their proxy has voted for them, or still can.
+        - `missed`: online voting has ended without their ballot.
+        - `cancelled`: the vote was cancelled or abandoned.
+        - `unknown`: the roll was erased or cannot be read, or the vote could not continue after a restore.
+        """
+        return voter_state.state_of(self._votes._sealed, self._name, self._folder, voter)
+
+    def yet_to_vote(self) -> list[str]:
+        """Return the sorted ids of the members who are `can-vote`; none from the closing time on.
+
+        Use it for reminders. Neither show nor log it: it tells who has voted, and two such lists tell when.
+
+        Raises:
+            CouldNotCheck: The register cannot be read.
+        """
+        return voter_state.yet_to_vote(self._votes._sealed.get(self._name))
+
+    # After the count
+
+    def export_results(self) -> dict[str, Any]:
+        """Return the verified results as plain data: the published `results.json` (DOC-7).
+
+        Raises:
+            TooEarly: The vote is not counted and verified yet.
+            StateError: It was cancelled or abandoned.
+        """
+        return read_published_results(self._votes._counted(self._name).folder)
+
+    def close_file(self, *, by: str) -> list[str]:
+        """Erase the roll and who has voted, also from the backups and from what a restore has set aside.
+
+        The result and the public record stay. Trustees are asked to destroy their shares. It is safe to repeat.
+
+        Args:
+            by: Who has decided it, which is recorded.
+
+        Returns:
+            A sentence for each place that may still name voters, such as a folder on a former disk; usually none.
+
+        Raises:
+            StateError: The vote has not ended, the 15 days for appeals are not over, or there is a hold.
+            CouldNotCheck: A database, the spare or the backups cannot be reached; call this again later.
+        """
+        return file_closing.close_file(
+            self._settings, self._votes._clock, self._votes._sealed, self._name, by
+        )

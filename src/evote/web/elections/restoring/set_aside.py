@@ -35,7 +35,7 @@ from evote.web.elections.database_urls import saved_urls
 from evote.web.elections.settings import Settings, is_name
 
 WORK_FOLDER: Final = "restoring"
-_SET_ASIDE: Final = "set-aside"
+SET_ASIDE: Final = "set-aside"
 _NOTE: Final = ".path"
 
 
@@ -47,7 +47,7 @@ def holds_vote(folder: Path) -> bool:
 
 
 def _new_path(settings: Settings, name: str, suffix: str = "") -> Path:
-    with storing(parent := settings.folder / _SET_ASIDE):
+    with storing(parent := settings.folder / SET_ASIDE):
         make_folder(parent, mode=0o700)
     return parent / f"{name}.{secrets.token_hex(4)}{suffix}"
 
@@ -72,7 +72,7 @@ def noted_folder(note: Path) -> Path | None:
 def erase_keys_set_aside(settings: Settings, name: str) -> None:
     """Erase the keys in the former folders of a vote that continues: with two backups, they link voters to ballots."""
     owner = read_owner(settings.folder_of(name) / "private")
-    for folder in paths_in(settings.folder / _SET_ASIDE, f"{name}.*"):
+    for folder in paths_in(settings.folder / SET_ASIDE, f"{name}.*"):
         with suppress(EvoteError):  # it may be damaged, and `check` asks for its erasure
             if folder.suffix != _NOTE and read_owner(private := folder / "private") == owner:
                 erase_slot_keys_in(private)
@@ -87,7 +87,7 @@ def note_old_folder(settings: Settings, name: str, folder: Path) -> None:
 
 def old_folders(settings: Settings, name: str = "*") -> Iterator[Path]:
     """Yield the folders that restores have replaced, and that are still there."""
-    for path in paths_in(settings.folder / _SET_ASIDE, f"{name}.*"):
+    for path in paths_in(settings.folder / SET_ASIDE, f"{name}.*"):
         if path.suffix != _NOTE:
             yield path
         elif noted := noted_folder(path):

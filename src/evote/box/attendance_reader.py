@@ -1,0 +1,54 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Reads who has voted without settling a cast, and so without waiting for the box's lock or writing anything."""
+
+from __future__ import annotations
+
+from contextlib import closing
+
+from evote.box.attendance_and_turnout import VoterStatus
+from evote.box.proxy_connections import for_whoever_casts
+from evote.box.service import BallotBox
+from evote.box.stores.connect import open_stores, resolve_locations
+from evote.box.stores.database_locations import StoreLocations, has_database_owner
+from evote.box.stores.interfaces import Attendance
+from evote.storage.file_location_type import Location
+
+
+class AttendanceReader:
+    """The register of a sealed election. A cast that is under way, or was interrupted, does not count as a vote."""
+
+    def __init__(self, box: BallotBox) -> None:
+        self._context = box._context  # noqa: SLF001 - part of the box, but kept out of its public methods
+
+    def status(self, voter: str) -> dict[str, VoterStatus]:
+        """Return a voter's status by contest id; empty for an unknown voter."""
+        found: dict[str, VoterStatus] = {}
+        for contest, right in self._context.rights(voter).items():
+            state = for_whoever_casts(self._context, voter, contest, right).state
+            if right.in_flight or state == Attendance.IN_PROGRESS:
+                found[contest] = "in progress"
+            else:
+                found[contest] = "voted" if state == Attendance.VOTED else "not voted"
+        return found
+
+    def uncast(self, contests: set[str]) -> list[tuple[str, str]]:
+        """Return the voter and contest of each ballot that is still to be cast in these contests."""
+        register = self._context.register
+        voted = {contest: {one.voter for one in register.attendance(contest)} for contest in contests}
+        for cast in register.in_flight():
+            voted.get(cast.contest, set()).discard(cast.voter)
+        return [
+            (voter.id, slot.contest)
+            for voter in register.voters()
+            for slot in voter.slots
+            if slot.contest in voted and voter.id not in voted[slot.contest]
+        ]
+
+
+def is_on_draft_roll(private: Location, voter: str) -> bool:
+    """Tell whether an unsealed election has this voter. Opening its `BallotBox` would create missing databases."""
+    if not has_database_owner(private):
+        return False
+    register, box = open_stores(private, resolve_locations(private, StoreLocations()), create=False)
+    with closing(register), closing(box):
+        return bool(register.rights(voter))

@@ -1,0 +1,169 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""`Sandbox`: a host's own `Elections`, with a temporary folder and a clock that a test moves."""
+
+from __future__ import annotations
+
+import os
+import secrets
+from collections.abc import Iterator
+from contextlib import ExitStack, contextmanager
+from dataclasses import replace
+from datetime import datetime
+from pathlib import Path
+from tempfile import TemporaryDirectory
+from typing import Final, Self
+from uuid import UUID
+
+from evote.ballot.choice import Choice
+from evote.ballot.encrypt import encrypt_ballot
+from evote.encoding.times import posix_seconds
+from evote.errors import ParameterError, StateError, verify_type
+from evote.manifest import Draft
+from evote.manifest.validation import verify_election
+from evote.record.ballot_reference import Receipt
+from evote.storage.files import make_folder
+from evote.web._hosting.backup.folders import real_path
+from evote.web.elections.api import Elections
+from evote.web.elections.settings import Settings
+
+_STATE_HOME: Final = "EVOTE_STATE_HOME"
+
+
+class Sandbox:
+    """Gives your site's own `Elections` an empty folder and a stopped clock, for the length of a `with` block.
+
+    Under pytest, yield it from a fixture. In a `TestCase`, call `self.enterContext(Sandbox(votes))` in `setUp`.
+    The mounted pages and your callbacks work as usual. Votes use SQLite, backups and the spare are temporary too, and
+    all is erased at the end. It affects this process only, and no `Vote` that you got before the block.
+
+    Args:
+        votes: The object that your site uses.
+        quick_keys: Turn each draft into one in mode TEST with a toy key. That mode needs no drawing of the lists'
+            order, and has no time for appeals. Pass False to test those rules, or a ballot too large for a toy key.
+    """
+
+    def __init__(self, votes: Elections, *, quick_keys: bool = True) -> None:
+        verify_type("votes", votes, Elections)
+        self._votes, self._quick_keys = votes, quick_keys
+        self._inside: Settings | None = None
+        self._exits: list[ExitStack] = []
+        self._now = 0.0
+
+    def __enter__(self) -> Self:
+        outside = self._votes._settings  # noqa: SLF001 - `Elections` offers no public way to redirect it
+        self._now = outside.clock()
+        with ExitStack() as stack:
+            root = real_path(stack.enter_context(TemporaryDirectory(prefix="evote-sandbox-")))
+            for name in ("votes", "backups", "spare"):
+                make_folder(root / name, mode=0o700)
+            self._inside = replace(
+                outside,
+                folder=root / "votes",
+                clock=lambda: self._now,
+                databases=None,
+                backup_to=outside.backup_to and root / "backups",
+                backup_key=outside.backup_key and secrets.token_bytes(len(outside.backup_key)),
+                spare=outside.spare and root / "spare",
+                adapt_draft=self._adapt_draft,
+            )
+            stack.enter_context(_state_folder_at(root / "state"))
+            stack.enter_context(self._votes._using(self._inside))  # noqa: SLF001 - as above
+            self._exits.append(stack.pop_all())
+        return self
+
+    def __exit__(self, *_: object) -> None:
+        self._exits.pop().close()
+
+    def _adapt_draft(self, draft: Draft) -> Draft:
+        verify_election(draft)  # first by the rules of its own mode
+        return draft.replace(mode="TEST", parameters="toy-512") if self._quick_keys else draft
+
+    def _entered(self) -> Settings:
+        """Return the temporary settings. Outside the block, a tick or a cast would reach the real votes."""
+        if self._inside is None or self._inside is not self._votes._settings:  # noqa: SLF001 - as above
+            raise StateError("A Sandbox works only inside its with block.")
+        return self._inside
+
+    @property
+    def folder(self) -> Path:
+        """What stands in for the `folder` of `Elections`."""
+        return self._entered().folder
+
+    @property
+    def now(self) -> datetime:
+        """The time that the votes see. It starts at the present; your own code's `datetime.now` is not changed."""
+        return datetime.fromtimestamp(self._now, self._entered().zone)
+
+    def move_to(self, moment: datetime) -> None:
+        """Set the clock to an aware datetime, and do what is due. The clock never goes back."""
+        self._entered()
+        self._tick_at(posix_seconds("moment", moment))
+
+    def _tick_at(self, seconds: int) -> None:
+        self._votes.tick()  # a real clock would have done this long before
+        if seconds > self._now:
+            self._now = seconds
+            self._votes.tick()
+
+    def open(self, name: str) -> None:
+        """Move to a vote's opening time. Raises `StateError` unless it opens: nobody plays the trustees."""
+        self._entered()
+        self.move_to(self._votes[name].opens)
+        if self._votes[name].status().stage != "voting":
+            raise self._stopped(name)
+
+    def count(self, name: str) -> None:
+        """Move past an open vote's grace period, so that it has a result or a tie; otherwise raise `StateError`."""
+        self._entered()
+        vote = self._votes[name]
+        self._tick_at(vote.office.election.timetable.grace_ends + 1)
+        if vote.status().stage not in ("tie", "ended"):
+            raise self._stopped(name)
+
+    def _stopped(self, name: str) -> StateError:
+        status = self._votes[name].status()
+        return StateError(
+            "The vote {name} has stopped at the stage {stage}.{alerts}",
+            name=name,
+            stage=status.stage,
+            alerts="".join(f" {alert.text} {alert.detail('en')}" for alert in status.alerts),
+        )
+
+    def cast(
+        self,
+        name: str,
+        voter: str | int | UUID,
+        choice: Choice,
+        *,
+        contest: str | None = None,
+        holder: str | int | UUID | None = None,
+    ) -> Receipt:
+        """Encrypt and cast a member's ballot, as their browser would. Raises as `BallotBox.cast` does.
+
+        Args:
+            name: The vote's.
+            voter: Whose ballot it is.
+            choice: Such as `Choice.answers({"board": ["ann"]})`.
+            contest: Its id, if the vote has several.
+            holder: Who casts it by proxy.
+        """
+        self._entered()
+        box, acting = self._votes.box(name), None if holder is None else str(holder)
+        contests = [one.id for one in box.public.manifest.contests]
+        if contest is None and len(contests) > 1:
+            raise ParameterError("contest must be one of these: {known}.", known=", ".join(contests))
+        slot = box.slot(str(voter), contest or contests[0], holder=acting)
+        return box.cast(str(voter), encrypt_ballot(box.public, slot, choice).to_bytes(), holder=acting)
+
+
+@contextmanager
+def _state_folder_at(folder: Path) -> Iterator[None]:
+    """Keep what a count remembers out of the user's home folder."""
+    before = os.environ.get(_STATE_HOME)
+    os.environ[_STATE_HOME] = str(folder)
+    try:
+        yield
+    finally:
+        os.environ.pop(_STATE_HOME, None)
+        if before is not None:
+            os.environ[_STATE_HOME] = before
