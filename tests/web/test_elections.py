@@ -111,7 +111,6 @@ def test_making_it_touches_no_file(tmp_path: Path) -> None:
         {"languages": "fr"},
         {"languages": ["en", "xx"]},
         {"accent": "red;}</style><script>"},
-        {"accent": "#ffff00"},
         {"zone": "Mars/Olympus"},
     ],
 )

@@ -55,6 +55,8 @@ from evote.web.elections.settings import (
     checked_folder,
     checked_languages,
     checked_link,
+    checked_logo,
+    checked_site_name,
     is_name,
 )
 from evote.web.elections.vote import Vote
@@ -71,10 +73,13 @@ class Elections:
         url: The public address at which it is mounted, such as `https://club.example.org/votes`.
         sign_in: Where a visitor who is not signed in is sent. `{next}` stands for the path to come back to.
         home: The address of the link back to your site.
+        site_name: Your site's name, as plain text, at the top of every page; by default the host name of `url`.
+        logo: The path of a picture on the same host as `url`, such as `/static/logo.svg`. It is shown 40 pixels high,
+            on white. Another host is refused, since it would see the voters arrive.
         contact: Whom voters ask for help: an email address, or any short text.
         languages: The codes of the languages that voters may choose; by default all seven. The first is for a
             browser that asks for none of them.
-        accent: The colour of links and buttons. One that is too pale to read is refused.
+        accent: The colour of links and buttons. One that is too pale to read is darkened, and a warning is logged.
         zone: The IANA name of the time zone in which hours are shown; by default `EVOTE_ZONE`, or else Paris.
         on_change: Called by `tick` and `run` with a vote's name and present status, when its stage, act, awaited
             trustees or kinds of alert differ from the last report. It may skip a stage, and is called again if it
@@ -102,6 +107,8 @@ class Elections:
         url: str,
         sign_in: str,
         home: str = "/",
+        site_name: str = "",
+        logo: str = "",
         contact: str = "",
         languages: Sequence[str] | None = None,
         accent: str = DEFAULT,
@@ -121,6 +128,8 @@ class Elections:
             url=base_url(url),
             sign_in=checked_link("sign_in", sign_in),
             home=checked_link("home", home),
+            site_name=checked_site_name(site_name),
+            logo=checked_logo(logo),
             contact=str(contact),
             languages=checked_languages(languages),
             accent=checked_accent(accent),

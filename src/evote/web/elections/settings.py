@@ -14,14 +14,16 @@ from zoneinfo import ZoneInfo
 
 from evote._internal.clock import Clock
 from evote.board import DRAFT_FILE
+from evote.encoding.allowed_characters import is_visible, is_visible_title
 from evote.errors import ParameterError
+from evote.notices import notice
 from evote.office.remote.exchange import Exchange
 from evote.storage.files import is_file, make_folder, paths_in
 from evote.web._hosting.backup.folders import SettingNames, real_path, verify_apart, verify_spare_apart
 from evote.web._hosting.jobs.grace import connect_voters
 from evote.web._hosting.opening import may_open
 from evote.web._hosting.screens.page_locale import screen_languages
-from evote.web._hosting.screens.theme_colour_contrast import parse_accent
+from evote.web._hosting.screens.theme_colour_contrast import nearest_readable, parse_colour
 from evote.web.elections.recent_visits import RecentVisits
 
 _NAME: Final = re.compile(r"[a-z0-9][a-z0-9_-]{0,63}")
@@ -43,6 +45,8 @@ class Settings:
     url: str
     sign_in: str
     home: str
+    site_name: str
+    logo: str
     contact: str
     languages: dict[str, str]
     accent: str
@@ -114,6 +118,22 @@ def checked_link(argument: str, link: object) -> str:
     return link
 
 
+def checked_site_name(name: object) -> str:
+    """Return the site's name. A hidden character could reverse the vote's title beside it."""
+    if not (isinstance(name, str) and is_visible_title(name.strip())):
+        raise ParameterError("{argument} must be one line of plain text.", argument="site_name")
+    return "".join(name).strip()  # a plain `str`: templates would not escape a framework's "safe" one
+
+
+def checked_logo(path: object) -> str:
+    """Return the logo's path, or "". Browsers drop tabs and read a backslash as a slash, and `//` names a host."""
+    if not (isinstance(path, str) and is_visible(path) and re.fullmatch(r"(/[^/\\][^\\]*)?", path)):
+        raise ParameterError(
+            "{argument} must be a path on your own host, such as /static/logo.svg.", argument="logo"
+        )
+    return "".join(path)  # a plain `str`, as above
+
+
 def checked_folder(argument: str, folder: object) -> Path | None:
     """Return an optional folder. An empty text, as from a variable that is not set, must not turn backups off."""
     if folder is None:
@@ -134,8 +154,15 @@ def checked_languages(codes: Sequence[str] | None) -> dict[str, str]:
 
 
 def checked_accent(colour: object) -> str:
-    """Return a colour as `#rrggbb`. It goes into the style sheet, so nothing else may pass."""
+    """Return a readable colour as `#rrggbb`. It goes into the style sheet, so nothing else may pass."""
     try:
-        return parse_accent(str(colour))
+        given = parse_colour(str(colour))
     except ValueError as error:
         raise ParameterError("{argument}: {reason}.", argument="accent", reason=str(error)) from None
+    if (readable := nearest_readable(given)) != given:
+        notice(
+            "Text in the accent {colour} would be too pale to read, so the pages use {readable}.",
+            colour=given,
+            readable=readable,
+        )
+    return readable

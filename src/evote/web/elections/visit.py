@@ -175,8 +175,8 @@ class Visit:
             "screen": screen,
             "title": title,
             "style": Markup(style_sheet(settings.accent, settings.static)),  # noqa: S704 - our file, a checked colour
-            "emblem": _emblem_url(settings.accent),
-            "site": urlsplit(settings.url).hostname,
+            "emblem": settings.logo or _emblem_url(settings.accent),
+            "site": settings.site_name or urlsplit(settings.url).hostname,
             "home": settings.home,
             "contact": _as_link(settings.contact),
             "assistance": self.assistance,

@@ -20,12 +20,8 @@ def parse_accent(text: str) -> str:
 
     For a colour that is too pale for links and buttons, the message suggests a darker one.
     """
-    found = re.fullmatch("#?([0-9a-f]{3}|[0-9a-f]{6})", text.strip().lower())
-    if not found:
-        raise ParameterError("{text} is not a colour; write it like {example}", text=text, example=DEFAULT)
-    colour = "#" + (found[1] if len(found[1]) == 6 else "".join(digit * 2 for digit in found[1]))
-    darker = (_mix(colour, "#000000", share / 100) for share in range(100, -1, -1))
-    readable = next(filter(_is_readable, darker))
+    colour = parse_colour(text)
+    readable = nearest_readable(colour)
     if readable != colour:
         raise ParameterError(
             "text in {colour} would be too pale to read; the nearest shade that works is {readable}",
@@ -33,6 +29,20 @@ def parse_accent(text: str) -> str:
             readable=readable,
         )
     return colour
+
+
+def parse_colour(text: str) -> str:
+    """Return a colour as `#rrggbb`; raise `ParameterError` if it is none."""
+    found = re.fullmatch("#?([0-9a-f]{3}|[0-9a-f]{6})", text.strip().lower())
+    if not found:
+        raise ParameterError("{text} is not a colour; write it like {example}", text=text, example=DEFAULT)
+    return "#" + (found[1] if len(found[1]) == 6 else "".join(digit * 2 for digit in found[1]))
+
+
+def nearest_readable(colour: str) -> str:
+    """Return the colour, darkened only as far as text in it needs."""
+    darker = (_mix(colour, "#000000", share / 100) for share in range(100, -1, -1))
+    return next(filter(_is_readable, darker))
 
 
 def tint(colour: str, name: str) -> str:
