@@ -211,7 +211,7 @@ def test_real_vote_from_elsewhere_is_served_and_not_deleted(host: Host, monkeypa
         "voting"
     )
     host.at(OPENS)
-    with pytest.raises(StateError, match="FileClosure") as refusal:
+    with pytest.raises(StateError, match="close_file") as refusal:
         host.votes.delete("election")
     assert refusal.value.check == "ARC-6"
     assert "Voting is open" in host.browser("1").get("election/").text

@@ -4,7 +4,7 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
 from dataclasses import dataclass, field
 from functools import cached_property, partial
 from pathlib import Path
@@ -16,6 +16,7 @@ from evote._internal.clock import Clock
 from evote.board import DRAFT_FILE
 from evote.encoding.allowed_characters import is_visible, is_visible_title
 from evote.errors import ParameterError
+from evote.manifest import Draft
 from evote.notices import notice
 from evote.office.remote.exchange import Exchange
 from evote.storage.files import is_file, make_folder, paths_in
@@ -56,6 +57,7 @@ class Settings:
     backup_to: Path | None = None
     backup_key: bytes | None = field(default=None, repr=False)
     spare: Path | None = None
+    adapt_draft: Callable[[Draft], Draft] = lambda draft: draft  # only `Sandbox` sets it
 
     def __post_init__(self) -> None:
         if self.backup_to:
