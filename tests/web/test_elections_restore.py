@@ -232,6 +232,36 @@ def test_databases_must_be_two_in_postgresql(wrong: object, tmp_path: Path) -> N
     assert "secret" not in str(refusal.value)
 
 
+def test_closed_file_leaves_no_name_in_backups_or_in_what_was_set_aside(machines: Machines) -> None:
+    host, backups = machines.voting(), machines.root / "backups"
+    machines.damage_box()
+    assert host.votes.restore("agm", accept_loss=True) == "halted"
+    vote = host.votes["agm"]
+    assert (vote.state_of(1), vote.state_of(2), vote.yet_to_vote()) == ("voted", "not-open", [])
+    vote.continue_vote()
+    with pytest.raises(StateError, match="once its vote has ended"):
+        vote.close_file(by="The secretary")
+    counted(host)
+    with pytest.raises(ParameterError, match="by must"):
+        vote.close_file(by="")
+    assert any(b"Bo Duc" in data for name, data in machines.files().items() if "set-aside" in name)
+
+    earlier = set(backups.glob("agm/*"))
+    unmounted = backups.rename(machines.root / "unmounted")
+    with pytest.raises(CouldNotCheck, match="backups may still name"):
+        vote.close_file(by="The secretary")
+    unmounted.rename(backups)
+    assert vote.close_file(by="The secretary") == leftovers(host) == []
+    assert [file in earlier for file in backups.glob("agm/*")] == [False]
+
+    (unknown := machines.root / "votes/set-aside/agm.00000000").mkdir()
+    assert [str(unknown) in sentence for sentence in vote.close_file(by="The secretary")] == [True]
+    assert [name for name, data in machines.files().items() if b"Bo Duc" in data] == []
+    machines.lose_folder()
+    host.votes.restore("agm")
+    assert [name for name, data in machines.files().items() if b"Bo Duc" in data] == []
+
+
 def test_switch_needs_databases(tmp_path: Path) -> None:
     with pytest.raises(ParameterError, match="Name the new databases"):
         Elections(tmp_path, url=URL, sign_in="/login").switch_databases()
@@ -273,6 +303,9 @@ def test_damaged_tables_are_set_aside_only_on_request(machines, postgres: Cluste
     assert len(leftovers(host)) == 2
     host.votes["agm"].continue_vote()
     assert counted(host) == (2, 0)
+    postgres.sql("CREATE SCHEMA evote_set_aside_0", database=make_url(urls[0]).database)  # of no known vote
+    for sentences in (host.votes["agm"].close_file(by="The secretary"), leftovers(host)):
+        assert ["evote_set_aside_0 " in sentence for sentence in sentences] == [True]
 
 
 @pytest.mark.e2e
