@@ -1,0 +1,157 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Each decision on a `Vote` takes effect, says whom it awaits, or raises (RMT-21)."""
+
+from __future__ import annotations
+
+import errno
+from collections.abc import Iterator
+from datetime import timedelta
+from importlib import import_module
+from pathlib import Path
+from unittest.mock import Mock, patch
+
+import pytest
+
+from evote import KeyPolicy
+from evote.errors import ParameterError, StateError
+from evote.manifest import Contest
+from evote.web import Tie
+from support.embedded import Host, hosting
+from support.hosted import CLOSES, GRACE_ENDS, OPENS, START, hosted_draft
+
+SERVER = KeyPolicy.server_held("The club")
+DAY = 86_400
+REASON = "A power cut."
+
+
+@pytest.fixture
+def notify() -> Mock:
+    return Mock()
+
+
+@pytest.fixture
+def host(tmp_path: Path, notify: Mock) -> Iterator[Host]:
+    with hosting(tmp_path / "votes", notify=notify) as made:
+        yield made
+
+
+def told(notify: Mock, kind: str) -> list:
+    return [call.args[0] for call in notify.call_args_list if call.args[0].kind == kind]
+
+
+def argument_at_fault(call, *given, **named) -> str:
+    with pytest.raises(ParameterError) as refused:
+        call(*given, **named)
+    return refused.value.argument
+
+
+def test_extension_survives_a_late_clock_and_one_by_the_office_lapses_with_an_alert(host, notify) -> None:
+    vote = host.open()
+    for wrong in (vote.closes, vote.closes + timedelta(days=3650), vote.closes.replace(tzinfo=None), None):
+        assert argument_at_fault(vote.extend_vote, wrong, reason=REASON) == "closes"
+    assert argument_at_fault(vote.extend_vote, CLOSES + DAY, reason=" ") == "reason"
+    vote.extend_vote(CLOSES + DAY, reason=REASON)
+    host.at(GRACE_ENDS + 1)
+    assert vote.status().stage == "voting"
+
+    vote.office.extend_vote(CLOSES + 2 * DAY, reason=REASON)
+    host.at(GRACE_ENDS + DAY + 1)
+    assert (vote.status().stage, [alert.kind for alert in vote.status().alerts]) == ("ended", ["lapsed"])
+    host.at(host.clock.now + DAY - 1)
+    host.at(vote.idle_until())
+    assert not vote.status().alerts
+    assert ["The extension" in one.text for one in told(notify, "lapsed")] == [True]
+
+
+def test_decision_that_the_server_cannot_sign_raises_and_can_be_repeated_at_once(host) -> None:
+    vote = host.open(draft=hosted_draft(SERVER, early_closing=True))
+    with patch("evote.office.remote.steps.prepare_duty", side_effect=OSError(errno.ENOSPC, "")):
+        with pytest.raises(StateError, match=r"was withdrawn.*No space"):
+            vote.extend_vote(CLOSES + DAY, reason=REASON)
+        for decide in (vote.close_early, vote.cancel_vote):
+            with pytest.raises(StateError, match="keeps trying"):
+                decide(reason=REASON)
+            vote.withdraw_decision()
+    assert vote.closes.timestamp() == CLOSES
+    vote.extend_vote(CLOSES + DAY, reason=REASON)
+    assert (vote.closes.timestamp(), vote.status().alerts) == (CLOSES + DAY, ())
+
+
+def test_server_accepts_software_at_once_and_its_alert_names_no_trustees(host, notify) -> None:
+    vote = host.open()
+    with patch.object(import_module("evote.software"), "software_digest", return_value=bytes(32)):
+        host.at(OPENS + 3600)
+        assert ["trustees" in one.text for one in told(notify, "software")] == [False]
+        vote.extend_vote(CLOSES + DAY, reason=REASON)
+        vote.accept_software(reason="An upgrade.")
+        assert (vote.office.election.software.digest, vote.status().alerts) == (bytes(32), ())
+
+
+def test_trustees_are_awaited_and_the_organiser_hears_of_each_lapse(host, notify) -> None:
+    vote, trustees = host.create(draft=hosted_draft(early_closing=True)), host.trustees("agm")
+    trustees.run_until("voting")
+    vote.close_early(OPENS + 600, reason=REASON)
+    host.at(OPENS + 600)
+    vote.extend_vote(CLOSES + DAY, reason=REASON)
+    host.at(OPENS + 600)
+    assert vote.closes.timestamp() == CLOSES
+    assert tuple(one.recipients[0] for one in told(notify, "sign")[-3:]) == vote.status().awaited
+    with pytest.raises(StateError, match=r"withdraw it first\.$"):
+        vote.cancel_vote(reason=REASON)
+    trustees.play("alice", "bruno")
+    assert vote.closes.timestamp() == CLOSES + DAY
+    with pytest.raises(StateError, match="No decision"):
+        vote.withdraw_decision()
+
+    vote.extend_vote(CLOSES + 2 * DAY, reason=REASON)
+    host.at(CLOSES + DAY)
+    assert ["early closing" in one.text for one in told(notify, "lapsed")] == [True, False]
+    with pytest.raises(StateError, match="has passed"):
+        vote.extend_vote(CLOSES + 2 * DAY, reason=REASON)
+
+
+@pytest.mark.parametrize(
+    "policy", [SERVER, pytest.param(None, marks=pytest.mark.e2e)], ids=["server", "trustees"]
+)
+def test_lots_are_recorded_with_what_the_vote_returns(host, policy) -> None:
+    contest = Contest.of_lists("Council", {"Together": ["First"], "Renewal": ["Second"]}, seats=1)
+    vote, played = host.create(draft=hosted_draft(policy, contests=[contest])), host.trustees("agm")
+    tie = Tie("council", "Council", {"together": "Together", "renewal": "Renewal"})
+    order, witnesses = ["renewal", "together"], ["Ada Roy"]
+    assert (vote.lists_to_draw(), vote.open_ties()) == ((tie,), ())
+    vote.draw_by_hand(tie.id, list(tie.options), witnesses=witnesses)
+    played.run_until("tie", votes=order)
+    host.at(host.clock.now)
+    assert (vote.lists_to_draw(), vote.open_ties()) == ((), (tie,))
+
+    form = {"contest": tie.id, "order": order, "witnesses": witnesses}
+    mistakes = {
+        "contest": ["board"],
+        "order": [order[:1] * 2],
+        "witnesses": ["Ada", [" "], ["A" * 9999]],
+        "remark": ["a" * 99999],
+    }
+    for argument, values in mistakes.items():
+        for wrong in values:
+            assert argument_at_fault(vote.draw_by_hand, **form | {argument: wrong}) == argument
+    assert list(vote.draw_by_hand(**form).order) == order
+    with pytest.raises(StateError, match="No tie"):
+        vote.draw_by_hand(tie.id, order[::-1], witnesses=witnesses)
+    host.at(host.clock.now)
+    assert vote.status().stage == ("ended" if policy else "minutes")
+
+
+def test_proxies_take_exact_ids_until_the_opening(host) -> None:
+    vote = host.create()
+    vote.allow_proxies(1)
+    vote.submit()
+    host.at(START)
+    assert argument_at_fault(vote.add_proxy, "01", "2") == "giver"
+    assert argument_at_fault(vote.add_proxy, "1", "Bo Duc") == "holder"
+    vote.add_proxy("1", "2")
+    host.at(OPENS)
+    assert vote.proxies() == {"1": "2"}
+    with pytest.raises(StateError, match="has opened"):
+        vote.add_proxy("3", "4")
+    vote.revoke_proxy("1")
+    assert vote.proxies() == {}
