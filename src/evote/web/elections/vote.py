@@ -30,7 +30,7 @@ class Vote(Exchange):
     It remembers nothing and keeps nothing open, so it is always up to date, and any thread may use it.
 
     If the server holds the key, `extend_vote`, `close_early`, `cancel_vote`, `continue_vote` and `accept_software` take
-    effect or raise. Otherwise the trustees in `status().awaited` are notified, and so is the organiser if they are late.
+    effect or raise. Otherwise the trustees in `status().awaited` are notified, and the organiser hears of a lapse.
     """
 
     _raises_for_any_amendment = True
