@@ -29,6 +29,7 @@ class ProgramRows:
 
     Attributes:
         reader: Has their keys as its header, and no data.
+        given_ids: Each row's voter id, before it is tidied.
     """
 
     def __init__(self, rows: Sequence[Mapping[str, object]], columns: Sequence[Column]) -> None:
@@ -40,8 +41,8 @@ class ProgramRows:
         self.reader.header = self._header = Header(1, list(map(_text, keys)), self._columns)
         self._values = [[row.get(key) for key in keys] for row in rows]
         place = self._header.positions.get("voter_id")
-        self._given_ids = ["" if place is None else _text(values[place]) for values in self._values]
-        self._ids = _roll_ids(self._given_ids)
+        self.given_ids = ["" if place is None else _text(values[place]) for values in self._values]
+        self._ids = _roll_ids(self.given_ids)
 
     def verify_keys(self, faults: Faults) -> None:
         """Raise `ParameterError` if a column is missing or has two keys; note the keys that are ignored."""
@@ -98,7 +99,7 @@ class ProgramRows:
             raise faults.error(_first_of([self._describe(number, bad[number]) for number in firsts.values()]))
 
     def _describe(self, number: int, fault: BadLine) -> Phrase:
-        if (voter := self._given_ids[number - 1]).strip():
+        if (voter := self.given_ids[number - 1]).strip():
             return Phrase("voter {voter!r}: {fault}", voter=voter[:MAX_VOTER_ID_LENGTH], fault=fault.phrase)
         return Phrase("row {number}: {fault}", number=number, fault=fault.phrase)
 
@@ -106,7 +107,7 @@ class ProgramRows:
         """Issue a notice if some ids are not on the roll as they were given, since voters are looked up by them."""
         changes = [
             Phrase("{given!r} as {voter!r}", given=given, voter=voter)
-            for given, voter in zip(self._given_ids, self._ids, strict=True)
+            for given, voter in zip(self.given_ids, self._ids, strict=True)
             if voter and given != voter
         ]
         if changes:

@@ -3,7 +3,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator, Sequence
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from contextlib import contextmanager
 from pathlib import Path
 from typing import Any, NoReturn
@@ -16,17 +16,12 @@ from evote.ballot.receipt_qr_code import base_url
 from evote.board.file_closure_markers import is_voter_data_purged
 from evote.board.restore_marker import RestoreOutcome
 from evote.box import BallotBox
-from evote.box.stores.database_locations import prefer_own_schemas
 from evote.documents import ContestResult, read_contest_result
 from evote.errors import ParameterError, StateError, TooEarly
-from evote.keys.dkg.session_parameters import verify_circle_size
 from evote.languages import display_zone, zone_by_name
 from evote.manifest import Draft
-from evote.office.organiser_api import Office
 from evote.office.remote.status import ExchangeStatus
-from evote.office.remote.stored_state import mark_hosted
 from evote.office.spare_erasure import detach_spare
-from evote.phrases import Phrase
 from evote.record import paths
 from evote.storage.files import hold_lock, is_file, is_folder, make_folder, move
 from evote.web._hosting.backup.folders import real_path
@@ -40,7 +35,7 @@ from evote.web.elections import adapters
 from evote.web.elections.announce_job import AnnounceJob
 from evote.web.elections.callbacks import synchronous, verify_callback
 from evote.web.elections.database_urls import checked_databases
-from evote.web.elections.databases import DatabasesJob, switch_databases, use_databases
+from evote.web.elections.databases import DatabasesJob, switch_databases
 from evote.web.elections.deletion import DeletionJob, finish_deletion
 from evote.web.elections.embedded_election import EmbeddedElection, SealedVotes
 from evote.web.elections.health import HealthCheck
@@ -59,6 +54,9 @@ from evote.web.elections.settings import (
     checked_site_name,
     is_name,
 )
+from evote.web.elections.setup.arguments import checked_draft, checked_roll, verify_name
+from evote.web.elections.setup.creation import creating
+from evote.web.elections.setup.staging import erase_leftovers
 from evote.web.elections.vote import Vote
 
 
@@ -178,31 +176,39 @@ class Elections:
 
     # The votes
 
-    def create(self, name: str, draft: Draft) -> Vote:
-        """Create a vote, and return its `Exchange`: import the roll through its `office`, then `submit` it.
+    def create(
+        self,
+        name: str,
+        draft: Draft,
+        *,
+        voters: Mapping[Any, str] | Iterable[Mapping[str, object]] | None = None,
+        prepare: Callable[[Vote], object] | None = None,
+    ) -> Vote:
+        """Create a vote, which the clock then seals, opens, closes and counts.
+
+        It is atomic: after a failure or a kill, either the whole vote exists or its name is free.
+
+        Args:
+            name: 1 to 64 small letters, digits, hyphens and underscores, beginning with a letter or digit.
+            draft: As from `real_draft`. Unless the server holds the key, it needs three to nine trustees (DKG-1).
+            voters: Names by id, or rows with `voter_id`, `name`, and perhaps `weight` and `contests`. An id is what
+                `authenticate` returns. Nobody can be added once the vote is open. Without `voters` the vote stays a
+                draft, until `Vote.change` gives it some.
+            prepare: Called with the vote before it is submitted, to draw lots or allow proxies. The object that it
+                gets is valid only during that call.
 
         Raises:
-            ParameterError: The name is not of the form below, or the draft is invalid. A name has 1 to 64 small
-                letters, digits, hyphens and underscores, and begins with a letter or digit. Unless the server holds
-                the key, the draft must have three to nine trustees, since they make it together (DKG-1).
+            ParameterError: A value is refused. The error's `argument` names it, and is `closes` for a past closing.
             StateError: The name is taken.
+            CouldNotCheck: The disk or a database has failed.
         """
-        _verify_name(name)
-        if not draft.policy.is_server_held:  # the clock will invite all the trustees, and nobody else
-            verify_circle_size(
-                len(draft.policy.members),
-                too_few=Phrase("name more trustees"),
-                too_many=Phrase("name fewer trustees"),
-            )
-        with hold_lock(self._settings.lock_path(name, "create")):
-            if name in self:
-                raise StateError("There is already a vote called {name}.", name=name)
-            office = Office.create(self._settings.folder_of(name), draft, clock=self._settings.clock)
-            prefer_own_schemas(office.folder / "private")
-            if self._settings.databases:
-                use_databases(office, self._settings.databases)
-            mark_hosted(office.folder)
-            self._clock.adopt(self._settings.folder_of(name))
+        draft = checked_draft(self._settings, draft)
+        roll = None if voters is None else checked_roll(voters, draft)
+        with creating(self._settings, self._clock, name, draft) as folder:
+            staged = Vote(self, name, folder)
+            if roll:
+                staged.office.import_roll(roll)
+            staged._prepare(prepare, submit=roll is not None)
         return self[name]
 
     def __getitem__(self, name: str) -> Vote:
@@ -267,6 +273,7 @@ class Elections:
         """
         if not is_name(name):
             raise KeyError(name)
+        erase_leftovers(self._settings)
         removed = self._settings.folder / "deleted" / name
         with (
             hold_lock(self._settings.lock_path(name, "create")),
@@ -316,7 +323,7 @@ class Elections:
             StateError: It needs `accept_loss`, no backup can be used, or a newer one is better. Nothing was changed.
             CouldNotCheck: The spare folder, a disk or a database cannot be reached.
         """
-        _verify_name(name)
+        verify_name(name)
         restore = VoteRestore(
             self._settings, name, None if file is None else real_path(file), accept_loss=accept_loss
         )
@@ -391,12 +398,3 @@ class Elections:
         Several processes may call it at once, and any of them may be killed at any moment.
         """
         run_for_ever(self._clock, self._sealed)
-
-
-def _verify_name(name: object) -> None:
-    if not is_name(name):
-        raise ParameterError(
-            "{name} cannot be a vote's name: use 1 to 64 small letters, digits, hyphens and underscores, "
-            "and begin with a letter or digit.",
-            name=repr(name)[:80],
-        )

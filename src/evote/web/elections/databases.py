@@ -18,7 +18,13 @@ from evote.box.copied_stores import find_damage
 from evote.box.shared_box_resources import BoxContext
 from evote.box.stores.ballot_sealing_key import slot_keys_in
 from evote.box.stores.connect import open_stores, resolve_locations, save_locations
-from evote.box.stores.database_locations import STORES_FILE, StoreLocations, StoresFile
+from evote.box.stores.database_locations import (
+    STORES_FILE,
+    StoreLocations,
+    StoresFile,
+    database_owner_id,
+    has_database_owner,
+)
 from evote.box.stores.interfaces import BoxStore, RegisterStore
 from evote.box.stores.surviving_tables import verify_reachable
 from evote.errors import REFUSALS, CouldNotCheck, EvoteError, ParameterError, StateError, StorageError
@@ -26,7 +32,7 @@ from evote.office.organiser_api import Office
 from evote.office.setup.validation import verify_separate_database_users
 from evote.phrases import Phrase
 from evote.record import paths
-from evote.storage.files import is_file, read_document, remove_tree
+from evote.storage.files import is_file, read_document, write_durably
 from evote.web._hosting.clock import VoteClock
 from evote.web._hosting.host import Host
 from evote.web._hosting.job_runner import RETRY_SECONDS
@@ -105,14 +111,30 @@ def database_warnings(settings: Settings) -> Iterator[Phrase]:
 
 
 def use_databases(office: Office, urls: Urls) -> None:
-    """Give a new vote its schemas. If that fails, its folder is removed, so that its name stays free."""
-    try:
-        for url in urls:  # first, or one database would keep the schema of a vote that was never made
-            verify_reachable(url)
-        office.use_stores(*urls)
-    except BaseException:
-        remove_tree(office.folder)
-        raise
+    """Give a new vote its schemas."""
+    for url in urls:  # first, so that an outage leaves nothing to drop
+        verify_reachable(url)
+    note_schemas(office.folder, urls)
+    office.use_stores(*urls)
+
+
+def note_schemas(folder: Path, urls: Urls) -> None:
+    """Record where a new vote may have schemas, so that they can be dropped even if making them is interrupted."""
+    stores = StoresFile.make(
+        version=3, register_url=urls[0], box_url=urls[1], spare_folder="", schemas=("register", "box")
+    )
+    write_durably(folder / "private" / STORES_FILE, stores.to_bytes(), mode=0o600)
+
+
+def shares_stores(settings: Settings, folder: Path) -> bool:
+    """Tell whether a folder that is not served has the stores of a vote that is, as a copy does."""
+    owner = _owner(folder)
+    return bool(owner) and any(_owner(settings.folder_of(name)) == owner for name in settings.names())
+
+
+def _owner(folder: Path) -> str:
+    private = folder / "private"
+    return database_owner_id(private, create=False) if has_database_owner(private) else ""
 
 
 def switch_databases(settings: Settings, clock: VoteClock) -> None:

@@ -5,7 +5,6 @@ from __future__ import annotations
 
 from pathlib import Path
 
-from evote.box.stores.database_locations import database_owner_id, has_database_owner
 from evote.box.stores.schema_removal import drop_shared_stores
 from evote.errors import EvoteError
 from evote.phrases import Phrase
@@ -13,6 +12,7 @@ from evote.storage.files import is_folder, paths_in, remove_tree
 from evote.web._hosting.jobs.job import Job, JobRun
 from evote.web._hosting.problems import Problem
 from evote.web.elections.backups import erase_backups
+from evote.web.elections.databases import shares_stores
 from evote.web.elections.host import EmbeddedHost
 from evote.web.elections.settings import Settings, is_name
 
@@ -28,15 +28,9 @@ def finish_deletion(host: EmbeddedHost, folder: Path) -> None:
     if not settings.has(folder.name):  # a new vote may have taken the name
         host.known.remove(folder.name)
     erase_backups(settings, folder)
-    owner = _database_owner(folder)
-    if not (owner and any(_database_owner(settings.folder_of(other)) == owner for other in settings.names())):
+    if not shares_stores(settings, folder):
         drop_shared_stores(folder)
     remove_tree(folder)
-
-
-def _database_owner(folder: Path) -> str:
-    private = folder / "private"
-    return database_owner_id(private, create=False) if has_database_owner(private) else ""
 
 
 class DeletionJob(Job):

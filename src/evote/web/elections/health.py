@@ -25,6 +25,7 @@ from evote.web.elections.databases import database_warnings
 from evote.web.elections.deletion import DeletionJob, unfinished_deletions
 from evote.web.elections.restoring.set_aside import restore_leftovers
 from evote.web.elections.settings import Settings
+from evote.web.elections.setup.staging import setup_warnings
 
 WAIT_SECONDS: Final = 20
 _HUNG: Final = Phrase("A task has not finished in time. A disk, a database or a process may be hanging.")
@@ -89,6 +90,7 @@ class HealthCheck:
         if notice := restart_notice():
             yield notice
         yield from backup_warnings(self._settings, self._explains_failed_backup)
+        yield from setup_warnings(self._settings)
         yield from restore_leftovers(self._settings)
         for folder in unfinished_deletions(self._settings):
             if failure := self._clock.problems.of_job(folder, DeletionJob.name).failure:

@@ -4,7 +4,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Callable, Iterable, Mapping, Sequence
 from copy import copy
 from datetime import datetime
 from typing import TYPE_CHECKING, Any
@@ -13,9 +13,15 @@ from uuid import UUID
 from evote.box.proxies import Proxy
 from evote.manifest import Draft, Drawing, Timetable
 from evote.office.remote.exchange import Exchange
+from evote.office.setup.candidate_list_editing import profession_files
 from evote.web._hosting.result_publishing import read_published_results
 from evote.web.elections import file_closing, lots, proxies, voter_state
+from evote.web.elections.callbacks import synchronous
 from evote.web.elections.lots import Tie
+from evote.web.elections.setup.arguments import submit_checked
+from evote.web.elections.setup.change import change_staged, changing
+from evote.web.elections.setup.creation import creating
+from evote.web.elections.setup.second_round import second_round_draft
 from evote.web.elections.voter_state import VoterState
 
 if TYPE_CHECKING:
@@ -39,6 +45,7 @@ class Vote(Exchange):
         votes = copy(votes)  # so that a vote from a `Sandbox` never reaches the real folder afterwards
         self._votes, self._settings, self._name = votes, votes._settings, name
         self._folder = folder or self._settings.folder_of(name)  # another one while the vote is being created
+        self._is_staged = folder is not None
         super().__init__(self._folder, **self._settings.exchange_options(name))
 
     def __repr__(self) -> str:
@@ -71,10 +78,76 @@ class Vote(Exchange):
 
     def _hours(self) -> Timetable:
         snapshot = self._snapshot()
-        # Between a change and its new seal, the former seal's hours no longer apply.
-        if snapshot.is_opened or (snapshot.is_sealed and snapshot.state.submission in ("", "sealed")):
-            return self.office.election.timetable
-        return self.draft.timetable
+        return (snapshot.election if snapshot.is_sealed else snapshot.draft).timetable
+
+    # Changes, and the second round
+
+    def change(
+        self,
+        *,
+        draft: Draft | None = None,
+        voters: Mapping[Any, str] | Iterable[Mapping[str, object]] | None = None,
+        reason: str,
+        prepare: Callable[[Vote], object] | None = None,
+    ) -> None:
+        """Replace the draft, the voters or both, until the vote opens. The clock then has it sealed again.
+
+        The same trustees keep their key, but sign again. A refused change alters nothing. If the call is interrupted,
+        repeat it: the vote may not open until then.
+
+        Args:
+            draft: It inherits the lots drawn for the same lists, the proxy limit unless it has one, and an extension
+                unless it has a new closing time.
+            voters: The whole new roll, as for `Elections.create`. Proxies stay, so first revoke those of who leaves.
+            reason: Published if the vote was already sealed, so it should name no voter.
+            prepare: As for `Elections.create`, for instance to draw lots for new lists.
+
+        Raises:
+            ParameterError: A value is refused, and the error's `argument` names it.
+            StateError: The vote has opened, a decision awaits the trustees, or a proxy no longer fits.
+        """
+        if self._is_staged:
+            change_staged(self._settings, self.office, draft, voters)
+            self._prepare(prepare, submit=False)
+            return
+        with changing(self._settings, self._name, draft, voters, reason) as folder:
+            Vote(self._votes, self._name, folder)._prepare(prepare)
+
+    def second_round(
+        self,
+        name: str,
+        *,
+        opens: datetime | None = None,
+        closes: datetime | None = None,
+        prepare: Callable[[Vote], object] | None = None,
+    ) -> Vote:
+        """Create the vote on what this one left vacant or undecided, as `Elections.create` would (BOX-21).
+
+        It has the same voters and trustees, a new key and no proxies. A contest keeps its quorum.
+
+        Args:
+            name: The new vote's.
+            opens: By default two weeks after this vote opened.
+            closes: By default it lasts as long as this one.
+            prepare: As for `Elections.create`. It may call `change`, to name candidates or drop the quorum.
+
+        Raises:
+            TooEarly: This vote is not counted and verified yet.
+            StateError: Nothing is left to decide, or the name is taken.
+        """
+        self._votes.results(self._name)
+        draft = second_round_draft(self._settings, self._folder, opens, closes)
+        attachments = profession_files(self._folder, draft)
+        with creating(self._settings, self._votes._clock, name, draft, attachments) as folder:
+            self.office.second_round(folder)  # keeps the draft that it finds, and adds the roll
+            Vote(self._votes, name, folder)._prepare(prepare)
+        return self._votes[name]
+
+    def _prepare(self, prepare: Callable[[Vote], object] | None, *, submit: bool = True) -> None:
+        if prepare is not None:
+            synchronous("prepare", prepare)(self)
+        if submit:
+            submit_checked(self)
 
     # Lots
 

@@ -1,0 +1,85 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Checking what a vote is made from. Each refusal names the argument at fault."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Mapping
+from typing import Any, Final
+
+from evote.errors import REFUSALS, ParameterError, about_argument, verify_type
+from evote.keys.dkg.session_parameters import verify_circle_size
+from evote.manifest import Draft, verify_election
+from evote.office.remote.exchange import Exchange
+from evote.office.setup.prepared_roll import PreparedRoll
+from evote.office.setup.program_rows import ProgramRows
+from evote.office.setup.roll_columns import ROLL_COLUMNS
+from evote.office.setup.roll_import import read_roll
+from evote.office.setup.table_input import list_rows
+from evote.phrases import Phrase
+from evote.web.elections.settings import Settings, is_name
+
+Voters = Mapping[Any, str] | Iterable[Mapping[str, object]]
+_ARGUMENT_BY_RULE: Final = {"BOX-1": "voters", "PRX-2": "voters", "MAN-14": "prepare"}
+
+
+def verify_name(name: object) -> None:
+    """Raise `ParameterError` unless a vote could have this name."""
+    if not is_name(name):
+        raise ParameterError(
+            "{name} cannot be a vote's name: use 1 to 64 small letters, digits, hyphens and underscores, "
+            "and begin with a letter or digit.",
+            name=repr(name)[:80],
+            argument="name",
+        )
+
+
+def checked_draft(settings: Settings, draft: Draft) -> Draft:
+    """Return the draft to store, if the clock could run it."""
+    with about_argument("draft"):
+        verify_type("draft", draft, Draft)
+        if not draft.policy.is_server_held:  # the clock will invite all the trustees, and nobody else
+            verify_circle_size(
+                len(draft.policy.members),
+                too_few=Phrase("name more trustees"),
+                too_many=Phrase("name fewer trustees"),
+            )
+        verify_election(draft)
+        return settings.adapt_draft(draft)
+
+
+def checked_roll(voters: Voters, draft: Draft) -> PreparedRoll:
+    """Return the roll, with every id exactly as it was given: a tidied one could be another member's account."""
+    with about_argument("voters"):
+        if isinstance(voters, Mapping):
+            rows = list_rows({"voter_id": voter, "name": name} for voter, name in voters.items())
+            is_well_formed = all(isinstance(row["name"], str | None) for row in rows)
+        else:
+            rows = list(voters) if isinstance(voters, Iterable) else [voters]
+            is_well_formed = all(isinstance(row, Mapping) for row in rows)
+        if not is_well_formed:
+            raise ParameterError(
+                "Give the voters as a dictionary of names by id, or as one dictionary for each."
+            )
+        prepared = read_roll(rows, draft)
+        on_roll = {voter.id for voter in prepared.roll.entries}
+        for given in ProgramRows(rows, ROLL_COLUMNS).given_ids:
+            if given not in on_roll:
+                raise ParameterError(
+                    "The id {voter!r} cannot be put on the roll as it is. Use plain ids, such as account numbers.",
+                    voter=given[:80],
+                    check="BOX-1",
+                )
+        return prepared
+
+
+def submit_checked(vote: Exchange) -> None:
+    """Submit a vote that was never sealed. A past closing time is refused in mode TEST too."""
+    if vote.office.draft.timetable.closes <= vote.office.clock():
+        raise ParameterError(
+            "The closing time has passed; set future times.", check="ACT-1", argument="closes"
+        )
+    try:
+        vote.submit()
+    except REFUSALS as error:
+        error.argument = _ARGUMENT_BY_RULE.get(error.check, "draft")
+        raise

@@ -1,0 +1,218 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Changing a vote before it opens. The change is first made to a trial copy, which must pass the submission.
+
+Spec: RMT-15
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping
+from contextlib import contextmanager
+from dataclasses import dataclass
+from pathlib import Path
+
+from evote.box import locks
+from evote.box.proxies import Proxy, read_proxies, write_proxies
+from evote.box.shared_box_resources import BoxContext, roll_with_units
+from evote.errors import ParameterError, StateError, about_argument
+from evote.manifest import Draft
+from evote.notices import collect_notices
+from evote.office.lots.in_progress_drawing_files import FOLDER as DRAWINGS
+from evote.office.organiser_api import Office
+from evote.office.remote import key_meeting, submission
+from evote.office.remote.seat import advance_lock
+from evote.office.remote.snapshot import Snapshot
+from evote.office.setup.candidate_list_editing import MAX_PROFESSION_BYTES, in_drawn_order, profession_files
+from evote.office.setup.first_round_winners import FIRST_ROUND_FILE
+from evote.office.setup.prepared_roll import PreparedRoll
+from evote.office.setup.sealing import Resealing
+from evote.storage.file_location_type import Location
+from evote.storage.files import is_file, is_folder, paths_in, read_bounded, write_durably
+from evote.web.elections.settings import Settings
+from evote.web.elections.setup.arguments import Voters, checked_draft, checked_roll
+from evote.web.elections.setup.staging import staging_folder
+
+
+@dataclass(frozen=True)
+class _Contents:
+    """What a change can alter. The rights leave out the counting units, which the sealing assigns."""
+
+    draft: Draft
+    rights: Mapping[str, object]
+    proxies: Mapping[str, Proxy]
+
+    @classmethod
+    def of(cls, office: Office[Location]) -> _Contents:
+        rights = {
+            voter.id: (voter.name, {(slot.contest, slot.section, slot.weight) for slot in voter.slots})
+            for voter in office.voters()
+        }
+        return cls(office.draft, rights, read_proxies(office.folder / "private"))
+
+
+@contextmanager
+def changing(
+    settings: Settings, name: str, draft: Draft | None, voters: Voters | None, reason: str
+) -> Iterator[Path]:
+    """Yield the folder of the trial copy, for the block to submit. The vote then takes its contents."""
+    office = settings.exchange(name).office
+    with staging_folder(settings, name) as folder:
+        _verify_changeable(_snapshot(office))
+        _verify_reason(reason)
+        before = _Contents.of(office)
+        draft = (
+            before.draft
+            if draft is None
+            else _with_preparations(checked_draft(settings, draft), before.draft)
+        )
+        roll = _present_roll(office, draft) if voters is None else checked_roll(voters, draft)
+        trial = _trial_copy(office, folder, _with_extension(draft, _snapshot(office)), roll)
+        tried = _Contents.of(trial)
+        with collect_notices(alone=True):  # the real submission repeats them
+            yield folder
+        after = _Contents.of(trial)
+        if after.rights != tried.rights:  # by `prepare`
+            roll = _present_roll(trial, after.draft)
+        with advance_lock(office.folder):
+            _verify_changeable(snapshot := _snapshot(office))
+            if _Contents.of(office) != before or _with_extension(draft, snapshot) != tried.draft:
+                raise StateError("The vote was changed meanwhile. Check it, and try again.", check="RMT-15")
+            is_same = after == _Contents(
+                _with_extension(before.draft, snapshot), before.rights, before.proxies
+            )
+            if not is_same or snapshot.state.submission in ("", "withdrawn"):
+                # Withdrawn first and submitted last, so that half a change is never sealed.
+                submission.withdraw_submission(office, snapshot)
+                _copy(folder / "professions", office.folder / "professions")
+                office.revise(after.draft)
+                _copy(folder / DRAWINGS, office.folder / DRAWINGS)
+                if voters is not None or after.rights != before.rights:
+                    office.import_roll(roll, keep_salt=True)
+                _update_proxies(office, before.proxies, after.proxies)
+                _renew_invitation(_snapshot(office))
+                submission.submit_draft(office, _snapshot(office), reason)
+
+
+def change_staged(
+    settings: Settings, office: Office[Location], draft: Draft | None, voters: Voters | None
+) -> None:
+    """Change a vote from within `prepare`, whose caller will check and submit it."""
+    draft = (
+        office.draft if draft is None else _with_preparations(checked_draft(settings, draft), office.draft)
+    )
+    roll = None if voters is None else checked_roll(voters, draft)
+    office.revise(draft)
+    if roll:
+        office.import_roll(roll)
+
+
+def _snapshot(office: Office[Location]) -> Snapshot:
+    return Snapshot(office.folder, office.clock())
+
+
+def _verify_changeable(snapshot: Snapshot) -> None:
+    submission.verify_not_opened(snapshot)
+    if snapshot.draft.issuer:
+        raise StateError(
+            "A vote with voting codes is changed through its office, between unfreeze() and submit()."
+        )
+    if snapshot.is_sealed and snapshot.is_proposed(snapshot.next_amendment):  # a new seal would discard it
+        raise StateError(
+            "A decision awaits the trustees. Have it signed, or withdraw it, before you change the vote."
+        )
+
+
+def _verify_reason(reason: str) -> None:
+    """Require it even before the sealing, which the clock may do at any moment."""
+    with about_argument("reason"):
+        if not (isinstance(reason, str) and reason.strip()):
+            raise ParameterError("Say why the vote is changed.", check="ACT-1")
+        Resealing.make(election=bytes(32), reason=reason)
+
+
+def _with_preparations(draft: Draft, present: Draft) -> Draft:
+    """Keep the proxy limit and the lots that still fit. A draft that the host has built again has neither."""
+    drawings = [drawing for question in present.questions.values() for drawing in question.drawing]
+    for name, question in draft.questions.items():
+        if len(question.options) > 1 and not question.drawing:
+            for drawing in drawings:
+                if drawing.subject == question.order_drawing(draft.origin, name):
+                    draft = draft.with_question(name, in_drawn_order(question, drawing))
+    return draft.replace(proxy_limit=draft.proxy_limit or present.proxy_limit)
+
+
+def _with_extension(draft: Draft, snapshot: Snapshot) -> Draft:
+    """Keep an amended closing time unless the draft has a new one, since amendments end with their seal."""
+    if not snapshot.folder.is_sealed:
+        return draft
+    sealed, in_force, hours = snapshot.election.manifest, snapshot.election.in_force, draft.timetable
+    if hours.closes != sealed.timetable.closes or in_force.timetable == sealed.timetable:
+        return draft
+    grace_ends = in_force.timetable.grace_ends + hours.grace_ends - sealed.timetable.grace_ends
+    return draft.replace(
+        timetable=hours.replace(closes=in_force.timetable.closes, grace_ends=grace_ends),
+        paper=in_force.paper if draft.paper == sealed.paper else draft.paper,
+    )
+
+
+def _present_roll(office: Office[Location], draft: Draft) -> PreparedRoll:
+    with about_argument("voters"):
+        if {contest.id for contest in draft.contests} != {contest.id for contest in office.draft.contests}:
+            raise ParameterError("The contests have changed, so give the voters again.", check="BOX-1")
+        roll = roll_with_units(office.voters(), draft)
+    return PreparedRoll(roll)
+
+
+def _trial_copy(
+    office: Office[Location], folder: Location, draft: Draft, roll: PreparedRoll
+) -> Office[Location]:
+    """Copy all that the submission checks. The copy has no key, and SQLite files of its own."""
+    with about_argument("draft"):
+        trial = Office.create(
+            folder, draft, attachments=profession_files(office.folder, draft), clock=office.clock
+        )
+    for name in (FIRST_ROUND_FILE, DRAWINGS):
+        _copy(office.folder / name, folder / name)
+    with collect_notices(alone=True), about_argument("voters"):
+        trial.import_roll(roll)
+    # Here an id is the host's account, so a corrected name is still the same person's.
+    names = {voter.id: voter.name for voter in roll.roll.entries}
+    proxies = {
+        giver: proxy.replace(names=[names.get(giver, ""), names.get(proxy.holder, "")])
+        for giver, proxy in read_proxies(office.folder / "private").items()
+    }
+    _update_proxies(trial, {}, proxies)
+    return trial
+
+
+def _copy(source: Location, target: Location) -> None:
+    if is_folder(source):
+        for path in paths_in(source):
+            _copy(path, target / path.name)
+    elif is_file(source) and not is_file(target):  # none of these files is ever rewritten
+        write_durably(target, read_bounded(source, MAX_PROFESSION_BYTES))
+
+
+def _update_proxies(
+    office: Office[Location], before: Mapping[str, Proxy], after: Mapping[str, Proxy]
+) -> None:
+    """Store `after`, except for a member who has given or revoked a proxy since `before` was read."""
+    if before == after:
+        return
+    with BoxContext.open(office.folder, clock=office.clock) as context, locks.all_locks(context.private):
+        stored = read_proxies(context.private)
+        merged = (
+            after.get(giver) if stored.get(giver) == before.get(giver) else stored.get(giver)
+            for giver in {**stored, **after}
+        )
+        write_proxies(context, [proxy for proxy in merged if proxy], office.actor)
+
+
+def _renew_invitation(snapshot: Snapshot) -> None:
+    """Restart an open key meeting whose invitation no longer describes the vote."""
+    if snapshot.meeting == "online" and not snapshot.is_server_held:
+        sent, draft = snapshot.relay.invitation, snapshot.draft
+        if any(
+            getattr(sent, name) != getattr(draft, name) for name in ("event", "mode", "parameters", "policy")
+        ):
+            key_meeting.restart_attempt(snapshot)

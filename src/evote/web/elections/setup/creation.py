@@ -1,0 +1,48 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Creating a vote atomically: it is built in a staging folder, and one rename makes it exist."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping
+from contextlib import contextmanager
+from pathlib import Path
+
+from evote.box.stores.database_locations import has_database_owner, prefer_own_schemas
+from evote.errors import StateError
+from evote.manifest import Draft
+from evote.office.organiser_api import Office
+from evote.office.remote.stored_state import mark_hosted
+from evote.storage.files import exists, make_folder, move, remove_tree, storing
+from evote.web._hosting.clock import VoteClock
+from evote.web.elections.databases import use_databases
+from evote.web.elections.settings import Settings
+from evote.web.elections.setup.arguments import verify_name
+from evote.web.elections.setup.staging import staging_folder
+
+
+@contextmanager
+def creating(
+    settings: Settings,
+    clock: VoteClock,
+    name: str,
+    draft: Draft,
+    attachments: Mapping[str, bytes] | None = None,
+) -> Iterator[Path]:
+    """Yield the folder of a new vote without a roll. It is served only if the block ends normally."""
+    verify_name(name)
+    target = settings.folder_of(name)
+    with staging_folder(settings, name) as folder:
+        # A vote that has lost its draft still has ballots.
+        if settings.has(name) or has_database_owner(target / "private") or exists(target / "record"):
+            raise StateError("There is already a vote called {name}.", name=name, argument="name")
+        office = Office.create(folder, draft, attachments=attachments, clock=settings.clock)
+        prefer_own_schemas(folder / "private")
+        if settings.databases:
+            use_databases(office, settings.databases)
+        mark_hosted(folder)
+        yield folder
+        remove_tree(target)  # earlier releases built the vote there, and may have been killed
+        with storing(target):
+            make_folder(target.parent)
+            move(folder, target)
+        clock.adopt(target)
