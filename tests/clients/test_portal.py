@@ -6,6 +6,8 @@ from __future__ import annotations
 import json
 import re
 
+import pytest
+
 from support.node import CLIENT, node, run
 
 PROGRAM = """
@@ -25,6 +27,7 @@ process.stdout.write(await answer.text(), () => process.exit());
 """
 
 
+@pytest.mark.e2e
 def test_portal_forwards_every_header_of_the_client_but_not_its_own() -> None:
     sources = "".join(path.read_text() for path in (CLIENT / "src").glob("*.js"))
     wanted = {name.lower() for name in re.findall(r'"(Evote-\w+)"', sources)}
