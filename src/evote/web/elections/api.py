@@ -72,7 +72,7 @@ class Elections:
         sign_in: Where a visitor who is not signed in is sent. `{next}` stands for the path to come back to.
         home: The address of the link back to your site.
         site_name: Your site's name, as plain text, at the top of every page; by default the host name of `url`.
-        logo: The path of a picture on the same host as `url`, such as `/static/logo.svg`. It is shown 40 pixels high,
+        logo: The path of a picture on the same host as `url`, such as `/static/logo.svg`. It gets 88 by 40 pixels,
             on white. Another host is refused, since it would see the voters arrive.
         contact: Whom voters ask for help: an email address, or any short text.
         languages: The codes of the languages that voters may choose; by default all seven. The first is for a
