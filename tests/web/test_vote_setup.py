@@ -17,7 +17,7 @@ from evote.errors import TooEarly
 from evote.manifest import Contest
 from evote.storage import read_files
 from evote.web import Vote
-from support.dying import Died, SimulatedDying
+from support.dying import Died, Dying, SimulatedDying
 from support.embedded import MEMBERS, URL, Host, hosting
 from support.folders import copy_folder
 from support.hosted import CLOSES, OPENS, START, TRUSTEES, hosted_draft
@@ -27,7 +27,8 @@ DRAFT = hosted_draft(KeyPolicy.server_held("The club"))
 DRAFTS = {"server": DRAFT, "trustees": hosted_draft()}
 PAST = hosted_draft(DRAFT.policy, opens=START - 10**7)
 CORRECTED = MEMBERS | {"2": "Bob Leduc", "5": "Eve Noy"}
-STRIDES = [7, pytest.param(1, marks=pytest.mark.exhaustive)]
+WRITES = ("after replace", "after rename", "after unlink", "after commit")
+STRIDES = [11, pytest.param(1, marks=pytest.mark.exhaustive)]
 
 
 @pytest.fixture
@@ -63,7 +64,7 @@ class DyingAfterWrites(SimulatedDying):
     """Counts only the steps that change what a later process reads."""
 
     def step(self, what: str, last: Callable[[], object] | None = None) -> None:
-        if self.died_at or what.startswith(("after replace", "after rename", "after unlink", "after commit")):
+        if self.died_at or what.startswith(WRITES):
             super().step(what, last)
 
 
@@ -235,14 +236,30 @@ def test_killed_creation_leaves_no_schema(tmp_path: Path, postgres: Cluster, str
         assert schemas() == one_more
 
 
-@pytest.mark.parametrize("stride", [11, STRIDES[1]])
+class CrashImages(Dying):
+    """Copies the host's folder as a kill would leave it, after each step that has changed a file of the vote."""
+
+    def __init__(self, host: Host) -> None:
+        super().__init__(0, -1, "")
+        self._folder, self._last, self.copies = host.folder, None, list[Path]()
+
+    def step(self, what: str, last: Callable[[], object] | None = None) -> None:
+        if what.startswith(WRITES):
+            found = {path: path.stat() for path in (self._folder / "elections").rglob("*") if path.is_file()}
+            state = {path: (its.st_ino, its.st_size, its.st_mtime_ns) for path, its in found.items()}
+            if state != self._last:
+                self._last = state
+                self.copies.append(copy_folder(self._folder, self._folder.with_name(str(len(self.copies)))))
+
+
+@pytest.mark.parametrize(
+    "sample", [slice(4, 5), pytest.param(slice(None), marks=pytest.mark.exhaustive)], ids=["one", "all"]
+)
 @pytest.mark.parametrize(
     ("holder", "stage"),
     [("server", "key"), ("server", "scheduled"), ("trustees", "seal"), ("trustees", "scheduled")],
 )
-def test_killed_change_can_be_repeated(
-    host: Host, tmp_path: Path, holder: str, stage: str, stride: int
-) -> None:
+def test_killed_change_can_be_repeated(host: Host, holder: str, stage: str, sample: slice) -> None:
     create(host, holder)
     host.trustees("agm").run_until(stage)
     key = {name: data for name, data in files(host).items() if name.endswith("ceremony/keys.json")}
@@ -251,24 +268,23 @@ def test_killed_change_can_be_repeated(
         "voters": CORRECTED,
         "reason": "Errors.",
     }
+    with pytest.MonkeyPatch.context() as patch:
+        (images := CrashImages(host)).watch(patch.setattr)
+        host.votes["agm"].change(**change)
     unfinished = 0
-    for place in count(stride, stride):
-        with hosting(copy_folder(host.folder, tmp_path / str(place))) as copy:
+    for folder in images.copies[sample]:
+        with hosting(folder) as copy:
             vote = copy.votes["agm"]
-            if not is_killed(place, vote.change, **change):
-                break
-            is_untouched = vote.draft.title != "New" and not vote.is_opening_held()
-            if is_untouched:
-                assert len(vote.office.voters()) == len(MEMBERS)
-            elif vote.is_opening_held():
+            if vote.is_opening_held():
                 unfinished += 1
                 copy.clock.now = OPENS
                 vote.advance()
                 assert "is unfinished" in " ".join(copy.votes.check())
+            else:
+                assert (vote.draft.title == "New") == (len(vote.office.voters()) == len(CORRECTED))
             vote.change(**change)
-            if not is_untouched:
-                copy.trustees("agm").run_until("voting")
-                assert vote.office.election.manifest.title == "New"
+            copy.trustees("agm").run_until("voting")
+            assert vote.office.election.manifest.title == "New"
             assert_complete(copy, CORRECTED)
             assert key.items() <= files(copy).items()
     assert unfinished

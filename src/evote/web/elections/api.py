@@ -54,7 +54,7 @@ from evote.web.elections.settings import (
     checked_site_name,
     is_name,
 )
-from evote.web.elections.setup.arguments import checked_draft, checked_roll, verify_name
+from evote.web.elections.setup.arguments import checked_draft, checked_roll, finish_setup, verify_name
 from evote.web.elections.setup.creation import creating
 from evote.web.elections.setup.staging import erase_leftovers
 from evote.web.elections.vote import Vote
@@ -208,7 +208,7 @@ class Elections:
             staged = Vote(self, name, folder)
             if roll:
                 staged.office.import_roll(roll)
-            staged._prepare(prepare, submit=roll is not None)
+            finish_setup(staged, prepare, submit=roll is not None)
         return self[name]
 
     def __getitem__(self, name: str) -> Vote:

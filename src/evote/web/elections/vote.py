@@ -16,9 +16,8 @@ from evote.office.remote.exchange import Exchange
 from evote.office.setup.candidate_list_editing import profession_files
 from evote.web._hosting.result_publishing import read_published_results
 from evote.web.elections import file_closing, lots, proxies, voter_state
-from evote.web.elections.callbacks import synchronous
 from evote.web.elections.lots import Tie
-from evote.web.elections.setup.arguments import submit_checked
+from evote.web.elections.setup.arguments import finish_setup
 from evote.web.elections.setup.change import change_staged, changing
 from evote.web.elections.setup.creation import creating
 from evote.web.elections.setup.second_round import second_round_draft
@@ -108,10 +107,10 @@ class Vote(Exchange):
         """
         if self._is_staged:
             change_staged(self._settings, self.office, draft, voters)
-            self._prepare(prepare, submit=False)
+            finish_setup(self, prepare, submit=False)
             return
         with changing(self._settings, self._name, draft, voters, reason) as folder:
-            Vote(self._votes, self._name, folder)._prepare(prepare)
+            finish_setup(Vote(self._votes, self._name, folder), prepare)
 
     def second_round(
         self,
@@ -140,14 +139,8 @@ class Vote(Exchange):
         attachments = profession_files(self._folder, draft)
         with creating(self._settings, self._votes._clock, name, draft, attachments) as folder:
             self.office.second_round(folder)  # keeps the draft that it finds, and adds the roll
-            Vote(self._votes, name, folder)._prepare(prepare)
+            finish_setup(Vote(self._votes, name, folder), prepare)
         return self._votes[name]
-
-    def _prepare(self, prepare: Callable[[Vote], object] | None, *, submit: bool = True) -> None:
-        if prepare is not None:
-            synchronous("prepare", prepare)(self)
-        if submit:
-            submit_checked(self)
 
     # Lots
 

@@ -3,7 +3,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Mapping
+from collections.abc import Callable, Iterable, Mapping
 from typing import Any, Final
 
 from evote.errors import REFUSALS, ParameterError, about_argument, verify_type
@@ -16,6 +16,7 @@ from evote.office.setup.roll_columns import ROLL_COLUMNS
 from evote.office.setup.roll_import import read_roll
 from evote.office.setup.table_input import list_rows
 from evote.phrases import Phrase
+from evote.web.elections.callbacks import synchronous
 from evote.web.elections.settings import Settings, is_name
 
 Voters = Mapping[Any, str] | Iterable[Mapping[str, object]]
@@ -72,8 +73,12 @@ def checked_roll(voters: Voters, draft: Draft) -> PreparedRoll:
         return prepared
 
 
-def submit_checked(vote: Exchange) -> None:
-    """Submit a vote that was never sealed. A past closing time is refused in mode TEST too."""
+def finish_setup(vote: Exchange, prepare: Callable[..., object] | None, *, submit: bool = True) -> None:
+    """Call `prepare` with a staged vote, and submit it. A past closing time is refused in mode TEST too."""
+    if prepare is not None:
+        synchronous("prepare", prepare)(vote)
+    if not submit:
+        return
     if vote.office.draft.timetable.closes <= vote.office.clock():
         raise ParameterError(
             "The closing time has passed; set future times.", check="ACT-1", argument="closes"
