@@ -17,7 +17,9 @@ from evote.web import Vote
 from support.embedded import MEMBERS, Host, hosting
 from support.folders import copy_folder
 from support.hosted import CLOSES, GRACE_ENDS, OPENS, START, hosted_draft
-from support.hosted_stages import STAGES, HostedAt
+from support.hosted_stages import STAGES, HostedAt, hosted_at
+
+__all__ = ["hosted_at"]
 
 
 @pytest.fixture
