@@ -338,7 +338,8 @@ class Question(Part):
             return ids[name]
 
         form_values.verify_choice("of", of, get_args(Base))
-        form_values.verify_choice("quorum_of", quorum_of or "votes", ("votes", "people"))
+        if quorum_of:  # a form may leave it empty
+            form_values.verify_choice("quorum_of", quorum_of, ("votes", "people"))
         rule = AnswerRule.make(
             majority=_threshold("majority", majority),
             of=of,
