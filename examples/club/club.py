@@ -1,21 +1,32 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What the club's site already has: settings, members, mail and somewhere to put news."""
+"""What the club's site already has: settings, members, mail and somewhere to keep results."""
 
+import json
 import os
-import time
 
-URL = os.environ.get("VOTES_URL", "http://localhost:8000/votes")
-DOMAIN = "club.example.org"  # with a vote's name, it makes the origin that every signature names
-FOLDER = os.environ["VOTES_FOLDER"]
-MEMBERS = {"ada": "Ada Roy", "bo": "Bo Duc", "cy": "Cy Lam", "di": "Di Li"}
-now = time.time  # tests replace it
+NAME = "Riverside Chess Club"
+DOMAIN = "club.example.org"
+ZONE = "America/Chicago"
+SECRETARY = "ada"
+
+VOTES_FOLDER = os.environ["VOTES_FOLDER"]
+VOTES_URL = os.environ.get("VOTES_URL", "http://localhost:8000/votes")
+
+# A trial needs none of these.
+REGISTER_URL = os.environ.get("VOTES_REGISTER_URL")
+DATABASES = (REGISTER_URL, os.environ["VOTES_BOX_URL"]) if REGISTER_URL else None
+BACKUP_TO = os.environ.get("VOTES_BACKUP_TO")
+BACKUP_KEY = os.environ.get("VOTES_BACKUP_KEY")
+SPARE = os.environ.get("VOTES_SPARE")
 
 
-def mail(member, text):
+def names_by_id() -> dict[str, str]:
+    return {"ada": "Ada Roy", "bo": "Bo Duc", "cy": "Cy Lam", "di": "Di Li"}
+
+
+def mail(member: str, text: str) -> None:
     print(f"To {member}: {text}", flush=True)
 
 
-def announce(name, results):
-    for contest, result in results.items():
-        counts = [question.outcome.votes for question in result.questions] if result else "withheld"
-        print(f"Result of {name}, {contest}: {counts}", flush=True)
+def save_results(name: str, results: object) -> None:
+    print(f"Results of {name}: {json.dumps(results)}", flush=True)

@@ -5,11 +5,13 @@ import os
 import secrets
 import threading
 from argparse import ArgumentParser
+from datetime import UTC, datetime, timedelta
 from tempfile import TemporaryDirectory
 
 import uvicorn
 
-from evote.manifest import Contest
+from evote import Draft, KeyPolicy
+from evote.manifest import Contest, Timetable
 
 parser = ArgumentParser(description=__doc__)
 parser.add_argument("--port", type=int, default=8000)
@@ -21,17 +23,31 @@ with TemporaryDirectory(ignore_cleanup_errors=True) as folder:
     os.environ.update(VOTES_FOLDER=folder, VOTES_URL=f"{site}/votes", SECRET=secrets.token_hex())
     import club
     from fastapi_site import app
-    from voting import start, votes
+    from voting import make_draft, votes
 
-    lists = {"Blue": ["Ann", "Ben"], "Green": ["Cat", "Dan"]}
-    contest = Contest.of_lists("Council", lists, seats=2).replace(accept_small=True)
-    now, toy = int(club.now()), {"mode": "TEST", "parameters": "toy-512"}
-    trustees = {member: club.MEMBERS[member] for member in ("ada", "bo", "cy")}
-    start("council", contest, opens=now, closes=now + 60 * given.minutes, **toy)
-    start("with-trustees", contest, opens=now, closes=now + 1800, trustees=trustees, **toy)
+    def toy_vote(name: str, minutes: int) -> Draft:
+        """Describe a vote that opens now, and has no grace period to wait for."""
+        contest = Contest.of_lists("Council", {"Blue": ["Ann", "Ben"], "Green": ["Cat", "Dan"]}, seats=2)
+        opens = datetime.now(UTC).replace(microsecond=0)
+        closes = opens + timedelta(minutes=minutes)
+        hours = Timetable.make(opens=opens, closes=closes)
+        return make_draft(name, contest, opens, closes).replace(
+            mode="TEST", parameters="toy-512", timetable=hours
+        )
+
+    members = club.names_by_id()
+    council = votes.create("council", toy_vote("council", given.minutes), voters=members)
+
+    trustees = {member: members[member] for member in ("ada", "bo", "cy")}
+    policy = KeyPolicy.of(trustees, threshold=2)
+    draft = toy_vote("with-trustees", 30).replace(title="Council, with trustees", policy=policy)
+    vote = votes.create("with-trustees", draft, voters=members)
+    for trustee in trustees:
+        club.mail(trustee, f"Your trustee's link: {vote.url}trustee/#{vote.issue_token(trustee)}")
+
     votes.tick()
-    print(f"Election id: {votes.box('council').public.id.hex()}")
-    print(f"Vote within {given.minutes} minutes at {club.URL}/council/", flush=True)
+    print(f"Election id: {council.election_id}")
+    print(f"Vote within {given.minutes} minutes at {council.url}", flush=True)
 
     threading.Thread(target=votes.run, daemon=True).start()
     uvicorn.run(app, port=given.port, log_level="warning")

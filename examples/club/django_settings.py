@@ -2,10 +2,21 @@
 """Ordinary Django settings. The votes need none."""
 
 import os
+from pathlib import Path
+
+import club
 
 SECRET_KEY = os.environ["SECRET"]
 ALLOWED_HOSTS = ["localhost", "127.0.0.1"]
 ROOT_URLCONF = "django_site"
+LOGIN_URL = "/login"
+TIME_ZONE = club.ZONE
+TEMPLATES = [
+    {
+        "BACKEND": "django.template.backends.django.DjangoTemplates",
+        "DIRS": [Path(__file__).parent / "templates"],
+    }
+]
 DATABASES = {"default": {"ENGINE": "django.db.backends.sqlite3", "NAME": "site.db"}}
 INSTALLED_APPS = ["django.contrib.auth", "django.contrib.contenttypes", "django.contrib.sessions"]
 MIDDLEWARE = [

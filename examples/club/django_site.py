@@ -4,28 +4,31 @@
 import club
 import pages
 from django.contrib import auth
-from django.http import HttpResponse, HttpResponseForbidden, HttpResponseRedirect
+from django.http import HttpRequest, HttpResponse, HttpResponseForbidden, HttpResponseRedirect
 from django.middleware.csrf import get_token
 from django.urls import path
+from django.views.static import serve
+from django_views import home, new_vote
 from voting import votes
 
 
-def home(_request):
-    return HttpResponse(pages.home(votes))
-
-
-def login(request):
+def login(request: HttpRequest) -> HttpResponse:
     if request.method != "POST":
         token = f'<input type="hidden" name="csrfmiddlewaretoken" value="{get_token(request)}">'
         return HttpResponse(pages.login(token))
-    if request.POST.get("member") not in club.MEMBERS:
+    if request.POST.get("member") not in club.names_by_id():
         return HttpResponseForbidden()
     user, _ = auth.get_user_model().objects.get_or_create(username=request.POST["member"])
     auth.login(request, user)
     return HttpResponseRedirect(pages.after_login(request.GET.get("next")))
 
 
-urlpatterns = [path("", home), path("login", login)]
+urlpatterns = [
+    path("", home),
+    path("new", new_vote),
+    path("login", login),
+    path("static/<path>", serve, {"document_root": pages.STATIC}),
+]
 
 # The votes
 urlpatterns += [path("votes/", votes.django(authenticate=lambda request: request.user.get_username()))]

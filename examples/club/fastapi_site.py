@@ -9,38 +9,40 @@ import club
 import pages
 from fastapi import FastAPI, HTTPException, Request
 from fastapi.responses import HTMLResponse, RedirectResponse
+from fastapi.staticfiles import StaticFiles
 from voting import votes
 
 from evote.web import SILENT
 
 SECRET = os.environ["SECRET"].encode()
 app = FastAPI(telemetry=SILENT)
+app.mount("/static", StaticFiles(directory=pages.STATIC))
 
 
-def signed(member):
+def signed(member: str) -> str:
     return f"{member}.{hmac.digest(SECRET, member.encode(), 'sha256').hex()}"
 
 
-def member_of(request):
+def member_of(request: Request) -> str | None:
     cookie = request.cookies.get("member", "")
     member = cookie.partition(".")[0]
     return member if hmac.compare_digest(cookie.encode(), signed(member).encode()) else None
 
 
 @app.get("/")
-def home():
-    return HTMLResponse(pages.home(votes))
+def home(request: Request) -> HTMLResponse:
+    return HTMLResponse(pages.home(member_of(request)))
 
 
 @app.get("/login")
-def login_form():
+def login_form() -> HTMLResponse:
     return HTMLResponse(pages.login())
 
 
 @app.post("/login")
-async def login(request: Request):
-    member = dict(parse_qsl((await request.body()).decode(errors="replace"))).get("member")
-    if member not in club.MEMBERS:
+async def login(request: Request) -> RedirectResponse:
+    member = dict(parse_qsl((await request.body()).decode(errors="replace"))).get("member", "")
+    if member not in club.names_by_id():
         raise HTTPException(403)
     response = RedirectResponse(pages.after_login(request.query_params.get("next")), 303)
     response.set_cookie("member", signed(member), httponly=True)

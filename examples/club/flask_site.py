@@ -2,10 +2,12 @@
 """The club's site in Flask: gunicorn --workers 3 --threads 8 flask_site:app"""
 
 import os
+from wsgiref.types import WSGIEnvironment
 
 import club
 import pages
 from flask import Flask, abort, redirect, request, session
+from flask.typing import ResponseReturnValue
 from voting import votes
 
 app = Flask(__name__)
@@ -13,24 +15,24 @@ app.config.update(SECRET_KEY=os.environ["SECRET"], SESSION_COOKIE_SAMESITE="Lax"
 
 
 @app.get("/")
-def home():
-    return pages.home(votes)
+def home() -> str:
+    return pages.home(session.get("member"))
 
 
 @app.route("/login", methods=["GET", "POST"])
-def login():
+def login() -> ResponseReturnValue:
     if request.method != "POST":
         return pages.login()
-    if request.form["member"] not in club.MEMBERS:
+    if request.form["member"] not in club.names_by_id():
         abort(403)
     session["member"] = request.form["member"]
     return redirect(pages.after_login(request.args.get("next")))
 
 
 # The votes
-def voter_of(environ):
+def voter_of(environ: WSGIEnvironment) -> str | None:
     with app.request_context(environ):
         return session.get("member")
 
 
-app.wsgi_app = votes.wsgi(app.wsgi_app, authenticate=voter_of)
+app.wsgi_app = votes.wsgi(app.wsgi_app, authenticate=voter_of)  # type: ignore[assignment]

@@ -1,25 +1,39 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The club's own two pages. Its sign-in asks for no password: never put it on a network."""
+"""The club's sign-in page, and its home page in Flask and FastAPI.
+
+The sign-in asks for no password: never put it on a network.
+"""
 
 from html import escape
+from pathlib import Path
 
-from club import MEMBERS
+import club
+from voting import votes
 
-
-def home(names):
-    links = "".join(f'<li><a href="/votes/{name}/">{name}</a></li>' for name in names)
-    return _page("The club", f'<ul>{links}</ul><p><a href="/login">Sign in as another member</a></p>')
-
-
-def login(hidden_fields=""):
-    buttons = (f'<button name="member" value="{one}">{escape(MEMBERS[one])}</button>' for one in MEMBERS)
-    return _page("Who are you?", f'<form method="post">{hidden_fields}{" ".join(buttons)}</form>')
+STATIC = Path(__file__).parent / "static"
 
 
-def after_login(asked):
+def home(member: str | None) -> str:
+    items = ""
+    for name in votes:
+        vote = votes[name]
+        note = ": please vote" if member and vote.state_of(member) == "can-vote" else ""
+        items += f'<li><a href="{escape(vote.url)}">{escape(vote.draft.title)}</a>{note}</li>'
+    return _page(escape(club.NAME), f'<ul>{items}</ul><p><a href="/login">Sign in as another member</a></p>')
+
+
+def login(hidden_fields: str = "") -> str:
+    buttons = " ".join(
+        f'<button name="member" value="{escape(member)}">{escape(name)}</button>'
+        for member, name in club.names_by_id().items()
+    )
+    return _page("Who are you?", f'<form method="post">{hidden_fields}{buttons}</form>')
+
+
+def after_login(asked: str | None) -> str:
     """Return where to go after signing in; never to another site."""
     return asked if asked and asked.startswith("/votes/") else "/"
 
 
-def _page(title, body):
+def _page(title: str, body: str) -> str:
     return f'<!doctype html><html lang="en"><title>{title}</title><h1>{title}</h1>{body}</html>'

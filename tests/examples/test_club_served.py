@@ -3,6 +3,7 @@
 
 from __future__ import annotations
 
+import json
 import os
 import re
 import signal
@@ -32,20 +33,26 @@ from support.web_api import EXAMPLES
 pytestmark = pytest.mark.e2e
 ROOT, CLUB = EXAMPLES.parent, EXAMPLES / "club"
 SERVED = """
+from functools import partial
 from pathlib import Path
-import club, evote
+import evote.web
 assert Path(evote.__file__).parents[1].name == "installed"
-club.now = lambda: int(Path("now").read_text())
+now = lambda: int(Path("now").read_text())
+evote.web.Elections = partial(evote.web.Elections, clock=now)
 from flask_site import app
-from voting import start, votes
+from voting import club, make_draft, votes
 """
 CREATE = """
 from evote.manifest import Contest
-from served import club, start
-contest = Contest.of_lists("Council", {"Blue": ["Ann"], "Green": ["Ben"]}, seats=1).replace(accept_small=True)
-given = {"opens": club.now(), "closes": club.now() + 600, "mode": "TEST", "parameters": "toy-512"}
-start("held", contest, **given)
-start("shared", contest, trustees={"ada": "Ada Roy", "bo": "Bo Duc", "cy": "Cy Lam"}, **given)
+from evote import KeyPolicy
+from served import club, make_draft, now, votes
+contest = Contest.of_lists("Council", {"Blue": ["Ann"], "Green": ["Ben"]}, seats=1)
+trustees = {"ada": "Ada Roy", "bo": "Bo Duc", "cy": "Cy Lam"}
+for name, changes in {"held": {}, "shared": {"policy": KeyPolicy.of(trustees, threshold=2)}}.items():
+    draft = make_draft(name, contest, now(), now() + 600).replace(mode="TEST", parameters="toy-512", **changes)
+    vote = votes.create(name, draft, voters=club.names_by_id())
+for trustee in trustees:
+    club.mail(trustee, f"Your trustee's link: {vote.url}trustee/#{vote.issue_token(trustee)}")
 """
 
 
@@ -187,22 +194,22 @@ def test_wheel_holds_two_votes_under_three_workers_while_a_clock_is_killed(
                 with Device(f"{url}/votes/{name}", cookies=cookies) as device:
                     device.cast(device.encrypt("council", choice))
 
-        trustees.clock.now = OPENS + 601
+        trustees.clock.now = OPENS + 1801  # past the grace period
         write_durably(tmp_path / "now", b"%d" % trustees.clock.now)
         wait_until(lambda: trustees.stage != "voting", said.read_text)
         first_clock.kill()
         assert first_clock.wait(DEADLINE) == -signal.SIGKILL
         python(*run_clock)
         trustees.act_until("tie")
-        wait_until(
-            lambda: "To secretary: The vote shared needs you. Tie in" in said.read_text(), said.read_text
-        )
+        wait_until(lambda: re.search(r"\btie\b", said.read_text()), said.read_text)
         trustees.office.draw_by_hand("council", ["green", "blue"], witnesses=["Ada Roy", "Bo Duc"])
         trustees.act_until("ended")
 
     for name, counts, elected in (("held", (2, 0), "Ann"), ("shared", (1, 1), "Ben")):
-        line = f"Result of {name}, council: [{counts}]"
+        line = f"Results of {name}: "
         wait_until(lambda line=line: line in said.read_text(), said.read_text)
+        saved, _ = json.JSONDecoder().raw_decode(said.read_text().partition(line)[2])
+        assert tuple(one["votes"] for one in saved["contests"][0]["lists"]) == counts
         page, record = (
             httpx.get(f"{url}/votes/{name}/{path}", timeout=DEADLINE)
             for path in ("results/", "published/record.tar")

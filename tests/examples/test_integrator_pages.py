@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The blocks of the integrator's pages run as printed: own screens, storages and the Python tutorial.
 
-The embedding guide runs in `test_club.py`, the core tutorial in `unit/core`, and the first program of the Python tutorial in `wizard`.
+The embedding guide runs in `test_embedding_guide.py`, the core tutorial in `unit/core`, and the first program of the Python tutorial in `wizard`.
 """
 
 from __future__ import annotations

@@ -61,6 +61,15 @@ class Vote(Exchange):
         return f"{self._settings.url}/{self._name}/"
 
     @property
+    def election_id(self) -> str:
+        """The id to announce to voters, which `evote verify` prints. A `change` leads to a new one.
+
+        Raises:
+            TooEarly: The clock has not sealed the vote yet.
+        """
+        return self._votes._served(self._name).public.id.hex()
+
+    @property
     def draft(self) -> Draft:
         """The present draft: title, contests, planned hours and key policy."""
         return self.office.draft
