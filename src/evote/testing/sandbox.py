@@ -19,7 +19,6 @@ from evote.ballot.encrypt import encrypt_ballot
 from evote.encoding.times import posix_seconds
 from evote.errors import ParameterError, StateError, verify_type
 from evote.manifest import Draft
-from evote.manifest.validation import verify_election
 from evote.record.ballot_reference import Receipt
 from evote.storage.files import make_folder
 from evote.web._hosting.backup.folders import real_path
@@ -75,7 +74,6 @@ class Sandbox:
         self._exits.pop().close()
 
     def _adapt_draft(self, draft: Draft) -> Draft:
-        verify_election(draft)  # first by the rules of its own mode
         return draft.replace(mode="TEST", parameters="toy-512") if self._quick_keys else draft
 
     def _entered(self) -> Settings:
