@@ -16,6 +16,7 @@ from django.db import connection
 from django.db.migrations.executor import MigrationExecutor
 
 from evote import Office
+from evote.box.integrity_problem_types import AlertKind, make_alert
 from evote.errors import ParameterError
 from evote.manifest import KeyPolicy
 from evote.manifest.hospital_election_drafts import invented_demonstration_draft
@@ -202,13 +203,15 @@ def test_workers_follow_unfinished_votes_and_finished_ones_keep_no_database_open
 
 def test_alert_goes_to_its_own_votes_recipients_and_bureau_page(votes: ManyVotes) -> None:
     from support.site_client import officer
-    from voting_site.elections.integrity_alert_emails import raise_alert
+    from voting_site.desk.hosted.scheduler import Scheduler
 
     first = votes.add("a", alerts_to=["a@example.org"])
     votes.add("b", alerts_to=["b@example.org"])
-    raise_alert(election_of(first).name, {"kind": "refused", "en": "A finding", "fr": "Un constat"}, first)
+    election_of(first).alert(make_alert(AlertKind.COPY_REFUSED, "", "A finding"))
     (mail,) = votes.site.mails_to("a@example.org")
-    assert (mail.to, "/e/a/bureau/" in mail.body) == (["bureau@example.org", "a@example.org"], True)
+    assert (mail.to, "/e/a/bureau/" in mail.body) == (["a@example.org"], True)
+    Scheduler().tick()
+    assert len(votes.site.mails_to("bureau@example.org")) == 1
     member = officer(votes.site, "member")
     assert ["A finding" in member.visit(f"/e/{name}/bureau/").text for name in "ab"] == [True, False]
 
