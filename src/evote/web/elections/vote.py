@@ -11,6 +11,7 @@ from typing import TYPE_CHECKING, Any
 from uuid import UUID
 
 from evote.box.proxies import Proxy
+from evote.errors import TooEarly
 from evote.manifest import Draft, Drawing, Timetable
 from evote.office.remote.exchange import Exchange
 from evote.office.setup.candidate_list_editing import profession_files
@@ -67,7 +68,10 @@ class Vote(Exchange):
         Raises:
             TooEarly: The clock has not sealed the vote yet.
         """
-        return self._votes._served(self._name).public.id.hex()
+        snapshot = self._snapshot()
+        if not snapshot.is_sealed:  # after a change, the record still holds the former seal
+            raise TooEarly("The vote {name} is not sealed yet.", name=self._name)
+        return snapshot.election.id.hex()
 
     @property
     def draft(self) -> Draft:
