@@ -7,9 +7,11 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from copy import copy
 from datetime import datetime
-from typing import TYPE_CHECKING, Any
+from pathlib import Path
+from typing import Any
 from uuid import UUID
 
+from evote import web  # loads `Elections` only if an annotation is evaluated
 from evote.box.proxies import Proxy
 from evote.errors import TooEarly
 from evote.manifest import Draft, Drawing, Timetable
@@ -24,11 +26,6 @@ from evote.web.elections.setup.creation import creating
 from evote.web.elections.setup.second_round import second_round_draft
 from evote.web.elections.voter_state import VoterState
 
-if TYPE_CHECKING:
-    from pathlib import Path
-
-    from evote.web.elections.api import Elections
-
 
 class Vote(Exchange):
     """One vote of `Elections`, with every question and decision about it. Get it from `create` or `votes[name]`.
@@ -41,7 +38,7 @@ class Vote(Exchange):
 
     _raises_for_any_amendment = True
 
-    def __init__(self, votes: Elections, name: str, folder: Path | None = None) -> None:
+    def __init__(self, votes: web.Elections, name: str, folder: Path | None = None) -> None:
         votes = copy(votes)  # so that a vote from a `Sandbox` never reaches the real folder afterwards
         self._votes, self._settings, self._name = votes, votes._settings, name
         self._folder = folder or self._settings.folder_of(name)  # another one while the vote is being created
