@@ -23,6 +23,7 @@ from evote.web.elections.embedded_election import SealedVotes
 VoterState = Literal[
     "not-eligible", "not-open", "can-vote", "voted", "represented", "missed", "cancelled", "unknown"
 ]
+"""Where a member stands in a vote, as `Vote.state_of` returns it."""
 _UNSTORABLE: Final = re.compile(r"[\x00\ud800-\udfff]")
 
 
