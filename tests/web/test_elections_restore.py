@@ -132,6 +132,8 @@ def test_lost_vote_waits_for_the_newest_file_its_key_and_its_spare(machines: Mac
     machines.spare.mkdir()
     machines.refuses(host, "would be read-only")
     assert host.votes.restore("agm", accept_loss=True) == "read-only"
+    vote = host.votes["agm"]
+    assert (vote.state_of(1), vote.state_of(3), vote.yet_to_vote()) == ("unknown", "unknown", [])
     assert machines.host(spare=away).votes.restore("agm", file=newest, accept_loss=True) == "halted"
 
 
@@ -238,7 +240,14 @@ def test_closed_file_leaves_no_name_in_backups_or_in_what_was_set_aside(machines
     assert host.votes.restore("agm", accept_loss=True) == "halted"
     vote = host.votes["agm"]
     assert (vote.state_of(1), vote.state_of(2), vote.yet_to_vote()) == ("voted", "not-open", [])
+    with (
+        patch("evote.office.remote.steps.prepare_duty", side_effect=OSError("The disk is full.")),
+        pytest.raises(StateError, match="keeps trying"),
+    ):
+        vote.continue_vote()
+    assert vote.state_of(2) == "not-open"
     vote.continue_vote()
+    assert (vote.state_of(2), vote.yet_to_vote()) == ("can-vote", ["2", "3", "4"])
     with pytest.raises(StateError, match="once its vote has ended"):
         vote.close_file(by="The secretary")
     counted(host)

@@ -6,6 +6,7 @@ from __future__ import annotations
 import os
 import subprocess
 import sys
+from contextlib import ExitStack
 from datetime import timedelta
 from hashlib import sha256
 from pathlib import Path
@@ -71,6 +72,27 @@ def test_nothing_of_a_sandbox_outlasts_its_block(tmp_path: Path) -> None:
         assert strength(votes.create("agm", REAL)) == ("REAL", "evote-3072")
         with pytest.raises(StateError, match="stage preparation"):
             sandbox.open("agm")
+
+
+def test_toy_key_never_reaches_the_real_folder(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr("tempfile.tempdir", str(tmp_path))
+    votes = Host(tmp_path / "real").votes
+    real = votes.create("real", REAL, voters=MEMBERS)
+
+    def rows_that_outlast_the_block():
+        block.close()
+        yield from ({"voter_id": voter} for voter in MEMBERS)
+
+    with ExitStack() as block:
+        block.enter_context(Sandbox(votes))
+        toy = votes.create("agm", REAL).draft
+        votes.create("again", toy)
+        with pytest.raises(ParameterError, match="toy key in a Sandbox"):
+            real.change(draft=toy, reason="A correction.")
+        votes.create("late", REAL, voters=rows_that_outlast_the_block())
+    with pytest.raises(ParameterError, match="toy key in a Sandbox"):
+        votes.create("agm", toy)
+    assert (list(votes), strength(real)) == (["real"], ("REAL", "evote-3072"))
 
 
 DJANGO_TESTS = """

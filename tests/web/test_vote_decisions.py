@@ -12,11 +12,12 @@ from unittest.mock import Mock, patch
 
 import pytest
 
-from evote import KeyPolicy
+from evote import Choice, KeyPolicy
 from evote.errors import ParameterError, StateError
 from evote.manifest import Contest
+from evote.testing import Sandbox
 from evote.web import Tie
-from support.embedded import Host, hosting
+from support.embedded import MEMBERS, Host, hosting
 from support.hosted import CLOSES, GRACE_ENDS, OPENS, START, hosted_draft
 
 SERVER = KeyPolicy.server_held("The club")
@@ -139,6 +140,46 @@ def test_lots_are_recorded_with_what_the_vote_returns(host, policy) -> None:
         vote.draw_by_hand(tie.id, order[::-1], witnesses=witnesses)
     host.at(host.clock.now)
     assert vote.status().stage == ("ended" if policy else "minutes")
+
+
+def test_each_new_tie_is_told_once_and_the_first_drawn_gets_the_seat(host, notify) -> None:
+    contests = [
+        Contest.of_lists("Titulaires", {"A": ["Both"], "B": ["Other"]}, seats=1),
+        Contest.of_lists("Suppléants", {"A": ["Both", "Next"], "B": ["Last"]}, seats=1),
+        Contest.of_lists("Council", {"A": ["One"], "B": ["Two"]}, seats=1),
+    ]
+    draft = hosted_draft(SERVER, contests=contests, proxy_limit=1)
+    rows = [{"voter_id": voter, "contests": [one.id for one in contests]} for voter in MEMBERS]
+    with Sandbox(host.votes) as sandbox:
+        vote = host.votes.create("agm", draft, voters=rows, prepare=lambda new: new.add_proxy("2", "1"))
+        sandbox.open("agm")
+        with pytest.raises(ParameterError, match="contest must be one of"):
+            sandbox.cast("agm", 1, Choice.list("a"))
+        for contest in contests:
+            sandbox.cast("agm", 1, Choice.list("a"), contest=contest.id)
+            sandbox.cast("agm", 2, Choice.list("b"), contest=contest.id, holder=1)
+        assert (vote.state_of(1), vote.state_of(2)) == ("voted", "represented")
+        sandbox.count("agm")
+        for tie, order, times in (("council", "ba", 1), ("titulaires", "ab", 1), ("suppleants", "ab", 2)):
+            assert len(told(notify, "tie")) == times
+            vote.draw_by_hand(tie, list(order), witnesses=["Ada Roy"])
+            host.votes.tick()
+        outcomes = [result.questions[0].outcome for result in host.votes.results("agm").values()]
+    elected = [name for outcome in outcomes for one in outcome.lists for name in one.elected]
+    assert (elected, len({one.id for one in told(notify, "tie")})) == (["Both", "Next", "Two"], 2)
+
+
+def test_new_software_awaits_a_quorum_of_trustees(host, notify) -> None:
+    vote, trustees = host.create(draft=hosted_draft()), host.trustees("agm")
+    trustees.run_until("voting")
+    with patch.object(import_module("evote.software"), "software_digest", return_value=bytes(32)):
+        vote.accept_software(reason="An upgrade.")
+        host.at(OPENS + 600)
+        assert tuple(one.recipients[0] for one in told(notify, "sign")) == vote.status().awaited != ()
+        for trustee, is_accepted in (("alice", False), ("bruno", True)):
+            trustees.play(trustee)
+            assert (vote.office.election.software.digest == bytes(32)) == is_accepted
+        assert vote.status().alerts == ()
 
 
 def test_proxies_take_exact_ids_until_the_opening(host) -> None:

@@ -12,6 +12,7 @@ import pytest
 from evote import Choice, CouldNotCheck, KeyPolicy, StateError, encrypt_ballot
 from evote.box.stores.sql_voter_register import SqlRegister
 from evote.errors import EvoteError, TooEarly
+from evote.manifest import PaperVoting
 from evote.storage import read_files
 from evote.web import Vote
 from support.embedded import MEMBERS, Host, hosting
@@ -29,9 +30,12 @@ def host(tmp_path: Path) -> Iterator[Host]:
 
 
 def states(vote: Vote) -> list[str]:
-    """Return the four members' states, and check that asking changes no file."""
+    """Return the four members' states, and check that asking changes no file, even in a new worker."""
     before = read_files(vote.office.folder)
     found = [vote.state_of(member) for member in MEMBERS]
+    with hosting(vote.office.folder.parents[1]) as worker:
+        worker.clock.now = vote.office.clock()
+        assert [worker.votes[vote.name].state_of(member) for member in MEMBERS] == found
     assert vote.state_of("stranger") in ("not-eligible", "unknown")
     after = read_files(vote.office.folder)
     assert [name for name in after if after[name] != before.get(name)] == []
@@ -125,3 +129,20 @@ def test_states_at_each_stage_with_trustees(host: Host, hosted_at: HostedAt, sta
     expected = "not-open" if STAGES.index(stage) < STAGES.index("voting") else "voted"
     assert vote.state_of(1) == ("can-vote" if stage == "voting" else expected)
     assert (vote.state_of("stranger"), bool(vote.yet_to_vote())) == ("not-eligible", stage == "voting")
+
+
+def test_states_while_paper_votes_are_awaited(host: Host) -> None:
+    post = PaperVoting.make(channels=["post"], ends=GRACE_ENDS + 7200)
+    vote = host.open(draft=hosted_draft(KeyPolicy.server_held("The club")).with_paper(post))
+    host.cast("1", "together")
+    host.count()
+    assert vote.status().stage == "paper"
+    assert (states(vote), vote.yet_to_vote()) == (["voted", *["missed"] * 3], [])
+
+
+def test_states_of_an_abandoned_vote(host: Host, hosted_at: HostedAt) -> None:
+    hosted = hosted_at("decryption")
+    copy_folder(hosted.folder, host.folder / "elections/agm")
+    host.clock.now, vote = hosted.clock.now + 86_400, host.votes["agm"]
+    vote.abandon_vote(reason="The shares are lost.")
+    assert (states(vote)[0], vote.yet_to_vote()) == ("cancelled", [])

@@ -5,11 +5,15 @@ from __future__ import annotations
 
 from contextlib import closing
 
+from evote._internal.clock import Clock
 from evote.box.attendance_and_turnout import VoterStatus
 from evote.box.proxy_connections import for_whoever_casts
 from evote.box.service import BallotBox
+from evote.box.shared_box_resources import BoxContext
+from evote.box.stores.ballot_sealing_key import SlotKeyFiles
 from evote.box.stores.connect import open_stores, resolve_locations
 from evote.box.stores.database_locations import StoreLocations, has_database_owner
+from evote.box.stores.encrypted_ballot_store import SealedBallots
 from evote.box.stores.interfaces import Attendance
 from evote.storage.file_location_type import Location
 
@@ -43,6 +47,13 @@ class AttendanceReader:
             for slot in voter.slots
             if slot.contest in voted and voter.id not in voted[slot.contest]
         ]
+
+
+def open_for_reading(folder: Location, clock: Clock) -> BallotBox:
+    """Open a box without the repairs and checks of `BallotBox.open`, which write. Never cast into it."""
+    private = folder / "private"
+    register, box = open_stores(private, resolve_locations(private, StoreLocations()), create=False)
+    return BallotBox(BoxContext(folder, register, SealedBallots(box, SlotKeyFiles(private, None)), clock))
 
 
 def is_on_draft_roll(private: Location, voter: str) -> bool:

@@ -24,7 +24,7 @@ from typing import (
 
 from evote.encoding import Field, Identifier, Part
 from evote.encoding.fields import Title
-from evote.errors import ParameterError, verify_type
+from evote.errors import ParameterError
 from evote.manifest.ballot_options import CandidateList, Option
 from evote.manifest.lot_drawing_model import Drawing, DrawingSubject
 from evote.manifest.preference_rules import JudgmentRule
@@ -316,8 +316,7 @@ class QuestionContest(Part):
         from evote.manifest import form_values
 
         title = form_values.text("title", title)
-        verify_type("questions", questions, list, tuple)
-        if not 1 <= len(questions) <= _MAX_QUESTIONS:
+        if isinstance(questions, list | tuple) and not 1 <= len(questions) <= _MAX_QUESTIONS:
             raise form_values.invalid(
                 "questions", Phrase("Ask from 1 to {most} questions.", most=_MAX_QUESTIONS)
             )

@@ -30,12 +30,12 @@ def invalid(argument: str, reason: Phrase, check: str = "ENC-5") -> InvalidArgum
 
 
 def text(argument: str, value: object, *, allows_joiners: bool = True) -> str:
-    """Return a title or a name on one line, without the space around it."""
+    """Return a title or a name on one line. One that can be stored as it is stays the same, with its spaces."""
     if _is_blank(value):
         raise invalid(argument, Phrase("This cannot be left empty."))
     if not isinstance(value, str):
         raise invalid(argument, Phrase("This must be text."))
-    line = re.sub(r"[\t\r\n]+", " ", value).strip()
+    line = value if is_visible_title(value) else re.sub(r"[\t\r\n]+", " ", value).strip()
     if len(line) > _LONGEST_TEXT:
         raise invalid(
             argument, Phrase("A title or name can have at most {most} characters.", most=_LONGEST_TEXT)
@@ -74,7 +74,7 @@ def distinct_names(
 ) -> list[str]:
     """Like `names`, for those between which a voter chooses."""
     found = names(argument, values, least=least, most=most)
-    for name, times in Counter(found).items():
+    for name, times in Counter(map(str.strip, found)).items():
         if times > 1:
             reason = Phrase(
                 "{name} appears twice. If these are two people, add something that tells them apart, such as a "

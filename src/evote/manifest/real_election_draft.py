@@ -17,6 +17,7 @@ from evote.manifest.lot_drawing_model import ORIGIN_PATTERN
 from evote.manifest.model import MAX_GRACE, Draft, Timetable
 from evote.manifest.trustee_threshold_policy import KeyPolicy, has_disjoint_quorums, verify_policy
 from evote.manifest.validation import verify_election
+from evote.notices import notice
 from evote.phrases import Phrase
 
 
@@ -36,7 +37,7 @@ def real_draft(
 
     Args:
         origin: The election's unique name, such as "vote.example.org/budget-2027". It is written in small
-            letters, without `https://`, and with a dot for each underscore or colon.
+            letters, without `https://`, and with a dot for each underscore or colon. A notice says if that changed it.
         opens: A datetime with a time zone, or POSIX seconds.
         closes: Likewise; no trustee decrypts earlier.
         policy: The trustees, and how many of them must sign and decrypt.
@@ -67,13 +68,15 @@ def real_draft(
 
 def _origin(given: str) -> str:
     # Dots, since a vote's name has none: `a_b` and `a-b` stay apart.
-    origin = re.sub("[_:]", ".", re.sub("^https?://", "", form_values.text("origin", given).lower()))
+    origin = re.sub("[_:]", ".", re.sub("^https?://", "", form_values.text("origin", given).strip().lower()))
     if not re.fullmatch(ORIGIN_PATTERN, origin):
         reason = Phrase(
             "Use at most 200 letters without accents, digits, dots, hyphens and slashes, "
             "and begin with a letter or digit."
         )
         raise form_values.invalid("origin", reason)
+    if origin != given:
+        notice("The origin {given!r} will be sealed as {origin}.", given=given, origin=origin)
     return origin
 
 

@@ -103,6 +103,7 @@ class KeyPolicy(Part):
         Ids are published. Links and notifications use them in the form that `trustee_id` gives: `j.smith` as `j-smith`.
         """
         from evote.manifest import form_values
+        from evote.notices import notice
 
         if not hasattr(trustees, "items"):
             raise ParameterError("Give the trustees as a dictionary from id to name.", argument="trustees")
@@ -123,6 +124,9 @@ class KeyPolicy(Part):
             )
             for index, (trustee, name) in enumerate(zip(ids, names, strict=True), 1)
         ]
+        for account, trustee in zip(map(str, trustees), ids, strict=True):
+            if account != trustee:
+                notice("The trustee {account!r} gets the id {id}.", account=account, id=trustee)
         return cls.make(groups=[Group.make(id="bureau", name="Bureau", threshold=threshold, members=members)])
 
     @staticmethod

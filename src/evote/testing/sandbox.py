@@ -9,6 +9,7 @@ from collections.abc import Iterator
 from contextlib import ExitStack, contextmanager
 from dataclasses import replace
 from datetime import datetime
+from functools import partial
 from pathlib import Path
 from tempfile import TemporaryDirectory
 from typing import Final, Self
@@ -63,7 +64,7 @@ class Sandbox:
                 backup_to=outside.backup_to and root / "backups",
                 backup_key=outside.backup_key and secrets.token_bytes(len(outside.backup_key)),
                 spare=outside.spare and root / "spare",
-                adapt_draft=self._adapt_draft,
+                adapt_draft=partial(self._adapt_draft, outside),
             )
             stack.enter_context(_state_folder_at(root / "state"))
             stack.enter_context(self._votes._using(self._inside))  # noqa: SLF001 - as above
@@ -73,8 +74,11 @@ class Sandbox:
     def __exit__(self, *_: object) -> None:
         self._exits.pop().close()
 
-    def _adapt_draft(self, draft: Draft) -> Draft:
-        return draft.replace(mode="TEST", parameters="toy-512") if self._quick_keys else draft
+    def _adapt_draft(self, outside: Settings, draft: Draft) -> Draft:
+        if not self._quick_keys or draft.parameters == "toy-512":
+            return draft
+        outside.weakened_origins.add(draft.origin)  # `Vote.draft` may outlive the block
+        return draft.replace(mode="TEST", parameters="toy-512")
 
     def _entered(self) -> Settings:
         """Return the temporary settings. Outside the block, a tick or a cast would reach the real votes."""

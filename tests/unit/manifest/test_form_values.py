@@ -159,7 +159,22 @@ def test_rule_about_several_questions_names_the_contests() -> None:
 def test_released_programs_keep_their_error_and_their_trustee_ids() -> None:
     with pytest.raises(EncodingError):
         board(names=[""])
+    with pytest.raises(EncodingError):
+        meeting(questions=None)
     assert KeyPolicy.trustee_id("a--b") == "a--b"
+
+
+def test_text_that_can_be_stored_is_sealed_as_given() -> None:
+    for made in (draft(title=" A "), board(names=[" A "]), council(lists={"B": [" A "]}), server(name=" A ")):
+        assert b'" A "' in made.to_bytes()
+
+
+def test_rewritten_origin_or_trustee_id_is_shown(caplog) -> None:
+    draft(policy=policy(trustees={17: "Ann", "b": "Ben"}))
+    assert caplog.messages == []
+    draft(origin="club.example.org/agm_2", policy=policy(trustees={"j.smith": "Ann", "b": "Ben"}))
+    trustee, origin = caplog.messages
+    assert ("j-smith" in trustee, "club.example.org/agm.2" in origin) == (True, True)
 
 
 def test_grace_is_elapsed_time_when_the_clocks_go_back() -> None:

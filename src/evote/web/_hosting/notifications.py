@@ -15,6 +15,7 @@ from typing import Final, Literal
 
 from evote.board.restore_marker import read_restored
 from evote.errors import EvoteError
+from evote.office.count.tie_break_drawing_lookup import tie_subjects
 from evote.office.remote.saved_problems import JobProblems
 from evote.office.remote.snapshot import Snapshot
 from evote.office.remote.status import ExchangeStatus
@@ -109,7 +110,13 @@ def alert_messages(folder: Path, status: ExchangeStatus, now: float) -> Iterator
         text = Phrase("The early closing did not take effect in time. The vote is still open.")
         yield Message("lapsed closing", "lapsed", text)
     if status.stage == "tie":
-        yield Message("tie", "tie", Phrase("The count ended in a tie. Lots must be drawn."))
+        # One drawing may lead to another tie. Drawn ones still count, so only a new tie changes the key.
+        called = len(tie_subjects(folder, Snapshot(folder, now).election))
+        yield Message(
+            "tie" if called == 1 else f"tie {called}",
+            "tie",
+            Phrase("The count ended in a tie. Lots must be drawn."),
+        )
 
 
 def _is_being_accepted(folder: Path, now: float) -> bool:

@@ -5,6 +5,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from contextlib import contextmanager
+from copy import copy
 from pathlib import Path
 from typing import Any, NoReturn
 from wsgiref.types import WSGIApplication
@@ -202,14 +203,17 @@ class Elections:
             StateError: The name is taken.
             CouldNotCheck: The disk or a database has failed.
         """
-        draft = checked_draft(self._settings, draft)
+        # On a copy, so that a `Sandbox` that ends meanwhile in another thread leaves no toy key in the real folder.
+        votes = copy(self)
+        settings, clock = votes._settings, votes._clock  # noqa: SLF001 - of this class
+        draft = checked_draft(settings, draft)
         roll = None if voters is None else checked_roll(voters, draft)
-        with creating(self._settings, self._clock, name, draft) as folder:
-            staged = Vote(self, name, folder)
+        with creating(settings, clock, name, draft) as folder:
+            staged = Vote(votes, name, folder)
             if roll:
                 staged.office.import_roll(roll)
             finish_setup(staged, prepare, submit=roll is not None)
-        return self[name]
+        return votes[name]
 
     def __getitem__(self, name: str) -> Vote:
         """Return a vote; raise `KeyError` if there is no such vote."""

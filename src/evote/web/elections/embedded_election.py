@@ -15,6 +15,7 @@ from fastapi import FastAPI
 from starlette.requests import Request
 
 from evote.box import BallotBox, Phase, log_for_operator
+from evote.box.attendance_reader import open_for_reading
 from evote.box.stores.database_locations import STORES_FILE
 from evote.box.voter_names import voter_names
 from evote.phrases import Phrase
@@ -144,6 +145,13 @@ class EmbeddedElection(ServedElection):
             return False
 
 
+class _ReadOnlyElection(EmbeddedElection):
+    """A vote for questions that must write nothing. Its web API has no routes."""
+
+    def _open_box(self) -> tuple[BallotBox, FastAPI]:
+        return open_for_reading(self.folder, self.clock), FastAPI(openapi_url=None)
+
+
 async def _signed_in_voter(request: Request) -> str:
     voter: str = request.scope[VOTER]
     return voter
@@ -154,10 +162,10 @@ class SealedVotes:
 
     def __init__(self, settings: Settings) -> None:
         self._settings = settings
-        self._cache = ElectionCache[tuple[str, str], EmbeddedElection]()
+        self._cache = ElectionCache[tuple[str, str, bool], EmbeddedElection]()
         self._next_closing = time.monotonic() + _CLOSING_SECONDS
 
-    def get(self, name: str) -> EmbeddedElection | None:
+    def get(self, name: str, *, read_only: bool = False) -> EmbeddedElection | None:
         """Return an existing vote as it is sealed now, or None if it is not sealed."""
         if time.monotonic() >= self._next_closing:  # a web worker has no background task for this
             self.close_unused()
@@ -166,7 +174,8 @@ class SealedVotes:
                     log_for_operator(notice)
         if not (stamp := _seal_stamp(self._settings, name)):
             return None
-        return self._cache.get((name, stamp), partial(EmbeddedElection, self._settings, name))
+        kind = _ReadOnlyElection if read_only else EmbeddedElection
+        return self._cache.get((name, stamp, read_only), partial(kind, self._settings, name))
 
     def close_unused(self) -> None:
         """Close the idle ballot boxes of votes that are finished, replaced or deleted."""

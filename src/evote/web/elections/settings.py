@@ -57,7 +57,8 @@ class Settings:
     backup_to: Path | None = None
     backup_key: bytes | None = field(default=None, repr=False)
     spare: Path | None = None
-    adapt_draft: Callable[[Draft], Draft] = lambda draft: draft  # only `Sandbox` sets it
+    adapt_draft: Callable[[Draft], Draft] | None = None  # only `Sandbox` sets it
+    weakened_origins: set[str] = field(default_factory=set, compare=False)  # given a toy key by a `Sandbox`
 
     def __post_init__(self) -> None:
         if self.backup_to:

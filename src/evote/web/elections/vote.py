@@ -207,7 +207,7 @@ class Vote(Exchange):
         - `can-vote`: they can cast a ballot now, their own or by proxy.
         - `voted`: they have cast a ballot, and can cast no other.
         - `represented`: the holder of their proxy has voted for them, or still can.
-        - `missed`: online voting has ended without their ballot.
+        - `missed`: online voting has ended without their ballot. They may vote, or have voted, on paper.
         - `cancelled`: the vote was cancelled or abandoned.
         - `unknown`: the roll was erased or cannot be read, or the vote could not continue after a restore.
         """
@@ -221,7 +221,7 @@ class Vote(Exchange):
         Raises:
             CouldNotCheck: The register cannot be read.
         """
-        return voter_state.yet_to_vote(self._votes._sealed.get(self._name))
+        return voter_state.yet_to_vote(self._votes._sealed.get(self._name, read_only=True))
 
     # After the count
 

@@ -35,7 +35,7 @@ def state_of(sealed: SealedVotes, name: str, folder: Path, member: object) -> Vo
         if not is_file(folder / DRAFT_FILE):  # deleted or lost
             return "unknown"
         with one_page():
-            if served := sealed.get(name):
+            if served := sealed.get(name, read_only=True):
                 return "unknown" if served.is_purged else _state_in(served, voter)
         return "not-open" if is_on_draft_roll(folder / "private", voter) else "not-eligible"
     except ELECTION_FAILURES as error:  # the host's page must not fail with the vote

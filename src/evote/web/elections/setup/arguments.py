@@ -45,7 +45,11 @@ def checked_draft(settings: Settings, draft: Draft) -> Draft:
                 too_many=Phrase("name fewer trustees"),
             )
         verify_election(draft)
-        return settings.adapt_draft(draft)
+        if settings.adapt_draft:
+            return settings.adapt_draft(draft)
+        if draft.origin in settings.weakened_origins and draft.parameters == "toy-512":
+            raise ParameterError("This draft got a toy key in a Sandbox. Build it again for a real vote.")
+        return draft
 
 
 def checked_roll(voters: Voters, draft: Draft) -> PreparedRoll:
