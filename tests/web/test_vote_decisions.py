@@ -9,6 +9,7 @@ from datetime import timedelta
 from importlib import import_module
 from pathlib import Path
 from unittest.mock import Mock, patch
+from uuid import UUID
 
 import pytest
 
@@ -114,7 +115,7 @@ def test_trustees_are_awaited_and_the_organiser_hears_of_each_lapse(host, notify
 @pytest.mark.parametrize(
     "policy", [SERVER, pytest.param(None, marks=pytest.mark.e2e)], ids=["server", "trustees"]
 )
-def test_lots_are_recorded_with_what_the_vote_returns(host, policy) -> None:
+def test_lots_are_recorded_with_what_the_vote_returns(host, policy, caplog) -> None:
     contest = Contest.of_lists("Council", {"Together": ["First"], "Renewal": ["Second"]}, seats=1)
     vote, played = host.create(draft=hosted_draft(policy, contests=[contest])), host.trustees("agm")
     tie = Tie("council", "Council", {"together": "Together", "renewal": "Renewal"})
@@ -124,6 +125,7 @@ def test_lots_are_recorded_with_what_the_vote_returns(host, policy) -> None:
     played.run_until("tie", votes=order)
     host.at(host.clock.now)
     assert (vote.lists_to_draw(), vote.open_ties()) == ((), (tie,))
+    assert "evote draw" not in caplog.text
 
     form = {"contest": tie.id, "order": order, "witnesses": witnesses}
     mistakes = {
@@ -196,3 +198,33 @@ def test_proxies_take_exact_ids_until_the_opening(host) -> None:
         vote.add_proxy("3", "4")
     vote.revoke_proxy("1")
     assert vote.proxies() == {}
+
+
+def test_proxies_take_primary_keys_as_the_roll_does(host) -> None:
+    key = UUID(int=7)
+    vote = host.votes.create(
+        "agm",
+        hosted_draft(SERVER),
+        voters={1: "Ada Roy", key: "Bo Duc"},
+        prepare=lambda new: new.allow_proxies(1),
+    )
+    for giver, holder in ((1, key), (key, 1)):
+        vote.add_proxy(giver, holder)
+        assert vote.proxies() == {str(giver): str(holder)}
+        vote.revoke_proxy(giver)
+
+
+def test_refusals_can_be_shown_in_a_form(host) -> None:
+    contest = Contest.of_lists("Council", {"Together": ["First"]}, seats=1)
+    vote = host.votes.create("agm", hosted_draft(SERVER, contests=[contest]), voters=MEMBERS)
+    for decide in (vote.change, vote.cancel_vote):
+        with pytest.raises(ParameterError, match="on one line"):
+            decide(reason="A power\r\ncut.")
+    host.at(OPENS)
+    with pytest.raises(StateError, match="its voters"):
+        vote.change(voters=MEMBERS | {"5": "Eve Noy"}, reason="A new member.")
+    host.cast("1", "together")
+    host.count()
+    with pytest.raises(StateError, match="no second round") as refused:
+        vote.second_round("again")
+    assert str(vote.office.folder) not in str(refused.value)

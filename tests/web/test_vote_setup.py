@@ -84,7 +84,7 @@ def test_vote_is_hidden_until_complete_and_then_opens_by_itself(host: Host) -> N
     assert (vote.opens.timestamp(), vote.closes.timestamp()) == (OPENS, CLOSES)
     host.at(OPENS)
     host.cast("1", "together")
-    with pytest.raises(StateError, match="has been opened"):
+    with pytest.raises(StateError, match="has opened"):
         vote.change(voters=CORRECTED, reason="Too late.")
     (vote.office.folder / "manifest.json").unlink()
     with pytest.raises(StateError, match="already a vote"):

@@ -39,6 +39,10 @@ def verify_texts(**texts: object) -> None:
         try:
             _PublishedTexts.make(**{argument: text})
         except EncodingError as error:
+            if argument == "reason" and not set(str(text)).isdisjoint("\r\n\t"):  # as a textarea sends it
+                raise InvalidArgument(
+                    "Write this on one line, without tabs.", check=error.check, argument=argument
+                ) from None
             raise InvalidArgument(error.phrase, check=error.check, argument=argument) from None
 
 

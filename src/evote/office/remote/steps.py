@@ -330,7 +330,8 @@ class Steps:
         except StateError as error:
             if error.check != "SEA-6":
                 raise
-            log.warning("The count waits: %s", error)
+            # The error advises a command, whereas a hosted vote's lots are recorded through its host.
+            log.warning("The count of %s waits for lots to settle a tie.", self.office.folder)
         else:
             if outcome.unlogged:
                 raise outcome.unlogged

@@ -52,7 +52,7 @@ from evote.office.setup.prepared_roll import PreparedRoll
 from evote.office.setup.roll_details import read_applied_rules, read_sexes
 from evote.office.setup.voter_keys import carry_keys
 from evote.office.setup.works_council import carry_details
-from evote.phrases import Joined, Phrase, printable
+from evote.phrases import Joined, Phrase
 from evote.record.ballot import Slot
 from evote.record.roll import RegisteredVoter, Roll
 from evote.record.tally import AnyOutcome
@@ -111,10 +111,7 @@ def plan_second_round(first: Location) -> SecondRound:
         sealed, outcomes, reading.election.timetable, further=further, paper=reading.election.in_force.paper
     )
     if draft is None:
-        none = Phrase(
-            "No question in {folder} left a seat vacant or stayed undecided; there is no second round.",
-            folder=printable(first),
-        )
+        none = Phrase("No question left a seat vacant or stayed undecided; there is no second round.")
         raise StateError("{reason}", reason=Joined(" ", (none, *remarks)), check="BOX-21")
     verify_election(draft)
     seated = tuple(_relevant_winners(sealed, filled))

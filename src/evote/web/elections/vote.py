@@ -107,7 +107,7 @@ class Vote(Exchange):
         Args:
             draft: It inherits the lots drawn for the same lists, the proxy limit unless it has one, and an extension
                 unless it has a new closing time.
-            voters: The whole new roll, as for `Elections.create`. Proxies stay, so first revoke those of who leaves.
+            voters: The whole new roll, as for `Elections.create`. First revoke the proxies of anybody who leaves.
             reason: Published if the vote was already sealed, so it should name no voter.
             prepare: As for `Elections.create`, for instance to draw lots for new lists.
 
@@ -185,16 +185,16 @@ class Vote(Exchange):
         """Let a member hold up to `limit` proxies, at most 100. The seal fixes it, so call this in `prepare`."""
         self.office.allow_proxies(limit)
 
-    def add_proxy(self, giver: str, holder: str) -> Proxy:
+    def add_proxy(self, giver: str | int | UUID, holder: str | int | UUID) -> Proxy:
         """Let `holder` vote for `giver`. Both are ids on the roll. Raises `StateError` once the vote has opened."""
-        return proxies.add_proxy(self.office, giver, holder)
+        return proxies.add_proxy(self.office, str(giver), str(holder))
 
-    def revoke_proxy(self, giver: str) -> None:
+    def revoke_proxy(self, giver: str | int | UUID) -> None:
         """Give a member back the ballots that their holder has not cast; possible until the vote closes."""
-        self.office.revoke_proxy(giver)
+        self.office.revoke_proxy(str(giver))
 
     def proxies(self) -> dict[str, str]:
-        """Return the proxies in force: the holder's id, by the giver's."""
+        """Return the proxies in force: the holder's id, by the giver's, both as text."""
         return self.office.proxies()
 
     # The members

@@ -20,12 +20,12 @@ from evote.notices import collect_notices
 from evote.office.lots.in_progress_drawing_files import FOLDER as DRAWINGS
 from evote.office.organiser_api import Office
 from evote.office.remote import key_meeting, submission
+from evote.office.remote.decisions import verify_texts
 from evote.office.remote.seat import advance_lock
 from evote.office.remote.snapshot import Snapshot
 from evote.office.setup.candidate_list_editing import MAX_PROFESSION_BYTES, in_drawn_order, profession_files
 from evote.office.setup.first_round_winners import FIRST_ROUND_FILE
 from evote.office.setup.prepared_roll import PreparedRoll
-from evote.office.setup.sealing import Resealing
 from evote.storage.file_location_type import Location
 from evote.storage.files import is_file, is_folder, paths_in, read_bounded, write_durably
 from evote.web.elections.settings import Settings
@@ -111,7 +111,10 @@ def _snapshot(office: Office[Location]) -> Snapshot:
 
 
 def _verify_changeable(snapshot: Snapshot) -> None:
-    submission.verify_not_opened(snapshot)
+    if snapshot.is_opened:
+        raise StateError(
+            "The vote has opened, so its voters and its ballot can no longer be changed.", check="ACT-1"
+        )
     if snapshot.draft.issuer:
         raise StateError(
             "A vote with voting codes is changed through its office, between unfreeze() and submit()."
@@ -127,7 +130,7 @@ def _verify_reason(reason: str) -> None:
     with about_argument("reason"):
         if not (isinstance(reason, str) and reason.strip()):
             raise ParameterError("Say why the vote is changed.", check="ACT-1")
-        Resealing.make(election=bytes(32), reason=reason)
+        verify_texts(reason=reason)
 
 
 def _with_preparations(draft: Draft, present: Draft) -> Draft:
