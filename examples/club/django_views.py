@@ -25,7 +25,7 @@ class VoteForm(forms.Form):
 
     def create_vote(self) -> None:
         data = self.cleaned_data
-        names = [line for line in data["candidates"].splitlines() if line.strip()]
+        names = [line.strip() for line in data["candidates"].splitlines() if line.strip()]
         question = Question.of_candidates(data["title"], names, seats=data["seats"])
         contest = QuestionContest.of_questions(data["title"], [question])
         draft = make_draft(data["name"], contest, data["opens"], data["closes"])
