@@ -228,3 +228,13 @@ def test_refusals_can_be_shown_in_a_form(host) -> None:
     with pytest.raises(StateError, match="no second round") as refused:
         vote.second_round("again")
     assert str(vote.office.folder) not in str(refused.value)
+
+
+def test_deleted_vote_says_so_and_leaves_no_folder(host) -> None:
+    vote = host.open()
+    later = vote.closes + timedelta(hours=1)
+    host.votes.delete("agm")
+    for call in (vote.status, lambda: vote.closes, lambda: vote.extend_vote(later, reason=REASON)):
+        with pytest.raises(StateError, match="no longer a vote called agm"):
+            call()
+    assert not (host.folder / "elections/agm").exists()

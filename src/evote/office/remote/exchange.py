@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import secrets
 from collections.abc import Callable, Sequence
-from contextlib import suppress
+from contextlib import AbstractContextManager, suppress
 from datetime import datetime
 from hashlib import sha256
 from hmac import compare_digest
@@ -102,6 +102,9 @@ class Exchange:
 
     def _snapshot(self) -> Snapshot:
         return Snapshot(self._office.folder, self._office.clock())
+
+    def _lock(self) -> AbstractContextManager[object]:
+        return advance_lock(self._office.folder)
 
     def status(self) -> ExchangeStatus:
         """Return where the election stands. It changes nothing, waits for nothing, and takes milliseconds."""
@@ -215,7 +218,7 @@ class Exchange:
             ParameterError: An online meeting would not have three to nine participants (DKG-1).
             StateError: The vote was opened (KEY-8), or the server holds the key (RMT-21).
         """
-        with advance_lock(self._office.folder):
+        with self._lock():
             key_meeting.open_meeting(
                 self._snapshot(),
                 on_laptop=on_laptop,
@@ -233,7 +236,7 @@ class Exchange:
 
     def cancel_key_meeting(self) -> None:
         """Close the key meeting without a new key, if one is open."""
-        with advance_lock(self._office.folder):
+        with self._lock():
             key_meeting.cancel_meeting(self._snapshot())
 
     def submit(self, reason: str = "") -> None:
@@ -245,7 +248,7 @@ class Exchange:
 
         Spec: RMT-15
         """
-        with advance_lock(self._office.folder):
+        with self._lock():
             submission.submit_draft(self._office, self._snapshot(), reason)
 
     def verify_submission(self, roll: Roll) -> None:
@@ -253,7 +256,7 @@ class Exchange:
 
         Call it before taking back a submission to replace its roll. Proxies are checked against the present roll only.
         """
-        with advance_lock(self._office.folder):
+        with self._lock():
             submission.verify_with_roll(self._office, self._snapshot(), roll)
 
     def unfreeze(self) -> None:
@@ -261,12 +264,12 @@ class Exchange:
 
         Raises `StateError` once the vote was opened (ACT-1).
         """
-        with advance_lock(self._office.folder):
+        with self._lock():
             submission.withdraw_submission(self._office, self._snapshot())
 
     def hold(self, held: bool = True) -> None:
         """Keep the vote from opening, or let it open; trustees see this. Raises `StateError` to hold an opened vote."""
-        with advance_lock(self._office.folder):
+        with self._lock():
             if held and self._snapshot().is_opened:
                 raise StateError("The vote is already open.", check="RMT-15")
             set_state(self._office.folder, hold=held)
@@ -283,7 +286,7 @@ class Exchange:
         """
         if changed_organiser_remarks(self._snapshot(), text) is None:  # without waiting for the lock
             return
-        with advance_lock(self._office.folder):
+        with self._lock():
             if (labelled := changed_organiser_remarks(self._snapshot(), text)) is not None:
                 write_durably(organiser_remarks_path(self._office.folder), labelled.encode(), mode=0o600)
 
@@ -327,7 +330,7 @@ class Exchange:
 
         Raises `StateError` if there is none, or a quorum has signed it (ACT-8).
         """
-        with advance_lock(self._office.folder):
+        with self._lock():
             snapshot = self._snapshot()
             if not (snapshot.is_sealed and snapshot.is_proposed(snapshot.next_amendment)):
                 raise StateError("No decision is waiting for signatures.", check="ACT-8")
@@ -358,7 +361,7 @@ class Exchange:
 
         With `at_once`, an act that a server-held key fails to sign is withdrawn, and the call raises.
         """
-        with advance_lock(self._office.folder):
+        with self._lock():
             if not self._snapshot().is_sealed:
                 raise StateError(
                     "The election is {state}; there is nothing to amend.",
@@ -384,7 +387,7 @@ class Exchange:
 
     def abandon_vote(self, *, reason: str) -> Event:
         """Do `Office.abandon_vote`, between two steps of `advance`."""
-        with advance_lock(self._office.folder):
+        with self._lock():
             return self._office.abandon_vote(reason=reason)
 
     def enter_paper(
@@ -396,7 +399,7 @@ class Exchange:
         reason: str = "",
     ) -> PaperAct:
         """Do `Office.enter_paper`, between two steps of `advance`."""
-        with advance_lock(self._office.folder):
+        with self._lock():
             return self._office.enter_paper(contests, opened=opened, closed=closed, reason=reason)
 
     def end_log(self) -> None:

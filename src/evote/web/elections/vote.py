@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Mapping, Sequence
+from contextlib import AbstractContextManager
 from copy import copy
 from datetime import datetime
 from pathlib import Path
@@ -13,9 +14,10 @@ from uuid import UUID
 
 from evote import web  # loads `Elections` only if an annotation is evaluated
 from evote.box.proxies import Proxy
-from evote.errors import TooEarly
+from evote.errors import StateError, TooEarly
 from evote.manifest import Draft, Drawing, Timetable
 from evote.office.remote.exchange import Exchange
+from evote.office.remote.snapshot import Snapshot
 from evote.office.setup.candidate_list_editing import profession_files
 from evote.web._hosting.result_publishing import read_published_results
 from evote.web.elections import file_closing, lots, proxies, voter_state
@@ -47,6 +49,19 @@ class Vote(Exchange):
 
     def __repr__(self) -> str:
         return f"<Vote {self._name}>"
+
+    def _verify_exists(self) -> None:
+        """Spare the host's users the office's own refusal, which names a path and a command."""
+        if not (self._is_staged or self._settings.has(self._name)):
+            raise StateError("There is no longer a vote called {name}.", name=self._name)
+
+    def _snapshot(self) -> Snapshot:
+        self._verify_exists()
+        return super()._snapshot()
+
+    def _lock(self) -> AbstractContextManager[object]:
+        self._verify_exists()
+        return super()._lock()
 
     @property
     def name(self) -> str:
