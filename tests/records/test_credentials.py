@@ -380,6 +380,7 @@ def test_mark_without_any_signature_is_caught_however_the_list_shows_it(voting, 
     monkeypatch.setattr(vote_opening_and_closing, "verify_marks_signed", lambda *_: None)
     box.cast("4", prepared(box, issuer, "4")[0])
     assert refusal(close, voting, box) == "ATT-7"
+    monkeypatch.delattr(SqlRegister, "roll_rows")
     monkeypatch.setattr(SqlRegister, "attendance", lambda *_: [])
     assert refusal(verify_credentials, *close(voting, box), issuer.keys, issuer.notes) == "ATT-9"
 

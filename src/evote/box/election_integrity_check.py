@@ -21,7 +21,6 @@ from evote.box.election_phase import Phase
 from evote.box.integrity_problem_types import Alert, AlertKind, IntegrityReport, make_alert
 from evote.box.log_repair import repair_log
 from evote.box.mark_signatures import verify_marks_signed
-from evote.box.roll_proofs import build_unit_trees
 from evote.box.scheduled_ballot_publishing import overdue_slot
 from evote.box.service_keys import KEY_FILES
 from evote.box.shared_box_resources import BoxContext
@@ -200,7 +199,7 @@ def _check_stores(context: BoxContext) -> Iterator[Alert]:
         yield from _compare_counts(context, scan)
         yield from _compare_log(context, scan, high_water)
         if context.manifest.issuer and context.phase != Phase.SEALED:
-            verify_marks_signed(context, build_unit_trees(context))
+            verify_marks_signed(context)
     except StateError as error:
         yield Alert(_KINDS.get(error.check, AlertKind.RECORD_WRONG), error.subject, error.phrase)
 

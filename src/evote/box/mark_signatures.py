@@ -6,17 +6,19 @@ Spec: ELG-8, ELG-10
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterable, Iterator
 from dataclasses import dataclass
 
-from evote.box.roll_proofs import wrong_roll_error
+from evote.box.closing_marks import ClosingMarks
+from evote.box.register_rows import RegisterRows, wrong_roll_error
 from evote.box.shared_box_resources import BoxContext
 from evote.encoding import decode_base64url
 from evote.errors import NotEligible, StateError, verify_type
-from evote.record.attendance import UnitTrees, is_mark_signed, roll_entry
+from evote.record.attendance import is_mark_signed, roll_entry, units_by_section
 from evote.record.ballot import Slot
 from evote.record.issuer_note import current_key, stored_note
 from evote.record.roll import voter_salt
+from evote.record.roll_hashing import RollRow, has_voted
 
 
 def verify_cast_signature(context: BoxContext, voter: str, slot: Slot, signature: bytes) -> None:
@@ -36,9 +38,13 @@ def verify_cast_signature(context: BoxContext, voter: str, slot: Slot, signature
         )
 
 
-def verify_marks_signed(context: BoxContext, trees: Mapping[str, UnitTrees]) -> None:
-    """Raise `StateError` if a mark in the register lacks its signature, as after a change by hand (ELG-10)."""
-    if mark := next(unsigned_marks(context, trees), None):
+def verify_marks_signed(context: BoxContext, read: ClosingMarks | None = None) -> None:
+    """Raise `StateError` if a mark in the register lacks its signature, as after a change by hand (ELG-10).
+
+    A closing passes what it has `read`, so that it commits to the very signatures that were checked.
+    """
+    unsigned = _unsigned_among(context, read.voted, read.salt) if read else unsigned_marks(context)
+    if mark := next(unsigned, None):
         raise StateError(
             "{unit}: a mark is not signed with the voter's voting code; the vote stays open until "
             "this is explained. If the register was damaged, see: evote attendance repair --help",
@@ -59,14 +65,22 @@ class UnsignedMark:
     key: bytes
 
 
-def unsigned_marks(context: BoxContext, trees: Mapping[str, UnitTrees]) -> Iterator[UnsignedMark]:
-    """Yield the marks whose signature is missing or wrong; none without voting codes."""
+def unsigned_marks(context: BoxContext) -> Iterator[UnsignedMark]:
+    """Check the register's roll (ATT-3), and return the marks whose signature is missing or wrong."""
+    register = RegisterRows(context)
+    register.verified_hashes(marks=False)
+    return _unsigned_among(context, filter(has_voted, register.rows), register.salt)
+
+
+def _unsigned_among(context: BoxContext, voted: Iterable[RollRow], salt: bytes) -> Iterator[UnsignedMark]:
     election = context.election
-    for unit, tree in trees.items() if election.manifest.issuer else ():
-        for line, entry in zip(tree.lines, tree.entries, strict=True):
-            if not line.voted:
-                continue
-            letter = context.entitlement(line.voter, line.contest).slot.letter if line.number > 1 else ""
-            key = current_key(election.manifest, line.voter, line.key, letter.encode())
-            if not is_mark_signed(election.id, entry, key, line.signature):
-                yield UnsignedMark(unit, line.voter, line.contest, entry, key)
+    if not election.manifest.issuer:
+        return
+    unit_of = units_by_section(election.manifest)
+    for contest, section, weight, voter, key_text, letter, _, signature in voted:
+        unit, sealed = unit_of[contest, section], decode_base64url(key_text or "")
+        entry = roll_entry(unit, voter, section, weight, voter_salt(salt, contest, voter), sealed)
+        in_force = letter if letter and (note := stored_note(letter)) and note.number > 1 else ""
+        key = current_key(election.manifest, voter, sealed, in_force.encode())
+        if not is_mark_signed(election.id, entry, key, signature or b""):
+            yield UnsignedMark(unit, voter, contest, entry, key)

@@ -21,7 +21,6 @@ from evote.encoding import Document, Identifier, Part, name_key
 from evote.errors import NotEligible, ParameterError, StateError
 from evote.manifest import Election
 from evote.phrases import Phrase
-from evote.record.attendance import AttendanceLine
 from evote.record.roll import RegisteredVoter
 from evote.storage.file_location_type import Location
 from evote.storage.files import is_file, read_bounded, write_durably
@@ -191,9 +190,7 @@ def revoke_proxy(context: BoxContext, giver: str, actor: str | None = None) -> N
         write_proxies(context, list(proxies.values()), actor)
 
 
-def count_represented(private: Location, lines: Iterable[AttendanceLine]) -> Counter[str]:
-    """Return how many ballots were cast by proxy in each contest (PRX-4)."""
+def count_represented(private: Location, voted: Iterable[tuple[str, str]]) -> Counter[str]:
+    """Return how many ballots were cast by proxy in each contest, given each mark's voter and contest (PRX-4)."""
     proxies = read_proxies(private)
-    return Counter(
-        line.contest for line in lines if line.voted and holder_of(proxies, line.voter, line.contest)
-    )
+    return Counter(contest for voter, contest in voted if holder_of(proxies, voter, contest))

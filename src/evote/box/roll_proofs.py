@@ -10,21 +10,30 @@ Spec: BOX-3, ATT-2, ATT-3
 from __future__ import annotations
 
 from bisect import bisect_left
-from collections.abc import Callable, Collection, Iterator, Sequence
+from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
 from contextlib import contextmanager
 from dataclasses import replace
 from itertools import accumulate
+from types import MappingProxyType
 from typing import BinaryIO, Final, NamedTuple, Self, TypeVar
 
 from evote.box.election_phase import Phase
+from evote.box.register_rows import RegisterRows, wrong_roll_error
 from evote.box.shared_box_resources import BoxContext
-from evote.crypto.merkle import HASH_BYTES, fold_level, leaf_hash, tree_inclusion, tree_root, verify_inclusion
+from evote.crypto.merkle import (
+    HASH_BYTES,
+    fold_level,
+    leaf_hash,
+    root_of_entries,
+    tree_inclusion,
+    tree_root,
+    verify_inclusion,
+)
 from evote.encoding import decode_base64url, encode_base64url
 from evote.errors import (
     BoardInconsistency,
     CouldNotCheck,
     EvoteError,
-    StateError,
     VerificationError,
     WrongFile,
 )
@@ -115,10 +124,10 @@ def prove_mark(context: BoxContext, unit: str, place: int, mark: bytes) -> tuple
     return _read_tree(context, root, unit, lambda tree: tree.prove(place, mark), _changed_marks_error(unit))
 
 
-def cache_missing_trees(context: BoxContext) -> None:
+def cache_missing_trees(context: BoxContext, known: Mapping[bytes, bytes] = MappingProxyType({})) -> None:
     """Cache the Merkle trees that are missing: the roll's after sealing, the attendance marks' after closing.
 
-    One process builds them, without blocking casts.
+    One process builds them, without blocking casts. `known` has the joined entries of trees just built, by root.
 
     Raises:
         StateError: Not sealed (ACT-1), or the register's roll is not the sealed one (ATT-3).
@@ -130,17 +139,22 @@ def cache_missing_trees(context: BoxContext) -> None:
     with hold_lock(private / _LOCK):
         marks = _mark_roots(context)  # read under the lock: the vote may just have closed
         missing = prune_cache(private, {*marks.values(), *(roll.root for roll in election.manifest.roll)})
-        for unit, trees in build_unit_trees(context).items() if missing else ():
-            if trees.roll_root in missing:
-                cache_tree(private, trees.roll_root, trees.entries)
+        for root in missing & known.keys():
+            cache_tree(private, root, split_hashes(known[root]))
+            missing.remove(root)
+        if not missing:
+            return
+        for unit, hashes in RegisterRows(context).verified_hashes(marks=bool(marks)).items():
+            if (root := _sealed_roll(context, unit).root) in missing:
+                cache_tree(private, root, hashes.entries())
             if marks.get(unit) in missing:
-                if trees.attendance_root(election.id) != marks[unit]:
+                if root_of_entries(found := hashes.marks()) != marks[unit]:
                     raise _changed_marks_error(unit)
-                cache_tree(private, marks[unit], trees.marks(election.id))
+                cache_tree(private, marks[unit], found)
 
 
 def build_unit_trees(context: BoxContext) -> dict[str, UnitTrees]:
-    """Build each counting unit's Merkle trees of roll entries and current attendance marks.
+    """Build each counting unit's Merkle trees with the lines of the attendance list, for an export.
 
     Raises `StateError` if the roll is not the sealed one.
 
@@ -200,15 +214,6 @@ def _mark_roots(context: BoxContext) -> dict[str, bytes]:
 
 def _sealed_roll(context: BoxContext, unit: str) -> RollCommitment:
     return next(roll for roll in context.manifest.roll if roll.unit == unit)
-
-
-def wrong_roll_error(unit: str) -> StateError:
-    """Return the error for a register whose roll differs from the sealed one (ATT-3)."""
-    return StateError(
-        "The register's roll is not the sealed one: was a backup restored, or the register changed?",
-        check="ATT-3",
-        subject=unit,
-    )
 
 
 def _changed_marks_error(unit: str) -> VerificationError:

@@ -380,14 +380,7 @@ def roll_with_units(voters: Iterable[RegisteredVoter], election: Election) -> Ro
     @cache  # most voters have the same few
     def with_unit(slot: Slot) -> Slot:
         if (unit := units.get((slot.contest, slot.section))) is None:
-            raise ParameterError(
-                "The roll names section {section!r} of {contest!r}, which the election does not have; import the "
-                "roll again.",
-                section=slot.section,
-                contest=slot.contest,
-                check="BOX-1",
-                subject=slot.contest,
-            )
+            raise outdated_roll_error(slot.contest, slot.section)
         return replace(slot, unit=unit)
 
     def with_units(voter: RegisteredVoter) -> RegisteredVoter:
@@ -396,3 +389,15 @@ def roll_with_units(voters: Iterable[RegisteredVoter], election: Election) -> Ro
         return RegisteredVoter(voter.id, voter.name, tuple(map(with_unit, voter.slots)))
 
     return Roll(tuple(map(with_units, voters)))
+
+
+def outdated_roll_error(contest: str, section: str) -> ParameterError:
+    """Return the error for a stored roll that names a section which the election lacks (BOX-1)."""
+    return ParameterError(
+        "The roll names section {section!r} of {contest!r}, which the election does not have; import the "
+        "roll again.",
+        section=section,
+        contest=contest,
+        check="BOX-1",
+        subject=contest,
+    )

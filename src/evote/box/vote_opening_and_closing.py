@@ -6,7 +6,6 @@ Spec: ACT-2 to ACT-5, ACT-8, BOX-10
 
 from __future__ import annotations
 
-from collections.abc import Mapping
 from contextlib import suppress
 from typing import cast
 
@@ -18,13 +17,15 @@ from evote.board.record_folder import ElectionFolder, RecordFolder
 from evote.board.restore_marker import verify_unrestricted
 from evote.box import locks
 from evote.box.attendance_and_turnout import turnout_cells
+from evote.box.closing_marks import ClosingMarks, pop_kept_marks, read_closing_marks
 from evote.box.election_phase import log_phase, voters_finishing
 from evote.box.log_repair import repair_log
 from evote.box.mark_signatures import verify_marks_signed
 from evote.box.other_software import record_other_software
 from evote.box.proxies import count_represented, verify_proxies
 from evote.box.proxy_connections import count_connected
-from evote.box.roll_proofs import build_unit_trees, cache_missing_trees
+from evote.box.register_rows import RegisterRows
+from evote.box.roll_proofs import cache_missing_trees
 from evote.box.scheduled_ballot_publishing import publish_rest
 from evote.box.service_keys import REGISTER_KEY
 from evote.box.shared_box_resources import BoxContext
@@ -39,7 +40,6 @@ from evote.languages import hour_in_words
 from evote.manifest.roll_commitment import total_weight
 from evote.notices import notice
 from evote.record import paths
-from evote.record.attendance import UnitTrees
 from evote.record.exposed_key import exposed_key_notice
 from evote.record.log_entry import LogPhase
 from evote.record.sealed_election_data import PublicElection, verify_not_cancelled
@@ -167,10 +167,9 @@ def _verify_openable(context: BoxContext) -> PublicElection:
         if context.acts.has(OPEN) and context.record.has(paths.OPEN):
             context.acts.clear(OPEN)
         raise StateError("The vote is already open.", check="ACT-2")
-    register, manifest = context.register, election.manifest
     verify_empty(context)
     verify_proxies(context, context.manifest)
-    if context.roll(manifest).commitments(manifest, register.roll_salt()) != manifest.roll:
+    if RegisterRows(context).commitments() != election.manifest.roll:
         raise StateError(
             "The register's roll is not the sealed one; seal again.", check="ACT-2", subject="roll"
         )
@@ -197,7 +196,7 @@ def close_vote(context: BoxContext, *, actor: str = SERVICE, signed: bool = Fals
         context.acts.clear(CLOSE)
     context.ask_witnesses()
     with suppress(StorageError):  # otherwise they are built on demand
-        cache_missing_trees(context)
+        cache_missing_trees(context, pop_kept_marks(act.election))
     return act
 
 
@@ -253,21 +252,21 @@ def _current_closing(context: BoxContext) -> Closing:
     """Return the proposed act that closes the vote; without one, publish the remaining ballots and build a new one."""
     pending = context.acts.read(CLOSE, Closing) if context.acts.has(CLOSE) else None
     _verify_closing_hour(context)
-    trees = build_unit_trees(context)
+    marks = read_closing_marks(context)
     scan = BallotScan(context.ballots)
     scan.read_published()
     scan.read_sealed()
-    _verify_counts(context, trees, scan)
+    _verify_counts(context, marks, scan)
     verify_stores(context)
     verify_logged_ballots_stored(context, scan.published | scan.sealed)
     if pending is None:
-        verify_marks_signed(context, trees)  # once: a pending act's roots fix the signatures
+        verify_marks_signed(context, marks)  # once: a pending act's roots fix the signatures
         publish_rest(context)
         earliest = max(int(context.clock()), context.record.read(paths.OPEN, Opening).time)
         return context.acts.first_not_withdrawn(
-            CLOSE, lambda time: _make_closing(context, trees, time), earliest
+            CLOSE, lambda time: _make_closing(context, marks, time), earliest
         )
-    if _make_closing(context, trees, pending.time) != pending.replace(signatures=()):
+    if _make_closing(context, marks, pending.time) != pending.replace(signatures=()):
         raise StateError(
             "The pending closing no longer matches the register, box and timetable. Withdraw it and close "
             "again: evote withdraw {directory} close",
@@ -293,13 +292,13 @@ def _verify_closing_hour(context: BoxContext) -> None:
         )
 
 
-def _verify_counts(context: BoxContext, trees: Mapping[str, UnitTrees], scan: BallotScan) -> None:
+def _verify_counts(context: BoxContext, marks: ClosingMarks, scan: BallotScan) -> None:
     """Raise `StateError` if a counting unit's ballots and attendance marks differ in number or weight.
 
     Spec: ACT-4
     """
     for unit in (planned.id for planned in context.manifest.counting.units):
-        marked, weights = trees[unit].marked, scan.of_unit(unit)
+        marked, weights = marks.trees[unit].marked, scan.of_unit(unit)
         if marked != weights:
             raise StateError(
                 "{unit}: {marks} of weight {their_weight}, but {ballots} of weight "
@@ -314,7 +313,7 @@ def _verify_counts(context: BoxContext, trees: Mapping[str, UnitTrees], scan: Ba
             )
 
 
-def _make_closing(context: BoxContext, trees: Mapping[str, UnitTrees], moment: int) -> Closing:
+def _make_closing(context: BoxContext, marks: ClosingMarks, moment: int) -> Closing:
     """Build the act that closes the vote at a given time, signed only by the voter register's key."""
     election, hours = context.election, context.election.timetable
     manifest = election.manifest
@@ -324,7 +323,7 @@ def _make_closing(context: BoxContext, trees: Mapping[str, UnitTrees], moment: i
     turnout = turnout_cells(manifest, context.register.marks(), span)
     if manifest.proxy_limit:
         by_proxy = count_represented(
-            context.private, (line for tree in trees.values() for line in tree.lines)
+            context.private, ((voter, contest) for contest, _, _, voter, *_ in marks.voted)
         )
         turnout = tuple(contest.replace(represented=by_proxy[contest.contest]) for contest in turnout)
     bare = Closing.make(
@@ -336,8 +335,8 @@ def _make_closing(context: BoxContext, trees: Mapping[str, UnitTrees], moment: i
         ballots=context.record.log(election).ballots_head(),
         version=manifest.closing_version,
         marks=tuple(
-            UnitMarks.of(unit, tree.marked, tree.attendance_root(election.id), sealed=manifest.seals_weights)
-            for unit, tree in trees.items()  # in the order of the plan
+            UnitMarks.of(unit, tree.marked, tree.root, sealed=manifest.seals_weights)
+            for unit, tree in marks.trees.items()  # in the order of the plan
         ),
         turnout=turnout,
     )

@@ -10,7 +10,7 @@ Spec: BRD-1, BRD-2, BRD-3
 from __future__ import annotations
 
 import hashlib
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Iterable, Sequence
 from typing import Final
 
 from evote.errors import BoardInconsistency, ParameterError
@@ -83,6 +83,18 @@ def root_of(hashes: Sequence[bytes]) -> bytes:
     Spec: BRD-1
     """
     return tree_root(len(hashes), list_nodes(hashes))
+
+
+def root_of_entries(entries: Iterable[bytes]) -> bytes:
+    """Return `root_of` the entries' leaf hashes, keeping one level of the tree at a time.
+
+    Spec: BRD-1
+    """
+    level = list(map(leaf_hash, entries))
+    while len(level) > 1:
+        unpaired = level[-1:] if len(level) % 2 else []
+        level = fold_level(level) + unpaired
+    return level[0] if level else EMPTY_ROOT
 
 
 def tree_inclusion(index: int, size: int, nodes: NodeSource) -> list[bytes]:

@@ -16,7 +16,6 @@ from typing import cast
 
 from evote.box import locks
 from evote.box.mark_signatures import unsigned_marks
-from evote.box.roll_proofs import build_unit_trees
 from evote.box.shared_box_resources import BoxContext
 from evote.box.stores.sql_voter_register import SqlRegister, dumped_signatures
 from evote.record.attendance import is_mark_signed
@@ -28,7 +27,7 @@ def repair_signatures(directory: Location, backup: Iterable[tuple[str, bytes]]) 
     with BoxContext.open(directory) as context, locks.sequencer_lock(context.private):
         election = context.election
         register = cast("SqlRegister", context.register)  # `stores.json` cannot name an adapter
-        marks = unsigned_marks(context, build_unit_trees(context))
+        marks = unsigned_marks(context)
         damaged = {(mark.voter, mark.contest): mark for mark in marks}
         found = {
             (voter, contest): signature

@@ -14,19 +14,18 @@ from types import MappingProxyType
 from typing import Self
 
 from evote.crypto.fiat_shamir_transcript import framed_digest
-from evote.crypto.merkle import leaf_hash, root_of
 from evote.encoding import decode_base64url, encode_base64url
 from evote.errors import ParameterError
 from evote.manifest import Election, RollCommitment
 from evote.record.attendance import (
     MAX_VOTER_ID_LENGTH,
     AttendanceLine,
-    roll_entry,
     units_by_section,
     unknown_section_error,
 )
 from evote.record.ballot import Slot
 from evote.record.issuer_note import stored_note
+from evote.record.roll_hashing import commitments_of, hash_units
 
 
 @dataclass(frozen=True, slots=True)
@@ -145,20 +144,12 @@ class Roll:
 
         Spec: ATT-2, MAN-12
         """
-        # These are the roots of `unit_trees`, whose lines would double the time and take far more memory.
-        weights, unit_of = roll_weights(election, self), units_by_section(election)
-        entries: dict[str, list[bytes]] = {unit: [] for unit in weights}
-        for voter in self.entries:
-            for slot in voter.slots:
-                unit = unit_of[slot.contest, slot.section]
-                own_salt = voter_salt(salt, slot.contest, voter.id)
-                key = decode_base64url(slot.key) if slot.key else b""
-                entries[unit].append(roll_entry(unit, voter.id, slot.section, slot.weight, own_salt, key))
-        roots = {unit: root_of([*map(leaf_hash, sorted(found))]) for unit, found in entries.items()}
-        sealed = election.seals_weights
-        return tuple(
-            RollCommitment.of(unit, weights[unit], root, sealed=sealed) for unit, root in roots.items()
+        rows = (
+            (slot.contest, slot.section, slot.weight, voter.id, slot.key, None, 0, None)
+            for voter in self.entries
+            for slot in voter.slots
         )
+        return commitments_of(election, hash_units(election, rows, salt))
 
 
 def roll_weights(election: Election, roll: Roll) -> dict[str, Counter[int]]:

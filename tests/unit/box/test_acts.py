@@ -14,6 +14,7 @@ from evote.board.operations_journal import Journal
 from evote.board.record_folder import RecordFolder
 from evote.box import BallotBox, Phase, vote_opening_and_closing
 from evote.box.casting import floor_to_minute
+from evote.box.closing_marks import read_closing_marks
 from evote.box.roll_proofs import build_unit_trees
 from evote.box.scheduled_ballot_publishing import publish_rest
 from evote.box.stores.interfaces import PublishedBallot
@@ -264,7 +265,7 @@ def test_vote_closing_resumes_after_crash_at_any_step(world: World, steps: int) 
     if steps > 1:
         publish_rest(context)
     if steps > 2:
-        act = vote_opening_and_closing._make_closing(context, build_unit_trees(context), context.clock())
+        act = vote_opening_and_closing._make_closing(context, read_closing_marks(context), context.clock())
         context.record.write(paths.CLOSE, act)
         assert box.phase == Phase.CLOSED
     if steps > 3 and act:

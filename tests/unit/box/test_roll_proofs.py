@@ -45,6 +45,7 @@ def _read_no_roll(monkeypatch: pytest.MonkeyPatch) -> None:
         raise AssertionError("the whole roll was read for one voter")
 
     monkeypatch.setattr("evote.box.stores.sql_voter_register.SqlRegister.voters", read)
+    monkeypatch.setattr("evote.box.stores.sql_voter_register.SqlRegister.roll_rows", read)
 
 
 @pytest.mark.parametrize("stage", ["sealed", "opened"])

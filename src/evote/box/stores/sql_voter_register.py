@@ -28,6 +28,7 @@ from evote.errors import StateError
 from evote.manifest import Unit
 from evote.record.ballot import Slot
 from evote.record.roll import RegisteredVoter
+from evote.record.roll_hashing import RollRow
 
 _HOUR: Final = 3600
 _RANGE_ROWS: Final = 8192  # rows that can be counted in a few milliseconds
@@ -87,6 +88,12 @@ _WHOLE_ROLL: Final = (
     .add_columns(*_RIGHTS.c["contest", "section", "unit", "weight", "voter_key", "letter"])
     .select_from(_NAMED_RIGHTS)
     .order_by(_RIGHTS.c.voter, _RIGHTS.c.contest)
+)
+_ROLL_ROWS: Final = (
+    sa.select(*_RIGHTS.c["contest", "section", "weight", "voter", "voter_key", "letter"])
+    .add_columns(sa.case((_VOTED, _RIGHTS.c.voted_at), else_=0), sa.case((_VOTED, _RIGHTS.c.signature)))
+    .select_from(_NAMED_RIGHTS)
+    .order_by(_RIGHTS.c.contest, _RIGHTS.c.voter)
 )
 # The constants are part of the statement, since binding them for each row slows a large import.
 _NEW_RIGHT: Final = sa.insert(_RIGHTS).values(
@@ -174,6 +181,14 @@ class SqlRegister(Database):
                 RegisteredVoter(voter, name, slots(*map(right_of, rows))) for (voter, name), rows in by_voter
             ]
         yield from voters
+
+    def roll_rows(self) -> list[RollRow]:
+        """Return what `voters` and `attendance` would, without names or objects. Other registers need not have it."""
+        rows: list[Any] = []
+        with self._converting_errors(), self._readers.connect() as connection:
+            for batch in connection.execute(_ROLL_ROWS).partitions(100):
+                rows += map(tuple, batch)
+        return rows
 
     def assign_units(self, units: Sequence[Unit]) -> None:
         with self.transaction() as connection:

@@ -28,7 +28,10 @@ def print_attendance(
     election, proxies = context.election, read_proxies(context.private)
     data = export_attendance(context, actor=actor, reason=reason)
     lines = with_last_names(read_attendance_list(data), context.private)
-    closing, by_proxy = read_closing(context.record, election), count_represented(context.private, lines)
+    closing = read_closing(context.record, election)
+    by_proxy = count_represented(
+        context.private, ((line.voter, line.contest) for line in lines if line.voted)
+    )
     verify_attendance_list(election, closing, lines)
     if any(by_proxy[turnout.contest] != (turnout.represented or 0) for turnout in closing.turnout):
         raise StateError("The proxies in this folder are not those of the closing.", check="PRX-4")

@@ -1,0 +1,37 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Hashing a whole roll gives the same trees as the definitions for one voter."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+
+import pytest
+
+from evote.crypto.merkle import root_of_entries
+from evote.encoding import encode_base64url
+from evote.record.attendance import unit_trees
+from evote.record.roll_hashing import hash_units
+from support.sealed_roll import SALT, line, plan
+
+ELECTION = b"\x11" * 32
+
+
+@pytest.mark.parametrize("key", [b"", b"k" * 32], ids=["plain", "voting codes"])
+def test_one_pass_equals_definitions(key: bytes) -> None:
+    election, lines, rows = plan(), [], []
+    for number in range(20):
+        minute, signature = (60, bytes([number]) * 64) if number % 2 else (0, b"")
+        new = replace(
+            line("zoé" * (1 + number)), weight=1 + number % 3, minute=minute, key=key, signature=signature
+        )
+        lines.append(new)
+        rows.append(
+            (new.contest, new.section, new.weight, new.voter, encode_base64url(key), "", minute, signature)
+        )
+        both, bare = hash_units(election, rows, SALT, ELECTION), hash_units(election, rows, SALT)
+        for unit, trees in unit_trees(election, lines).items():
+            found = both[unit]
+            assert found.entries() == bare[unit].entries() == trees.entries
+            assert (found.weights, dict(found.marked)) == (trees.weights, dict(trees.marked))
+            assert root_of_entries(found.entries()) == trees.roll_root
+            assert root_of_entries(found.marks()) == trees.attendance_root(ELECTION)
