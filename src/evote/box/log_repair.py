@@ -22,10 +22,12 @@ from evote.board.log_writer_state import STATE_FILE, LogState
 from evote.board.operations_journal import read_chain
 from evote.board.record_folder import ElectionFolder, RecordFolder
 from evote.board.spare_folder import copy_log_head
+from evote.box.progress import with_progress
 from evote.box.stores.encrypted_ballot_store import SealedBallots
 from evote.crypto.merkle import EMPTY_ROOT, leaf_hash, tree_root
 from evote.crypto.signed_notes import NoteSigner
 from evote.errors import REFUSALS, EncodingError, VerificationError, WrongFile
+from evote.phrases import Phrase
 from evote.record import log_tiles, paths
 from evote.record.log_entry import LogPhase
 from evote.storage.file_location_type import Location
@@ -44,7 +46,8 @@ def repair_log(log: LogWriter, ballots: SealedBallots) -> None:
     Raises `StateError` if a file of entries or ballots cannot be recovered (ANS-4).
     """
     repair_tiles(log.folder, log.signer)
-    for number, _ in log_tiles.tile_widths(log.size):
+    bundles = list(log_tiles.tile_widths(log.size))
+    for number, _ in with_progress(Phrase("Checking the files of the log"), bundles, len(bundles)):
         _repair_bundles(log, ballots, number)
     repair_acts(log.folder.parent)
     logged = {entry.digest for entry in log.acts()}

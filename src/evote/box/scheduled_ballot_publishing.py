@@ -16,11 +16,13 @@ from evote.board.handed_over_marker import is_handed_over
 from evote.board.restore_marker import restriction
 from evote.box import locks
 from evote.box.election_phase import Phase
+from evote.box.progress import report_progress
 from evote.box.shared_box_resources import BoxContext
 from evote.box.store_consistency import logged_ballots
 from evote.box.stores.encrypted_ballot_store import short_gil_interval
 from evote.crypto.merkle import HASH_BYTES, leaf_hash
 from evote.errors import StateError
+from evote.phrases import Phrase
 from evote.record.log_tiles import TILE_WIDTH
 from evote.record.sealed_election_data import PublicElection
 
@@ -157,6 +159,7 @@ def _append(
         entries = (Entry(Kind.BALLOT, pair[HASH_BYTES:]) for pair in ordered)
         before = log.size
         while chunk := list(islice(entries, TILE_WIDTH - log.size % TILE_WIDTH)):  # to the end of a tile
+            report_progress(Phrase("Publishing the ballots"), log.size - before, len(due))
             with ballots.throttled(pausing=pausing):
                 opened = ballots.open([due[entry.digest] for entry in chunk])
                 log.append([(entry, ballot.body) for entry, ballot in zip(chunk, opened, strict=True)])

@@ -20,6 +20,7 @@ from evote.board.manifest_draft_file import DRAFT_FILE, read_draft
 from evote.board.unsealed_key_record_reader import is_dealt_anew
 from evote.box import locks
 from evote.box.election_phase import log_phase
+from evote.box.progress import with_progress
 from evote.box.rollback_detection import rollback_error, verify_not_fewer
 from evote.box.shared_box_resources import BoxContext
 from evote.box.stores.encrypted_ballot_store import SealedBallots
@@ -27,7 +28,7 @@ from evote.box.stores.interfaces import CopiedStore, SnapshotStore
 from evote.errors import StateError
 from evote.manifest import Draft, Manifest, complete_draft
 from evote.manifest.small_unit_merging import keeps_plan
-from evote.phrases import printable
+from evote.phrases import Phrase, printable
 from evote.record.log_entry import LogPhase
 from evote.record.sealed_election_data import PublicElection
 from evote.software import software
@@ -64,7 +65,9 @@ class BallotScan:
     def read_published(self) -> int:
         """Add the published ballots to the count; return how many were altered, which are not counted."""
         altered = 0
-        for digest, body in self._ballots.store.bodies():
+        for digest, body in with_progress(
+            Phrase("Reading the published ballots"), self._ballots.store.bodies()
+        ):
             if hashlib.sha256(body).digest() == digest:
                 self._count(body)
                 self.published.add(digest)

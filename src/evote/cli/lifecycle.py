@@ -17,9 +17,10 @@ from evote.board.acts_awaiting_signatures import CLOSE, OPEN, SEAL, ActsFolder
 from evote.board.manifest_draft_file import read_draft
 from evote.board.record_folder import ElectionFolder
 from evote.box import BallotBox, Phase
+from evote.box.progress import watching_progress
 from evote.cli.operator_commands import say_cosigned
 from evote.cli.terminal import options
-from evote.cli.terminal.console import format_time, say, say_digest
+from evote.cli.terminal.console import format_time, progress_bars, say, say_digest
 from evote.cli.terminal.i18n import usage_error
 from evote.cli.terminal.paper_voting import say_paper_hours, say_paper_steps
 from evote.documents.question_text import describe_seats
@@ -254,7 +255,8 @@ def close(directory: Path, actor: str, *, signed: bool) -> None:
         awaits_paper = bool(public.manifest.paper) and not Office(directory).paper_status().latest
         with showing_unsigned_act(directory, CLOSE):
             try:
-                act = box.close_vote(actor=actor, signed=signed)
+                with progress_bars(Phrase("Closing the vote")) as show, watching_progress(show):
+                    act = box.close_vote(actor=actor, signed=signed)
             except StateError as error:
                 if not awaits_paper or (error.check, error.subject) != ("ACT-8", CLOSE):
                     raise

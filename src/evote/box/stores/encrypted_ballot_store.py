@@ -17,6 +17,7 @@ from dataclasses import dataclass, field, replace
 from itertools import islice
 from typing import Final, Literal
 
+from evote.box.progress import report_progress, with_progress
 from evote.box.stores.ballot_sealing_key import SlotKey, SlotKeyFiles, altered_ballot
 from evote.box.stores.interfaces import (
     BoxState,
@@ -28,11 +29,13 @@ from evote.box.stores.interfaces import (
     SealedBallot,
 )
 from evote.errors import StateError
+from evote.phrases import Phrase
 from evote.record.checkpoint import Checkpoint
 
 _BATCH_SIZE: Final = 64  # ballots read or written at once
 _SORT_RUN: Final = 512  # sorted at once
 _GIL_INTERVAL: Final = 0.0005  # seconds
+_ERASING: Final = Phrase("Erasing the temporary copies")
 
 
 @dataclass(frozen=True, slots=True)
@@ -130,7 +133,8 @@ class SealedBallots:
         self, names: Sequence[bytes], *, pausing: bool = False
     ) -> Iterator[tuple[bytes, PublishedBallot]]:
         """Yield the storage name and decrypted contents of these unpublished ballots, a batch at a time."""
-        for batch in self._batches(names, pausing=pausing):
+        counted = with_progress(Phrase("Reading the unpublished ballots"), names, len(names))
+        for batch in self._batches(counted, pausing=pausing):
             yield from zip(batch, self.open(batch), strict=True)
 
     def find(self, digests: Collection[bytes]) -> Iterator[bytes]:
@@ -183,7 +187,9 @@ class SealedBallots:
 
         Spec: BOX-9
         """
-        for batch in self._batches(self.sort_in_batches(due, pausing=pausing), pausing=pausing):
+        ordered = self.sort_in_batches(due, pausing=pausing)
+        counted = with_progress(Phrase("Storing the published ballots"), ordered, len(due))
+        for batch in self._batches(counted, pausing=pausing):
             self.store.add(self.open([due[digest] for digest in batch]))
 
     def forget(self, names: Collection[bytes]) -> None:
@@ -195,7 +201,8 @@ class SealedBallots:
         """
         if not isinstance(self.store, ForgettingBox):
             return  # `rotate_key` removes them
-        for batch in self._batches(self.sort_in_batches(names), pausing=True):
+        counted = with_progress(_ERASING, self.sort_in_batches(names), len(names))
+        for batch in self._batches(counted, pausing=True):
             self.store.forget(batch)
 
     def reseal(self, published: AbstractSet[bytes], done: Resealed | None = None) -> Resealed:
@@ -229,6 +236,7 @@ class SealedBallots:
         Spec: BOX-9
         """
         old, rest = self.store.state(), self.reseal(published, ready)
+        report_progress(_ERASING)
         # The new key is durable before the store names it; the old key is erased only afterwards.
         self.keys.prepare(rest.key)
         done = max(until, old.published_until)
@@ -259,6 +267,7 @@ class SealedBallots:
             raise StateError("A ballot in the box is not published.", check="BOX-9")
         old = self.store.state()
         self._set_state(old, replace(old, slot_key=b"", log_size=head.size, log_root=head.root))
+        report_progress(Phrase("Rewriting the databases"))
         self.store.rebuild()
         self.keys.destroy()
 

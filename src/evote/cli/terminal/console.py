@@ -80,6 +80,15 @@ def verify_not_a_record(directory: Path) -> None:
 @contextmanager
 def progress_bar(title: LiteralString | Phrase) -> Iterator[Callable[[str, int, int], None]]:
     """Show a progress bar and yield its callback (what, done, total). A dumb terminal gets only the title."""
+    with progress_bars(title) as show:
+        yield lambda _what, done, total: show(title, done, total)
+
+
+@contextmanager
+def progress_bars(
+    title: LiteralString | Phrase,
+) -> Iterator[Callable[[LiteralString | Phrase, int, int | None], None]]:
+    """Like `progress_bar`, for work in several passes: a call with another title replaces the bar."""
     terminal = Console(stderr=True)
     if not terminal.is_terminal:
         yield lambda *_: None
@@ -91,7 +100,15 @@ def progress_bar(title: LiteralString | Phrase) -> Iterator[Callable[[str, int, 
     columns = (TextColumn("{task.description}"), BarColumn(), MofNCompleteColumn(), TimeRemainingColumn())
     with Progress(*columns, console=terminal, transient=True) as progress:
         task = progress.add_task(translated(title), total=None)
-        yield lambda _what, done, total: progress.update(task, completed=done, total=total)
+
+        def show(current: LiteralString | Phrase, done: int, total: int | None) -> None:
+            nonlocal task, title
+            if str(current) != str(title):
+                progress.remove_task(task)
+                task, title = progress.add_task(translated(current), total=total), current
+            progress.update(task, completed=done, total=total)
+
+        yield show
 
 
 @contextmanager
