@@ -20,7 +20,7 @@ from evote.box import BallotBox, Phase
 from evote.box.progress import watching_progress
 from evote.cli.operator_commands import say_cosigned
 from evote.cli.terminal import options
-from evote.cli.terminal.console import format_time, progress_bars, say, say_digest
+from evote.cli.terminal.console import format_time, progress_bars, say, say_digest, spinner
 from evote.cli.terminal.i18n import usage_error
 from evote.cli.terminal.paper_voting import say_paper_hours, say_paper_steps
 from evote.documents.question_text import describe_seats
@@ -178,15 +178,18 @@ def seal(directory: Path, reason: str, actor: str, *, only_check: bool, signed: 
     show_lines(changes := changes_since_seal(directory))
     if only_check:
         options.verify_is_election(directory)
-        items = Office(directory).check_list()
+        with spinner("Checking the set-up"):
+            items = Office(directory).check_list()
         show_check_list(items)
         raise SystemExit(0 if items else 1)
     office = Office(directory)
-    findings = office.review()
+    with spinner("Checking the set-up"):
+        findings, voters = office.review(), office.voters()
     show_body_rules(office.draft)
-    show_consequences(office.draft, office.voters())
+    show_consequences(office.draft, voters)
+    del voters  # the sealing reads its own copy, and a large roll takes much memory
     show_review(findings)
-    with showing_unsigned_act(directory, SEAL, shown=changes):
+    with showing_unsigned_act(directory, SEAL, shown=changes), spinner("Sealing the election"):
         election = Office(directory, actor, signed).seal(reason=reason)
     manifest = election.manifest
     say(
@@ -228,7 +231,7 @@ def open_(directory: Path, actor: str, *, signed: bool) -> None:
     Example: evote open election
     """
     office = Office(directory, actor, signed)
-    with showing_unsigned_act(directory, OPEN):
+    with showing_unsigned_act(directory, OPEN), spinner("Checking the roll and the ballot box"):
         act = office.open_vote()
     early = _EARLY if act.early else ""
     say("Open since {time}{early}: 0 ballots, 0 attendance marks.", time=format_time(act.time), early=early)

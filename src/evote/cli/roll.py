@@ -127,7 +127,7 @@ def import_(
     office = Office(directory, actor)
     with spinner("Saving the roll"):
         counted = office.import_roll(prepared, keys=keys)
-    commitments = roll_commitments(directory)
+        commitments = roll_commitments(directory)
     ballots = ballots_in_words(ballots_to_cast(draft, commitments))
     say("{voters} imported, {ballots} to cast.", voters=voters_in_words(counted.voters), ballots=ballots)
     say_digest(roll_digest(commitments), "Digest of the roll:")
@@ -191,7 +191,8 @@ def show(directory: Path, *, as_json: bool) -> None:
 
     Example: evote roll show election
     """
-    commitments = roll_commitments(directory)
+    with spinner("Computing the digest of the roll"):
+        commitments = roll_commitments(directory)
     digest = roll_digest(commitments)
     if as_json:
         units = [
