@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Time and memory of the commands that read a whole roll, and the time of its two roots against another checkout.
 
-    python -m benchmarks.roll_roots OTHER [--electors 100000]
+    python scripts/measure/roll_roots.py OTHER [--electors 100000]
 
 Each command is a process of its own, under a toy key and without ballots. Then 60% of the electors are marked, and the
 checkouts take turns to go from that register to both roots, with nothing cached. The exit status is 1 if the roots
@@ -24,9 +24,10 @@ from secrets import token_urlsafe
 from evote import Office, Trustee
 from evote.manifest import Contest, toy_draft
 
-ROOT = Path(__file__).resolve().parent.parent
+ROOT = Path(__file__).resolve().parents[2]
 PAIRS, MAX_RATIO = 3, 0.5
 # No public call computes the roots alone, so this program uses whichever function a checkout's closing calls.
+# That is why it is not among the benchmarks, which use only public names.
 ROOTS = """
 import pathlib, sys, time
 from evote.box import vote_opening_and_closing as acts
@@ -82,6 +83,7 @@ def hold_election(folder: Path, electors: int) -> None:
 
 
 def compare_roots(folder: Path, other: Path) -> bool:
+    """Print the times of both checkouts, and tell whether their ratio is within the limit."""
     with closing(sqlite3.connect(folder / "private" / "register.db")) as register, register:
         register.execute("UPDATE entitlements SET state = 2, voted_at = 60 WHERE substr(voter, -1) < '6'")
     ratios, roots = [], set()
@@ -100,6 +102,7 @@ def compare_roots(folder: Path, other: Path) -> bool:
 
 
 def main() -> int:
+    """Measure, and return the exit status."""
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("other", nargs="?", type=Path, help="without it, only the commands are measured")
     parser.add_argument("--electors", type=int, default=100_000)
