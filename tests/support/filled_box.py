@@ -9,14 +9,14 @@ from __future__ import annotations
 import os
 import random
 import time
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from pathlib import Path
+from typing import Self
 
 from benchmarks.synthetic import BallotFactory, generate_ballots
-from sqlalchemy import Engine, insert, update
+from sqlalchemy import insert, update
 
 from evote.board.record_folder import RecordFolder
-from evote.box.rollback_detection import HighWaterMark
 from evote.box.scheduled_ballot_publishing import publication_slot
 from evote.box.shared_box_resources import BoxContext
 from evote.box.stores.interfaces import Attendance, SealedBallot
@@ -31,6 +31,60 @@ from support.simulator import contest, draft
 CONTEST, UNIT, LISTS = "one", "one-all", 2
 _CHUNK = 2000
 _DAY = 86_400
+
+
+class BulkLoader:
+    """Stores ballots and marks as casts leave them, many at a time, in an open election of one contest.
+
+    Ballot number n is that of `voter_id(n)`. Ballots are stored first, so an interruption leaves only marks to add.
+    """
+
+    def __init__(self, folder: Path, voter_id: Callable[[int], str]) -> None:
+        self._context = context = BoxContext.open(folder)
+        assert isinstance(context.ballots.store, SqlBox)
+        assert isinstance(context.register, SqlRegister)
+        self._box, self._register, self._voter_id = context.ballots.store, context.register, voter_id
+        self.election, self.key = context.election, context.ballots.keys.current()
+        self.slot = publication_slot(self.election, time.time(), self._box.state().closed_until)
+        self.stored = self._box.count()
+        self._mark_from(self._register.confirmed())
+
+    def __enter__(self) -> Self:
+        return self
+
+    def __exit__(self, *_: object) -> None:
+        self._context.close()
+
+    def seal(self, ballots: list[bytes]) -> list[SealedBallot]:
+        """Return the ballots as they lie in the box until they are published."""
+        election = self.election
+        squares = (
+            square_digest(election, Ballot.from_bytes(one).numbers(election.key)[0]) for one in ballots
+        )
+        return [self.key.seal(one, square, self.slot) for one, square in zip(ballots, squares, strict=True)]
+
+    def add(self, sealed: list[SealedBallot]) -> None:
+        """Store the next voters' ballots and marks."""
+        rows = [_sealed_values(one) for one in sorted(sealed, key=lambda one: one.key)]
+        with self._box.transaction() as connection:
+            connection.execute(insert(_SEALED), rows)
+        self.stored += len(rows)
+        self._mark_from(self.stored - len(rows))
+
+    def _mark_from(self, first: int) -> None:
+        (only,), minute = self.election.manifest.contests, int(time.time()) // 60 * 60
+        voters = list(map(self._voter_id, range(first, self.stored)))
+        marked = update(_RIGHTS).where(_RIGHTS.c.contest == only.id, _RIGHTS.c.voter.in_(voters))
+        self._register.write(marked.values(state=Attendance.VOTED.value, voted_at=minute, connected_at=0))
+        self._context.high_water.raise_to(self.stored)
+
+    def vacuum_and_sync(self) -> None:
+        """Do what server and system would have done by themselves in the days that so many ballots take."""
+        for engine in (self._register.engine, self._box.engine):
+            if engine.name == "postgresql":
+                with engine.connect().execution_options(isolation_level="AUTOCOMMIT") as connection:
+                    connection.exec_driver_sql("VACUUM ANALYZE")
+        os.sync()
 
 
 class FilledBox:
@@ -64,59 +118,24 @@ class FilledBox:
         self.ballots = ballots
         self._waiting = iter(range(ballots, ballots + more))
         self._machine = BallotFactory(RecordFolder(folder / "record").election())
-        self._fill(now, workers)
+        with BulkLoader(self.folder, "v{}".format) as loader:
+            for sealed in self._sealed(loader, workers):
+                loader.add(sealed)
+            loader.vacuum_and_sync()
 
     def next_vote(self) -> tuple[str, bytes]:
         """Return somebody who has not voted, with a ballot."""
         return f"v{next(self._waiting)}", self._machine.ballot(UNIT, random.randrange(LISTS + 1))
 
-    def _fill(self, now: int, workers: int) -> None:
-        context = BoxContext.open(self.folder)
-        box, register = context.ballots.store, context.register
-        assert isinstance(box, SqlBox)
-        assert isinstance(register, SqlRegister)
-        try:
-            first = 0
-            for sealed in self._sealed(context, publication_slot(context.election, now, -1), workers):
-                voters = [f"v{number}" for number in range(first, first + len(sealed))]
-                first += len(sealed)
-                marked = update(_RIGHTS).where(_RIGHTS.c.contest == CONTEST, _RIGHTS.c.voter.in_(voters))
-                with register.transaction() as connection:
-                    connection.execute(
-                        marked.values(state=Attendance.VOTED.value, voted_at=now // 60 * 60, connected_at=0)
-                    )
-                with box.transaction() as connection:
-                    connection.execute(insert(_SEALED), [_sealed_values(one) for one in sealed])
-            HighWaterMark(context.private).raise_to(register.confirmed())
-            for store in (register, box):
-                _vacuum_and_sync(store.engine)
-        finally:
-            context.close()
-
-    def _sealed(self, context: BoxContext, slot: int, workers: int) -> Iterator[list[SealedBallot]]:
-        """Yield the ballots as they lie in the box until they are published."""
-        election, key = context.election, context.ballots.keys.current()
+    def _sealed(self, loader: BulkLoader, workers: int) -> Iterator[list[SealedBallot]]:
         counts = [min(_CHUNK, self.ballots - start) for start in range(0, self.ballots, _CHUNK)]
-        for chunk in generate_ballots(election, counts, LISTS + 1, workers):
-            squares = (
-                square_digest(election, Ballot.from_bytes(one).numbers(election.key)[0]) for one in chunk
-            )
-            yield [key.seal(one, square, slot) for one, square in zip(chunk, squares, strict=True)]
-
-
-def _vacuum_and_sync(engine: Engine) -> None:
-    """Do what server and system would have done by themselves in the days that so many ballots take."""
-    if engine.name == "postgresql":
-        with engine.connect().execution_options(isolation_level="AUTOCOMMIT") as connection:
-            connection.exec_driver_sql("VACUUM ANALYZE")
-    os.sync()
+        return map(loader.seal, generate_ballots(loader.election, counts, LISTS + 1, workers))
 
 
 class RandomBox(FilledBox):
     """Holds 4 kB of random bytes in place of each ballot, for work that never reads one."""
 
-    def _sealed(self, context: BoxContext, slot: int, _workers: int) -> Iterator[list[SealedBallot]]:
-        key = context.ballots.keys.current()
+    def _sealed(self, loader: BulkLoader, _workers: int) -> Iterator[list[SealedBallot]]:
         for start in range(0, self.ballots, 2000):
             count = min(2000, self.ballots - start)
-            yield [key.seal(os.urandom(4000), os.urandom(32), slot) for _ in range(count)]
+            yield [loader.key.seal(os.urandom(4000), os.urandom(32), loader.slot) for _ in range(count)]

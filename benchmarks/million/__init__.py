@@ -1,0 +1,9 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""A million ballots closed, counted and verified, each step in its own process.
+
+    python -m benchmarks.million SMALL --ballots 100000
+    python -m benchmarks.million LARGE --against SMALL
+
+The same command resumes an interrupted run, or reports on a finished one. Do not edit the checkout meanwhile: the seal
+and the verification cache name the software.
+"""

@@ -1,0 +1,180 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The steps, in order. Each can be repeated after an interruption, and may return a note for the report.
+
+They import what they need themselves: a process's peak memory starts at that of its parent.
+"""
+
+from __future__ import annotations
+
+import json
+import secrets
+import shutil
+import subprocess
+import sys
+import time
+from collections.abc import Callable
+from pathlib import Path
+
+from benchmarks.million.run import Plan, Run, voter_id
+
+# Relative to the run's folder, in which the steps work.
+ELECTION, SHARES, ROLL = Path("election"), Path("shares"), Path("roll.csv")
+RECORD = ELECTION / "record"
+TRUSTEES = ("chair", "clerk", "observer")
+_VOTING_SECONDS = 14 * 86_400
+
+
+def _evote(*arguments: object) -> str:
+    """Run a command, whose progress shows on the terminal; return its output."""
+    command = [sys.executable, "-m", "evote", *map(str, arguments)]
+    done = subprocess.run(command, stdout=subprocess.PIPE, text=True, check=False)
+    if done.returncode:
+        raise SystemExit(f"{done.stdout}evote {arguments[0]} ended with status {done.returncode}.")
+    return done.stdout
+
+
+def _as_quorum(*command: str) -> None:
+    for name in TRUSTEES[:2]:
+        _evote(*command, ELECTION, "--share", SHARES / f"{name}.share", "--code-file", SHARES / name)
+
+
+def prepare(plan: Plan) -> None:
+    from evote import Office, Trustee
+    from evote.manifest import KeyPolicy, Timetable, small_list_election
+    from support.known_primes import known_primes
+
+    for unfinished in (ELECTION, SHARES):
+        shutil.rmtree(unfinished, ignore_errors=True)
+    now = int(time.time())
+    draft = small_list_election(now).replace(
+        parameters=plan.parameters,
+        timetable=Timetable.make(opens=now, closes=now + _VOTING_SECONDS),
+        policy=KeyPolicy.of({name: name.title() for name in TRUSTEES}, threshold=2),
+    )
+    office, codes = Office.create(ELECTION, draft), {name: secrets.token_urlsafe(32) for name in TRUSTEES}
+    with known_primes(plan.parameters):  # the length of the search is a matter of luck
+        files = office.deal_keys(codes, SHARES)
+    office.drill([Trustee.open(ELECTION, files[name], code) for name, code in codes.items()])
+    for name, code in codes.items():
+        (SHARES / name).write_text(code)
+    with ROLL.open("w") as roll:
+        roll.write("voter_id,name\n")
+        roll.writelines(f"{voter_id(number)},Voter {number}\n" for number in range(plan.ballots))
+
+
+def import_roll(_: Plan) -> None:
+    _evote("roll", "import", ELECTION, ROLL)
+
+
+def _is_in_phase(name: str, act: str) -> bool:
+    """Tell whether an earlier attempt finished an act that cannot be repeated."""
+    if not (RECORD / act).exists():
+        return False
+    from evote.box import BallotBox
+
+    with BallotBox.open(ELECTION) as box:
+        return box.phase.name == name
+
+
+def seal(_: Plan) -> None:
+    if not _is_in_phase("SEALED", "seal.json"):
+        _evote("seal", ELECTION)
+
+
+def open_vote(_: Plan) -> None:
+    if not _is_in_phase("OPEN", "open.json"):
+        _evote("open", ELECTION)
+
+
+def _fill(end: int, *, cast: bool) -> str | None:
+    from benchmarks.million.voting import cast_until, load_until
+
+    return (cast_until if cast else load_until)(ELECTION, end)
+
+
+def publish(_: Plan) -> None:
+    _evote("publish", ELECTION, "--now")
+
+
+def close(_: Plan) -> None:
+    _evote("close", ELECTION)
+
+
+def add_up(_: Plan) -> None:
+    _evote("tally", "start", ELECTION, "--workers", 2)
+
+
+def count(plan: Plan) -> str:
+    from evote import Office
+
+    (result,) = Office(ELECTION, signed=True).count().results.values()
+    if list(result.counts) != plan.counts:
+        raise SystemExit(f"The result is {list(result.counts)}, but {plan.counts} was planned.")
+    return f"the result equals the planned votes, blank first: {plan.counts}"
+
+
+def end_log(_: Plan) -> None:
+    """Not by `evote tally finish`, which would verify from nothing, as the last step does."""
+    from evote import Office
+
+    outcome = Office(ELECTION, signed=True).count()
+    if not outcome.ended:
+        raise SystemExit(f"The log has not ended: {outcome.unsigned or outcome.unlogged}")
+
+
+def pack(_: Plan) -> str:
+    from evote import Office
+
+    Office(ELECTION).pack_record(packed := Path("record.tar"))
+    return f"the record has {packed.stat().st_size / 1e6:,.0f} MB"
+
+
+def verify(_: Plan) -> str:
+    import dask
+    from distributed import LocalCluster
+
+    # The usage of a fork server's children would not be added to this process's.
+    settings = {
+        "distributed.worker.multiprocessing-method": "spawn",
+        "distributed.worker.profile.enabled": False,
+    }
+    with (
+        dask.config.set(settings),
+        LocalCluster(
+            n_workers=2,
+            threads_per_worker=1,
+            memory_limit=0,
+            host="127.0.0.1",
+            dashboard_address="127.0.0.1:0",
+            scheduler_kwargs={"dashboard": False},
+        ) as cluster,
+    ):
+        report = _evote("verify", RECORD, "--dask", cluster.scheduler_address, "--json")
+    Path("verification.json").write_text(report)
+    if redone := [note for note in json.loads(report)["notes"] if "verified here" in note]:
+        return f"verified from nothing, but NOT all on Dask: {redone[0]}"
+    return "verified from nothing on two local Dask workers"
+
+
+STEPS: dict[str, Callable[[Plan], str | None]] = {
+    "key and drill": prepare,
+    "import": import_roll,
+    "seal": seal,
+    "open": open_vote,
+    "first casts": lambda plan: _fill(plan.sample, cast=True),
+    "first half": lambda plan: _fill(plan.ballots // 2, cast=plan.cast_all),
+    "publish": publish,
+    "second half": lambda plan: _fill(plan.ballots - plan.sample, cast=plan.cast_all),
+    "last casts": lambda plan: _fill(plan.ballots, cast=True),
+    "close": close,
+    "verify and add": add_up,
+    "decrypt": lambda _: _as_quorum("tally", "decrypt"),
+    "count": count,
+    "sign": lambda _: _as_quorum("sign"),
+    "end the log": end_log,
+    "pack": pack,
+    "verify on Dask": verify,
+}
+
+if __name__ == "__main__":
+    sys.stdout.write(STEPS[sys.argv[1]](Run.read(Path()).plan) or "")
