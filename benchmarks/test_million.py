@@ -13,6 +13,9 @@ from benchmarks.million.report import report
 from benchmarks.million.run import Measurement, Plan, Run
 from benchmarks.million.steps import STEPS
 
+from evote.box import BallotBox
+from support.filled_box import CONTEST, BulkLoader, FilledBox
+
 SMALL = ("--ballots", "100", "--parameters", "toy-512")
 STEP = Measurement(wall=2, processor=1, memory=10**8, disk=0, peak_disk=0, resumed=False, note="")
 
@@ -58,3 +61,18 @@ def test_report_names_steps_that_are_too_slow_too_large_or_partly_measured() -> 
         "- close: a process took MORE than 2 GB",
         "- close: it took MORE than 12 times as long",
     ]
+
+
+def test_loader_adds_the_marks_that_an_interruption_left_out(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr("os.sync", Mock())
+    filled = FilledBox(tmp_path / "election", 11, 1, workers=1)
+    _, ballot = filled.next_vote()
+    with (
+        BulkLoader(filled.folder, Mock(side_effect=InterruptedError)) as loader,
+        pytest.raises(InterruptedError),
+    ):
+        loader.add(loader.seal([ballot]))
+    with BulkLoader(filled.folder, "v{}".format), BallotBox.open(filled.folder) as box:
+        assert box.turnout() == {CONTEST: 12}
