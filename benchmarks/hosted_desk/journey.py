@@ -17,13 +17,13 @@ import httpx
 from benchmarks.hosted_desk import EXAMPLE, export, other_vote
 from benchmarks.hosted_desk.meter import Meter
 from benchmarks.hosted_desk.server import Server
+from benchmarks.trustees_on_disk import TrusteesOnDisk
 
 from evote import BallotBox, Choice, Office, encrypt_ballot
 from evote.ballot import base_table
 from evote.keys import deal_keys
 from evote.office import Exchange
 from support.form_client import Tab, text_of
-from support.hosted import HostedElection
 
 INVITATIONS, PAGE_LOADS = 200, 4
 """The size of the samples."""
@@ -82,8 +82,8 @@ def open_other_vote(server: Server, tab: Tab) -> other_vote.OtherVoters:
     return other_vote.OtherVoters(folder, server.links_sent(other_vote.DOMAIN))
 
 
-class Trustees(HostedElection):
-    """Works through the trustees' API, each on a fresh copy. The folder is only read, to know whose turn it is."""
+class Trustees(TrusteesOnDisk):
+    """Works through the trustees' API. The folder is only read, to know whose turn it is."""
 
     def __init__(self, server: Server, folder: Path, links: dict[str, str]) -> None:
         self.root, self.folder, self.clock = server.desk.parent, folder, server.now
@@ -310,10 +310,10 @@ class Journey:
 
     def count(self) -> None:
         trustees = self._trustees
-        with self._step("close, and sign the closing"):
+        with self._step("close, and sign the closing", trustees=trustees.seconds):
             self._server.move_clock_to(Office(self._folder).election.timetable.grace_ends)
             trustees.work_until("decryption")
-        with self._step("decrypt, and sign the minutes"):
+        with self._step("decrypt, and sign the minutes", trustees=trustees.seconds):
             trustees.work_until("tie", "ended")
             while trustees.stage == "tie":
                 self._draw_lots()

@@ -6,6 +6,7 @@ from __future__ import annotations
 import re
 import sys
 import time
+from collections import Counter
 from collections.abc import Iterator
 from contextlib import contextmanager, suppress
 from dataclasses import dataclass
@@ -28,6 +29,7 @@ class Step:
         start: By `time.monotonic`, as is `end`.
         processor: Seconds of the site and its database; what the other voters cost meanwhile is included.
         megabytes: The highest peak of any of their processes so far.
+        trustee: Processor seconds of the busiest trustee, where they are measured.
     """
 
     name: str
@@ -36,6 +38,7 @@ class Step:
     wall: float
     processor: float
     megabytes: float
+    trustee: float
 
 
 @dataclass
@@ -96,8 +99,14 @@ class Meter:
             before = now
 
     @contextmanager
-    def step(self, name: str, *, until_idle: bool = False) -> Iterator[Sample]:
-        """Measure a block; `until_idle` adds the background work that follows."""
+    def step(
+        self, name: str, *, until_idle: bool = False, trustees: Counter[str] | None = None
+    ) -> Iterator[Sample]:
+        """Measure a block; `until_idle` adds the background work that follows.
+
+        `trustees` is the running count of each trustee's seconds.
+        """
+        before = Counter(trustees)
         start, processor = time.monotonic(), self._processor_seconds()
         yield (sample := Sample())
         if until_idle:
@@ -106,7 +115,8 @@ class Meter:
         wall = end - start - _IDLE_SECONDS * until_idle
         self._read_peaks()
         megabytes = max(peak for part, peak in self.peaks.items() if part != BENCHMARK)
+        trustee = max((Counter(trustees) - before).values(), default=0)
         self.steps.append(
-            step := Step(name, start, end, wall / sample.times, processor / sample.times, megabytes)
+            step := Step(name, start, end, wall / sample.times, processor / sample.times, megabytes, trustee)
         )
         sys.stderr.write(f"{name}: {step.wall:.3f} s, processor {step.processor:.3f} s, {megabytes:.0f} MB\n")

@@ -100,8 +100,9 @@ def running_software() -> Software:
 
 def loaded_software() -> list[Software]:
     """Return the running software, and also the installed one if a late import may have loaded a part of it."""
-    running, installed = running_software(), software()
-    replaced = {file.path for file in set(_sources()) - set(_start().files)}
+    installed, files = software(), _sources()
+    running = installed if files == _start().files else first_software()
+    replaced = {file.path for file in set(files) - set(_start().files)}
     is_mixed = running != installed and replaced & (_imported() - _start().imported)
     return [running, installed] if is_mixed else [running]
 

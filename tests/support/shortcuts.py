@@ -18,13 +18,14 @@ import sqlalchemy
 import typst
 
 from evote.crypto import password_encryption as password_sealing
+from evote.documents import pdf
 from evote.encoding.canonical_document_base import Document, Part
-from evote.manifest import Contest
 from evote.record.keys import Drill, KeyRecord
 
 _DOCUMENTS = 2048
 _LARGE = 1 << 18  # bytes; the memory that larger documents take is itself tested
 _is_bypassed = False
+TYPESET_IN_CHILD = pdf._typeset_in_child  # for the tests that put it back
 
 
 @contextmanager
@@ -37,8 +38,8 @@ def computing_once() -> Iterator[None]:
         patch.setattr(Document, "from_bytes", classmethod(_cached_parser(Document.from_bytes.__func__)))
         patch.setattr(Part, "from_edited_text", classmethod(_cached_parser(Part.from_edited_text.__func__)))
         patch.setattr(Part, "to_bytes", _cached_encoder(Part.to_bytes))
-        patch.setattr(Contest, "questions", property(_by_identity(Contest.questions.fget)))
         patch.setattr(typst, "compile", partial(_with_fonts, typst.compile, typst.Fonts()))
+        patch.setattr(pdf, "_typeset_in_child", lambda *_: None)  # typst's caches would end with it
         options = {"compiled_cache": _SharedStatements()}
         patch.setattr(
             sqlalchemy, "create_engine", partial(sqlalchemy.create_engine, execution_options=options)
@@ -91,22 +92,6 @@ def _cached_encoder(encode: Callable) -> Callable:
         return data
 
     return encode_once
-
-
-def _by_identity(compute: Callable) -> Callable:
-    known: dict[int, tuple[Part, object]] = {}
-
-    @wraps(compute)
-    def compute_once(part: Part) -> object:
-        if _is_bypassed:
-            return compute(part)
-        if not (found := known.get(id(part))):
-            if len(known) > _DOCUMENTS:
-                known.clear()
-            found = known[id(part)] = part, compute(part)
-        return found[1]
-
-    return compute_once
 
 
 class _SharedStatements(dict):

@@ -7,17 +7,24 @@ Spec: DOC-3
 from __future__ import annotations
 
 import json
+import subprocess
+import sys
+from base64 import b64decode
+from collections.abc import Sequence
+from contextlib import suppress
 from importlib.resources import as_file, files
+from pathlib import PurePath
 from typing import Literal
 
+from evote.documents import typesetter
 from evote.documents.missing_font_check import missing_packages, printed_texts
 from evote.documents.template_context import LayoutData
-from evote.errors import StateError
+from evote.errors import CouldNotCheck, StateError
 from evote.languages import translate
 from evote.phrases import Phrase
 
 PIXELS_PER_INCH = 144
-_LAYOUT = "document.typ"
+_TIMEOUT_SECONDS = 3600
 
 
 def render_pdf(document: LayoutData) -> bytes:
@@ -66,21 +73,35 @@ def _render(
             "PDF and images need typst, which is not installed; to install it: pip install typst",
             check="DOC-3",
         ) from None
-    inputs = {"data": json.dumps(_with_font_warning(document))}
+    data = json.dumps(_with_font_warning(document))
     with as_file(files("evote.documents") / "templates") as folder:
+        job = (str(folder), data, form, pixels_per_inch)
+        return _typeset_in_child(job, typst.__file__) or typesetter.typeset(*job)
 
-        def compiled(standard: Literal["ua-1", "1.7"]) -> bytes | list[bytes]:
-            return typst.compile(
-                str(folder / _LAYOUT),
-                root=str(folder),
-                format=form,
-                ppi=pixels_per_inch if form == "png" else None,
-                sys_inputs=inputs,
-                pdf_standards=standard,
-            )
 
-        try:
-            made = compiled("ua-1" if form == "pdf" else "1.7")
-        except typst.TypstError:  # a name in a script for which this machine has no font
-            made = compiled("1.7")
-    return [made] if isinstance(made, bytes) else list(made)
+def _typeset_in_child(job: Sequence[object], typst_file: str) -> list[bytes] | None:
+    """Call `typeset` in a process that ends, since typst keeps its memory. Return None if none can be started.
+
+    A document may list voters, so it passes only through pipes, and what the child says about it is discarded.
+    """
+    if getattr(sys, "frozen", False) or not PurePath(sys.executable or "").name.lower().startswith("python"):
+        return None  # that would start the application again, or the server that embeds Python
+    command = [sys.executable, "-I", "-S", "-B", typesetter.__file__, str(PurePath(typst_file).parents[1])]
+    request = json.dumps(job).encode()
+    try:
+        done = subprocess.run(
+            command, input=request, capture_output=True, check=False, timeout=_TIMEOUT_SECONDS
+        )
+    except (OSError, TypeError):  # gevent raises the second outside the main thread
+        return None
+    except subprocess.TimeoutExpired:
+        pass
+    else:
+        if not done.stdout.startswith(typesetter.STARTED):
+            return None
+        with suppress(ValueError):  # the exit status says less: it is lost if the host ignores SIGCHLD
+            return [b64decode(file) for file in json.loads(done.stdout.removeprefix(typesetter.STARTED))]
+    # Not tried again here: what has killed the child could kill a server.
+    raise CouldNotCheck(
+        "The document could not be typeset; check the free memory, and try again.", check="DOC-3"
+    )

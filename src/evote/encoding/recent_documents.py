@@ -8,7 +8,7 @@ from functools import lru_cache
 from typing import Final, TypeVar
 
 _Parsed = TypeVar("_Parsed")
-_MAX_DOCUMENTS: Final = 16
+_MAX_DOCUMENTS: Final = 20
 _MAX_BYTES: Final = 1 << 20  # a parsed document takes several times the memory of its file
 
 

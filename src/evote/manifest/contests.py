@@ -8,6 +8,7 @@ from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
 from fractions import Fraction
+from functools import cached_property
 from itertools import count
 from typing import (
     TYPE_CHECKING,
@@ -195,6 +196,12 @@ class Contest(Part):
     @property
     def questions(self) -> tuple[Question, ...]:
         """The contest expressed as a single `Question`, so that callers can treat both kinds of contest alike."""
+        return self._questions
+
+    @cached_property
+    def _questions(
+        self,
+    ) -> tuple[Question, ...]:  # under a public name, `dict(self)` would list it as a field
         rules = {name: getattr(self, name) for name in ("seats", "method", "tie_rule", "incomplete")}
         if self.substitutes_per_seat:
             rules["substitutes_per_seat"] = self.substitutes_per_seat

@@ -11,6 +11,7 @@ from __future__ import annotations
 import re
 from collections.abc import Mapping, Sequence
 from datetime import datetime
+from functools import cached_property
 from typing import TYPE_CHECKING, Annotated, Any, ClassVar, Final, Literal, Self, TypedDict, Unpack, get_args
 
 from evote.crypto.cosignatures import WitnessKey
@@ -236,6 +237,10 @@ class Election(Document):
 
         Only a declared pair changes the count (SEA-19).
         """
+        return dict(self._pairs)
+
+    @cached_property
+    def _pairs(self) -> dict[str, str]:
         return find_pairs(self.contests)
 
     @property
@@ -581,6 +586,13 @@ class Manifest(Election):
     def ballot_plan(self, contest_id: str) -> BallotPlan:
         """Derive a contest's ballot layout: the validity conditions that a ballot proves, and the sums to decrypt."""
         return plan_ballot(self.contest(contest_id), self.digit_bits(contest_id), self.sizes.capacity_bits)
+
+    @cached_property
+    def _sum_names(self) -> tuple[str, ...]:
+        """For `PublicElection.sum_names`. Each request has a new election object, but the same manifest."""
+        units = self.counting.units
+        plans = {contest: self.ballot_plan(contest) for contest in {unit.contest for unit in units}}
+        return tuple(name for unit in units for name in plans[unit.contest].sums_of(unit.id))
 
 
 def contest_ids(election: Election) -> str:

@@ -62,13 +62,20 @@ class InboxValidator:
     acts: ActsFolder
 
     @classmethod
-    def of(cls, directory: Location) -> InboxValidator:
-        """Return a validator of trustees' files for the current state of an election folder."""
+    def of(cls, directory: Location, *, only: str = "") -> InboxValidator:
+        """Return a validator of trustees' files for the current state of an election folder.
+
+        With `only`, it serves for files of that name alone, and reads no sum that they do not need.
+        """
         path, record = directory / DEALT_KEYS, ElectionFolder(directory).record
         keys = read_document(path, KeyRecord) if is_file(path) else None
         election = record.election() if record.has(paths.SEAL) else None
-        sums = {}
-        for name in election.sum_names if election else ():
+        sums, names = {}, election.sum_names if election else ()
+        if only:
+            own = tuple(name for name in names if share_name(name) == only)
+            if all(record.has(paths.sum_path(name)) for name in own):  # else the other sums refute the share
+                names = own
+        for name in names:
             if record.has(paths.sum_path(name)):
                 sums[name] = record.read(paths.sum_path(name), Sum)
         return cls(keys, election, sums, ActsFolder(directory))

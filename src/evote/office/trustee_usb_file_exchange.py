@@ -189,19 +189,26 @@ def _verify_is_election(directory: Location) -> None:
         read_draft(directory)  # raises: this is not an election folder
 
 
-def exported_names(directory: Location) -> Iterator[str]:
-    """Yield the relative path of every file to export; trustees' decryption shares are left out."""
+def exported_names(directory: Location, *, towards: str = "") -> Iterator[str]:
+    """Yield the relative path of every file to export; trustees' decryption shares are left out.
+
+    With `towards`, an untrusted path, only a folder that could hold it is listed.
+    """
+
+    def names_below(top: str) -> list[str]:
+        return _names_below(directory, top) if not towards or towards.startswith(f"{top}/") else []
+
     _verify_is_election(directory)
     if is_file(directory / DRAFT_FILE):
         yield DRAFT_FILE
-    validator = InboxValidator.of(directory)
+    validator = InboxValidator.of(directory, only=towards.rpartition("/")[2])
     for top in _MIRRORED_FOLDERS:
-        yield from _names_below(directory, top)
+        yield from names_below(top)
     known = {f"ceremony/{name}" for name in CEREMONY_FILES}
-    yield from (name for name in _names_below(directory, "ceremony") if name in known)
-    yield from (name for name in _names_below(directory, DRAWS) if name.endswith(".json"))
+    yield from (name for name in names_below("ceremony") if name in known)
+    yield from (name for name in names_below(DRAWS) if name.endswith(".json"))
     for trustee in validator.trustees:
-        for name in _names_below(directory, f"{INBOX}/{trustee}"):
+        for name in names_below(f"{INBOX}/{trustee}"):
             kind = validator.document_type(name.rpartition("/")[2])
             if kind not in (None, DecryptionShare):
                 yield name

@@ -227,8 +227,7 @@ class PublicElection:
     @cached_property
     def sum_names(self) -> tuple[str, ...]:
         """The names of all encrypted sums that might be decrypted, whichever counting units are merged (SUM-1)."""
-        units = self.manifest.counting.units
-        return tuple(name for unit in units for name in self.plan(unit.contest).sums_of(unit.id))
+        return self.manifest._sum_names  # noqa: SLF001 - this is its public name
 
     @cached_property
     def _weights(self) -> dict[tuple[str, str], Container[int]]:

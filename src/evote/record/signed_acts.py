@@ -105,6 +105,7 @@ class Seal(SignedAct):
     """
 
     optional: ClassVar[frozenset[str]] = frozenset({"circle"})
+    _is_read_often: ClassVar[bool] = True
 
     type: Literal["evote/seal"] = "evote/seal"
     version: Literal[1, 3] = 1

@@ -7,6 +7,7 @@ Spec: SUM, SHR, RES, SEA
 from __future__ import annotations
 
 from collections.abc import Mapping
+from functools import cached_property
 from typing import TYPE_CHECKING, Annotated, Any, ClassVar, Final, Literal
 
 from evote.crypto.fiat_shamir_transcript import framed_digest
@@ -227,6 +228,10 @@ class SeatsRecord(Document):
     @property
     def questions(self) -> tuple[QuestionOutcome, ...]:
         """A list contest's seat allocation as a single `QuestionOutcome`, to treat both kinds of contest alike."""
+        return self._questions
+
+    @cached_property
+    def _questions(self) -> tuple[QuestionOutcome, ...]:
         shared = {name: getattr(self, name) for name in SHARED_FIELDS}
         votes = [outcome.votes for outcome in self.lists]
         return (QuestionOutcome.make(question=self.contest, votes=votes, quorum=not self.withheld, **shared),)

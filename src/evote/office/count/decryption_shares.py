@@ -81,13 +81,17 @@ def has_posted_shares(directory: Location, trustee: str, sums: Collection[Sum]) 
 
     If no sum is known, any share will do. This answer is for display; `trustees_with_valid_shares` verifies the proofs.
     """
-    posted = set()
+    wanted = {(total.election, total.unit) for total in sums if needs_opening(total)}
+    names, posted = {share_name(unit) for _, unit in wanted}, set()
     for path in paths_in(inbox_folder(directory, trustee), "[!.]*.json"):
+        if sums and path.name not in names:
+            continue
         with suppress(*REFUSALS):
             share = read_document(path, DecryptionShare)
             if (share.trustee, share_name(share.unit)) == (trustee, path.name):
                 posted.add((share.election, share.unit))
-    wanted = {(total.election, total.unit) for total in sums if needs_opening(total)}
+                if not sums:
+                    break
     return wanted <= posted if sums else bool(posted)
 
 

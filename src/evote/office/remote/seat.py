@@ -61,7 +61,7 @@ def close_remarks(read_snapshot: Callable[[], Snapshot]) -> None:
 
 
 def _verify_not_cancelled(snapshot: Snapshot) -> None:
-    if snapshot.stage is ElectionStage.CANCELLED:
+    if snapshot.phase == Phase.CANCELLED:  # the stage would read every posted share
         raise ExchangeRefusal(CANCELLED, kind="conflict", check="CAN-4")
 
 
@@ -184,7 +184,7 @@ class Seat:
             raise absent()
         if snapshot.meeting or snapshot.keys is None:
             raise ExchangeRefusal("The key is not made yet.", kind="conflict", check="KEY-8")
-        validator = InboxValidator.of(self._directory)
+        validator = InboxValidator.of(self._directory, only=name)
         if (kind := validator.document_type(name)) is None:
             raise ExchangeRefusal("Trustees post no file of this name.", kind="absent", check="EXC-2")
         verify_size(data, kind.max_bytes)

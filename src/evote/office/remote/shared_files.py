@@ -62,7 +62,7 @@ def _files_in(entry: FolderEntry[Location]) -> list[Location]:
 def open_file(directory: Location, name: str) -> BinaryIO:
     """Open a file that trustees may download; `name` is untrusted."""
     is_plain = _RECORD_OR_ACT.fullmatch(name) and not is_leftover(name)
-    if not is_plain and name not in exported_names(directory):
+    if not is_plain and name not in exported_names(directory, towards=name):
         raise absent()
     path = directory
     for part in name.split("/"):
