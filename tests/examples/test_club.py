@@ -20,7 +20,7 @@ from django.db import transaction
 from evote import Choice, Slot, encrypt_ballot
 from evote.manifest import Contest
 from evote.testing import Sandbox
-from support.club import club_in_django, imported_voting
+from support.club_example import club_in_django, imported_voting
 
 with warnings.catch_warnings():
     warnings.filterwarnings("ignore", "Using `httpx`")  # Starlette prefers a fork, and works with both

@@ -23,7 +23,7 @@ from django.urls import path
 
 from evote import Choice, StateError, TooEarly, encrypt_ballot, verify_record
 from evote.testing import Sandbox
-from support.club import CLUB, close_boxes, club_in_django, imported_voting
+from support.club_example import CLUB, close_boxes, club_in_django, imported_voting
 from support.guide_blocks import DOCS, block, blocks
 from support.hosted import OPENS, hosted_draft
 from support.node import ROOT, node

@@ -1,0 +1,58 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The modules of `examples/club`, imported anew for one test."""
+
+from __future__ import annotations
+
+import os
+import sys
+from collections.abc import Iterator
+from contextlib import contextmanager
+from importlib import import_module
+from pathlib import Path
+from types import ModuleType
+from unittest.mock import patch
+
+from django.conf import global_settings
+from django.test import override_settings
+
+from support.django_in_process import configured, site_environment
+from support.web_api import EXAMPLES
+
+CLUB = EXAMPLES / "club"
+
+
+@contextmanager
+def imported_voting(folder: Path, **environment: str) -> Iterator[ModuleType]:
+    """Import `voting.py` over an empty folder; the club's other modules can then be imported too."""
+    with (
+        patch.object(sys, "path", [str(CLUB), *sys.path]),
+        patch.dict(os.environ, environment, VOTES_FOLDER=str(folder / "votes"), SECRET="for this test alone"),
+    ):
+        voting = import_module("voting")
+        try:
+            yield voting
+        finally:
+            close_boxes(voting)
+            for file in CLUB.glob("*.py"):
+                sys.modules.pop(file.stem, None)
+
+
+def close_boxes(voting: ModuleType) -> None:
+    voting.votes._sealed._cache.close_idle(lambda _: False, idle_seconds=0)
+
+
+@contextmanager
+def club_in_django(folder: Path) -> Iterator[None]:
+    """Use the club's settings. Django is set up once in a process, so its tables are the voting site's."""
+    own = import_module("django_settings")
+    names = ("ROOT_URLCONF", "MIDDLEWARE", "TEMPLATES", "LOGIN_URL", "TIME_ZONE")
+    with (
+        configured(site_environment(folder)),
+        override_settings(
+            **{name: getattr(own, name) for name in names},
+            ALLOWED_HOSTS=["*"],
+            SECURE_SSL_REDIRECT=False,
+            FORM_RENDERER=global_settings.FORM_RENDERER,
+        ),
+    ):
+        yield
