@@ -18,7 +18,7 @@ from benchmarks.million.run import FILE, Plan, Run
 from benchmarks.million.steps import STEPS
 
 _SIZES = range(100, 1 << 20)  # a roll has no more lines
-_DISK_PER_BALLOT = 30_000  # at 3072 bits, while the closing rewrites the box
+_DISK_PER_BALLOT = 42_000  # at 3072 bits, while the closing rewrites the box
 
 
 def _start_or_resume(folder: Path, plan: Plan) -> Run:
