@@ -150,7 +150,7 @@ def test_no_fixture_replaces_arithmetic_or_verification() -> None:
             if inspect.isclass(value) and value.__module__ == name:
                 members |= {f"{key}.{inner}": member for inner, member in vars(value).items()}
     assert {name for name, member in members.items() if is_replacement(member)} <= {
-        "Contest.questions",
+        "evote.documents.pdf._typeset_in_child",
         "Document.from_bytes",
         "Part.from_edited_text",
         "Part.to_bytes",

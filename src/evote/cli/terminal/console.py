@@ -101,14 +101,14 @@ def progress_bars(
     with Progress(*columns, console=terminal, transient=True) as progress:
         task = progress.add_task(translated(title), total=None)
 
-        def show(current: LiteralString | Phrase, done: int, total: int | None) -> None:
+        def _show(current: LiteralString | Phrase, done: int, total: int | None) -> None:
             nonlocal task, title
             if str(current) != str(title):
                 progress.remove_task(task)
                 task, title = progress.add_task(translated(current), total=total), current
             progress.update(task, completed=done, total=total)
 
-        yield show
+        yield _show
 
 
 @contextmanager
