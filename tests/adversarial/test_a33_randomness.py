@@ -48,7 +48,8 @@ def test_library_imports_no_insecure_random_generator() -> None:
             if isinstance(node, ast.Import):
                 names |= {alias.name.partition(".")[0] for alias in node.names}
             elif isinstance(node, ast.ImportFrom) and node.module:
-                names.add(node.module.partition(".")[0])
+                if ast.unparse(node) != "from uuid import UUID":  # the type of a host's ids generates nothing
+                    names.add(node.module.partition(".")[0])
             elif isinstance(node, ast.Attribute) and node.attr in {
                 "random_state",
                 "mpz_urandomb",

@@ -22,6 +22,7 @@ from evote.box.shared_box_resources import BoxContext
 from evote.crypto.merkle import inclusion_proof
 from evote.errors import VerificationError
 from evote.office.setup.roll_import import parse_roll
+from evote.record import roll_hashing
 from evote.record.attendance import AttendanceLine, AttendanceProof, unit_trees
 from evote.record.attendance_list import read_attendance_list
 from evote.record.roll import voter_salt
@@ -201,13 +202,17 @@ def held_with_five_added_ballots(root: Path) -> tuple[Path, Path]:
 
 def test_added_ballots_pass_verification_and_every_proof_of_absence(tmp_path: Path) -> None:
     """Only the list shows ballots for which nobody is marked (ATT-9), and it passes if abstainers are marked instead."""
-    mark = AttendanceLine.mark
+    mark, hash_group = AttendanceLine.mark, roll_hashing._hash_group
 
     def unmarked(entry: AttendanceLine) -> AttendanceLine:
         return replace(entry, minute=0) if int(entry.voter) > 4 else entry
 
+    def hash_unmarked(unit, rows, *rest):
+        return hash_group(unit, [(*row[:6], 0, b"") if int(row[3]) > 4 else row for row in rows], *rest)
+
     with pytest.MonkeyPatch.context() as server:
         server.setattr(AttendanceLine, "mark", lambda entry, *rest: mark(unmarked(entry), *rest))
+        server.setattr(roll_hashing, "_hash_group", hash_unmarked)
         record, nine = held_with_five_added_ballots(tmp_path / "unmarked")
     assert audit_record(record).verified
     four = tmp_path / "four.csv"
