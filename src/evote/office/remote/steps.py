@@ -331,7 +331,7 @@ class Steps:
             if error.check != "SEA-6":
                 raise
             # The error advises a command, whereas a hosted vote's lots are recorded through its host.
-            log.warning("The count of %s waits for lots to settle a tie.", self.office.folder)
+            log.warning("The count of %s waits for lots: see open_ties and draw_by_hand.", self.office.folder)
         else:
             if outcome.unlogged:
                 raise outcome.unlogged
