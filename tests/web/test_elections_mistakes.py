@@ -70,7 +70,8 @@ def test_wrong_key_is_found_before_a_loss_and_not_taken_for_damage(host: Host, o
 
 def test_lost_vote_is_to_be_restored_before_its_keys_are_erased(host: Host) -> None:
     shutil.rmtree(host.folder / "elections/agm")
-    backup, keys = host.votes.check()
+    backup, keys, missing = host.votes.check()
+    assert missing.startswith("agm: ")
     assert "restore that vote" in backup
     assert "Keep it if you will restore" in keys
 
