@@ -329,7 +329,7 @@ def test_clock_that_is_still_connected_does_not_bring_its_password_back(machines
     assert b":second@" in (machines.vote / "private/stores.json").read_bytes()
 
 
-@pytest.mark.e2e
+@pytest.mark.smoke
 def test_open_vote_survives_a_new_password_and_a_move(machines: Machines, postgres: Cluster) -> None:
     register, box = postgres.fresh_urls()
     postgres.sql("CREATE ROLE renewed LOGIN PASSWORD 'first-secret' IN ROLE evote_box")

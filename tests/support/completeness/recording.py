@@ -26,10 +26,11 @@ from django.core.handlers.base import BaseHandler
 from django.core.management import BaseCommand
 from django.template.loaders.filesystem import Loader
 from fastapi.routing import APIRoute
-from jinja2 import FileSystemLoader
+from jinja2 import DictLoader
 
 from evote import EvoteError, Finding
 from evote.office.remote.status import Alert
+from evote.web._hosting.screens import rendering
 from support.completeness import inventory
 
 SOURCE = "data-source"
@@ -135,7 +136,7 @@ def _record_routes() -> None:
 
 
 def _label_buttons() -> None:
-    read_django, read_jinja = Loader.get_contents, FileSystemLoader.get_source
+    read_django, read_jinja = Loader.get_contents, DictLoader.get_source
 
     def labelled(text: str, path: Path) -> str:
         if not any(map(path.is_relative_to, inventory.TEMPLATES)):
@@ -144,12 +145,14 @@ def _label_buttons() -> None:
             lambda found: f'<button {SOURCE}="{inventory.button_name(path, found)}"', text
         )
 
-    def get_source(*given):
-        text, name, is_current = read_jinja(*given)
-        return labelled(text, Path(name)), name, is_current
+    def get_source(loader, environment, name):
+        text, *rest = read_jinja(loader, environment, name)
+        is_screen = loader.mapping is rendering.template_sources()
+        path = Path(f"{rendering.TEMPLATES}/{name}")  # pathlib refuses Django's subclass of str
+        return labelled(text, path) if is_screen else text, *rest
 
     Loader.get_contents = lambda loader, origin: labelled(read_django(loader, origin), Path(origin.name))
-    FileSystemLoader.get_source = get_source
+    DictLoader.get_source = get_source
 
 
 def _record_names() -> None:
