@@ -63,7 +63,7 @@ def load() -> None:
 def settle_on(election: Path) -> None:
     """Once the site has its vote: parse the sealed files, look for no migration, and render no PDF after the end."""
     RecordFolder(election / "record").election()
-    _for_ever.enter_context(patch("voting_site.standby.term_start.call_command"))
+    _for_ever.enter_context(patch("voting_site.standby.term_start.migrate"))
     _for_ever.enter_context(
         patch("evote.web._hosting.result_publishing.render_documents", return_value=({}, True))
     )
