@@ -1,7 +1,10 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """A running site whose databases go back in time (SRV-37 to SRV-39)."""
 
+import fcntl
 import re
+from collections.abc import Iterator
+from contextlib import ExitStack, contextmanager
 
 import pytest
 
@@ -34,14 +37,24 @@ def wait_for_restriction(vote: Vote, expected: str) -> None:
     site.active()
 
 
+@contextmanager
+def jobs_paused(vote: Vote) -> Iterator[None]:
+    with ExitStack() as locks:
+        for path in sorted((vote.folder / "private/desk").glob("*-job.lock")):
+            fcntl.flock(locks.enter_context(path.open()), fcntl.LOCK_EX)
+        yield
+
+
 def test_neither_server_counts_without_a_decision(sandbox: Sandbox, postgres: Cluster) -> None:
     site = two_servers(sandbox, postgres)
     vote = Vote(site, 3, minutes=4, publish_every=0)
     kept, lost, _ = vote.voters
     kept.cast()
-    rewind = save_databases(postgres, SharedFolder(site.folder("a")))
-    lost.cast()
-    rewind()
+    # Saving the databases interrupts them. A job that noted this would make the disk newer than the copy (SRV-39).
+    with jobs_paused(vote):
+        rewind = save_databases(postgres, SharedFolder(site.folder("a")))
+        lost.cast()
+        rewind()
 
     wait_for_restriction(vote, "halted")
     wait_for_emails(site, "may lack ballots")
