@@ -140,7 +140,8 @@ def test_general_meeting_with_server_key_takes_ten_screens_to_published_minutes(
     assert desk.download("trustee.html") == read_trustee_page()
     assert [message.to for message in mail.outbox[7:]] == [["organiser@ateliers.example"]]
     assert desk.go("elections/club/").follow("Announce the results to voters").path.endswith("/results/")
-    for _ in range(3):
+    site.move_to(CLOSES + 3600)  # no vote is idle within its grace period
+    for _ in range(2):
         site.tick()
     assert desk.folder / "club" in site.scheduler._unwatched
 
