@@ -147,7 +147,7 @@ def _label_buttons() -> None:
 
     def get_source(loader, environment, name):
         text, *rest = read_jinja(loader, environment, name)
-        is_screen = loader.mapping is rendering.template_sources()
+        is_screen = text == rendering.template_sources().get(name)  # by value: a test may clear that cache
         path = Path(f"{rendering.TEMPLATES}/{name}")  # pathlib refuses Django's subclass of str
         return labelled(text, path) if is_screen else text, *rest
 
