@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Make a record with many ballots quickly: real proofs that verify, by exponents that are nobody's secret.
 
-Every power of H is a product of two from a small pool, so a ballot takes a few multiplications instead of a
+Every power of H is a product of three from a small pool, so a ballot takes a few multiplications instead of a
 dozen powers. Whoever knows the pool can read every ballot: for measuring only.
 
     python benchmarks/synthetic.py RECORDS/large --ballots 100000 --lists 5

@@ -8,11 +8,13 @@ from pathlib import Path
 from unittest.mock import Mock
 
 import pytest
+from benchmarks.million import steps
 from benchmarks.million.__main__ import main
 from benchmarks.million.report import report
 from benchmarks.million.run import Measurement, Plan, Run
 from benchmarks.million.steps import STEPS
 
+from cli.conftest import succeed
 from evote.box import BallotBox
 from support.filled_box import CONTEST, BulkLoader, FilledBox
 
@@ -49,13 +51,15 @@ def test_folder_with_other_files_is_refused(tmp_path: Path) -> None:
 
 
 def test_report_names_steps_that_are_too_slow_too_large_or_partly_measured() -> None:
-    steps = {
+    measured = {
         "seal": replace(STEP, wall=24),
         "close": replace(STEP, processor=13, memory=3 * 10**9),
         "pack": replace(STEP, resumed=True),
     }
     plan = Plan(1000, "toy-512", cast_all=False)
-    said = report(Run(plan, steps=steps), Run(replace(plan, ballots=100), steps=dict.fromkeys(steps, STEP)))
+    said = report(
+        Run(plan, steps=measured), Run(replace(plan, ballots=100), steps=dict.fromkeys(measured, STEP))
+    )
     assert "| pack (last attempt only) | 2.0 | 1.0 | 100 | 0 | 0 | unknown | unknown |" in said
     assert [line for line in said.splitlines() if "MORE" in line] == [
         "- close: a process took MORE than 2 GB",
@@ -76,3 +80,23 @@ def test_loader_adds_the_marks_that_an_interruption_left_out(
         loader.add(loader.seal([ballot]))
     with BulkLoader(filled.folder, "v{}".format), BallotBox.open(filled.folder) as box:
         assert box.turnout() == {CONTEST: 12}
+
+
+@pytest.mark.e2e
+def test_finished_step_can_be_repeated(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.chdir(tmp_path)
+    monkeypatch.setenv("EVOTE_STATE_HOME", str(tmp_path / "state"))
+    monkeypatch.setattr(steps, "_evote", succeed)
+    for step in list(STEPS.values())[:-1]:  # the last one changes nothing
+        for _ in range(2):
+            step(Plan(100, "toy-512", cast_all=False))
+
+
+def test_step_that_outlived_its_command_is_not_started_twice(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.chdir(tmp_path)
+    Run(Plan(100, "toy-512", cast_all=False)).save(tmp_path)
+    monkeypatch.setitem(STEPS, "seal", lambda _: steps.run_step("seal"))
+    with pytest.raises(SystemExit, match="still running"):
+        steps.run_step("seal")

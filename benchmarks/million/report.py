@@ -24,6 +24,7 @@ def _conditions(plan: Plan) -> Iterator[str]:
     yield "The mode is TEST, and the key was dealt from published primes."
     yield "Two of three trustees decrypted, and signed only the minutes."
     yield "They shared the office's verification cache, so they verified no ballot again."
+    yield "The peak of the disk includes whatever other programs wrote to it meanwhile."
 
 
 def _ratios(step: Measurement, smaller: Measurement) -> tuple[float, ...]:

@@ -6,6 +6,7 @@ They import what they need themselves: a process's peak memory starts at that of
 
 from __future__ import annotations
 
+import fcntl
 import json
 import secrets
 import shutil
@@ -176,5 +177,16 @@ STEPS: dict[str, Callable[[Plan], str | None]] = {
     "verify on Dask": verify,
 }
 
+
+def run_step(name: str) -> str:
+    """Run a step, unless one has outlived a killed command: two loaders would store a voter's ballot twice."""
+    with Path("step.lock").open("w") as lock:
+        try:
+            fcntl.flock(lock, fcntl.LOCK_EX | fcntl.LOCK_NB)
+        except BlockingIOError:
+            raise SystemExit("An earlier step is still running in this folder; wait for it to end.") from None
+        return STEPS[name](Run.read(Path()).plan) or ""
+
+
 if __name__ == "__main__":
-    sys.stdout.write(STEPS[sys.argv[1]](Run.read(Path()).plan) or "")
+    sys.stdout.write(run_step(sys.argv[1]))

@@ -15,6 +15,7 @@ from django.core import mail
 
 from desk import general_meeting, works_council
 from desk.test_hosted_election import MEMBERS, SUBMIT, TWO_LISTS, deal_key, next_step, site  # noqa: F401
+from evote.errors import CouldNotCheck
 from evote.frontend.drafts import read_count
 from evote.manifest import Option
 from support.desk_client import Desk, Laptop
@@ -146,6 +147,8 @@ def test_with_server_held_key_organiser_prints_corrects_and_confirms(counting: S
     counting.tick()  # a restarted site does not ask again
     assert not any("Print the attendance list" in sent.subject for sent in mail.outbox)
     assert "Voted online" in text_of_pdf(copy.copy(desk).press("Print the attendance").response.content)
+    with patch("evote.documents.pdf._typeset_in_child", side_effect=CouldNotCheck("", check="DOC-3")):
+        assert b"Voted online" in copy.copy(desk).press("Print the attendance").response.content
     desk.follow(ENTER).save(FIGURES).press(COUNT)
     assert "Elected: Ada Roy" in counting.look().page.find(id="results").text
     outdated = copy.copy(desk)

@@ -5,6 +5,7 @@ from __future__ import annotations
 
 import errno
 import sqlite3
+import sys
 from collections.abc import Iterator
 from contextlib import closing
 from pathlib import Path
@@ -216,6 +217,11 @@ def test_integrity_check_reports_invalid_data_as_refused_and_io_error_as_uncheck
     assert examine(NotActive("Another server is active.")) is None
 
 
-@pytest.mark.e2e
-def test_check_in_subprocess_returns_the_same_findings(tmp_path: Path) -> None:
+@pytest.mark.parametrize(
+    "program", [pytest.param(sys.executable, id="python", marks=pytest.mark.e2e), "missing/uwsgi"]
+)
+def test_check_in_subprocess_returns_the_same_findings(tmp_path: Path, monkeypatch, program: str) -> None:
+    (tmp_path / "evote.py").write_text("raise SystemExit('imported from the working directory')")
+    monkeypatch.chdir(tmp_path)
+    monkeypatch.setattr(sys, "executable", program)
     assert examination.examine_in_subprocess(tmp_path, "member") == examination.examine(tmp_path, "member")

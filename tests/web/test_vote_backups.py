@@ -5,6 +5,7 @@ from __future__ import annotations
 
 import shutil
 import sqlite3
+import sys
 from collections.abc import Iterator
 from contextlib import closing
 from hashlib import sha256
@@ -233,8 +234,13 @@ def test_backup_excludes_checks_and_ends_once_the_vote_is_restored_elsewhere(
     assert files(host) == before
 
 
-@pytest.mark.e2e
-def test_subprocess_writes_a_backup(host: Host) -> None:
+@pytest.mark.parametrize(
+    "program", [pytest.param(sys.executable, id="python", marks=pytest.mark.e2e), "missing/uwsgi"]
+)
+def test_subprocess_writes_a_backup(host: Host, tmp_path: Path, monkeypatch, program: str) -> None:
+    (tmp_path / "evote.py").write_text("raise SystemExit('imported from the working directory')")
+    monkeypatch.chdir(tmp_path)
+    monkeypatch.setattr(sys, "executable", program)
     before = files(host)
     schedule = BackupSchedule(VoteBackups.of(host.votes._settings, host.votes["agm"].office.folder))
     schedule.back_up(in_subprocess=True)

@@ -17,7 +17,7 @@ from collections.abc import Sequence
 from contextlib import suppress
 from typing import Final
 
-_COMMAND: Final = (sys.executable, "-m", "voting_site.standby.worker")
+_COMMAND: Final = (sys.executable, "-P", "-m", "voting_site.standby.worker")
 
 
 class WorkerGroup:

@@ -1,17 +1,24 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What a web server may do to the process in which the library runs: fork it, or turn its threads into greenlets."""
+"""What a web server may do to the library's Python: embed it, fork it, or turn its threads into greenlets."""
 
 from __future__ import annotations
 
 import os
 import sys
 from collections.abc import Callable
+from pathlib import PurePath
 from typing import Any, Final, TypeVar
 from weakref import WeakKeyDictionary
 
 _Owner = TypeVar("_Owner")
 _RESETS: Final[WeakKeyDictionary[Any, Callable[[Any], object]]] = WeakKeyDictionary()
 _INHERITED: Final[list[object]] = []
+
+
+def can_start_python() -> bool:
+    """Tell whether `sys.executable` is Python, rather than a frozen application or a server such as uWSGI."""
+    name = PurePath(sys.executable or "").name.lower()
+    return name.startswith("python") and not getattr(sys, "frozen", False)
 
 
 def is_under_gevent() -> bool:

@@ -26,9 +26,14 @@ _MAX_KEPT_BYTES: Final = 32 << 20
 class MarkTree:
     """A counting unit's number of marks of each weight, their root, and all its salted marks end to end."""
 
-    marked: Counter[int]
+    weights: tuple[tuple[int, int], ...]
     root: bytes
     marks: bytes = field(repr=False)
+
+    @property
+    def marked(self) -> Counter[int]:
+        """The number of marks of each weight, as a copy."""
+        return Counter(dict(self.weights))
 
 
 @dataclass(frozen=True, slots=True)
@@ -56,13 +61,14 @@ def read_closing_marks(context: BoxContext) -> ClosingMarks:
     if (digest := register.digest()) != known:
         trees = {}
         for unit, hashes in register.verified_hashes(marks=True).items():
-            marks = hashes.marks()
-            trees[unit] = MarkTree(hashes.marked, root_of_entries(marks), b"".join(marks))
+            marks, weights = hashes.marks(), tuple(sorted(hashes.marked.items()))
+            trees[unit] = MarkTree(weights, root_of_entries(marks), b"".join(marks))
         _latest.clear()
         if len(register.rows) * HASH_BYTES <= _MAX_KEPT_BYTES:
             _latest[election.id] = digest, trees
     needs_rows = election.manifest.issuer or election.manifest.proxy_limit
-    return ClosingMarks(trees, list(filter(has_voted, register.rows)) if needs_rows else [], register.salt)
+    voted = list(filter(has_voted, register.rows)) if needs_rows else []
+    return ClosingMarks(dict(trees), voted, register.salt)
 
 
 def pop_kept_marks(election_id: bytes) -> dict[bytes, bytes]:

@@ -6,6 +6,7 @@ Spec: DOC-3
 
 from __future__ import annotations
 
+import errno
 import json
 import subprocess
 import sys
@@ -16,6 +17,7 @@ from importlib.resources import as_file, files
 from pathlib import PurePath
 from typing import Literal
 
+from evote._internal.host_process import can_start_python
 from evote.documents import typesetter
 from evote.documents.missing_font_check import missing_packages, printed_texts
 from evote.documents.template_context import LayoutData
@@ -25,6 +27,7 @@ from evote.phrases import Phrase
 
 PIXELS_PER_INCH = 144
 _TIMEOUT_SECONDS = 3600
+_KILLED = -9  # the status after SIGKILL, which a system that is short of memory sends
 
 
 def render_pdf(document: LayoutData) -> bytes:
@@ -84,20 +87,21 @@ def _typeset_in_child(job: Sequence[object], typst_file: str) -> list[bytes] | N
 
     A document may list voters, so it passes only through pipes, and what the child says about it is discarded.
     """
-    if getattr(sys, "frozen", False) or not PurePath(sys.executable or "").name.lower().startswith("python"):
-        return None  # that would start the application again, or the server that embeds Python
+    if not can_start_python():
+        return None
     command = [sys.executable, "-I", "-S", "-B", typesetter.__file__, str(PurePath(typst_file).parents[1])]
     request = json.dumps(job).encode()
     try:
         done = subprocess.run(
             command, input=request, capture_output=True, check=False, timeout=_TIMEOUT_SECONDS
         )
-    except (OSError, TypeError):  # gevent raises the second outside the main thread
-        return None
+    except (OSError, TypeError) as error:  # gevent raises the second outside the main thread
+        if getattr(error, "errno", None) != errno.ENOMEM:
+            return None
     except subprocess.TimeoutExpired:
         pass
     else:
-        if not done.stdout.startswith(typesetter.STARTED):
+        if not done.stdout.startswith(typesetter.STARTED) and done.returncode != _KILLED:
             return None
         with suppress(ValueError):  # the exit status says less: it is lost if the host ignores SIGCHLD
             return [b64decode(file) for file in json.loads(done.stdout.removeprefix(typesetter.STARTED))]

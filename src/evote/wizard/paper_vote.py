@@ -12,7 +12,7 @@ from pathlib import Path
 from typing import Final
 
 from evote.board.record_folder import MAX_FILE_BYTES, ElectionFolder
-from evote.errors import StateError
+from evote.errors import CouldNotCheck, StateError
 from evote.office.remote_client.server_state import RemoteState
 from evote.office.trustee.credentials import ListSource
 from evote.office.trustee.duties import DECRYPT
@@ -46,7 +46,7 @@ def save_sheets(directory: Path, render: Callable[..., bytes]) -> None:
     )
     try:
         document, suffix = render(pdf=True), "pdf"
-    except StateError as error:
+    except (StateError, CouldNotCheck) as error:
         if error.check != "DOC-3":
             raise
         document, suffix = render(pdf=False), "html"

@@ -46,6 +46,7 @@ def test_closing_hashes_register_once_and_keeps_no_id_or_salt(world: World, vote
         ("UPDATE entitlements SET section = 'west' WHERE voter = 'eve'", "BOX-1"),
         ("UPDATE entitlements SET state = 2, voted_at = 60 WHERE voter = 'eve'", "ACT-4"),
         ("UPDATE entitlements SET state = 0 WHERE voter = 'bea'", "ACT-4"),
+        ("UPDATE entitlements SET voter_key = 'AAAA' WHERE voter = 'eve'", "ATT-3"),
         ("DELETE FROM voters WHERE voter = 'eve'", "ATT-3"),
         ("UPDATE salts SET salt = zeroblob(32)", "ATT-3"),
     ],
@@ -66,3 +67,25 @@ def test_trees_past_limit_are_not_kept_and_any_register_gives_the_same(world: Wo
     assert not closing_marks._latest
     monkeypatch.delattr(SqlRegister, "roll_rows")
     assert read_closing_marks(world.context()) == expected
+
+
+def test_mark_moved_to_an_equal_voter_after_proposal_stops_closing(world: World) -> None:
+    box = world.enter()
+    box.cast("bea", encrypt(box, "bea", "board").to_bytes())
+    world.clock.now = CLOSES
+    box.propose_closing()
+    with closing(sqlite3.connect(world.directory / "private" / "register.db")) as register, register:
+        register.execute(
+            "UPDATE entitlements SET state = 2 * (voter != 'bea'), voted_at = (SELECT max(voted_at) FROM entitlements)"
+            " WHERE contest = 'board'"
+        )
+    with pytest.raises(EvoteError, match="no longer matches"):
+        box.close_vote()
+
+
+@pytest.mark.usefixtures("voted")
+def test_caller_cannot_change_the_kept_trees(world: World) -> None:
+    trees = read_closing_marks(world.context()).trees
+    for mapping in (trees, *(tree.marked for tree in trees.values())):
+        mapping.clear()
+    assert sum(tree.marked.total() for tree in read_closing_marks(world.context()).trees.values()) == 1

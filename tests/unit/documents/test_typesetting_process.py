@@ -3,6 +3,7 @@
 
 from __future__ import annotations
 
+import errno
 import subprocess
 import sys
 from unittest.mock import Mock
@@ -16,6 +17,7 @@ from evote.documents.minutes import minutes_printout
 from evote.documents.template_context import LayoutData, compose
 from evote.errors import REFUSALS, CouldNotCheck
 from evote.languages import zone_by_name
+from evote.wizard import paper_vote
 from support import sample_results, shortcuts
 
 
@@ -60,6 +62,8 @@ def test_caller_prints_if_the_child_cannot_start(document, monkeypatch, outcome)
     "outcome",
     [
         subprocess.TimeoutExpired("", 1),
+        OSError(errno.ENOMEM, ""),
+        Mock(stdout=b"", returncode=-9),
         *(Mock(stdout=typesetter.STARTED + part) for part in (b"", b'["JVBE')),
     ],
 )
@@ -68,3 +72,11 @@ def test_child_that_dies_gives_neither_a_verdict_nor_a_part_of_a_file(document, 
     with pytest.raises(CouldNotCheck, match="could not be typeset") as caught:
         pdf.render_pdf(document)
     assert not isinstance(caught.value, REFUSALS)
+
+
+def test_wizard_saves_paper_sheets_as_html_if_the_child_dies(tmp_path, monkeypatch) -> None:
+    monkeypatch.setattr(paper_vote, "ask_folder", lambda *_: tmp_path)
+    monkeypatch.setattr(paper_vote, "tell", Mock())
+    monkeypatch.setattr(paper_vote.ElectionFolder, "election", lambda _: Mock(id=bytes(32)))
+    paper_vote.save_sheets(tmp_path, Mock(side_effect=[CouldNotCheck("", check="DOC-3"), b"<html>"]))
+    assert (tmp_path / "paper-sheets-00000000.html").read_bytes() == b"<html>"

@@ -51,7 +51,7 @@ class LocalSite:
             self.url = f"http://{host}/"
             module = "voting_site.local_test_site_subprocess"
             self._process = subprocess.Popen(
-                [sys.executable, "-m", module, str(listening.fileno())],
+                [sys.executable, "-P", "-m", module, str(listening.fileno())],
                 env=_environment(desk_election, host, folder),
                 stdin=subprocess.PIPE,
                 stdout=subprocess.PIPE,

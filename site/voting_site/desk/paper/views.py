@@ -13,7 +13,7 @@ from django.shortcuts import redirect
 from django.utils.translation import gettext as _
 from django.views.decorators.http import require_GET, require_POST
 
-from evote.errors import StateError
+from evote.errors import CouldNotCheck, StateError
 from evote.frontend.drafts import count_as_text, count_sheet
 from evote.frontend.text import describe_early_station, display_zone
 from evote.web._hosting.screens.number_formatting import grouped_hex
@@ -219,7 +219,7 @@ def sheets(request: HttpRequest, status: ElectionStatus) -> HttpResponse:
     render = partial(status.desk_election.office.paper_sheets, language=language())
     try:
         return download(render(pdf=True), "paper-sheets.pdf", "application/pdf")
-    except StateError as error:
+    except (StateError, CouldNotCheck) as error:
         if error.check != "DOC-3":  # the station must open even if this machine cannot make a PDF
             raise
         return download(render(), "paper-sheets.html", "text/html; charset=utf-8")

@@ -70,7 +70,7 @@ def attempt_in_subprocess(module: str, *arguments: str, secret: bytes = b"") -> 
 
     The process keeps its normal priority, because casts wait while it reads the register.
     """
-    command = [sys.executable, "-m", module, *arguments]
+    command = [sys.executable, "-P", "-m", module, *arguments]  # -P: no import from the working directory
     try:
         done = subprocess.run(command, input=secret, capture_output=True, check=True, timeout=TIMEOUT_SECONDS)
         return Outcome.model_validate_json(done.stdout)

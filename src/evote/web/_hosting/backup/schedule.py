@@ -10,6 +10,7 @@ from collections.abc import Iterator
 from typing import Final
 
 from evote._internal.clock import Clock, system_clock
+from evote._internal.host_process import can_start_python
 from evote.box import log_for_operator
 from evote.errors import EvoteError
 from evote.storage.files import exists, is_folder, remove_file
@@ -60,7 +61,7 @@ class BackupSchedule:
             # A worker that died in this same second has listed the same name, whose entry would get the file deleted.
             state.files = [*(file for file in state.files if file.path != new.path), new]
             self._save()  # a subprocess may outlive this one, and its file must not stay for ever
-            outcome = self._unit.write(new.path, in_subprocess=in_subprocess)
+            outcome = self._unit.write(new.path, in_subprocess=in_subprocess and can_start_python())
             new.is_complete = outcome.is_complete
             # A process that was stopped at the last moment may have written its file all the same.
             unreplaced = [*(self._replace(new, changes, now) if outcome.is_written else self._delete([new]))]

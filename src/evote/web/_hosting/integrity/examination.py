@@ -10,6 +10,7 @@ from pathlib import Path
 from typing import Final
 
 from evote._internal.clock import Clock, system_clock
+from evote._internal.host_process import can_start_python
 from evote.box import BallotBox
 from evote.errors import REFUSALS, EvoteError
 from evote.notices import collect_notices
@@ -45,8 +46,10 @@ def examine(folder: Path | str, actor: str, clock: Clock = system_clock) -> list
 
 
 def examine_in_subprocess(folder: Path, actor: str) -> list[Finding] | None:
-    """Run `examine` in a process of its own. If that fails, the one finding is of the kind `unchecked`."""
-    command = [sys.executable, "-m", __name__, str(folder), actor]
+    """Run `examine` in a process of its own where possible. If that fails, the one finding is `unchecked`."""
+    if not can_start_python():
+        return examine(folder, actor)
+    command = [sys.executable, "-P", "-m", __name__, str(folder), actor]
     try:
         done = subprocess.run(
             command, stdin=subprocess.DEVNULL, capture_output=True, check=True, timeout=TIMEOUT_SECONDS
