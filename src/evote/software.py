@@ -100,7 +100,10 @@ def running_software() -> Software:
 
 def loaded_software() -> list[Software]:
     """Return the running software, and also the installed one if a late import may have loaded a part of it."""
-    installed, files = software(), _sources()
+    installed = software()
+    if installed == first_software():
+        return [installed]
+    files = _sources()
     running = installed if files == _start().files else first_software()
     replaced = {file.path for file in set(files) - set(_start().files)}
     is_mixed = running != installed and replaced & (_imported() - _start().imported)
