@@ -10,6 +10,7 @@ from collections.abc import Iterator
 from dataclasses import dataclass, field
 from typing import LiteralString
 
+from evote._internal.progress import reporting_pass
 from evote.board.ballot_bundle_reader import read_ballots
 from evote.crypto.merkle import (
     EMPTY_ROOT,
@@ -23,7 +24,7 @@ from evote.crypto.merkle import (
 )
 from evote.crypto.signed_notes import MAX_NOTE_BYTES, NoteKey
 from evote.errors import BoardInconsistency, EncodingError, ParameterError, WrongFile, concerning
-from evote.phrases import printable
+from evote.phrases import Phrase, printable
 from evote.record.checkpoint import Checkpoint
 from evote.record.log_entry import Entry, Kind, LogPhase, phase_after
 from evote.record.log_tiles import (
@@ -167,7 +168,7 @@ class LogReader:
             BoardInconsistency: Order (BRD-9), a tile (BRD-10), the root (BRD-13) or the set of files
                 (BRD-14) is wrong.
         """
-        for bundle in self.bundles():
+        for bundle in self._bundles_with_progress():
             yield from enumerate(bundle.entries, bundle.first)
 
     def items(self) -> Iterator[LogItem]:
@@ -177,10 +178,16 @@ class LogReader:
             EncodingError: A bundle or an entry is malformed (BRD-8, BRD-11, BRD-12).
             BoardInconsistency: As `entries`; or a ballot does not match its entry (BRD-12).
         """
-        for bundle in self.bundles():
+        for bundle in self._bundles_with_progress():
             ballots = read_ballots(self.folder, bundle.number, bundle.width, 0, bundle.digests)
             for index, (entry, ballot) in enumerate(zip(bundle.entries, ballots, strict=True), bundle.first):
                 yield LogItem(index, entry, ballot)
+
+    def _bundles_with_progress(self) -> Iterator[Bundle]:
+        with reporting_pass(Phrase("Reading the log"), self.checkpoint.size) as report:
+            for bundle in self.bundles():
+                yield bundle
+                report(bundle.end)
 
     def verify_log(self) -> None:
         """Verify everything about the log that does not require parsing a ballot.

@@ -10,6 +10,7 @@ import hashlib
 from collections.abc import Iterator, Sequence
 from contextlib import suppress
 
+from evote._internal.progress import with_progress
 from evote.board import Checkpoint, Entry, Kind, LogReader, LogWriter, read_checkpoint
 from evote.board.file_repair import (
     damaged_file_error,
@@ -22,7 +23,6 @@ from evote.board.log_writer_state import STATE_FILE, LogState
 from evote.board.operations_journal import read_chain
 from evote.board.record_folder import ElectionFolder, RecordFolder
 from evote.board.spare_folder import copy_log_head
-from evote.box.progress import with_progress
 from evote.box.stores.encrypted_ballot_store import SealedBallots
 from evote.crypto.merkle import EMPTY_ROOT, leaf_hash, tree_root
 from evote.crypto.signed_notes import NoteSigner

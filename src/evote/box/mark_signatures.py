@@ -9,11 +9,13 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator
 from dataclasses import dataclass
 
+from evote._internal.progress import with_progress
 from evote.box.closing_marks import ClosingMarks
 from evote.box.register_rows import RegisterRows, wrong_roll_error
 from evote.box.shared_box_resources import BoxContext
 from evote.encoding import decode_base64url
 from evote.errors import NotEligible, StateError, verify_type
+from evote.phrases import Phrase
 from evote.record.attendance import is_mark_signed, roll_entry, units_by_section
 from evote.record.ballot import Slot
 from evote.record.issuer_note import current_key, stored_note
@@ -77,7 +79,8 @@ def _unsigned_among(context: BoxContext, voted: Iterable[RollRow], salt: bytes) 
     if not election.manifest.issuer:
         return
     unit_of = units_by_section(election.manifest)
-    for contest, section, weight, voter, key_text, letter, _, signature in voted:
+    counted = with_progress(Phrase("Checking the voting codes"), voted)
+    for contest, section, weight, voter, key_text, letter, _, signature in counted:
         unit, sealed = unit_of[contest, section], decode_base64url(key_text or "")
         entry = roll_entry(unit, voter, section, weight, voter_salt(salt, contest, voter), sealed)
         in_force = letter if letter and (note := stored_note(letter)) and note.number > 1 else ""

@@ -11,12 +11,12 @@ from collections.abc import Set as AbstractSet
 from datetime import UTC, datetime
 from itertools import islice
 
+from evote._internal.progress import with_progress
 from evote.board import Checkpoint, Entry, Kind
 from evote.board.handed_over_marker import is_handed_over
 from evote.board.restore_marker import restriction
 from evote.box import locks
 from evote.box.election_phase import Phase
-from evote.box.progress import report_progress
 from evote.box.shared_box_resources import BoxContext
 from evote.box.store_consistency import logged_ballots
 from evote.box.stores.encrypted_ballot_store import short_gil_interval
@@ -156,10 +156,10 @@ def _append(
         new = (digest for digest in due if digest not in logged)
         pairs = (leaf_hash(Entry(Kind.BALLOT, digest).to_bytes()) + digest for digest in new)
         ordered = ballots.sort_in_batches(pairs, pausing=pausing)
-        entries = (Entry(Kind.BALLOT, pair[HASH_BYTES:]) for pair in ordered)
+        counted = with_progress(Phrase("Adding the ballots to the log"), ordered, len(due))
+        entries = (Entry(Kind.BALLOT, pair[HASH_BYTES:]) for pair in counted)
         before = log.size
         while chunk := list(islice(entries, TILE_WIDTH - log.size % TILE_WIDTH)):  # to the end of a tile
-            report_progress(Phrase("Publishing the ballots"), log.size - before, len(due))
             with ballots.throttled(pausing=pausing):
                 opened = ballots.open([due[entry.digest] for entry in chunk])
                 log.append([(entry, ballot.body) for entry, ballot in zip(chunk, opened, strict=True)])

@@ -14,13 +14,13 @@ from collections.abc import Set as AbstractSet
 from contextlib import ExitStack
 from dataclasses import dataclass
 
+from evote._internal.progress import with_progress
 from evote._internal.translatable_count_phrases import ballots_in_words, marks_in_words
 from evote.board import Kind, LogWriter
 from evote.board.manifest_draft_file import DRAFT_FILE, read_draft
 from evote.board.unsealed_key_record_reader import is_dealt_anew
 from evote.box import locks
 from evote.box.election_phase import log_phase
-from evote.box.progress import with_progress
 from evote.box.rollback_detection import rollback_error, verify_not_fewer
 from evote.box.shared_box_resources import BoxContext
 from evote.box.stores.encrypted_ballot_store import SealedBallots
@@ -94,7 +94,8 @@ class BallotScan:
 
 def logged_ballots(log: LogWriter, start: int = 0) -> Iterator[bytes]:
     """Yield the digest of each ballot in the log, from entry `start` onwards."""
-    return (entry.digest for entry in log.entries(start, log.size) if entry.kind == Kind.BALLOT)
+    entries = with_progress(Phrase("Reading the log"), log.entries(start, log.size), log.size - start)
+    return (entry.digest for entry in entries if entry.kind == Kind.BALLOT)
 
 
 @dataclass(frozen=True, slots=True)

@@ -9,6 +9,7 @@ from __future__ import annotations
 from contextlib import suppress
 from typing import cast
 
+from evote._internal.progress import reporting_pass, with_progress
 from evote._internal.translatable_count_phrases import ballots_in_words, marks_in_words
 from evote.board import Checkpoint, Entry, Kind, LogWriter, write_durably
 from evote.board.acts_awaiting_signatures import CLOSE, OPEN
@@ -39,6 +40,7 @@ from evote.errors import REFUSALS, NotOpen, StateError, StorageError
 from evote.languages import hour_in_words
 from evote.manifest.roll_commitment import total_weight
 from evote.notices import notice
+from evote.phrases import Phrase
 from evote.record import paths
 from evote.record.exposed_key import exposed_key_notice
 from evote.record.log_entry import LogPhase
@@ -191,8 +193,9 @@ def close_vote(context: BoxContext, *, actor: str = SERVICE, signed: bool = Fals
                 act = cast("Closing", context.acts.require(CLOSE, context.election.keys))
             context.record.write(paths.CLOSE, act)
         _log_closing(context, act, actor)
-        context.ballots.finish(context.record.log(context.election).checkpoint)
-        context.register.rebuild()
+        with reporting_pass(Phrase("Rewriting the databases")):
+            context.ballots.finish(context.record.log(context.election).checkpoint)
+            context.register.rebuild()
         context.acts.clear(CLOSE)
     context.ask_witnesses()
     with suppress(StorageError):  # otherwise they are built on demand
@@ -362,7 +365,9 @@ def _log_closing(context: BoxContext, act: Closing, actor: str) -> None:
 
 def save_closing_checkpoint(record: RecordFolder, election: PublicElection, log: LogWriter) -> None:
     """Save the log checkpoint whose last entry is the closing of the vote, even if the log has grown since."""
-    kinds = [entry.kind for entry in log.entries(0, log.size)]
+    kinds = [
+        entry.kind for entry in with_progress(Phrase("Reading the log"), log.entries(0, log.size), log.size)
+    ]
     size = kinds.index(Kind.CLOSE) + 1
     root = record.log(election).root_at(size)
     note = Checkpoint(log.signer.name, size, root).sign(log.signer)

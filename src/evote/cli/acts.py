@@ -13,7 +13,7 @@ from evote.board.record_folder import ElectionFolder
 from evote.cli.duty_options import CredentialOptions, SigningOptions, credential_options, signing_options
 from evote.cli.key_share import unlock_share
 from evote.cli.terminal import options
-from evote.cli.terminal.console import say, verify_not_a_record
+from evote.cli.terminal.console import say, spinner, verify_not_a_record
 from evote.errors import CouldNotCheck, StateError
 from evote.office.act_withdrawal import office_command
 from evote.office.ceremony.share_files import read_share_file
@@ -105,7 +105,9 @@ def _show(directory: Path, name: str, share_file: Path, workers: int | None) -> 
 
 def _sign(unlocked: Trustee, task: Task, name: str) -> None:
     """Sign a proposed act of the bureau with a trustee's key share, and print whose signatures are still needed."""
-    (path,), trustee, keys = unlocked.perform(task), unlocked.person, task.election.keys
+    with spinner("Checking again and signing"):
+        (path,) = unlocked.perform(task)
+    trustee, keys = unlocked.person, task.election.keys
     say("Signed by {name} ({role}): {path}", name=trustee.name, role=role_name(trustee.role), path=path)
     if is_trustees_own_copy(unlocked.folder):
         say("Next, send it to the server: evote sync {directory}", directory=unlocked.folder)

@@ -77,7 +77,7 @@ def make(
     ElectionFolder(directory).election()  # a mistyped folder is refused before anybody types a code
     given = read_codes(codes) if codes else _ask_custodians()
     office = Office(directory, actor, workers=workers)
-    with progress_bar("Verifying the record first") as progress:
+    with progress_bar("Verifying and archiving the record") as progress:
         made, verified = office.archive(out, given, reason=reason, progress=progress)
     say(
         "{path}: {number} file and its contents list.",

@@ -18,6 +18,7 @@ from evote.board.record_folder import ElectionFolder
 from evote.cli.receipt_files import receipt_text
 from evote.cli.remote.trustee_link import connecting
 from evote.cli.terminal import options
+from evote.cli.terminal.console import spinner
 from evote.cli.terminal.i18n import Refusal, language_in_use
 from evote.cli.terminal.raw_keyboard_input import is_interactive
 from evote.errors import VerificationError
@@ -151,10 +152,14 @@ class BoxOptions:
     def settle(self, task: Task) -> Task:
         """Check the list and the receipts, and compare the fingerprints; raise if one of them stops the count."""
         if self.checking_list is not None:
-            task = show_news(task, task.with_checking_list(self.checking_list))
+            with spinner("Checking the list of tracking codes"):
+                checked = task.with_checking_list(self.checking_list)
+            task = show_news(task, checked)
         asks = self.fingerprints is None and is_interactive() and facts_of(task).place == "server"
         if self.receipts:
-            task = show_news(task, task.with_receipts(self.receipts))
+            with spinner("Checking the receipts"):
+                checked = task.with_receipts(self.receipts)
+            task = show_news(task, checked)
         elif asks:
             task = check_receipts(task)
         else:

@@ -7,7 +7,7 @@ from pathlib import Path
 
 import click
 
-from evote.cli.terminal.console import say
+from evote.cli.terminal.console import say, spinner
 from evote.cli.terminal.options import FOLDER_PATH, actor_option, folder_argument
 from evote.office.organiser_api import Office
 from evote.wizard.file_transfer import show_collected
@@ -25,7 +25,8 @@ def export(directory: Path, folder: Path) -> None:
 
     Example: evote export election /media/usb/election
     """
-    done = Office(directory).export(folder)
+    with spinner("Exporting the election"):
+        done = Office(directory).export(folder)
     say(
         "{folder} holds {number} file of the election, {written} of them new or changed.",
         "{folder} holds {number} files of the election, {written} of them new or changed.",

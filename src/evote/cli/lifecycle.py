@@ -17,10 +17,9 @@ from evote.board.acts_awaiting_signatures import CLOSE, OPEN, SEAL, ActsFolder
 from evote.board.manifest_draft_file import read_draft
 from evote.board.record_folder import ElectionFolder
 from evote.box import BallotBox, Phase
-from evote.box.progress import watching_progress
 from evote.cli.operator_commands import say_cosigned
 from evote.cli.terminal import options
-from evote.cli.terminal.console import format_time, progress_bars, say, say_digest, spinner
+from evote.cli.terminal.console import format_time, say, say_digest, spinner
 from evote.cli.terminal.i18n import usage_error
 from evote.cli.terminal.paper_voting import say_paper_hours, say_paper_steps
 from evote.documents.question_text import describe_seats
@@ -175,7 +174,9 @@ def seal(directory: Path, reason: str, actor: str, *, only_check: bool, signed: 
 
     Example: evote seal election
     """
-    show_lines(changes := changes_since_seal(directory))
+    with spinner("Looking for an earlier seal"):
+        changes = changes_since_seal(directory)
+    show_lines(changes)
     if only_check:
         options.verify_is_election(directory)
         with spinner("Checking the set-up"):
@@ -249,7 +250,9 @@ def close(directory: Path, actor: str, *, signed: bool) -> None:
 
     Example: evote close election
     """
-    with BallotBox.open(directory) as box:
+    with spinner("Checking the roll and the ballot box"):
+        box = BallotBox.open(directory)
+    with box:
         public = box.public
         early = public.manifest.mode == "TEST" and time.time() < public.timetable.closes
         ask = box.phase == Phase.OPEN and early and sys.stdin.isatty()
@@ -258,7 +261,7 @@ def close(directory: Path, actor: str, *, signed: bool) -> None:
         awaits_paper = bool(public.manifest.paper) and not Office(directory).paper_status().latest
         with showing_unsigned_act(directory, CLOSE):
             try:
-                with progress_bars(Phrase("Closing the vote")) as show, watching_progress(show):
+                with spinner("Closing the vote"):
                     act = box.close_vote(actor=actor, signed=signed)
             except StateError as error:
                 if not awaits_paper or (error.check, error.subject) != ("ACT-8", CLOSE):

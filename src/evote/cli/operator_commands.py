@@ -9,13 +9,11 @@ from pathlib import Path
 import click
 
 from evote.box import BallotBox, Phase
-from evote.box.progress import watching_progress
 from evote.box.stores.throttled_problem_logging import ClockJumpDetector
-from evote.cli.terminal.console import progress_bars, say, say_json
+from evote.cli.terminal.console import say, say_json, spinner
 from evote.cli.terminal.i18n import usage_error
 from evote.cli.terminal.options import actor_option, folder_argument, json_option, verify_is_election
 from evote.errors import StateError, StorageError
-from evote.phrases import Phrase
 from evote.record.sealed_election_data import verify_not_cancelled
 
 _POLL_SECONDS = 5
@@ -40,7 +38,7 @@ def publish(directory: Path, *, watch: bool, forced: bool) -> None:
         verify_not_cancelled(box.public)
         if box.phase in (Phase.CLOSED, Phase.TALLIED):
             raise StateError("The vote is closed; every ballot is published.", check="BOX-9")
-        with progress_bars(Phrase("Publishing the ballots")) as show, watching_progress(show):
+        with spinner("Publishing the ballots"):
             published = box.publish(forced=forced)
         say("Ballots published: {ballots}.", ballots=published)
         say_cosigned(box)
@@ -66,7 +64,8 @@ def _open_box(directory: Path, *, patient: bool) -> BallotBox:
     """Open the ballot box; with `patient`, retry until its databases are reachable."""
     while True:
         try:
-            return BallotBox.open(directory)
+            with spinner("Checking the roll and the ballot box"):
+                return BallotBox.open(directory)
         except StorageError as error:
             if not patient:
                 raise

@@ -3,6 +3,7 @@
 
 from __future__ import annotations
 
+from contextlib import nullcontext
 from pathlib import Path
 from typing import Any, Final
 
@@ -111,14 +112,15 @@ def import_(
         labels = LabelQuestions(rules, None if dry_run else directory, is_interactive())
         prepared = _read(reader, draft, labels, month_first=month_first)
     _report(prepared, draft, names_excluded=excluded is None)
-    if excluded:
-        write_durably(excluded, prepared.exclusions_csv(language_in_use()), mode=0o600)
-    if save:
-        write_durably(save, prepared.to_csv(), mode=0o600)
-    if post:
-        names = posted_names(draft, prepared.roll.entries, prepared.last_names)
-        formatter = LocaleFormatter(draft.languages[0], display_zone())
-        write_durably(post, posted_roll_html(draft, names, formatter, int(system_clock())), mode=0o600)
+    with spinner("Writing the lists") if excluded or save or post else nullcontext():
+        if excluded:
+            write_durably(excluded, prepared.exclusions_csv(language_in_use()), mode=0o600)
+        if save:
+            write_durably(save, prepared.to_csv(), mode=0o600)
+        if post:
+            names = posted_names(draft, prepared.roll.entries, prepared.last_names)
+            formatter = LocaleFormatter(draft.languages[0], display_zone())
+            write_durably(post, posted_roll_html(draft, names, formatter, int(system_clock())), mode=0o600)
     for written in filter(None, (excluded, save, post)):
         say("Wrote {path}", path=written)
     if dry_run:
@@ -128,12 +130,13 @@ def import_(
     with spinner("Saving the roll"):
         counted = office.import_roll(prepared, keys=keys)
         commitments = roll_commitments(directory)
+        lacking = () if keys else office.voters_without_key()
     ballots = ballots_in_words(ballots_to_cast(draft, commitments))
     say("{voters} imported, {ballots} to cast.", voters=voters_in_words(counted.voters), ballots=ballots)
     say_digest(roll_digest(commitments), "Digest of the roll:")
     if issuer := office.draft.issuer:
         say("Voters need a voting code from the issuer {issuer}", issuer=issuer)
-    if not keys and (lacking := office.voters_without_key()):
+    if lacking:
         say(
             "Voters without one: {number}. Have their letters made, then import again with --keys.",
             number=len(lacking),

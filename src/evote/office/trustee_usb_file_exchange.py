@@ -14,6 +14,7 @@ from dataclasses import dataclass, field
 from typing import Final
 
 from evote._internal.clock import Clock, system_clock
+from evote._internal.progress import with_progress
 from evote.board.file_repair import damaged_file_error
 from evote.board.manifest_draft_file import DRAFT_FILE, read_draft
 from evote.board.operations_journal import SERVICE
@@ -31,7 +32,7 @@ from evote.office.lots.in_progress_drawing_files import FOLDER as DRAWS
 from evote.office.trustee.decisions import add_decisions, decisions_file, has_decisions, read_decisions
 from evote.office.trustee.unrecorded_acts import complete_proposed_minutes
 from evote.office.trustee_file_checks import DEALT_KEYS, InboxValidator
-from evote.phrases import printable
+from evote.phrases import Phrase, printable
 from evote.record import DecryptionShare, Seal, paths
 from evote.record.key_verification import verify_key_record
 from evote.record.keys import DrillContribution, KeyRecord
@@ -161,7 +162,8 @@ def export_election(directory: Location, folder: Location) -> Exported:
                 folder=printable(folder),
                 names=", ".join(owners),
             )
-        written = sum(_copy(directory / name, folder / name, max_file_bytes(name)) for name in names)
+        counted = with_progress(Phrase("Copying the files"), names, len(names))
+        written = sum(_copy(directory / name, folder / name, max_file_bytes(name)) for name in counted)
         wanted = set(names)
         for top in _MIRRORED_FOLDERS:
             for name in _names_below(folder, top):
@@ -257,7 +259,8 @@ def _verify_no_damage(directory: Location, folder: Location, names: list[str]) -
     """
     if not ElectionFolder(folder).is_sealed:
         return
-    for name in (name for name in names if name.startswith("record/")):
+    of_record = [name for name in names if name.startswith("record/")]
+    for name in with_progress(Phrase("Comparing with the earlier copy"), of_record, len(of_record)):
         data = read_bounded(directory / name, max_file_bytes(name))
         exported = read_bounded(folder / name, max_file_bytes(name)) if is_file(folder / name) else data
         # Checkpoints may gain cosignatures.

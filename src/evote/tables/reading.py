@@ -26,6 +26,7 @@ from evote.tables.line_report import LineReason, LineReport, quoted
 from evote.tables.row_errors import BadLine, Faults
 from evote.tables.skipped_values import SkippedValues
 
+_LINES_PER_REPORT: Final = 1000
 _PREVIEW_ROWS: Final = 3
 _MAX_HEADINGS_SHOWN: Final = 60
 _NEVER_SHARED: Final = frozenset(
@@ -212,7 +213,7 @@ class TableReader:
         try:
             values = SkippedValues(header, self.skip_values)
             for line, cells in sheet.rows:
-                if self.progress and line % 1000 == 0:
+                if self.progress and line % _LINES_PER_REPORT == 0:
                     self.progress("lines", line, sheet.length)
                 if not any(map(str.strip, cells)):
                     continue
@@ -236,6 +237,8 @@ class TableReader:
                 yield line, header.complete(row) if header.complete else row
         except Unreadable as error:
             raise faults.error(error.phrase) from None
+        if self.progress and sheet.length >= _LINES_PER_REPORT:
+            self.progress("lines", sheet.length, sheet.length)
         for remark in values.describe_unused():
             notice("{remark}", remark=remark)
 

@@ -94,7 +94,7 @@ def test_header_line_and_skipped_lines_are_obeyed() -> None:
 def test_progress_is_reported_for_a_long_table() -> None:
     calls = []
     rows("id;nom\n" + "1;A\n" * 2000, progress=lambda *call: calls.append(call))
-    assert calls == [("lines", 1000, 2002), ("lines", 2000, 2002)]
+    assert calls == [("lines", 1000, 2002), ("lines", 2000, 2002), ("lines", 2002, 2002)]
 
 
 def test_column_letters_and_sexes_are_those_of_spreadsheets() -> None:

@@ -17,7 +17,7 @@ from dataclasses import dataclass, field, replace
 from itertools import islice
 from typing import Final, Literal
 
-from evote.box.progress import report_progress, with_progress
+from evote._internal.progress import reporting_pass, with_progress
 from evote.box.stores.ballot_sealing_key import SlotKey, SlotKeyFiles, altered_ballot
 from evote.box.stores.interfaces import (
     BoxState,
@@ -236,13 +236,13 @@ class SealedBallots:
         Spec: BOX-9
         """
         old, rest = self.store.state(), self.reseal(published, ready)
-        report_progress(_ERASING)
         # The new key is durable before the store names it; the old key is erased only afterwards.
         self.keys.prepare(rest.key)
         done = max(until, old.published_until)
         new = BoxState(rest.key.mark, max(done, old.closed_until), done, head.size, head.root)
-        if not self.store.turn(old, new, list(rest.ballots.values())):
-            raise _written_by_another()
+        with reporting_pass(_ERASING):
+            if not self.store.turn(old, new, list(rest.ballots.values())):
+                raise _written_by_another()
         self.keys.settle(rest.key.mark)
 
     def reset_state(self) -> None:
@@ -267,7 +267,6 @@ class SealedBallots:
             raise StateError("A ballot in the box is not published.", check="BOX-9")
         old = self.store.state()
         self._set_state(old, replace(old, slot_key=b"", log_size=head.size, log_root=head.root))
-        report_progress(Phrase("Rewriting the databases"))
         self.store.rebuild()
         self.keys.destroy()
 

@@ -14,18 +14,20 @@ from __future__ import annotations
 from collections import Counter
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from functools import cache
-from itertools import groupby
+from itertools import groupby, islice
 from operator import itemgetter
 from typing import Any, BinaryIO, Final
 
 import sqlalchemy as sa
 
+from evote._internal.progress import reporting_pass, with_progress
 from evote.box.stores.database import CODE_POINTS, Database
 from evote.box.stores.interfaces import Attendance, Attendee, Entitlement, InFlight, MarkCount
 from evote.box.stores.postgresql import qualified_name
 from evote.box.stores.row_dump import read_rows
 from evote.errors import StateError
 from evote.manifest import Unit
+from evote.phrases import Phrase
 from evote.record.ballot import Slot
 from evote.record.roll import RegisteredVoter
 from evote.record.roll_hashing import RollRow
@@ -75,6 +77,7 @@ _SALTS: Final = sa.Table(
     sqlite_with_rowid=False,
 )
 _VOTERS_PER_INSERT: Final = 2000  # a statement's parameters take far more memory than the roll
+_READING: Final = Phrase("Reading the roll")
 _ROLL_SALT: Final = "roll"
 _SALT_OF_ROLL: Final = sa.select(_SALTS.c.salt).where(_SALTS.c.name == _ROLL_SALT)
 _RIGHTS_OF: Final = (
@@ -152,8 +155,8 @@ class SqlRegister(Database):
                 raise StateError("Voters have connected; the roll can no longer change.", check="BOX-3")
             for table in _TABLES.sorted_tables:
                 connection.execute(sa.delete(table))
-            for start in range(0, len(everybody), _VOTERS_PER_INSERT):
-                batch = everybody[start : start + _VOTERS_PER_INSERT]
+            counted = with_progress(Phrase("Storing the voters"), everybody, len(everybody))
+            while batch := list(islice(counted, _VOTERS_PER_INSERT)):
                 connection.execute(
                     sa.insert(_VOTERS), [{"voter": voter.id, "name": voter.name} for voter in batch]
                 )
@@ -178,16 +181,22 @@ class SqlRegister(Database):
         with self._converting_errors(), self._readers.connect() as connection:
             by_voter = groupby(connection.execute(_WHOLE_ROLL).yield_per(100), itemgetter(0, 1))
             voters = [
-                RegisteredVoter(voter, name, slots(*map(right_of, rows))) for (voter, name), rows in by_voter
+                RegisteredVoter(voter, name, slots(*map(right_of, rows)))
+                for (voter, name), rows in with_progress(_READING, by_voter)
             ]
         yield from voters
 
     def roll_rows(self) -> list[RollRow]:
         """Return what `voters` and `attendance` would, without names or objects. Other registers need not have it."""
         rows: list[Any] = []
-        with self._converting_errors(), self._readers.connect() as connection:
+        with (
+            self._converting_errors(),
+            self._readers.connect() as connection,
+            reporting_pass(_READING) as report,
+        ):
             for batch in connection.execute(_ROLL_ROWS).partitions(100):
                 rows += map(tuple, batch)
+                report(len(rows))
         return rows
 
     def assign_units(self, units: Sequence[Unit]) -> None:

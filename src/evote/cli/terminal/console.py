@@ -5,12 +5,13 @@ from __future__ import annotations
 
 import json
 from collections.abc import Callable, Iterable, Iterator, Mapping
-from contextlib import contextmanager, nullcontext
+from contextlib import contextmanager
 from pathlib import Path
 from typing import LiteralString
 
 from rich.console import Console
 
+from evote._internal.progress import watching_progress
 from evote.cli.terminal.i18n import translated
 from evote.errors import ParameterError
 from evote.languages import hour_in_words
@@ -79,44 +80,26 @@ def verify_not_a_record(directory: Path) -> None:
 
 @contextmanager
 def progress_bar(title: LiteralString | Phrase) -> Iterator[Callable[[str, int, int], None]]:
-    """Show a progress bar and yield its callback (what, done, total). A dumb terminal gets only the title."""
-    with progress_bars(title) as show:
-        yield lambda _what, done, total: show(title, done, total)
+    """Show on a terminal that work goes on, and yield a callback (what, done, total) that adds a bar.
 
+    Each pass that the library makes meanwhile gets a line of its own. A dumb terminal gets only the title.
 
-@contextmanager
-def progress_bars(
-    title: LiteralString | Phrase,
-) -> Iterator[Callable[[LiteralString | Phrase, int, int | None], None]]:
-    """Like `progress_bar`, for work in several passes: a call with another title replaces the bar."""
+    Spec: LNG-7
+    """
     terminal = Console(stderr=True)
-    if not terminal.is_terminal:
-        yield lambda *_: None
-        return
-    from rich.progress import BarColumn, MofNCompleteColumn, Progress, TextColumn, TimeRemainingColumn
-
     if terminal.is_dumb_terminal:
         terminal.print(translated(title), markup=False)
-    columns = (TextColumn("{task.description}"), BarColumn(), MofNCompleteColumn(), TimeRemainingColumn())
-    with Progress(*columns, console=terminal, transient=True) as progress:
-        task = progress.add_task(translated(title), total=None)
+    if terminal.is_dumb_terminal or not terminal.is_terminal:
+        yield lambda *_: None
+        return
+    from evote.cli.terminal.progress_display import ProgressDisplay  # slow to import
 
-        def _show(current: LiteralString | Phrase, done: int, total: int | None) -> None:
-            nonlocal task, title
-            if str(current) != str(title):
-                progress.remove_task(task)
-                task, title = progress.add_task(translated(current), total=total), current
-            progress.update(task, completed=done, total=total)
-
-        yield _show
+    with ProgressDisplay(terminal, translated(title)) as display, watching_progress(display.showing_pass):
+        yield display.show_count
 
 
 @contextmanager
 def spinner(title: LiteralString | Phrase) -> Iterator[None]:
-    """Show a spinner on a terminal during work of unknown length."""
-    terminal = Console(stderr=True)
-    if terminal.is_dumb_terminal:
-        terminal.print(translated(title), markup=False)
-    lively = terminal.is_terminal and not terminal.is_dumb_terminal
-    with terminal.status(translated(title)) if lively else nullcontext():
+    """Like `progress_bar`, for work that takes no callback."""
+    with progress_bar(title):
         yield

@@ -16,6 +16,7 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Final
 
+from evote._internal.progress import with_progress
 from evote.board.log_writer_state import LOG_KEY
 from evote.board.manifest_draft_file import DRAFT_FILE
 from evote.board.record_folder import ElectionFolder, max_file_bytes
@@ -30,7 +31,7 @@ from evote.crypto.signed_notes import NoteSigner
 from evote.errors import REFUSALS, ParameterError, StateError, WrongFile, storage_error
 from evote.office.endings import end_of_voting, read_abandonment
 from evote.office.trustee_file_checks import InboxValidator
-from evote.phrases import printable
+from evote.phrases import Phrase, printable
 from evote.record import paths
 from evote.record.archive import (
     ARCHIVE_README,
@@ -269,7 +270,7 @@ def _write_archive(
     """Write the files and then their signed list of contents to the archive, and return that list."""
     listed = []
     with _writing(sink.abort):
-        for name, source in sorted(files.items()):
+        for name, source in with_progress(Phrase("Copying the files"), sorted(files.items()), len(files)):
             data = source if isinstance(source, bytes) else read_bounded(source, max_file_bytes(name))
             listed.append(ArchivedFile.make(path=name, size=len(data), digest=hashlib.sha256(data).digest()))
             sink.add(name, data)
