@@ -189,4 +189,7 @@ def run_step(name: str) -> str:
 
 
 if __name__ == "__main__":
-    sys.stdout.write(run_step(sys.argv[1]))
+    try:
+        sys.stdout.write(run_step(sys.argv[1]))
+    except KeyboardInterrupt:
+        sys.exit(130)  # the parent says how to resume
