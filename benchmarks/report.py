@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Measure everything and update docs/explanation/measurements.md.
 
-python -m benchmarks.report             # about four minutes on one core
+python -m benchmarks.report             # several minutes on one core
 python -m benchmarks.report --quick     # smaller batches, fewer rounds; prints and leaves the page alone
 """
 
