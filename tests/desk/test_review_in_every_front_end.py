@@ -21,7 +21,8 @@ def test_new_warning_takes_one_function(at: Laptop, monkeypatch) -> None:
     def short_title(set_up):
         yield Phrase("the title “{title}” is short", title=set_up.draft.title)
 
-    monkeypatch.setattr(review, "CHECKS", (*review.CHECKS, review.Check("short", "ballots", short_title)))
+    added = review.Check("short", "ballots", short_title, when="the title is short")
+    monkeypatch.setattr(review, "CHECKS", (*review.CHECKS, added))
     office = at.open("vote", small_list_election(NOW + 86_400).replace(title="AGM"))
     office.import_roll({"voter_id": number} for number in range(30))
     sentence, folder = "The title “AGM” is short.", str(office.folder)

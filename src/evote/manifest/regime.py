@@ -33,17 +33,17 @@ class Regime:
 
     Attributes:
         name: How the seal and the minutes name the rules; None for an election that declares none.
-        allows_early_closing: The committee may bring the closing forward.
-        allows_link_sign_in: A personal link alone may sign a voter in.
-        allows_server_key: The server may hold the key.
+        allows_early_closing: The committee may bring the closing forward (MAN-20).
+        allows_link_sign_in: A personal link alone may sign a voter in (MAN-20).
+        allows_server_key: The server may hold the key (RMT-21).
         has_full_minutes: Every contest has its own chapter of minutes, whatever the kind of ballot.
-        keeps_shares: Trustees keep their shares after the count, until any dispute is settled.
+        keeps_shares: Trustees keep their shares after the count, until any dispute is settled (KEY-12).
         keeps_voter_data: The voters' data is kept for two years.
         has_council_forms: The Cerfa forms, the rule on women and men (L2314-30) and the unions' audience apply.
         offers_proxies: A front end offers proxies. Nothing refuses them.
         offers_second_round: A front end offers a second round for vacant seats. Nothing refuses one.
-        advises_own_copy: The trustees of a new real election should use their own copy of their page.
-        stores_shares: The server should keep the encrypted shares of a new real election's trustees.
+        advises_own_copy: The trustees of a new real election should use their own copy of their page (RMT-27).
+        stores_shares: The server should keep the encrypted shares of a new real election's trustees (RMT-7).
         advises_witnesses: A real election's log should have witnesses.
     """
 

@@ -3,9 +3,6 @@
 
 from __future__ import annotations
 
-import re
-from pathlib import Path
-
 import pytest
 
 from evote import Office
@@ -14,7 +11,6 @@ from evote.languages import translate, using_zone
 from evote.manifest import PaperVoting, small_list_election
 from evote.manifest.hospital_election_drafts import cspm_2024
 from evote.manifest.templates import QUESTION_TEMPLATES
-from evote.office.setup import review
 from evote.office.setup.pre_sealing_checklist import KEY_CHECKS
 from evote.office.setup.prepared_roll import PreparedRoll
 from evote.record.ballot import Slot
@@ -167,13 +163,6 @@ def test_review_changes_nothing_and_runs_while_another_step_holds_the_locks(tmp_
     with locks.all_locks(office.folder / "private"):
         (finding,) = office.review(with_minimum(PLAIN, 3))
     assert (finding.kind, office.review(), read_files(office.folder)) == ("small-roll", (), before)
-
-
-def test_specification_lists_every_kind_of_finding():
-    text = (Path(__file__).parents[3] / "docs" / "spec" / "review.md").read_text()
-    assert set(re.findall(r"(?m)^\| `([a-z-]+)` \| `(\w+)`", text)) == {
-        (check.kind, check.step) for check in review.CHECKS
-    }
 
 
 def test_closing_at_midnight_names_the_last_day():

@@ -1,0 +1,99 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The manual's tables of what the code holds: the regimes, the review's findings and the stages.
+
+python scripts/make/tables.py    rewrite what stands between `<!-- table: NAME -->` and `<!-- end -->` in docs/
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator
+from dataclasses import fields
+from inspect import getdoc
+from pathlib import Path
+
+from evote.manifest.regime import REGIMES, Regime
+from evote.office.lifecycle import PROJECTIONS, ElectionStage
+from evote.office.setup.review import CHECKS
+
+DOCS = Path(__file__).parents[2] / "docs"
+BLOCK = re.compile(r"<!-- table: (?P<name>[\w-]+) -->\n.*?<!-- end -->", re.DOTALL)
+RULES = [field.name for field in fields(Regime) if field.name != "name"]
+# Docstrings have no catalogue, so the French headings stand here. The answers come from `REGIMES`.
+FRENCH = {
+    "own-rules": "vos propres règles",
+    "fr-works-council": "CSE",
+    "fr-civil-service": "fonction publique",
+    "allows_early_closing": "La clôture anticipée est permise.",
+    "allows_link_sign_in": "La connexion par le seul lien est permise.",
+    "allows_server_key": "Le serveur peut détenir la clé.",
+    "has_full_minutes": "Le procès-verbal est complet, même sans scrutin de liste.",
+    "keeps_shares": "Les détenteurs conservent leur fragment après le dépouillement.",
+    "keeps_voter_data": "Les données des électeurs sont conservées deux ans.",
+    "has_council_forms": "Les Cerfa, la représentation équilibrée et l’audience syndicale s’appliquent.",
+    "offers_proxies": "Les procurations sont proposées.",
+    "offers_second_round": "Un second tour est proposé.",
+    "advises_own_copy": "Pour une élection réelle, chaque détenteur est invité à utiliser sa propre copie de la page.",
+    "stores_shares": "Pour une élection réelle, le serveur conserve par défaut les fragments chiffrés.",
+    "advises_witnesses": "Pour une élection réelle, des témoins sont conseillés.",
+}
+
+
+def attributes(documented: type) -> dict[str, str]:
+    """Return what a class's docstring says of each attribute."""
+    unwrapped = re.sub(r"\n {8}", " ", getdoc(documented) or "")
+    return dict(re.findall(r"(?m)^ {4}(\w+): (.+)", unwrapped))
+
+
+def regimes() -> Iterator[list[str]]:
+    """Yield the headings, and a row for each rule that depends on the regime."""
+    meanings = attributes(Regime)
+    yield ["", *(f"`{name}`" for name in REGIMES)]
+    for rule in RULES:
+        yield [meanings[rule], *("yes" if getattr(regime, rule) else "no" for regime in REGIMES.values())]
+
+
+def french_regimes() -> Iterator[list[str]]:
+    """Yield the rows of `regimes` in French."""
+    yield ["", *(FRENCH[name] for name in REGIMES)]
+    for rule in RULES:
+        yield [FRENCH[rule], *("oui" if getattr(regime, rule) else "non" for regime in REGIMES.values())]
+
+
+def findings() -> Iterator[list[str]]:
+    """Yield the headings, and a row for each check of the review."""
+    yield ["kind", "step", "blocks", "when"]
+    for check in CHECKS:
+        yield [f"`{check.kind}`", f"`{check.step}`", "yes" if check.blocks else "", check.when]
+
+
+def stages() -> Iterator[list[str]]:
+    """Yield the headings, and a row for each stage of an election."""
+    meanings = attributes(ElectionStage)
+    yield ["`Office.stage`", "meaning", "`stage` in a server's status"]
+    for stage in ElectionStage:
+        yield [f"`{stage.name}`", meanings[stage.name], f"`{PROJECTIONS[stage].exchange}`"]
+
+
+TABLES = {"regimes": regimes, "regimes-fr": french_regimes, "findings": findings, "stages": stages}
+
+
+def block(name: str) -> str:
+    """Return a table in Markdown, between its two marks."""
+    rows = list(TABLES[name]())
+    head, *body = (f"| {' | '.join(row)} |" for row in rows)
+    rule = "|---" * len(rows[0]) + "|"
+    return "\n".join([f"<!-- table: {name} -->", "", head, rule, *body, "", "<!-- end -->"])
+
+
+def main() -> None:
+    """Rewrite the pages whose tables are out of date."""
+    for page in DOCS.rglob("*.md"):
+        text = page.read_text(encoding="utf-8")
+        updated = BLOCK.sub(lambda found: block(found["name"]), text)
+        if updated != text:
+            page.write_text(updated, encoding="utf-8")
+
+
+if __name__ == "__main__":
+    main()
