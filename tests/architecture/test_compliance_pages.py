@@ -84,7 +84,7 @@ def test_attacks_cited_in_compliance_pages_match_attack_catalogue(page: Path) ->
 
 
 def test_every_security_property_is_defined_argued_and_tested() -> None:
-    _introduction, _tables, *properties = SECURITY.read_text(encoding="utf-8").split("\n## ")
+    _introduction, _tables, *properties, _assumptions = SECURITY.read_text(encoding="utf-8").split("\n## ")
     assert len(properties) == 5
     for text in properties:
         for part in (
