@@ -206,7 +206,7 @@ def resume(directory: Path, contests: tuple[str, ...], reason: str) -> None:
 @folder_argument
 @reason_option
 def cancel(directory: Path, reason: str) -> None:
-    """Propose an act that cancels the vote for good, until a trustee has decrypted.
+    """Propose an act that cancels the vote for good.
 
     It needs neither the databases nor the slot key. Trustees sign it, and evote amend apply puts it into force.
 

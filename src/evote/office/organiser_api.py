@@ -600,14 +600,14 @@ class Office(Generic[LocationT_co]):
         return amendments.propose_continuation(self.folder, now=self.clock())
 
     def cancel_vote(self, *, reason: str) -> Amendment:
-        """Propose to cancel a sealed vote that nobody has decrypted; `amend` applies it, and that is final (CAN-1).
+        """Propose to cancel a sealed vote, while CAN-4 allows it; `amend` applies it, and that is final (CAN-1).
 
         It needs neither the databases nor the slot key. A trustee who signs can never decrypt this vote.
         """
         return amendments.propose_cancellation(self.folder, reason=reason, now=self.clock())
 
     def abandon_vote(self, *, reason: str) -> Event:
-        """Declare a vote abandoned that no quorum can count or cancel, after its closing time (CAN-5).
+        """Declare a vote abandoned that no quorum can count or cancel, when CAN-5 allows it.
 
         This is the organiser's word alone: it erases nothing, and trustees can still count.
         """

@@ -120,7 +120,7 @@ class ExchangeStatus:
         can_end: Whether a quorum has signed the minutes, and `Exchange.end_log` would end the log.
         alerts: What needs attention.
         can_close_early: Whether the vote is open, and its rules and the time allow `Exchange.close_early`.
-        can_cancel: Whether the election is sealed and nobody has decrypted, as `Exchange.cancel_vote` requires.
+        can_cancel: Whether CAN-4 allows `Exchange.cancel_vote` now.
         can_abandon: Whether `Exchange.abandon_vote` is possible, and has not been done.
         abandoned: The organiser's reason for declaring the vote abandoned, or "". Stage and duties do not change.
         checking_until: In stage `decryption`, the earliest end of the checking period, in POSIX seconds; otherwise 0.
