@@ -39,12 +39,11 @@ def quoted_sources() -> list[str]:
     return [source["club"], source["voting"], *mounts, *source["django_views"].split("\n\n# The home page\n")]
 
 
-def test_guide_quotes_the_example_and_the_tested_sql() -> None:
+def test_guide_quotes_the_example() -> None:
     assert set(quoted_sources()) <= set(blocks(GUIDE))
     assert len(blocks(GUIDE)) == 24  # a new block needs a test
     templates = [(CLUB / "templates" / name).read_text() for name in ("new_vote.html", "home.html")]
     assert blocks(GUIDE, r"html\+django") == templates
-    assert set(blocks(GUIDE, "sql")) < set(blocks(DOCS / "how-to" / "deploy.md", "sql"))
 
 
 def test_guide_and_example_need_nothing_below_a_vote() -> None:

@@ -33,11 +33,11 @@ from evote import (
 from evote.manifest import Contest, toy_draft
 from evote.storage import FolderStorage, MemoryStorage, Storage
 from support.asgi import AsgiTransport
-from support.guide_blocks import DOCS, block, blocks
+from support.guide_blocks import DOCS, SOURCES, block, blocks
 from support.voter_client import Device
 from support.web_api import EXAMPLES
 
-SCREENS, STORAGE = DOCS / "how-to" / "own-screens.md", DOCS / "how-to" / "storage.md"
+SCREENS, STORAGE = DOCS / "how-to" / "own-screens.md", SOURCES / "storage" / "__init__.py"
 TUTORIAL = DOCS / "tutorial" / "python.md"
 DRAFT = toy_draft(Contest.of_lists("Council", {"Blue": ["First"], "Green": ["Second"]}, seats=1))
 
@@ -125,7 +125,7 @@ def test_guide_subclasses_the_storage_suite() -> None:
     names = {"MyStorage": MemoryStorage}
     exec(block(STORAGE, "StorageSuite"), names)
     tests = [name for name in dir(names["TestMyStorage"]) if name.startswith("test_")]
-    assert (len(Storage.__abstractmethods__), len(tests)) == (9, 8)  # as the guide says
+    assert (len(Storage.__abstractmethods__), len(tests)) == (9, 8)  # as the docstring says
 
 
 def test_lock_is_documented_with_its_signature_and_a_true_example(tmp_path, capsys) -> None:

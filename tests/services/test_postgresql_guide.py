@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The SQL of docs/how-to/deploy.md and postgresql.md runs as printed on a default PostgreSQL server."""
+"""The SQL of docs/how-to/postgresql.md runs as printed on a default PostgreSQL server."""
 
 from __future__ import annotations
 
@@ -23,7 +23,7 @@ from support.concurrent_voting import (
     verify_kept,
     verify_record,
 )
-from support.guide_blocks import block
+from support.guide_blocks import SOURCES, block
 from support.postgres import Cluster, url_of
 from support.waiting import wait_until
 
@@ -33,8 +33,8 @@ TYPED = f"{PASSWORD}\n{PASSWORD}\n"
 
 
 def printed() -> dict[str, str]:
-    """Return the pages' statements by the name above them."""
-    text = "".join(page.read_text(encoding="utf-8") for page in (PAGE.with_name("deploy.md"), PAGE))
+    """Return the page's statements by the name above them."""
+    text = PAGE.read_text(encoding="utf-8")
     found = re.findall(r"<!-- sql: ([a-z ]+) -->\n *```sql\n(.+?)\n *```", text, re.DOTALL)
     assert len(found) == text.count("```sql")
     return dict(found)
@@ -60,7 +60,7 @@ def run(url, statement, **values):
 
 def test_postgresql_guide_contains_expected_sql_blocks() -> None:
     assert list(printed()) == [
-        "databases", "accounts", "settings", "replication", "wait for the standby", "take over", "check",
+        "databases", "settings", "accounts", "replication", "wait for the standby", "take over", "check",
     ]  # fmt: skip
 
 
@@ -137,7 +137,7 @@ FAULTY = """
 
 
 def run_suites(folder: Path, adapters: str) -> subprocess.CompletedProcess[str]:
-    snippet = block(PAGE.with_name("storage.md"), "RegisterStoreSuite")
+    snippet = block(SOURCES / "storage" / "__init__.py", "RegisterStoreSuite")
     folder.mkdir()
     (folder / "yours.py").write_text(adapters)
     (folder / "test_yours.py").write_text(snippet)

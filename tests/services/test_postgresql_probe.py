@@ -5,7 +5,6 @@ from __future__ import annotations
 
 import re
 from contextlib import ExitStack
-from pathlib import Path
 
 import psycopg
 import pytest
@@ -13,6 +12,7 @@ import pytest
 from evote.box.stores.connect import save_locations
 from evote.frontend.databases import ProbeReport, probe_own_databases, probe_shared_databases
 from evote.storage.postgresql_requirements import _SETTINGS
+from support.guide_blocks import DOCS, block
 from support.pgbouncer import pgbouncer
 from support.postgres import Cluster
 from support.shared_folders import fresh_databases
@@ -30,7 +30,7 @@ def revoke(cluster: Cluster, function: str, database: str) -> None:
 
 
 def test_probe_recommends_every_setting_of_the_guide() -> None:
-    guide = (Path(__file__).parents[2] / "docs/how-to/deploy.md").read_text(encoding="utf-8")
+    guide = block(DOCS / "how-to" / "postgresql.md", "wal_recycle", "sql")
     demanded = dict(re.findall(r"ALTER SYSTEM SET (\w+) = '?([\w-]+)", guide))
     assert len(demanded) == 11
     assert demanded == {name: _SETTINGS[name].allowed[0] for name in demanded}

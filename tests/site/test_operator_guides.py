@@ -106,7 +106,7 @@ def test_server_guide_creates_site_its_officers_and_the_files_to_install(home: P
     assert "The committee has no account" not in checked
     assert "a lost voter ID" in checked
     copied = [Path(words[1]).relative_to("/srv/evote") for words in commands("server", "cp")]
-    assert [(home / path).is_file() for path in copied] == [True, True]
+    assert [(home / path).is_file() for path in copied] == [True] * 4
 
 
 @pytest.mark.exhaustive
@@ -196,14 +196,23 @@ def hold_ceremony(home: Path, words: list[str]) -> None:
 
 
 @pytest.mark.exhaustive
-def test_deploy_guide_opens_election_in_postgresql(home: Path, servers, monkeypatch) -> None:
+def test_guides_serve_an_election_in_postgresql(home: Path, servers, monkeypatch) -> None:
     server = servers.new("bare", bare=True)
-    server.psql("".join(blocks("deploy", "sql")), "PASSWORD\n" * 6)
-    passwords, after_setup = blocks("deploy", "text")
+    server.psql("".join(blocks("postgresql", "sql")[:3]), "PASSWORD\n" * 6)
+    passwords, after_setup = blocks("postgresql", "text")[0], blocks("voting-site", "text")[0]
+    setup, make_officer, mail_merge, *_ = commands("voting-site", "evote-site")
+    steps = [
+        *commands("postgresql", "evote"),
+        [*setup, "--postgresql", "accounts"],
+        make_officer,
+        mail_merge,
+        *commands("providers", "evote-site"),
+        ["evote", "open", "election"],
+    ]
     files = {
         ".pgpass": passwords,
-        ".pg_service.conf": blocks("deploy", "ini")[0],
-        "voters.csv": blocks("deploy", "csv")[0],
+        ".pg_service.conf": blocks("postgresql", "ini")[0],
+        "voters.csv": blocks("voting-site", "csv")[0],
     }
     for name, text in files.items():
         (home / name).write_text(text)
@@ -215,12 +224,12 @@ def test_deploy_guide_opens_election_in_postgresql(home: Path, servers, monkeypa
     said = {}
     with providers() as (_, mails, settings):
         file = home / "site" / "settings.toml"
-        for program, *words in commands("deploy", "evote", "evote-site"):
+        for program, *words in steps:
             if words[0] == "ceremony":
                 hold_ceremony(home, words)
             elif program == "evote":
                 succeed(*words)
-            elif words[0] != "compare":  # which needs the public host
+            else:
                 done = subprocess.run(
                     [sys.executable, "-m", "voting_site", *words],
                     env=environment(), capture_output=True, text=True, check=False, timeout=DEADLINE,
@@ -242,7 +251,7 @@ def test_deploy_guide_opens_election_in_postgresql(home: Path, servers, monkeypa
     )
     assert [to for to, _ in mails.delivered] == ["you@example.org"]
     assert "Ada Martin" in (home / "letters.csv").read_text(encoding="utf-8")
-    assert all((home / os.path.relpath(one[1], "/srv/evote")).is_file() for one in commands("deploy", "cp"))
+    assert all((home / os.path.relpath(one[1], "/srv/evote")).is_file() for one in commands("server", "cp"))
     assert log_phase(home / "election" / "private") == Phase.VOTING
     assert not list(home.rglob("*.db"))
 

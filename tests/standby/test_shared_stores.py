@@ -2,7 +2,6 @@
 """Elections in a shared folder keep their register and box in fenced schemas (SRV-14, SRV-17 to SRV-19)."""
 
 import json
-import re
 import shutil
 import time
 from collections.abc import Iterator
@@ -43,6 +42,7 @@ from evote.office.setup.election_folder_creation import count_roll
 from evote.standby import Mirror, NotActive, SharedFolder, Term
 from evote.storage import MemoryStorage, move
 from evote.storage.mirror.lookup_cache import forget_lookups
+from support.guide_blocks import SOURCES, blocks
 from support.shared_folders import fresh_databases, sql, take_over
 from support.waiting import wait_until
 
@@ -111,10 +111,9 @@ def restore(source: Path, target: Path) -> int:
 
 @pytest.mark.smoke
 def test_integrators_guide_moves_an_election_to_the_standby(postgres, tmp_path, monkeypatch) -> None:
-    page = (Path(__file__).parents[2] / "docs/how-to/embed-standby.md").read_text(encoding="utf-8")
     monkeypatch.chdir(tmp_path)
     names = {"databases": fresh_databases(postgres)}
-    exec("\n".join(re.findall(r"(?s)```python\n(.*?)```", page)), names)
+    exec("\n".join(blocks(SOURCES / "standby" / "__init__.py")), names)
     office = names["office"]
     assert count_roll(office.folder) == 3
     assert not list(tmp_path.rglob("*.db"))

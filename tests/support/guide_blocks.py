@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The blocks of code on a page of the manual."""
+"""The blocks of code on a page of the manual, or in a package's docstring."""
 
 from __future__ import annotations
 
@@ -8,6 +8,7 @@ import textwrap
 from pathlib import Path
 
 DOCS = Path(__file__).parents[2] / "docs"
+SOURCES = DOCS.parent / "src" / "evote"
 
 
 def blocks(page: Path, language: str = "python") -> list[str]:
