@@ -20,7 +20,12 @@ def page(name: str) -> str:
 
 @pytest.mark.parametrize(
     ("name", "of"),
-    [("limitations.md", "of"), ("spec/circle.md", "of"), ("how-to/circle.md", "of"), ("fr/cercle.md", "sur")],
+    [
+        ("limitations.md", "of"),
+        ("spec/circle.md", "of"),
+        ("how-to/trustee.md", "of"),
+        ("fr/detenteur.md", "sur"),
+    ],
 )
 def test_docs_state_that_half_of_an_even_number_of_dkg_participants_can_recover_key(
     name: str, of: str

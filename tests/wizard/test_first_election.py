@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The tutorial's session, typed by hand: every command a process of its own, real keys of 2048 bits."""
+"""The script of the terminal guide, typed by hand: every command a process of its own, real keys of 2048 bits."""
 
 from __future__ import annotations
 
@@ -12,12 +12,13 @@ from pathlib import Path
 
 import pytest
 
-PAGE = Path(__file__).parents[2] / "docs" / "tutorial" / "first-election.md"
+DOCS = Path(__file__).parents[2] / "docs"
 
 
-def tutorial_session() -> str:
-    """Return the tutorial's session; the manifest is edited where its comment says so."""
-    found = re.search(r"<!-- session -->\n```sh\n(.*?)```", PAGE.read_text(), re.DOTALL)
+def guide_script(folder: str) -> str:
+    """Return the guide's script; the manifest is edited where its comment says so."""
+    page = (DOCS / folder / "terminal.md").read_text(encoding="utf-8")
+    found = re.search(r"<!-- session -->\n```sh\n(.*?)```", page, re.DOTALL)
     assert found is not None
     edit = "\nsed -i.old s/evote-3072/evote-2048/ election/manifest.json"
     script, edits = re.subn(
@@ -27,9 +28,13 @@ def tutorial_session() -> str:
     return script
 
 
+def test_french_script_differs_only_in_its_comments() -> None:
+    assert re.sub(r" +#.*", "", guide_script("fr")) == re.sub(r" +#.*", "", guide_script("how-to"))
+
+
 @pytest.mark.exhaustive
 @pytest.mark.skipif(shutil.which("bash") is None, reason="the session is typed into a POSIX shell")
-def test_first_election_tutorial_runs_as_printed(tmp_path) -> None:
+def test_first_election_script_runs_as_printed(tmp_path) -> None:
     (tmp_path / "bin").mkdir()
     command = tmp_path / "bin" / "evote"
     command.write_text(f'#!/bin/sh\nexec "{sys.executable}" -m evote "$@"\n')
@@ -40,7 +45,7 @@ def test_first_election_tutorial_runs_as_printed(tmp_path) -> None:
         "EVOTE_STATE_HOME": str(tmp_path / "state"),
     }
     run = subprocess.run(
-        ["bash", "-euo", "pipefail", "-c", tutorial_session()],
+        ["bash", "-euo", "pipefail", "-c", guide_script("how-to")],
         cwd=tmp_path,
         env=environment,
         capture_output=True,
