@@ -17,6 +17,7 @@ import pytest
 import time_machine
 
 from evote.box import BallotBox, Phase
+from evote.cli.terminal.console import format_time
 from support.honest_server import copy
 
 from .conftest import contents, run, succeed
@@ -261,6 +262,26 @@ def test_closing_vote_twice_changes_nothing(at) -> None:
     before = contents(folder)
     succeed("close", folder)
     assert contents(folder) == before
+
+
+def test_publish_says_how_many_ballots_wait_why_and_until_when(at) -> None:
+    folder = at("voted")
+    with BallotBox.open(folder) as box:
+        due = box.public.publication_times[0]
+    said = succeed("publish", folder)
+    assert "Ballots published: 0.\nBallots still waiting: 3. They are published together, to hide" in said
+    assert f"Next publication: {format_time(due)}," in said
+    assert "--now" in said
+    with time_machine.travel(due, tick=False):
+        assert succeed("publish", folder) == "Ballots published: 3.\n"
+
+
+def test_publish_promises_no_publication_after_a_handover(at) -> None:
+    folder = at("voted")
+    (folder / "private" / "handed-over").touch()
+    said = succeed("publish", folder)
+    assert "handed over to another machine" in said
+    assert "Next publication" not in said
 
 
 def test_publish_now_publishes_ballots_immediately_in_test_election(at) -> None:

@@ -6,6 +6,7 @@ Spec: BOX
 
 from __future__ import annotations
 
+from collections import Counter
 from collections.abc import Callable
 from concurrent.futures import Executor, ThreadPoolExecutor
 from contextlib import suppress
@@ -499,3 +500,12 @@ class BallotBox:
         Spec: ACT-3, ACT-8
         """
         return vote_opening_and_closing.propose_closing(self._context)
+
+
+def waiting_ballots(box: BallotBox) -> Counter[int]:
+    """Count the accepted ballots that are not yet published, by their publication time.
+
+    Spec: BOX-9
+    """
+    store = box._context.ballots.store  # noqa: SLF001 - not for integrators
+    return Counter(head.slot for head in store.sealed_heads())

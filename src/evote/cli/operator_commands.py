@@ -8,9 +8,13 @@ from pathlib import Path
 
 import click
 
+from evote.board.handed_over_marker import verify_not_handed_over
+from evote.board.restore_marker import verify_unrestricted
 from evote.box import BallotBox, Phase
+from evote.box.service import waiting_ballots
+from evote.box.stores.database_locations import private_folder
 from evote.box.stores.throttled_problem_logging import ClockJumpDetector
-from evote.cli.terminal.console import say, say_json, spinner
+from evote.cli.terminal.console import format_time, say, say_json, spinner
 from evote.cli.terminal.i18n import usage_error
 from evote.cli.terminal.options import actor_option, folder_argument, json_option, verify_is_election
 from evote.errors import StateError, StorageError
@@ -41,12 +45,33 @@ def publish(directory: Path, *, watch: bool, forced: bool) -> None:
         with spinner("Publishing the ballots"):
             published = box.publish(forced=forced)
         say("Ballots published: {ballots}.", ballots=published)
+        _say_waiting(box, directory)
         say_cosigned(box)
         failed, clock = False, ClockJumpDetector()
         while watch and box.phase in (Phase.SEALED, Phase.OPEN, Phase.GRACE, Phase.CLOSING):
             time.sleep(_POLL_SECONDS)
             clock.check()
             failed = not _publish_again(box, failed=failed)
+
+
+def _say_waiting(box: BallotBox, directory: Path) -> None:
+    """Say why this folder cannot publish, or else how many ballots wait for their time."""
+    try:
+        verify_unrestricted(directory, "halted")
+        verify_not_handed_over(private_folder(directory))
+    except StateError as error:
+        say("Nothing can be published here: {error}", error=error)
+        return
+    if waiting := waiting_ballots(box):
+        say(
+            "Ballots still waiting: {ballots}. They are published together, to hide the order in which people voted.",
+            ballots=waiting.total(),
+        )
+        say(
+            "Next publication: {time}, or at the closing if that comes first.", time=format_time(min(waiting))
+        )
+        if box.public.manifest.mode == "TEST":
+            say("This is a test election, so --now publishes them at once.")
 
 
 def say_cosigned(box: BallotBox) -> bool:
