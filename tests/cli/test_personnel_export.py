@@ -134,3 +134,10 @@ def test_rpps_is_compared_in_any_format():
     )
     assert set(map(read_rpps, forms)) == {"19900000100"}
     assert set(map(read_rpps, ("", "en cours", "00000000000", "99999999999", "1,99E+10"))) == {""}
+
+
+def test_import_groups_the_thousands_of_every_count():
+    export(*["PADHUE;Activité"] * 1001)
+    said = run("roll import e x.csv")
+    assert "1,001 voters imported, 1,001 ballots to cast." in said
+    assert "1001 voters" not in said

@@ -8,17 +8,17 @@ from evote.phrases import Phrase
 
 def ballots_in_words(number: int) -> Phrase:
     """Return a translatable count of ballots, such as «1 ballot» or «2 ballots»."""
-    return Phrase("{number} ballot", "{number} ballots", number)
+    return Phrase("{number:,} ballot", "{number:,} ballots", number)
 
 
 def marks_in_words(number: int) -> Phrase:
     """Return a translatable count of voters marked as having voted: «1 attendance mark», «2 attendance marks»."""
-    return Phrase("{number} attendance mark", "{number} attendance marks", number)
+    return Phrase("{number:,} attendance mark", "{number:,} attendance marks", number)
 
 
 def voters_in_words(number: int) -> Phrase:
     """Return a translatable count of voters, such as «1 voter» or «2 voters»."""
-    return Phrase("{number} voter", "{number} voters", number)
+    return Phrase("{number:,} voter", "{number:,} voters", number)
 
 
 def entries_in_words(number: int) -> Phrase:

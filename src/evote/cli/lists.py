@@ -48,7 +48,7 @@ def _removal_prompt(*, sure: bool) -> Removing | None:
 def _number_of_options(question: Question) -> Phrase:
     if chooses_proposals(question):
         return Phrase("{number} option", "{number} options", len(question.options))
-    return Phrase("{number} candidate", "{number} candidates", len(question.contenders))
+    return Phrase("{number:,} candidate", "{number:,} candidates", len(question.contenders))
 
 
 @click.group(cls=OrderedGroup)
@@ -155,7 +155,7 @@ def import_(
                 "{contest}: {lists}, {candidates}.",
                 contest=contest,
                 lists=Phrase("{number} list", "{number} lists", len(entered)),
-                candidates=Phrase("{number} candidate", "{number} candidates", candidates),
+                candidates=Phrase("{number:,} candidate", "{number:,} candidates", candidates),
             )
         say_each(describe_reservations(questions[contest]))
         for option in entered:

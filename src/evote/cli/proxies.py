@@ -57,7 +57,7 @@ def import_(directory: Path, file: Path, actor: str, **options: Any) -> None:
     office = Office(directory, actor)
     with reading_table(file, MAX_PROXIES_BYTES, **options) as reader:
         office.import_proxies(reader)
-    say("Proxies in force: {count}.", count=len(office.proxies()))
+    say("Proxies in force: {count:,}.", count=len(office.proxies()))
 
 
 @proxies.command()
@@ -70,7 +70,7 @@ def show(directory: Path) -> None:
     office = Office(directory)
     _say_limit(office)
     in_force = office.proxies()
-    say("Proxies in force: {count}.", count=len(in_force))
+    say("Proxies in force: {count:,}.", count=len(in_force))
     for giver, holder in in_force.items():
         say("  {holder} votes for {giver}", giver=giver, holder=holder)
 

@@ -138,7 +138,7 @@ def import_(
         say("Voters need a voting code from the issuer {issuer}", issuer=issuer)
     if lacking:
         say(
-            "Voters without one: {number}. Have their letters made, then import again with --keys.",
+            "Voters without one: {number:,}. Have their letters made, then import again with --keys.",
             number=len(lacking),
         )
     elif sealed:
@@ -206,5 +206,5 @@ def show(directory: Path, *, as_json: bool) -> None:
         return
     for unit in commitments:
         voters = voters_in_words(unit.voters)
-        say("{unit}: {voters}, total weight {weight}", unit=unit.unit, voters=voters, weight=unit.weight)
+        say("{unit}: {voters}, total weight {weight:,}", unit=unit.unit, voters=voters, weight=unit.weight)
     say_digest(digest, "Digest of the roll:")

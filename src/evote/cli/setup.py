@@ -288,7 +288,7 @@ def _import_lists(office: Office[Path], file: Path, folder: Path | None) -> None
         contests=Phrase("{number} contest", "{number} contests", len(found.contests)),
         lists=Phrase("{number} list", "{number} lists", len(lists)),
         candidates=Phrase(
-            "{number} candidate", "{number} candidates", sum(len(option.candidates) for option in lists)
+            "{number:,} candidate", "{number:,} candidates", sum(len(option.candidates) for option in lists)
         ),
         stated=sum(bool(option.professions) for option in lists),
     )

@@ -404,9 +404,13 @@ class TableReader:
         """Say what became of the hidden rows."""
         if self.skip_hidden:
             return Phrase(
-                "{number} hidden row was left out.", "{number} hidden rows were left out.", self.hidden_rows
+                "{number:,} hidden row was left out.",
+                "{number:,} hidden rows were left out.",
+                self.hidden_rows,
             )
-        return Phrase("{number} hidden row was read.", "{number} hidden rows were read.", self.hidden_rows)
+        return Phrase(
+            "{number:,} hidden row was read.", "{number:,} hidden rows were read.", self.hidden_rows
+        )
 
     def clean_rows(
         self, rows: Iterator[tuple[int, list[str]]], faults: Faults, least: int = 2

@@ -213,7 +213,7 @@ class Faults:
         most = _MOST_RANGES // len(causes) if is_too_long else _MOST_RANGES
         named = [_describe(ranges, self._with_heading(fault.phrase), most) for ranges, fault in causes]
         if self._is_full:
-            named.append(Phrase("and so on, in {number} lines or more", number=len(self.bad_lines)))
+            named.append(Phrase("and so on, in {number:,} lines or more", number=len(self.bad_lines)))
         return named
 
 
@@ -232,5 +232,5 @@ def _describe(ranges: Sequence[range], fault: Phrase, most: int) -> Phrase:
         return fault if line == WHOLE_TABLE else Phrase("line {line}: {fault}", line=line, fault=fault)
     lines = ", ".join(f"{run[0]}-{run[-1]}" if len(run) > 1 else str(run[0]) for run in ranges[:most])
     if rest := sum(map(len, ranges[most:])):
-        return Phrase("lines {lines} and {rest} more: {fault}", lines=lines, rest=rest, fault=fault)
+        return Phrase("lines {lines} and {rest:,} more: {fault}", lines=lines, rest=rest, fault=fault)
     return Phrase("lines {lines}: {fault}", lines=lines, fault=fault)

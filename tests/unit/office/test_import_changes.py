@@ -30,7 +30,7 @@ def told(action: Callable, *arguments: object) -> list[str]:
 def test_large_change_is_reported_briefly() -> None:
     counts, names = told(report_changes, "Roll", dict.fromkeys(map(str, range(5000))), {"0": None})
     assert counts == "Roll: 0 added, 4,999 removed, 0 changed, 1 unchanged."
-    assert names.endswith("9; 10; and 4989 more.")
+    assert names.endswith("9; 10; and 4,989 more.")
 
 
 def test_roll_changes_are_named_but_never_logged(caplog: pytest.LogCaptureFixture) -> None:

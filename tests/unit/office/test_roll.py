@@ -141,12 +141,12 @@ def test_refusal_of_a_hostile_table_is_bounded() -> None:
     faults = row_errors.Faults("{reason}", "", "")
     for line in range(2, 12_002, 2):
         faults.add(line, row_errors.BadLine("bad"))
-    with pytest.raises(ParameterError, match=r", 10000 and 1000 more: bad$"):
+    with pytest.raises(ParameterError, match=r", 10000 and 1,000 more: bad$"):
         faults.refuse_if_any()
     faults = row_errors.Faults("{reason}", "", "")
     for line in range(2, 1001):
         faults.add(line, row_errors.BadLine("bad {number}", number=line))
-    with pytest.raises(ParameterError, match=r"line 1001: last; and so on, in 1000 lines or more$"):
+    with pytest.raises(ParameterError, match=r"line 1001: last; and so on, in 1,000 lines or more$"):
         faults.add(1001, row_errors.BadLine("last"))
 
 

@@ -19,6 +19,7 @@ from evote.frontend.files import hold_lock, is_file, make_folder
 from evote.frontend.tables import MAX_RULES_BYTES, EligibilityRules, Exclusion, PreparedRoll, write_table
 from evote.frontend.text import is_visible
 from evote.manifest import Election
+from evote.web._hosting.screens.number_formatting import number
 from evote.web._hosting.screens.page_locale import language
 from voting_site.desk.backend import backend
 from voting_site.desk.election_folders import DeskElection
@@ -121,7 +122,7 @@ def _save_labels(desk_election: DeskElection, table: VoterTable, form: QueryDict
     if not (rules := table.eligibility_rules):
         return
     chosen = {
-        form.get(f"label-{number}"): form.get(f"meaning-{number}", "") for number in range(_MAX_ERRORS_SHOWN)
+        form.get(f"label-{index}"): form.get(f"meaning-{index}", "") for index in range(_MAX_ERRORS_SHOWN)
     }
     for label in check_rows(table, desk_election.election)[0].unknown_labels:
         for answer in label.answers:
@@ -142,8 +143,8 @@ def _chosen_colleges(form: QueryDict, election: Election) -> dict[str, str | Non
         **{f"={college}": college for college in _colleges(election)},
     }
     pairs = (
-        (form.get(f"value-{number}", ""), form.get(f"college-{number}", ""))
-        for number in range(_MAX_ERRORS_SHOWN)
+        (form.get(f"value-{index}", ""), form.get(f"college-{index}", ""))
+        for index in range(_MAX_ERRORS_SHOWN)
     )
     return {value: answers[answer] for value, answer in pairs if answer in answers}
 
@@ -172,7 +173,7 @@ def _announce_roll(request: HttpRequest, context: dict[str, Any]) -> bool:
         "%(count)s electors were read from “%(file)s”. You can check the names in the review.",
         context["voters"],
     )
-    read = words % {"count": context["voters"], "file": table.source}
+    read = words % {"count": number(context["voters"]), "file": table.source}
     details = [context["columns_read"], *context["lines_left_out"]] if preview else []
     return backend().announce(request, " ".join([read, *details]))
 

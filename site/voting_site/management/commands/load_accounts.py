@@ -95,13 +95,13 @@ class Command(VoteCommand):
         if interrupted and interrupted.voters:
             self.stdout.write(
                 translated(
-                    "An earlier loading had stopped after {done} of {total}. It is now complete.",
+                    "An earlier loading had stopped after {done:,} of {total:,}. It is now complete.",
                     done=interrupted.done,
                     total=interrupted.total,
                 )
             )
         accounts = voters_with_accounts()
-        self.stdout.write(translated("{count} accounts.", count=len(accounts)))
+        self.stdout.write(translated("{count:,} accounts.", count=len(accounts)))
         for sentence in (
             reader.describe_columns(),
             reader.lines.describe_people(),
@@ -112,7 +112,7 @@ class Command(VoteCommand):
         if by_letter := sum(not fields["email"] and not fields["phone"] for fields in table.values()):
             self.stderr.write(
                 translated(
-                    "Note: {by_letter} without phone or email are reached by letter; see mail-merge.",
+                    "Note: {by_letter:,} without phone or email are reached by letter; see mail-merge.",
                     by_letter=by_letter,
                 )
             )
@@ -120,7 +120,7 @@ class Command(VoteCommand):
             named = ", ".join(without[:10]) + ", …" * (len(without) > 10)
             self.stderr.write(
                 translated(
-                    "Note: {count} on the roll have no account and cannot sign in: {named}",
+                    "Note: {count:,} on the roll have no account and cannot sign in: {named}",
                     count=len(without),
                     named=named,
                 )
@@ -128,7 +128,7 @@ class Command(VoteCommand):
         if changed or gone:
             self.stdout.write(
                 translated(
-                    "{changed} changed and {gone} no longer in the file: they are signed out.",
+                    "{changed:,} changed and {gone:,} no longer in the file: they are signed out.",
                     changed=changed,
                     gone=gone,
                 )

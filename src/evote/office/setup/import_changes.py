@@ -59,7 +59,7 @@ def report_changes(
 def _first_few(keys: Sequence[str], label: Callable[[str], object]) -> Phrase:
     named = [label(key) for key in keys[:_MOST_NAMED]]
     if rest := len(keys) - len(named):
-        named.append(Phrase("and {number} more", number=rest))
+        named.append(Phrase("and {number:,} more", number=rest))
     return Joined("; ", named)
 
 

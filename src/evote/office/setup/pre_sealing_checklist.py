@@ -203,7 +203,7 @@ def _check_lists(context: BoxContext, draft: Draft) -> Phrase:
         contests=Phrase("{number} contest", "{number} contests", len(draft.contests)),
         lists=Phrase("{number} list", "{number} lists", lists)
         if lists
-        else Phrase("{number} candidate", "{number} candidates", people),
+        else Phrase("{number:,} candidate", "{number:,} candidates", people),
         files=Phrase("{number} profession de foi", "{number} professions de foi", len(professions)),
     )
     if right := sum(map(bool, WorksCouncil(context.directory).balance(draft))):
@@ -251,8 +251,8 @@ def _check_roll(stored: StoredRoll) -> Phrase:
         planned, roll = stored.plan
         most = ballots_to_cast(planned, roll)
     return Phrase(
-        "{number} ballot to cast at most; digest {digest}",
-        "{number} ballots to cast at most; digest {digest}",
+        "{number:,} ballot to cast at most; digest {digest}",
+        "{number:,} ballots to cast at most; digest {digest}",
         most,
         digest=roll_digest(roll).hex()[:16],
     )

@@ -156,4 +156,4 @@ def _clean_name(text: str) -> str:
 
 def _first_of(phrases: Sequence[Phrase]) -> Phrase:
     rest = len(phrases) - _MAX_NAMED
-    return Joined("; ", [*phrases[:_MAX_NAMED], *[Phrase("and {number} more", number=rest)] * (rest > 0)])
+    return Joined("; ", [*phrases[:_MAX_NAMED], *[Phrase("and {number:,} more", number=rest)] * (rest > 0)])
