@@ -394,7 +394,26 @@ def test_guide_leads_from_the_letters_to_the_check_of_the_signatures() -> None:
     set_up(Path("election"), plan)
     write("mandates.csv", "Giver,Proxy holder\n1001,1002\n")
     letters, output = {}, ""
-    for line in commands_of("how-to/credentials.md"):
+    make, print_letters, destroy, proxy, replace = commands_of("how-to/credentials.md")
+    # The guide has the issuer's commands; `evote letters --help` describes the others.
+    accept = "letters accept election issuer/notes.csv"
+    check = "attendance check-list {} --record election/record --roll voters.csv --letters issuer"
+    for line in (
+        make,
+        print_letters,
+        destroy,
+        "roll import election voters.csv --keys issuer/keys.csv",
+        "proxies allow election --limit 2",
+        "seal election",
+        proxy,
+        accept,
+        "attendance export election --out before.csv --reason keys",
+        check.format("before.csv"),
+        replace,
+        accept,
+        "attendance export election --out after.csv --reason signatures",
+        check.format("after.csv"),
+    ):
         if line == "rm -r issuer/print":
             letters = rows(1)
             shutil.rmtree("issuer/print")

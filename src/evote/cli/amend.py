@@ -210,6 +210,10 @@ def cancel(directory: Path, reason: str) -> None:
 
     It needs neither the databases nor the slot key. Trustees sign it, and evote amend apply puts it into force.
 
+    Each signer runs evote sign --cancel, and can then never decrypt. After the closing time, they first ask the
+    others whether they have decrypted, and add --nobody-decrypted. Afterwards, publish the record and archive the
+    election.
+
     Example: evote cancel election --reason "A list was left off the ballot"
     """
     _say_proposed(directory, Office(directory).cancel_vote(reason=reason))
@@ -223,6 +227,9 @@ def abandon(directory: Path, reason: str, actor: str) -> None:
     """Declare a vote abandoned that no quorum can count or cancel, after its closing time.
 
     This is published as your word alone. It erases nothing, and trustees who find their codes can still count.
+
+    Then archive the election. Once the time for appeals is over, the remaining trustees run evote share destroy
+    --abandoned.
 
     Example: evote abandon election --reason "Two of the three trustees have lost their codes"
     """

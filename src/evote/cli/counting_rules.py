@@ -59,6 +59,10 @@ def rules(
     Name the question as contest.question, or by its contest if it is the only one there. In a civil service election,
     you can name a whole body instead. Without a name, all the rules are shown.
 
+    The other rules stand in manifest.json. A contest's quorum has a numerator and a denominator. Set its field strict
+    to true if that fraction must be exceeded. For a fixed number, give minimum, with a numerator of 0. In a motion's
+    result, adopting and abstentions say what its answers mean.
+
     Example: evote lists rules election CSN --substitutes 1 --ties most-votes,lot
     """
     office = Office(directory)

@@ -64,7 +64,16 @@ _print_options = combined(
 
 @click.group(cls=OrderedGroup)
 def letters() -> None:
-    """Voting codes by letter. Run make, replace and proxy on a machine of the committee, never on the server."""
+    """Voting codes by letter. Run make, replace and proxy on a machine of the committee, never on the server.
+
+    On a server without the desk, give keys.csv to evote roll import --keys before the sealing, with the same table
+    and the same options for reading it as for make. Give each new notes.csv to accept.
+
+    Before the opening, and again before anybody decrypts, the organiser runs evote attendance export. The committee
+    checks that list with evote attendance check-list, using its own download of the record (--record), its own roll
+    (--roll) and the issuer's files (--letters). The trustees' commands make the same checks, but do not compare the
+    roll.
+    """
 
 
 @letters.command()
@@ -86,6 +95,10 @@ def make(
     """Make a letter for every voter who has none.
 
     Run it again to resume, to add late voters, or to print. No voting code changes.
+
+    The origin stands in manifest.json. With --record and --checker, the letters also give the election id. For
+    --column, the parts of an address are postal_street, postal_extra, postal_locality, postal_postcode, postal_town
+    and postal_country.
 
     Example: evote letters make voters.csv --origin vote.example.org/council --out issuer
     """
@@ -175,6 +188,9 @@ def proxy(
     """Sign proxies from a table, until the vote opens.
 
     Its columns giver and holder name electors by id or by name. Where a line has both, they must agree.
+
+    Check that each holder is an elector in all of the giver's contests. The issuer checks this only if its table of
+    electors was written by evote roll import --save.
 
     Example: evote letters proxy mandates.csv --record record --out issuer
     """

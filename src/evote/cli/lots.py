@@ -53,6 +53,13 @@ def draw() -> None:
 
     Everybody commits to a secret (commit), the commitments are read aloud (announce), everybody reveals (reveal), and
     the order follows from all secrets (finish). Or the committee draws from a hat (by-hand).
+
+    If a machine stops, repeat the command. If somebody does not reveal, run void and start again. If the folder draws
+    is lost, run announce again, and have everybody reveal again. If a list is added or withdrawn, import the lists
+    again and draw again.
+
+    Each contest gets an order of its own. To get one order for all, give --contest for the contest that has all the
+    lists, and add --same-order to finish or by-hand. After drawing for a tie, run evote tally finish again.
     """
 
 
@@ -213,6 +220,11 @@ def accept(directory: Path, files: tuple[Path, ...]) -> None:
     """Import the commitment or revealed secret of a participant who works on their own machine.
 
     On that machine, it imports the committee's announcement, and refuses one that changed the participant's commitment.
+
+    The participant works on a copy made by evote export. They run commit with --secret, accept each contest's
+    announced.json, and run reveal with --secret. They reveal only if the fingerprint on their screen was read aloud
+    to the whole room, and object if the announcement is refused. The committee accepts the files that commit and
+    reveal write.
 
     Example: evote draw accept election /media/stick/commitment-1f3a.json
     """

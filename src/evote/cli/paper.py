@@ -71,6 +71,9 @@ def paper(
 
     After evote close, use --print, then --sheet, then --enter. A trustee can use --print on their own copy.
 
+    Paper voting is chosen before the sealing, with evote options --paper. Save the filled-in table as .csv, .xlsx or
+    .ods. Once it is entered, count with evote tally.
+
     Example: evote paper election --enter count.csv
     """
     if filled and (sheets or table):

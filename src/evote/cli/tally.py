@@ -146,6 +146,10 @@ def list_(directory: Path, out: Path, workers: int | None) -> None:
 
     One trustee runs it on their own copy once the vote is closed, and sends the file. It needs no share.
 
+    The trustees first compare their fingerprints of the box, and sign the closing. If the list was wrong or went out
+    late, make and send a new one. After its deadline, each trustee adds --list and --no-complaints to evote tally
+    decrypt.
+
     Example: evote tally list election
     """
     verify_not_a_record(directory)

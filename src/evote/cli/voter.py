@@ -39,8 +39,8 @@ from evote.storage.files import exists, read_document, write_durably
 @click.option(
     "--choice",
     default="",
-    help="List id, or 'blank'; list-a:2,5 strikes out names; ada,bo=cy ranks; ada:good,bo:poor grades; "
-    "'budget=yes board=ada,bo' answers questions. It stays "
+    help="List id, or 'blank'; list-a:2,5 strikes out names; ada,bo=cy ranks; ada:good,bo:poor grades, "
+    "and ada:#3 gives the third best grade; 'budget=yes board=ada,bo' answers questions. It stays "
     "in the shell's history, and others on this machine can see it while the command runs: omit it to get a "
     "hidden prompt.",
 )

@@ -67,6 +67,10 @@ def options(
 ) -> None:
     """Show or set the regime and the voting options.
 
+    Set them before the sealing. A template declares no regime, and without one evote guesses some of the rules. The
+    ballot audit is on by default: switch it off unless somebody publishes the checker. Postal voting alone needs no
+    --paper-opens. To show names in a random order, set shuffled_names to true in manifest.json.
+
     Example: evote options election --checking-minutes 15 --early-closing
     """
     office = Office(directory)
