@@ -25,7 +25,7 @@ PAIRS = (
     ("trustee", "detenteur"),
     ("incident", "incident"),
     ("terminal", "terminal"),
-    ("lots", "tirage-au-sort"),
+    ("ballots", "bulletins"),
     ("archive", "archive"),
 )
 PAGES = (
