@@ -58,7 +58,7 @@ def test_tests_cited_in_compliance_pages_exist_in_linked_files(page: Path) -> No
 def test_rules_cited_in_compliance_pages_are_defined_on_linked_pages(page: Path) -> None:
     text = page.read_text(encoding="utf-8")
     named = [(name, target) for name, target, _ in links(page) if re.fullmatch(r"[A-Z]{3}-\d+", name)]
-    assert len(named) == len(re.findall(r"\b(?!SHA)[A-Z]{3}-\d+", text))
+    assert len(named) == len(re.findall(r"\b(?!SHA|UTF)[A-Z]{3}-\d+", text))
     for name, target in named:
         definition = rf"^(?:#+ |\*\*|\| ){name}\b"
         assert re.search(definition, target.read_text(encoding="utf-8"), re.MULTILINE), (name, target)
