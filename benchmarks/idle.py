@@ -5,6 +5,8 @@
 
 Each checkout makes its own votes and serves them with `evote-site serve`, using its `.venv` if it has one. Both sites
 run at the same time, and all their processes count. The exit status is 1 if this one costs more than the other.
+
+`--seconds 3700` includes the hourly integrity checks, and the full look at each vote every ten minutes.
 """
 
 from __future__ import annotations

@@ -3,6 +3,13 @@
 
 python -m benchmarks.report             # several minutes on one core
 python -m benchmarks.report --quick     # smaller batches, fewer rounds; prints and leaves the page alone
+
+Times include encoding or parsing, hashing and range checks. Keys use ordinary primes, and batches use synthetic
+ballots, neither of which affects the timing.
+
+For each option, the naive baseline makes two bare GMP exponentiations modulo n², with exponents of |n| and 256 bits,
+and when it proves it also makes one `phe` encryption. It parses and hashes nothing. evote and the baseline take turns
+in one process, and the fastest round counts.
 """
 
 from __future__ import annotations

@@ -4,7 +4,7 @@
 python -m benchmarks.trustee    # 1,024 candidates and 2,000 ballots of ten lists, at 3072 bits
 
 Chromium is charged the processor time of all its processes. The ballots are made once, and kept in `build/benchmarks`.
-The exit status is 1 if a limit is missed.
+The exit status is 1 if a limit is missed, such as 6 times the time of Python for candidates, or 10 times for ballots.
 """
 
 from __future__ import annotations

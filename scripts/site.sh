@@ -1,6 +1,7 @@
 #!/bin/sh
-# The documentation as a website, on a fresh machine: open build/manual/index.html, or put the folder on any web server.
-EXTRAS='.[docs]'
+# Builds the whole manual, with the reference, and checks its links. Open build/manual/index.html, or put the folder on any web server.
+EXTRAS='.[docs,web]' # the reference imports evote.web
 . "$(dirname "$0")/parts/environment.sh"
 rm -rf build/manual
-exec "$VENV/bin/python" -m sphinx -q -E -W --keep-going -c scripts/site -d build/doctrees . build/manual
+"$VENV/bin/python" scripts/site/build.py build/manual
+echo "The manual is in $PWD/build/manual/index.html"

@@ -1,10 +1,10 @@
 #!/bin/sh
 # Builds the files of a release into dist/, and lists their checksums in SHA256SUMS: the source archive, the wheels of
-# library and site, the npm package, the trustee's page and the ballot checker. It needs npm, and publishes nothing.
+# library and site, the npm package, the trustee's page, the ballot checker and the manual. It needs npm, and publishes nothing.
 # The same sources give the same bytes, in any clone or in the unpacked source archive.
 set -eu
 command -v npm >/dev/null || { echo "Install npm first: it packs the browser client." >&2 && exit 1; }
-EXTRAS='.[release]'
+EXTRAS='.[docs,release,web]'
 . "$(dirname "$0")/parts/environment.sh"
 umask 022 # npm records the modes of the files
 unset SOURCE_DATE_EPOCH # hatchling then gives every file one fixed date, which needs no git
@@ -34,8 +34,10 @@ tar -xzf "$work"/dist/evote-*.tar.gz -C "$work"
     (cd site && "$VENV/bin/python" -m hatchling build -t wheel -d "$work/dist")
     (cd clients/js && npm pack --loglevel=error --no-update-notifier --pack-destination="$work/dist" >&2)
     cp src/evote/web/trustee.html src/evote/cli/checker.html "$work/dist"
+    version=${PWD##*/evote-}
+    PYTHONPATH=$PWD/src "$VENV/bin/python" scripts/site/build.py "$work/manual" --zip "$work/dist/evote-manual-$version.zip"
     cd "$work/dist"
-    sha256sum -- evote-*.tar.gz evote-*.whl evote_site-*.whl evote-client-*.tgz trustee.html checker.html >SHA256SUMS
+    sha256sum -- evote-*.tar.gz evote-*.whl evote_site-*.whl evote-client-*.tgz evote-manual-*.zip trustee.html checker.html >SHA256SUMS
 )
 rm -rf dist
 mv "$work/dist" dist

@@ -1,4 +1,4 @@
-# Runs what .ci/run does, with one job for each tier. Once a week, or on request, it runs the tier `exhaustive` instead.
+# Runs what .ci/run does, with one job for each tier and one for the manual. Once a week, or on request, it runs the tier `exhaustive` instead of the others.
 name: CI
 
 on:
@@ -35,6 +35,18 @@ jobs:
         with:
           python-version: ${{ matrix.python }}
       - run: ./scripts/test.sh
+
+  manual:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 20
+    steps:
+      - uses: actions/checkout@v6
+        with:
+          persist-credentials: false
+      - uses: actions/setup-python@v6
+        with:
+          python-version: "3.11"
+      - run: ./scripts/site.sh
 
   tier:
     strategy:

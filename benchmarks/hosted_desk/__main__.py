@@ -10,6 +10,9 @@ after a sample of 200 invitations the others are marked as sent in the database.
 
 The exit status is 1 if a step takes over twelve times as long as at a tenth of the size, a process passes 1 GB, or a
 voter of the other election gets an error. `--against` compares with another checkout's site at the same size instead.
+
+The key is dealt as on a laptop. Each of the six trustees verifies the ballots once, and the report gives the processor
+time of the server and of one trustee apart. `--postgresql` puts the site, the register and the box on PostgreSQL.
 """
 
 from __future__ import annotations

@@ -1,12 +1,14 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The Python and command references in docs/reference, from docstrings and help."""
+"""The Python and command references, from docstrings and help.
+
+Run as a script, it writes the two indexes in docs/reference. Only the built manual has the full pages.
+"""
 
 from __future__ import annotations
 
 import ast
 import inspect
 import re
-import shutil
 import textwrap
 import tomllib
 from collections import Counter
@@ -22,7 +24,8 @@ from click.testing import CliRunner
 
 import evote
 from evote import frontend, opaque
-from evote.cli import main
+from evote.cli import _SECTIONS, main
+from evote.cli.terminal.i18n import command_language
 
 FOLDER = Path(__file__).parents[2] / "docs" / "reference"
 TIERS = tomllib.loads(Path(__file__).with_name("tiers.toml").read_text(encoding="utf-8"))
@@ -39,12 +42,13 @@ INTRODUCTION = """# Python reference
 Most programs need only the {count} names of the [front door](#the-front-door);
 the [tutorials](../tutorial/core.md) import no others.
 Then come the names [for a front end](#for-a-front-end), and [the rest](#for-researchers-and-adapters).
-Names that are not listed here may change in any release; `evote.__version__` tells which one is installed.
+Names that are not listed here may change in any release; `evote.__version__` tells which one is installed."""
+FULL_ENTRIES = """`help()` describes each name. So does the manual that `./scripts/site.sh` builds,
+where this index links to the full entries."""
+FRONT_DOOR = """## The front door
 
-## The front door
-
-[`evote.keys`](python/evote.keys.md), [`evote.ballot`](python/evote.ballot.md), [`evote.tally`](python/evote.tally.md)
-and [`evote.verify`](python/evote.verify.md) each open with a short example, which `help()` shows too."""
+[`evote.keys`](#evotekeys), [`evote.ballot`](#evoteballot), [`evote.tally`](#evotetally)
+and [`evote.verify`](#evoteverify) each open with a short example, which `help()` shows too."""
 CONVENTIONS = """### Conventions
 
 Published objects, such as a `Draft` or a `Contest`, are frozen: build one with `make(field=…)` and derive another with
@@ -58,19 +62,49 @@ FOR_THE_REST = """## For researchers and adapters
 
 The cryptography, the type of every published file, what the front door takes and returns, and the interfaces for
 another database or storage. `evote.issuer` makes letters with voting codes, never on the server."""
+COMMANDS = """# Commands
+
+`evote COMMAND --help` describes a command and its options. Add `--lang fr` to any command for French."""
+FULL_HELP = "In the manual that `./scripts/site.sh` builds, this page also has the help of every command."
 
 
-def commands(command: click.Command = main, *path: str) -> Iterator[str]:
-    """Yield the English help of a command and of those below it."""
-    shown = CliRunner().invoke(main, ["--lang", "en", *path, "--help"], prog_name="evote", terminal_width=84)
-    if shown.exit_code:
-        raise RuntimeError(path) from shown.exception
-    yield " ".join(["###" if path[1:] else "##", "evote", *path])
-    yield f"```text\n{shown.output}```"
+def _command_tree(command: click.Command, *path: str) -> Iterator[tuple[tuple[str, ...], click.Command]]:
+    """Yield a command and those below it, each with the words that follow `evote`."""
+    yield path, command
     if isinstance(command, click.Group):
         context = click.Context(command)
         for name in command.list_commands(context):
-            yield from commands(command.get_command(context, name), *path, name)
+            yield from _command_tree(command.get_command(context, name), *path, name)
+
+
+def commands_index(*, linked: bool) -> Iterator[str]:
+    """Yield one line for each command, under the headings of `evote --help`."""
+    yield COMMANDS
+    if not linked:
+        yield FULL_HELP
+    with command_language(["--lang", "en"]):
+        commands = {path: command for path, command in _command_tree(main) if path}
+    for heading, section in _SECTIONS.items():
+        yield f"## {heading}"
+        rows = ["| command | what it does |", "|---|---|"]
+        for path in (path for path in commands if path[0] in section):
+            name = f"`evote {' '.join(path)}`"
+            if linked:
+                name = f"[{name}](#evote-{'-'.join(path)})"
+            summary = commands[path].get_short_help_str(limit=200) if path[1:] else section[path[0]][1]
+            rows.append(f"| {name} | {summary} |")
+        yield "\n".join(rows)
+
+
+def commands_help() -> Iterator[str]:
+    """Yield the English help of every command."""
+    for path, _ in _command_tree(main):
+        arguments = ["--lang", "en", *path, "--help"]
+        shown = CliRunner().invoke(main, arguments, prog_name="evote", terminal_width=84)
+        if shown.exit_code:
+            raise RuntimeError(path) from shown.exception
+        yield " ".join(["###" if path[1:] else "##", "evote", *path])
+        yield f"```text\n{shown.output}```"
 
 
 def modules() -> dict[str, list[str]]:
@@ -113,28 +147,44 @@ def verify_tiers() -> None:
         raise ValueError(f"each public name needs one tier in scripts/make/tiers.toml; these have: {faults}")
 
 
-def index() -> Iterator[str]:
-    """Yield the three tiers: the front door by task, and the others by module."""
+def python_index(*, linked: bool) -> Iterator[str]:
+    """Yield the three tiers: the front door by task, and the others by module.
+
+    Both forms have the same headings, so that a link to one works on a forge and in the built manual.
+    """
     verify_tiers()
     yield INTRODUCTION.format(count=len(front_door()))
+    if not linked:
+        yield FULL_ENTRIES
+    yield FRONT_DOOR
     for task, listed in TIERS["front-door"].items():
         yield f"### {task}"
-        rows = (f"| {_link(*pair)} | `{pair[0]}` | {_summary(*pair)} |" for pair in _pairs(listed))
+        rows = (
+            f"| {_entry(*pair, linked=linked)} | `{pair[0]}` | {_summary(*pair)} |" for pair in _pairs(listed)
+        )
         yield "\n".join(["| name | import from | what it is for |", "|---|---|---|", *rows])
     yield CONVENTIONS
     yield FOR_A_FRONT_END
     for module in FRONT_END:
-        yield from _listing(module, import_module(module).__all__)
+        yield from _listing(module, import_module(module).__all__, linked=linked)
     yield FOR_THE_REST
     for module in (module for module in modules() if module not in FRONT_END):
-        yield from _listing(module, TIERS["rest"].get(module, "").split())
+        yield from _listing(module, TIERS["rest"].get(module, "").split(), linked=linked)
 
 
-def _listing(module: str, names: list[str]) -> Iterator[str]:
-    yield f"[**`{module}`**](python/{module}.md): {_paragraphs(import_module(module).__doc__)[0]}"
+def _listing(module: str, names: list[str], *, linked: bool) -> Iterator[str]:
+    imported = import_module(module)
+    source = Path(imported.__file__).relative_to(Path(evote.__file__).parent).as_posix()
+    more = f"[Full description](python/{module}.md)" if linked else f"[Source](../../src/evote/{source})"
+    yield f"### {module}"
+    yield f"{_paragraphs(imported.__doc__)[0]} {more}."
     if names:
-        links = ", ".join(_link(module, name) for name in names)
-        yield textwrap.fill(links, 120, break_long_words=False, break_on_hyphens=False)
+        entries = ", ".join(_entry(module, name, linked=linked) for name in names)
+        yield textwrap.fill(entries, 120, break_long_words=False, break_on_hyphens=False)
+
+
+def _entry(module: str, name: str, *, linked: bool) -> str:
+    return _link(module, name) if linked else f"`{name}`"
 
 
 def _link(module: str, name: str, folder: str = "python/") -> str:
@@ -291,34 +341,32 @@ def _prose(node: ast.AST) -> Iterator[str]:
             yield " ".join(paragraph.split()) if title in ("Returns", "Yields") else paragraph
 
 
-def _words(text: str) -> set[str]:
-    """Return what is compared: versions of Python and click lay the same words out differently."""
-    return set(re.findall(r"\w+", text))
+def _page(*parts: str) -> str:
+    return "\n\n".join(["<!-- generated by scripts/make/reference.py -->", *parts]) + "\n"
 
 
-def pages() -> dict[str, str]:
-    """Return the text of each page, by its file name."""
-    parts = {
-        "python.md": index(),
-        **{f"python/{module}.md": module_page(module, names) for module, names in modules().items()},
-        "commands.md": ["# Commands", "Add `--lang fr` to any command for French.", *commands()],
+def indexes() -> dict[str, str]:
+    """Return the text of the two committed pages, by file name."""
+    return {
+        "python.md": _page(*python_index(linked=False)),
+        "commands.md": _page(*commands_index(linked=False)),
     }
-    head = "<!-- generated by scripts/make/reference.py -->"
-    return {page: "\n\n".join([head, *texts]) + "\n" for page, texts in parts.items()}
+
+
+def full_pages() -> dict[str, str]:
+    """Return the text of the built manual's pages, by file name."""
+    return {
+        "python.md": _page(*python_index(linked=True)),
+        **{f"python/{module}.md": _page(*module_page(module, names)) for module, names in modules().items()},
+        "commands.md": _page(*commands_index(linked=True), *commands_help()),
+    }
 
 
 def stale_pages() -> list[str]:
-    """Return the pages that differ from the code."""
-    return [
-        page
-        for page, text in pages().items()
-        if not (FOLDER / page).exists() or _words((FOLDER / page).read_text(encoding="utf-8")) != _words(text)
-    ]
+    """Return the committed pages that differ from the code."""
+    return [page for page, text in indexes().items() if (FOLDER / page).read_text(encoding="utf-8") != text]
 
 
 if __name__ == "__main__":
-    made = pages()
-    shutil.rmtree(FOLDER / "python", ignore_errors=True)
-    (FOLDER / "python").mkdir()
-    for file, content in made.items():
+    for file, content in indexes().items():
         (FOLDER / file).write_text(content, encoding="utf-8")

@@ -103,7 +103,7 @@ def install_missing(root: Path, environment: Path, wanted: list[str]) -> None:
         install_editable(root, wanted)
         installed.add(".")
     if ".[dev]" in wanted:
-        installed |= {".[documents]", ".[docs]"}
+        installed |= {".[documents]", ".[docs,web]"}
     memory.write_text("\n".join([digest, *sorted(installed.union(wanted)), ""]), encoding="utf-8")
 
 

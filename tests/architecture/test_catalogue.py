@@ -6,13 +6,19 @@ from __future__ import annotations
 import runpy
 from pathlib import Path
 
-SCRIPT = runpy.run_path(str(Path(__file__).parents[2] / "scripts" / "make" / "checks.py"))
+ROOT = Path(__file__).parents[2]
+with_modules = runpy.run_path(str(ROOT / "scripts" / "site" / "checks.py"))["with_modules"]
 
 
-def test_check_catalogue_module_column_is_up_to_date() -> None:
-    assert SCRIPT["main"]("--check") == 0, "run: python scripts/make/checks.py"
+def test_built_catalogue_gives_the_modules_of_every_row() -> None:
+    page = with_modules((ROOT / "docs" / "spec" / "checks.md").read_text(encoding="utf-8"))
+    rows = [line for line in page.splitlines() if line.startswith("|")]
+    assert rows[:2] == ["| check | what | raises | where |", "|---|---|---|---|"]
+    for row in set(rows) - set(rows[:2]):
+        assert row.count(" | ") == 3, row
+        assert row.endswith("` |"), row
 
 
-def test_check_catalogue_updater_replaces_only_stale_module_cell() -> None:
-    kept = "| MOD-2 to MOD-8 | the certificate | InvalidProof |"
-    assert SCRIPT["updated"](f"{kept} `gone` |\n") == f"{kept} `proofs.modulus_certificate` |\n"
+def test_range_of_rules_names_its_module_once() -> None:
+    row = "| MOD-2 to MOD-8 | the certificate | InvalidProof |"
+    assert with_modules(f"{row}\n") == f"{row} `proofs.modulus_certificate` |\n"

@@ -8,9 +8,8 @@ import runpy
 import subprocess
 import sys
 from functools import cache
-from html.parser import HTMLParser
 from pathlib import Path
-from urllib.parse import unquote, urlsplit
+from urllib.parse import unquote
 
 import pytest
 
@@ -20,65 +19,15 @@ ROOT = Path(__file__).parents[2]
 sys.path.insert(0, str(ROOT / "scripts" / "site"))
 
 from equations import to_mathml  # noqa: E402
+from links import faults  # noqa: E402
 from navigation import contents  # noqa: E402
-
-
-class Page(HTMLParser):
-    """What a page leads to, what it loads, and where it can be entered."""
-
-    def __init__(self, path: Path) -> None:
-        super().__init__()
-        self.links: list[str] = []
-        self.loads: list[str] = []
-        self.anchors = {""}
-        self.feed(path.read_text(encoding="utf-8"))
-
-    def handle_starttag(self, tag: str, attrs: list[tuple[str, str | None]]) -> None:
-        given = {name: value or "" for name, value in attrs}
-        self.anchors.add(given.get("id", ""))
-        if "href" in given:
-            (self.links if tag == "a" else self.loads).append(given["href"])
-        if "src" in given:
-            self.loads.append(given["src"])
-
-
-def faults(site: Path) -> list[str]:
-    """Return every link that leads nowhere and everything that is loaded from elsewhere."""
-    pages = {path: Page(path) for path in site.rglob("*.html")}
-    found = []
-    for path, page in pages.items():
-        for address in page.links + page.loads:
-            parts = urlsplit(address)
-            target = (path.parent / unquote(parts.path)).resolve() if parts.path else path
-            if parts.scheme or parts.netloc:
-                wrong = address in page.loads and parts.scheme != "data"
-            elif target in pages:
-                wrong = address in page.links and unquote(parts.fragment) not in pages[target].anchors
-            else:
-                wrong = not target.is_file()
-            if wrong:
-                found.append(f"{path.relative_to(site)}: {address}")
-    for sheet in site.rglob("*.css"):
-        found += re.findall(
-            r"(?:url\(|@import)\s*[\"']?(?:https?:)?//[^\s)]*", sheet.read_text(encoding="utf-8")
-        )
-    return found
 
 
 @pytest.fixture(scope="module")
 def site(tmp_path_factory: pytest.TempPathFactory) -> Path:
-    folder = tmp_path_factory.mktemp("documentation")
-    command = [sys.executable, "-m", "sphinx", "-q", "-E", "-W", "--keep-going", "-c", "scripts/site"]
-    run = subprocess.run(
-        [*command, "-d", folder / "doctrees", ".", folder / "site"],
-        cwd=ROOT,
-        capture_output=True,
-        text=True,
-        check=False,
-    )
-    assert run.returncode == 0, f"{run.stderr}\nA new page needs a link in docs/README.md."
-    assert not run.stderr
-    return folder / "site"
+    folder = tmp_path_factory.mktemp("documentation") / "manual"
+    subprocess.run([sys.executable, ROOT / "scripts" / "site" / "build.py", folder], check=True)
+    return folder
 
 
 def test_markdown_links_and_anchors_resolve() -> None:
@@ -143,8 +92,6 @@ def test_every_equation_of_the_manual_converts_to_mathml() -> None:
 
 @pytest.mark.exhaustive
 def test_documentation_site_builds_with_all_pages_and_no_dead_links(site: Path) -> None:
-    assert faults(site) == []
-
     read = {
         path.relative_to(site).as_posix(): path.read_text(encoding="utf-8") for path in site.rglob("*.html")
     }
@@ -159,6 +106,8 @@ def test_documentation_site_builds_with_all_pages_and_no_dead_links(site: Path) 
         for name in evote.__all__
     )
     assert 'id="evote-tally-finish"' in read["docs/reference/commands.html"]
+    assert 'href="#evote-tally-finish"><code' in read["docs/reference/commands.html"]
+    assert "proofs.modulus_certificate" in read["docs/spec/checks.html"]
     assert "<munder><mo>∏</mo><mi>b</mi></munder>" in read["docs/spec/tally.html"]
     assert 'href="../spec/box.html#box-7"' in read["docs/reference/python.html"]
     assert "Office.voters" in read["docs/reference/python/evote.html"]

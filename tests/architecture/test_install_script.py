@@ -89,9 +89,9 @@ def test_server_is_always_reinstalled_and_replaces_an_editable_installation(clon
     assert all(clone.installs(*parts) for parts in ([".", "./site"], ["--site"], ["--site"], [".", "./site"]))
 
 
-def test_dev_extra_includes_documents_and_docs_extras() -> None:
+def test_dev_extra_includes_documents_docs_and_web_extras() -> None:
     extras = tomllib.loads(read("pyproject.toml"))["project"]["optional-dependencies"]
-    assert {*extras["documents"], *extras["docs"]} <= set(extras["dev"])
+    assert {*extras["documents"], *extras["docs"], *extras["web"]} <= set(extras["dev"])
 
 
 @pytest.mark.parametrize(

@@ -183,7 +183,7 @@ def test_reference_generator_fails_unless_each_name_has_one_tier(
 ) -> None:
     monkeypatch.setitem(reference["TIERS"]["rest"], "evote.issuer", names)
     with pytest.raises(ValueError, match=fault):
-        reference["pages"]()
+        reference["indexes"]()
 
 
 @pytest.mark.parametrize("package", ["keys", "ballot", "tally", "verify", "protocol"])

@@ -8,7 +8,6 @@ import re
 import typing
 from collections.abc import Iterator
 from importlib import import_module
-from pathlib import Path
 
 import pytest
 from sqlalchemy import Engine
@@ -18,8 +17,8 @@ from evote import errors
 from evote.manifest import Election, Mode
 from evote.verify import Progress
 from support.public_api import PUBLIC_MODULES
+from support.python_reference import python_reference
 
-REFERENCE = Path(__file__).parents[2] / "docs" / "reference" / "python"
 Use = tuple[str, object]
 
 
@@ -114,9 +113,7 @@ def test_every_error_class_is_exported() -> None:
     "name", ["QuestionOutcome", "Seal", "Opening", "Closing", "Amendment", "Phrase", "Alert", "WrongFile"]
 )
 def test_python_reference_documents_public_classes(name: str) -> None:
-    assert f"\n### {name}\n\n```python\nclass {name}" in "".join(
-        page.read_text(encoding="utf-8") for page in REFERENCE.iterdir()
-    )
+    assert f"\n### {name}\n\n```python\nclass {name}" in python_reference()
 
 
 def test_public_names_for_type_annotations_are_importable() -> None:

@@ -17,6 +17,7 @@ from collections.abc import Iterator
 from contextlib import contextmanager, suppress
 from hashlib import sha256
 from pathlib import Path
+from zipfile import ZipFile
 
 import httpx
 import pytest
@@ -32,6 +33,7 @@ SOURCES = f"evote-{evote.__version__}"
 LIBRARY = f"evote-{evote.__version__}-py3-none-any.whl"
 SITE = f"evote_site-{evote.__version__}-py3-none-any.whl"
 CLIENT = f"evote-client-{evote.__version__}.tgz"
+MANUAL = f"evote-manual-{evote.__version__}"
 TOY_DEMO = ("--template", "board", "--parameters", "toy-512", "--voters", "5", "--lang", "en")
 
 pytestmark = [
@@ -104,8 +106,16 @@ def unpacked(dist: Path, tmp_path: Path) -> Path:
 
 def test_checksums_list_every_file_of_the_release(dist: Path) -> None:
     listed = {name: digest for digest, name in map(str.split, (dist / "SHA256SUMS").read_text().splitlines())}
-    assert set(listed) == {f"{SOURCES}.tar.gz", LIBRARY, SITE, CLIENT, "trustee.html", "checker.html"}
+    archives = {f"{SOURCES}.tar.gz", LIBRARY, SITE, CLIENT, f"{MANUAL}.zip"}
+    assert set(listed) == {*archives, "trustee.html", "checker.html"}
     assert listed == {name: digest for name, digest in checksums(dist).items() if name != "SHA256SUMS"}
+
+
+def test_manual_has_the_full_reference_and_leaves_the_clone_unchanged(dist: Path) -> None:
+    with ZipFile(dist / f"{MANUAL}.zip") as manual:
+        assert f"{MANUAL}/index.html" in manual.namelist()
+        assert b"Office.voters" in manual.read(f"{MANUAL}/docs/reference/python/evote.html")
+    assert run("git", "status", "--porcelain", cwd=dist.parent) == ""
 
 
 def test_another_folder_umask_and_time_zone_give_the_same_bytes(dist: Path, tmp_path: Path) -> None:

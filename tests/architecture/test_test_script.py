@@ -74,4 +74,5 @@ def test_ci_runs_every_test_of_its_tiers_once_and_checks_completeness(run):
     assert "--complete" in rest
     assert re.findall(r"--(?:tier|ignore|used)=(\S+)", slower) == ["proofs", "e2e", "resilience"]
     assert "mypy" in calls
+    assert calls.count("scripts/site/build.py") == 1
     assert calls.index(quick) < calls.index("apt-get")

@@ -34,6 +34,7 @@ from evote.manifest import Contest, toy_draft
 from evote.storage import FolderStorage, MemoryStorage, Storage
 from support.asgi import AsgiTransport
 from support.guide_blocks import DOCS, SOURCES, block, blocks
+from support.python_reference import python_reference
 from support.voter_client import Device
 from support.web_api import EXAMPLES
 
@@ -136,8 +137,8 @@ def test_lock_is_documented_with_its_signature_and_a_true_example(tmp_path, caps
         assert capsys.readouterr().out == "True\nFalse\n"
     for page in (specification, STORAGE):
         assert "acquire(*, shared=False, wait=True)" in page.read_text(encoding="utf-8")
-    assert block(DOCS / "reference" / "python" / "evote.storage.md", "__call__").split() == (
-        ["__call__(*,", "shared:", "bool", "=", "False,", "wait:", "bool", "=", "True)", "->", "bool"]
+    assert "\n__call__(*, shared: bool = False, wait: bool = True) -> bool\n" in python_reference(
+        "evote.storage"
     )
 
 

@@ -33,6 +33,7 @@ from evote import (
 )
 from evote.crypto.password_encryption import TOY_COST
 from evote.manifest import Contest, Timetable
+from support.python_reference import python_reference
 
 ROOT = Path(__file__).parents[2]
 SAID = "together 8 ('First', 'Second')\nrenewal 4 ('Third',)\n"
@@ -54,7 +55,7 @@ def test_python_tutorial_runs_and_imports_only_documented_names(
     tutorial, tmp_path, monkeypatch, capsys
 ) -> None:
     program = tutorial.read_text()
-    reference = "".join(page.read_text() for page in (ROOT / "docs" / "reference" / "python").iterdir())
+    reference = python_reference()
     monkeypatch.chdir(tmp_path)
     runpy.run_path(str(tutorial), run_name="__main__")
     assert capsys.readouterr().out == SAID
