@@ -49,6 +49,15 @@ _FORMATS: Final[dict[Language, _LocaleFormats]] = {
 }
 
 
+class _GroupedNumber(str):
+    """An integer that is already written with separators, and so also fills a placeholder such as `{number:,}`."""
+
+    __slots__ = ()
+
+    def __format__(self, specification: str) -> str:
+        return super().__format__(specification.removesuffix(","))
+
+
 @dataclass(frozen=True)
 class LocaleFormatter:
     """Formats a document's phrases, numbers and times for one language and time zone."""
@@ -101,11 +110,12 @@ class LocaleFormatter:
         values |= phrase.values
         if not values:
             return phrase
-        written = {
-            name: value if isinstance(value, Exception) else self.write(value)
-            for name, value in values.items()
-        }
-        return phrase.filled(**written)
+        return phrase.filled(**{name: self._placeholder_value(value) for name, value in values.items()})
+
+    def _placeholder_value(self, value: object) -> object:
+        if isinstance(value, int):
+            return _GroupedNumber(self.write(value))
+        return value if isinstance(value, Exception) else self.write(value)
 
     def _approximation(self, approximation: Approximation) -> str:
         if approximation.denominator == 0:

@@ -136,3 +136,8 @@ def test_repeated_daylight_saving_hour_shows_zone_abbreviation() -> None:
         "2:00\u00a0CET",
         "3:00",
     ]
+
+
+def test_document_writes_a_message_that_groups_its_own_thousands():
+    voters = Phrase("{number:,} voter", "{number:,} voters", 3000)
+    assert LocaleFormatter("fr", ZoneInfo("UTC")).write(voters) == "3\u202f000 électeurs"
