@@ -18,7 +18,8 @@ def marks_in_words(number: int) -> Phrase:
 
 def voters_in_words(number: int) -> Phrase:
     """Return a translatable count of voters, such as «1 voter» or «2 voters»."""
-    return Phrase("{number:,} voter", "{number:,} voters", number)
+    # The placeholder keeps this message, «électeurs» in French, apart from the demonstration's «votants».
+    return Phrase("{electors:,} voter", "{electors:,} voters", number, electors=number)
 
 
 def entries_in_words(number: int) -> Phrase:

@@ -6,6 +6,7 @@ from __future__ import annotations
 import re
 from fractions import Fraction as Exact
 from typing import get_args
+from zoneinfo import ZoneInfo
 
 import pytest
 from hypothesis import given
@@ -139,5 +140,5 @@ def test_repeated_daylight_saving_hour_shows_zone_abbreviation() -> None:
 
 
 def test_document_writes_a_message_that_groups_its_own_thousands():
-    voters = Phrase("{number:,} voter", "{number:,} voters", 3000)
-    assert LocaleFormatter("fr", ZoneInfo("UTC")).write(voters) == "3\u202f000 électeurs"
+    ballots = Phrase("{number:,} ballot", "{number:,} ballots", 3000)
+    assert LocaleFormatter("fr", ZoneInfo("UTC")).write(ballots) == "3\u202f000 bulletins"
