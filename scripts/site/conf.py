@@ -18,6 +18,7 @@ root_doc = "README"
 include_patterns = [
     "*.md",
     "docs/**.md",
+    "examples/seance.md",
     "proofs/acts/README.md",
     "tests/README.md",
     "tests/*/README.md",

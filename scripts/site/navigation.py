@@ -18,10 +18,11 @@ FOLDER_INDEXES: Final = {
     "docs/adr/README": "docs/adr/",
     "docs/compliance/README": "docs/compliance/",
     "docs/reference/python": "docs/reference/python/",
+    "docs/fr/terminal": "examples/",
 }
 """Page -> the folder whose pages are listed below it, and not at the top level."""
 
-FRENCH: Final = ("docs/fr/", "docs/compliance/")
+FRENCH: Final = ("docs/fr/", "docs/compliance/", "examples/seance")
 """Where the pages in French are."""
 
 

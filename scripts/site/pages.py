@@ -73,9 +73,19 @@ class RepositoryLinks(SphinxTransform):
 
 
 def address_of(path: Path) -> str:
-    """Return where a file or folder of the repository is on the site: as it is if browsers show it, else as a page."""
+    """Return where a file or folder of the repository is on the site: as it is, or as a page that shows its text."""
     name = path.relative_to(ROOT).as_posix()
-    return name if path.suffix in {".html", ".json", ".png", ".svg"} else f"{name}.html"
+    return name if path.suffix in {".html", ".json", ".svg"} or _is_binary(path) else f"{name}.html"
+
+
+def _is_binary(path: Path) -> bool:
+    if path.is_dir():
+        return False
+    try:
+        path.read_text(encoding="utf-8")
+    except UnicodeDecodeError:
+        return True
+    return False
 
 
 def show_files(app: Sphinx, error: Exception | None) -> None:
@@ -96,7 +106,8 @@ def show_files(app: Sphinx, error: Exception | None) -> None:
                 for one in inside
             )
         else:
-            body = app.builder.highlighter.highlight_block(source.read_text(encoding="utf-8"), "python")
+            language = "python" if source.suffix == ".py" else "text"
+            body = app.builder.highlighter.highlight_block(source.read_text(encoding="utf-8"), language)
         name, home = source.relative_to(ROOT), "../" * address.count("/")
         page.write_text(_FILE.format(name=name, home=home, body=body), encoding="utf-8")
 
