@@ -83,6 +83,13 @@ def test_navigation_opens_with_the_six_paths() -> None:
     assert "docs/fr/page-du-detenteur" in top["En français"]
 
 
+def test_each_guide_names_its_case_before_its_first_section() -> None:
+    openings = {"how-to": "This page follows ", "tutorial": "This page follows ", "fr": "Cette page suit "}
+    for folder, words in openings.items():
+        for page in (ROOT / "docs" / folder).glob("*.md"):
+            assert words in page.read_text(encoding="utf-8").partition("\n## ")[0], page
+
+
 def test_every_equation_of_the_manual_converts_to_mathml() -> None:
     text = "".join(page.read_text(encoding="utf-8") for page in pages().values())
     equations = re.findall(r"(?s)```equation\n(.*?)```", text)

@@ -15,6 +15,7 @@ from pathlib import Path
 import pytest
 
 import evote
+from evote.software import software_digest
 
 ROOT = Path(__file__).parents[2]
 
@@ -39,6 +40,15 @@ def test_changelog_gives_the_digest_of_the_released_trustee_page() -> None:
     (listed,) = re.findall(rf"(?m)^\| {re.escape(evote.__version__)}\b.* `([0-9a-f]{{64}})` \|$", changelog)
     if "\n## Not yet released\n" not in changelog:
         assert listed == sha256((ROOT / "src/evote/web/trustee.html").read_bytes()).hexdigest()
+
+
+def test_changelog_gives_the_digest_of_the_released_sources() -> None:
+    changelog = read("CHANGELOG.md")
+    (listed,) = re.findall(rf"(?m)^\| {re.escape(evote.__version__)} .* `(\w{{4}} \w{{4}})` ", changelog)
+    if "\n## Not yet released\n" not in changelog:
+        assert software_digest().hex().startswith(listed.replace(" ", "")), (
+            'Begin a section "Not yet released".'
+        )
 
 
 def test_changelog_and_security_policy_list_tested_releases() -> None:
