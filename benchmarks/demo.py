@@ -5,8 +5,7 @@ The demo verifies the drill twice, since the final verification relies on nothin
 
 The search for primes, the modulus certificate, the drill and the decryption shares use one thread per core, as in a
 real election. Encrypting and casting use one process per core, if there are at least 84 ballots at 3072 bits, since
-short multiplications keep the interpreter lock. `evote demo --workers N` limits threads as well as processes. Toy keys
-use one core.
+short multiplications keep the interpreter lock. Toy keys use one core.
 """
 
 from __future__ import annotations

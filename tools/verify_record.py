@@ -7,7 +7,7 @@
 RECORD is a folder, or the http(s) address of one that `python -m http.server` serves. Python 3.11 is enough.
 Exit status: 0 verified, 1 not verified, 2 wrong usage, 3 could not be checked, for want of a file or of memory.
 
-It was written from the specification alone, and is meant to be read from top to bottom: tools, the table of
+Part of it was written from the specification alone. It is meant to be read from top to bottom: tools, the table of
 all objects, then the fifteen steps of «Record, verifying». Every check names its rule in the specification,
 which says more. Every proof is verified by itself, by the equation that stands there, without batches. That
 is SLOW: at 3072 bits about a second of one processor for each ballot of lists, more for one of questions, and one or

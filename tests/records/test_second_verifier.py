@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""`tools/verify_record.py`, written from the specification alone, and `evote` give the same verdicts."""
+"""`tools/verify_record.py` and `evote` give the same verdicts."""
 
 from __future__ import annotations
 
