@@ -10,10 +10,10 @@ from PIL import Image
 
 from evote.documents.formatting import LocaleFormatter
 from evote.documents.minutes import minutes_printout
-from evote.documents.render import render_html
+from evote.documents.render import read_verified, render_html, render_printout
 from evote.documents.template_context import compose
 from evote.languages import DEFAULT_ZONE, zone_by_name
-from support import sample_results
+from support import club, sample_results
 
 DOCS = Path(__file__).parents[3] / "docs"
 DIGITS = re.compile(r"[0-9a-f]{16,}|[0-9a-f]{4}(?: [0-9a-f]{4}){3,}|(?:\\[0-9a-f]{6}[0-9a-f]*){4,}")
@@ -31,6 +31,13 @@ def test_example_minutes_in_docs_are_up_to_date() -> None:
     kept = (DOCS / "examples" / "proces-verbal.html").read_bytes()
     assert without_digests(kept) == without_digests(render_html(document))
     assert len(kept) < 200_000
+
+
+def test_short_example_minutes_in_docs_are_up_to_date() -> None:
+    meeting = read_verified(club.meeting("ended", [club.ACCOUNTS, club.RUN_OFF]).folder, 1)
+    made = render_printout(minutes_printout(meeting), "fr", pdf=False)
+    kept = (DOCS / "examples" / "proces-verbal-association.html").read_bytes()
+    assert without_digests(kept) == without_digests(made)
 
 
 def test_example_minutes_image_is_small_file_with_high_resolution() -> None:
