@@ -139,6 +139,15 @@ def test_contest_with_few_ballots_allowed_by_manifest_passes_audit_with_note(tmp
     assert any("With fewer than" in note for note in report.notes)
 
 
+def test_truncated_ballots_are_not_noted_as_a_contest_with_few_ballots(tmp_path) -> None:
+    world = finished(tmp_path / "w", {"one-all": ["a", "b", "c"]}, minimum=3, contests=(contest("one"),))
+    for bundle in world.record.path.glob("ballots/000.p/*"):
+        bundle.write_bytes(bundle.read_bytes()[:-100])
+    report = audit_record(world.record.path)
+    assert [one.check for one in report.failures] == ["BRD-12"]
+    assert not any("With fewer than" in note for note in report.notes)
+
+
 def test_audit_and_tally_reject_manifest_with_overlapping_units(tmp_path) -> None:
     bad = plan(("ab", ("a", "b"), ""), ("bc", ("b", "c"), "ab"), ("ca", ("c", "a"), "ab"))
     world = World(tmp_path / "w", sealed_manifest(bad, {"ab": (9, 9), "bc": (9, 9), "ca": (9, 9)}))

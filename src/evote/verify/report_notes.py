@@ -75,7 +75,8 @@ def add_notes(report: Report, state: AuditState) -> None:
         report.note("Declared destroyed: the key shares of {names}.", names=", ".join(state.destroyed))
     report.remarks += map(_describe_incident, incidents(election))
     _note_time_inversions(report, state)
-    if state.point is not None and not election.cancellation:
+    has_all_ballots = state.ballots is not None  # after a fault, the tallies may lack some
+    if state.point is not None and has_all_ballots and not election.cancellation:
         _note_small_contests(report, state)
     if report.stage == "end" and not report.failures:
         _note_stray_strike_outs(report, state)
