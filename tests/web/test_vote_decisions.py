@@ -137,6 +137,8 @@ def test_lots_are_recorded_with_what_the_vote_returns(host, policy, caplog) -> N
     for argument, values in mistakes.items():
         for wrong in values:
             assert argument_at_fault(vote.draw_by_hand, **form | {argument: wrong}) == argument
+    with pytest.raises(ParameterError, match="ids once: renewal, together"):
+        vote.draw_by_hand(tie.id, list(tie.options.values()), witnesses=witnesses)
     assert list(vote.draw_by_hand(**form).order) == order
     with pytest.raises(StateError, match="No tie"):
         vote.draw_by_hand(tie.id, order[::-1], witnesses=witnesses)
@@ -198,6 +200,17 @@ def test_proxies_take_exact_ids_until_the_opening(host) -> None:
         vote.add_proxy("3", "4")
     vote.revoke_proxy("1")
     assert vote.proxies() == {}
+
+
+def test_refusal_of_a_late_proxy_limit_names_a_way_that_works(host) -> None:
+    vote = host.votes.create("agm", hosted_draft(SERVER), voters=MEMBERS)
+    host.at(START)
+    with pytest.raises(StateError, match=r"prepare .* change"):
+        vote.allow_proxies(1)
+    vote.change(reason="Proxies are allowed.", prepare=lambda new: new.allow_proxies(1))
+    vote.add_proxy("1", "2")
+    host.at(OPENS)
+    assert vote.state_of("1") == "represented"
 
 
 def test_proxies_take_primary_keys_as_the_roll_does(host) -> None:

@@ -68,9 +68,11 @@ def draw_by_hand(
             name = snapshot.plan.question(contest)[0]
         if is_frozen(office.folder) and all(tie.id != name for tie in open_ties(snapshot)):
             raise StateError("No tie in {contest} is waiting for lots.", contest=name, check="LOT-6")
-        if isinstance(order, str) or sorted(order, key=str) != list(office.drawing(name).subject.items):
+        ids = list(office.drawing(name).subject.items)
+        if isinstance(order, str) or sorted(order, key=str) != ids:
             raise ParameterError(
-                "Give the order in which the lots were drawn, with each option once.",
+                "Give the order in which the lots were drawn, with each of these ids once: {ids}.",
+                ids=", ".join(ids),
                 check="LOT-1",
                 argument="order",
             )

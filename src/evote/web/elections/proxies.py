@@ -6,10 +6,21 @@ Spec: PRX-2
 
 from __future__ import annotations
 
+from evote.board.manifest_draft_file import is_frozen
 from evote.box.proxies import Proxy
-from evote.errors import ParameterError
+from evote.errors import ParameterError, StateError
 from evote.office.organiser_api import Office
 from evote.storage.file_location_type import Location
+
+
+def allow_proxies(office: Office[Location], limit: int) -> None:
+    """Set the limit. `Office` would speak of trustees and of reopening, whereas a host needs `Vote.change`."""
+    if is_frozen(office.folder):
+        raise StateError(
+            "Call allow_proxies in the prepare function that you pass to create, or to change before the vote opens.",
+            check="RMT-15",
+        )
+    office.allow_proxies(limit)
 
 
 def add_proxy(office: Office[Location], giver: str, holder: str) -> Proxy:

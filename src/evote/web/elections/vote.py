@@ -198,7 +198,7 @@ class Vote(Exchange):
 
     def allow_proxies(self, limit: int) -> None:
         """Let a member hold up to `limit` proxies, at most 100. The seal fixes it, so call this in `prepare`."""
-        self.office.allow_proxies(limit)
+        proxies.allow_proxies(self.office, limit)
 
     def add_proxy(self, giver: str | int | UUID, holder: str | int | UUID) -> Proxy:
         """Let `holder` vote for `giver`. Both are ids on the roll. Raises `StateError` once the vote has opened."""
