@@ -15,7 +15,8 @@ from collections import Counter
 from collections.abc import Iterator
 from functools import cache
 from importlib import import_module
-from itertools import pairwise
+from itertools import groupby, pairwise
+from operator import itemgetter
 from pathlib import Path
 from pkgutil import iter_modules
 
@@ -24,8 +25,7 @@ from click.testing import CliRunner
 
 import evote
 from evote import frontend, opaque
-from evote.cli import _SECTIONS, main
-from evote.cli.terminal.i18n import command_language
+from evote.cli import main
 
 FOLDER = Path(__file__).parents[2] / "docs" / "reference"
 TIERS = tomllib.loads(Path(__file__).with_name("tiers.toml").read_text(encoding="utf-8"))
@@ -77,21 +77,37 @@ def _command_tree(command: click.Command, *path: str) -> Iterator[tuple[tuple[st
             yield from _command_tree(command.get_command(context, name), *path, name)
 
 
+def _help(*path: str, width: int) -> str:
+    arguments = ["--lang", "en", *path, "--help"]
+    shown = CliRunner().invoke(main, arguments, prog_name="evote", terminal_width=width)
+    if shown.exit_code:
+        raise RuntimeError(path) from shown.exception
+    return shown.output
+
+
+def _listed_commands(*path: str) -> Iterator[tuple[str, tuple[str, ...], str]]:
+    """Yield the heading, the words and the summary of each command that a help lists, and of those below it."""
+    after_options = _help(*path, width=1000).partition("\nOptions:\n")[2]
+    for heading, lines in re.findall(r"(?m)^(\S.*):\n((?:  .+\n)+)", after_options):
+        for line in lines.splitlines():
+            name, summary = line.split(maxsplit=1)
+            yield heading, (*path, name), summary
+            for _, below, summary_below in _listed_commands(*path, name):
+                yield heading, below, summary_below
+
+
 def commands_index(*, linked: bool) -> Iterator[str]:
     """Yield one line for each command, under the headings of `evote --help`."""
     yield COMMANDS
     if not linked:
         yield FULL_HELP
-    with command_language(["--lang", "en"]):
-        commands = {path: command for path, command in _command_tree(main) if path}
-    for heading, section in _SECTIONS.items():
+    for heading, commands in groupby(_listed_commands(), key=itemgetter(0)):
         yield f"## {heading}"
         rows = ["| command | what it does |", "|---|---|"]
-        for path in (path for path in commands if path[0] in section):
+        for _, path, summary in commands:
             name = f"`evote {' '.join(path)}`"
             if linked:
                 name = f"[{name}](#evote-{'-'.join(path)})"
-            summary = commands[path].get_short_help_str(limit=200) if path[1:] else section[path[0]][1]
             rows.append(f"| {name} | {summary} |")
         yield "\n".join(rows)
 
@@ -99,12 +115,8 @@ def commands_index(*, linked: bool) -> Iterator[str]:
 def commands_help() -> Iterator[str]:
     """Yield the English help of every command."""
     for path, _ in _command_tree(main):
-        arguments = ["--lang", "en", *path, "--help"]
-        shown = CliRunner().invoke(main, arguments, prog_name="evote", terminal_width=84)
-        if shown.exit_code:
-            raise RuntimeError(path) from shown.exception
         yield " ".join(["###" if path[1:] else "##", "evote", *path])
-        yield f"```text\n{shown.output}```"
+        yield f"```text\n{_help(*path, width=84)}```"
 
 
 def modules() -> dict[str, list[str]]:
