@@ -75,8 +75,9 @@ def test_twelve_unknown_labels_cost_twelve_questions_once(monkeypatch, command):
     assert max(map(len, refusal.splitlines())) < 250
 
     menus = answering(monkeypatch, CATEGORIES | POSITIONS | SECTIONS)
-    for _ in range(2):
-        assert "114 voters imported" in run(command)
+    first, second = run(command), run(command)
+    assert "following labels will be saved" in first
+    assert all("114 voters imported" in said for said in (first, second))
     assert len(menus) == 12
     assert menus["Admis à la retraite"] == ["retraite", "retraitée", NO_ELECTOR, "I do not know yet"]
     ballots = {voter.id: {slot.contest for slot in voter.slots} for voter in Office("e").voters()}

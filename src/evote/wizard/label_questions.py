@@ -31,7 +31,10 @@ class LabelQuestions:
         left = list(error.labels)
         if self.asks and self.rules:
             if self.folder:
-                tell("Your answers are saved in {path}.", path=printable(self.folder / RULES_FILE))
+                tell(
+                    "Your answers about the following labels will be saved in {path}.",
+                    path=printable(self.folder / RULES_FILE),
+                )
             else:
                 tell("This is a trial, so your answers are not saved.")
             for label in error.labels:
