@@ -308,7 +308,9 @@ def test_publish_results_command_succeeds_only_after_tally(
     assert "The record is not ended" in evote_site("publish-results", site, status=1)
     counted = shutil.copytree(stage(tmp_path_factory, "counted") / "election", tmp_path / "election")
     evote_site(*setup(tmp_path / "site", counted))
-    assert str(counted / "published") in evote_site("publish-results", tmp_path / "site")
+    assert f"offers the files in:\n{counted / 'published'}" in evote_site(
+        "publish-results", tmp_path / "site"
+    )
     assert {"minutes-fr.pdf", "results.csv", "record.tar"} <= {
         one.name for one in (counted / "published").iterdir()
     }

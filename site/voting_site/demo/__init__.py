@@ -196,7 +196,7 @@ def count(folder: Path) -> None:
     from django.core.management import call_command
 
     django.setup()
-    call_command("publish_results", stdout=io.StringIO())
+    call_command("publish_results", stdout=io.StringIO(), stderr=io.StringIO())
     print("The vote is closed and counted. The site's home page now leads to the results.")
     print(f"To verify them: evote verify {folder / 'election' / 'record'}")
 

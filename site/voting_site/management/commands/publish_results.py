@@ -33,4 +33,9 @@ class Command(VoteCommand):
                     is_verified = publish(served.folder)
                 if not is_verified:
                     raise CommandError(translated("The record is not verified. See: evote verify"))
+                # Standard output holds only the path, for scripts.
+                self.stderr.write(
+                    translated("The record is verified. The site offers the files in:"), style_func=str
+                )
+                self.stderr.flush()
                 self.stdout.write(f"{served.published}")
