@@ -152,6 +152,11 @@ def zone_in_words(zone: ZoneInfo) -> Phrase:
     return Phrase("{place} time", place=_ACCENTED_PLACES.get(place, place))
 
 
+def day_of_month(day: int) -> Phrase:
+    """Return the number of a day. It has a plural form, because French says «1er»."""
+    return Phrase("{number}", "{number}", day)
+
+
 def hour_in_words(seconds: int) -> Phrase:
     """Format POSIX seconds as «18 June 2024 17:00 CEST», or as a bare number if out of range."""
     zone = display_zone()
@@ -161,7 +166,7 @@ def hour_in_words(seconds: int) -> Phrase:
         return Phrase("{text}", text=str(seconds))
     return Phrase(
         "{day} {month} {year} {hour}:{minute} {zone}",
-        day=Phrase("{number}", "{number}", time.day),  # plural, because French says «1er»
+        day=day_of_month(time.day),
         month=MONTHS[time.month - 1],
         year=time.year,
         hour=f"{time:%H}",

@@ -12,6 +12,7 @@ from django.core.management import CommandError
 from django.utils.translation import override
 
 from evote.errors import ParameterError
+from evote.frontend.text import collect_notices
 from evote.manifest.hospital_election_drafts import cspm_2024
 from evote.manifest.templates import QUESTION_TEMPLATES
 from evote.office import EligibilityRules, read_roll
@@ -151,6 +152,20 @@ def test_help_desk_reads_a_number_in_the_voters_country(members):
         form = CorrectionForm({"phone": typed}, account, country)
         assert ("its country code" in str(form.errors)) == (expected is None)
         assert form.cleaned_data.get("phone") == expected
+
+
+def test_line_of_totals_is_left_out_only_of_a_table_that_has_the_whole_roll(members):
+    from voting_site.office.account_table import read_table
+    from voting_site.office.roll_index import RollIndex
+
+    part = "Matricule;Nom;Courriel\n7;Odile Carrel;odile@example.org\n"
+    whole = part + "8;Yanis Benali;y@example.org\n"
+    roll = RollIndex(roll_of(whole))
+    with collect_notices() as noticed:
+        assert set(read_table(TableReader(f"{whole}Total : 2;;".encode()), roll)) == {"7", "8"}
+    assert any("line 4: Total : 2" in str(sentence) for sentence in noticed.sentences.values())
+    with pytest.raises(ParameterError, match="looks like a total"):
+        read_table(TableReader(f"{part}Total : 2;;".encode()), roll)
 
 
 def test_load_accounts_takes_the_options_of_the_roll_and_names_every_line(site):

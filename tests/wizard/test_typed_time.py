@@ -6,6 +6,7 @@ from __future__ import annotations
 import pytest
 
 from evote.errors import ParameterError
+from evote.languages import translate
 from evote.notices import collect_notices
 from evote.wizard.typed_time import parse_time
 
@@ -44,3 +45,9 @@ def test_time_with_one_reading_is_read_without_a_word(typed, meant):
 def test_doubtful_time_is_refused_with_what_to_write(typed, advice):
     with pytest.raises(ParameterError, match=advice):
         parse_time(typed)
+
+
+def test_french_advice_writes_the_first_of_a_month_as_an_ordinal():
+    with pytest.raises(ParameterError) as refusal:
+        parse_time("01/02/2027 9h")
+    assert "1er février" in translate("fr", refusal.value)

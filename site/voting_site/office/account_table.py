@@ -121,9 +121,11 @@ def read_table(
                 phones.append((name, row["phone"], country_in(row)))
         except BadLine as fault:
             faults.add(line, fault)
-    if others and not electors_only and not roll.is_covered_by(names):
+    # A table with the whole roll lacks nobody, so its other lines, such as a total, need no decision.
+    leaves_out_others = electors_only or roll.is_covered_by(names)
+    if others and not leaves_out_others:
         _refuse_strangers(others, roll, people, faults)
-    people.finish(others, strict=is_numbered or not electors_only)
+    people.finish(others, strict=is_numbered or not leaves_out_others)
     faults.refuse_if_any()
     reader.lines.people -= len(others)
     if is_numbered:

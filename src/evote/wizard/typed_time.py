@@ -9,7 +9,7 @@ from datetime import datetime
 from typing import Final
 
 from evote.errors import ParameterError
-from evote.languages import MONTHS, display_zone, translate, utc_offset_warning
+from evote.languages import MONTHS, day_of_month, display_zone, translate, utc_offset_warning
 from evote.notices import notice
 
 _HOUR: Final = (
@@ -59,10 +59,10 @@ def _read_everyday(text: str) -> datetime | None:
             "This date can be read in two ways. Write {one} for {day} {month}, or {other} for {other_day} "
             "{other_month}.",
             one=f"{found:%Y-%m-%d %H:%M}",
-            day=found.day,
+            day=day_of_month(found.day),
             month=MONTHS[found.month - 1],
             other=f"{found:%Y-%d-%m %H:%M}",
-            other_day=found.month,
+            other_day=day_of_month(found.month),
             other_month=MONTHS[found.day - 1],
         )
     return found
