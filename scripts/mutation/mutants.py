@@ -91,6 +91,7 @@ EXACT = (
 """Prover and verifier hash the same list: that an item is gone from it shows only where bytes were written down."""
 NO_TRANSCRIPTS = (
     "board.ballot_lookup",
+    "board.spare_folder",
     "board.verified_log_cache",
     "protocol.sum_verification",
     "verify.event_chain_check",

@@ -15,6 +15,7 @@ from evote.crypto.signed_notes import NoteSigner
 from evote.encoding import canonical_json
 from evote.errors import BoardInconsistency, CouldNotCheck, EncodingError, VerificationError
 from evote.record import paths
+from evote.record.amendments import CancelChange
 from evote.record.ballot import Ballot
 from evote.record.ballot_reference import Dispute, sign_reference
 from evote.record.operations_audit_log import Event
@@ -144,3 +145,17 @@ def test_event_that_the_log_does_not_name_cannot_date_a_dispute(world) -> None:
     with pytest.raises(BoardInconsistency) as caught:
         finding(forged, complaint(forged, forged.encrypt("one-all", "a")))
     assert (caught.value.check, caught.value.subject) == ("REC-3", name)
+
+
+def test_dispute_in_a_cancelled_vote_gets_a_verdict_only_for_a_published_ballot(world) -> None:
+    cancelled = world.copy(in_memory())
+    cancelled.amend(cancelled.act(CancelChange.make(), version=4))
+    assert finding(cancelled, complaint(world, world.ballots[0])) == "unfounded"
+    with pytest.raises(CouldNotCheck, match="Cancelled by the committee"):
+        finding(cancelled, complaint(world, world.encrypt("one-all", "a")))
+
+
+def test_dispute_under_a_stolen_key_is_undecided(world) -> None:
+    amended = world.copy(in_memory())
+    amended.amend(amended.amendment("stolen"))
+    assert finding(amended, complaint(world, world.encrypt("one-all", "a"))) == "undecided"
