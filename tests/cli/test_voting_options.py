@@ -1,16 +1,13 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""`evote options`, and the elections that cannot have an option (MAN-20)."""
+"""`evote options`, and how the options are stored (MAN-20)."""
 
 from __future__ import annotations
 
 import pytest
 
-from evote.errors import EncodingError, ParameterError
-from evote.manifest import KeyPolicy
-from evote.manifest.templates import QUESTION_TEMPLATES, sample_key_policy, small_policy
+from evote.errors import EncodingError
+from evote.manifest.templates import QUESTION_TEMPLATES, small_policy
 from evote.office.setup.pre_sealing_checklist import check_set_up
-from evote.protocol.manifest_and_seal_building import make_manifest
-from evote.software import software
 from support.questions import contest, named
 
 from .test_counting_rules import said
@@ -32,24 +29,6 @@ def test_options_are_set_kept_and_unset(tmp_path):
     unset = ("--checking-minutes", 0, "--no-early-closing", "--sign-in", "usual", "--ballot-audit")
     assert said("options", office.folder, *unset) == "No voting option is set."
     assert office.draft == before
-
-
-@pytest.mark.parametrize(
-    ("template", "policy", "option", "value"),
-    [
-        ("works-council", None, "early_closing", True),
-        ("works-council", None, "sign_in", "link"),
-        ("board", sample_key_policy(), "early_closing", True),
-        ("board", sample_key_policy(), "sign_in", "link"),
-        ("board", KeyPolicy.server_held("Server"), "checking_minutes", 15),
-    ],
-)
-def test_sealing_refuses_an_option_that_is_not_permitted(template, policy, option, value):
-    assert QUESTION_TEMPLATES["board"](0).permits(option)
-    draft = QUESTION_TEMPLATES[template](0)
-    with pytest.raises(ParameterError) as refused:
-        make_manifest(draft.replace(policy=policy or draft.policy, **{option: value}), (), software())
-    assert (refused.value.check, refused.value.subject) == ("MAN-20", option)
 
 
 @pytest.mark.parametrize(

@@ -10,7 +10,7 @@ from functools import partial
 import httpx
 import pytest
 
-from evote import BallotBox, KeyPolicy, Slot
+from evote import BallotBox, KeyPolicy
 from evote.errors import VerificationError
 from evote.manifest import Contest
 from support.embedded import ORIGIN, Host, hosting
@@ -50,12 +50,3 @@ def test_example_refuses_a_genuine_slot_that_it_did_not_ask_for(host: Host, monk
     runpy.run_path(str(EXAMPLES / "cast_vote.py"))
     assert "The receipt is valid" in capsys.readouterr().out
     assert box.status("1")["members"] == "voted"
-
-
-def test_answer_needs_a_slots_fields_but_no_voter() -> None:
-    answer = {"contest": "one", "section": "all", "unit": "one-all", "weight": 1}
-    assert Slot.from_answer(answer, contest="one", voter="ada") == Slot("one", "all", "one-all", 1)
-    for malformed in (None, [], {}, {"error": "NotOpen"}, answer | {"roll_path": 1}):
-        with pytest.raises(VerificationError) as refusal:
-            Slot.from_answer(malformed, contest="one", voter="ada")
-        assert refusal.value.check == "WGT-4"

@@ -14,7 +14,12 @@ from typing import Any
 
 import pytest
 
+from evote.crypto.merkle import root_of_entries
+from evote.encoding import canonical_json, decode_base64url, encode_base64url
 from evote.errors import EvoteError
+from evote.record.attendance_list import read_attendance_list
+from evote.record.roll_hashing import commitments_of, hash_units
+from evote.record.sealed_election_data import verify_digests
 from support import second_verifier
 from vectors.library_outputs import ANSWERS, ELECTIONS, PublicElection, read_election
 
@@ -23,6 +28,8 @@ ROOT = FOLDER.parents[1]
 READING = ({"ENC-1", "ENC-5"}, {"PAR-3", "KEY-8"})
 """Of these two, the order in which a document is read decides which is named."""
 FILES = {path.stem: json.loads(path.read_bytes()) for path in sorted(FOLDER.glob("*.json"))}
+ROLL_SALT = bytes(range(32))
+"""That of `attendance-lists.json`, which holds only the salts derived from it."""
 DUTIES = ("trustee-duties", "trustee-endings", "trustee-paper", "trustee-memory")
 """Their cases need a trustee's folder and memory, so tests/unit/office/trustee runs them."""
 
@@ -41,6 +48,12 @@ def cases(kind: str) -> list[Any]:
         if name not in DUTIES
         for case in file[kind]
     ]
+
+
+def accepted(file: str, name: str) -> dict[str, Any]:
+    """Return a file's accepted case of this name."""
+    (case,) = [one for one in FILES[file]["accepted"] if one["name"] == name]
+    return case
 
 
 def changed(case: dict[str, Any], given: Any) -> Any:
@@ -78,12 +91,38 @@ def test_library_reproduces_accepted_vectors(name: str, case: dict[str, Any]) ->
 
 @pytest.mark.parametrize(("name", "case"), cases("rejected"))
 def test_library_rejects_invalid_vectors_with_expected_check_id(name: str, case: dict[str, Any]) -> None:
-    (origin,) = [one for one in FILES[name]["accepted"] if one["name"] == case["from"]]
+    origin = accepted(name, case["from"])
     given = changed(case, origin["given"])
     assert given != origin["given"]
     with pytest.raises(EvoteError) as refusal:
         ANSWERS[name](given)
     assert refusal.value.check == case["check"]
+
+
+def test_hashing_a_roll_in_one_pass_gives_the_stored_roots() -> None:
+    election, stored = ELECTIONS["toy-512"], accepted("attendance-lists", "toy-512")["given"]
+    rows = [
+        (one.contest, one.section, one.weight, one.voter, None, None, one.minute, None)
+        for one in read_attendance_list(stored["list"].encode())
+    ]
+    units = hash_units(election.manifest, rows, ROLL_SALT, election.id)
+    assert commitments_of(election.manifest, units) == election.manifest.roll
+    roots = {mark["unit"]: decode_base64url(mark["root"]) for mark in stored["closing"]["marks"]}
+    assert {unit: root_of_entries(found.marks()) for unit, found in units.items()} == roots
+
+
+def test_hashing_a_roll_with_voting_codes_gives_the_released_hashes() -> None:
+    """The salts of `credential-lists.json` come from no roll salt, so these hashes were made with release 44e14316."""
+    row = ("council", "north", 2, "ada", encode_base64url(b"k" * 32), None, 60, b"s" * 64)
+    found = hash_units(ELECTIONS["toy-512"].manifest, [row], ROLL_SALT, b"e" * 32)["mainland"]
+    assert found.entries()[0].hex() == "946413af2724606e4fa251d1a164069bb98315e25848782afd7fa040904576dd"
+    assert found.marks()[0].hex() == "f169670b35f3c03d68cf6fa27d1485fd5a1697e7334349d4587cb6c6dc88fd05"
+
+
+def test_digests_of_unparsed_files_match_the_stored_election_id() -> None:
+    case = accepted("elections", "toy-512")
+    seal, manifest = (canonical_json(case["given"][name]) for name in ("seal", "manifest"))
+    verify_digests(decode_base64url(case["gives"]["id"]), seal, manifest)
 
 
 @pytest.mark.parametrize("name", second_verifier.ANSWERS)

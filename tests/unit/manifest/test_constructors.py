@@ -86,3 +86,9 @@ def test_long_titles_are_truncated_to_valid_ids() -> None:
         Draft.make(**{name: value for name, value in draft if name != "counting"} | {"contests": [contest]})
     )
     assert contest.id == "ordinary-general-meeting-of-th"
+
+
+@pytest.mark.parametrize("number", [0, 51])
+def test_contest_of_no_or_too_many_questions_is_refused_with_the_limits(number: int) -> None:
+    with pytest.raises(ParameterError, match="Ask from 1 to 50 questions"):
+        QuestionContest.of_questions("Meeting", [Question.of_motion("Budget")] * number)

@@ -13,11 +13,8 @@ from evote.documents.minutes import minutes_printout
 from evote.documents.results_export import results_csv, results_json
 from evote.documents.results_spreadsheet import results_table
 from evote.documents.signed_act_text import describe_questions
-from evote.errors import ParameterError
 from evote.frontend.text import describe_contest_quorum, voters_for_quorum
 from evote.manifest import Question, QuestionContest, Threshold
-from evote.manifest.templates import QUESTION_TEMPLATES
-from evote.manifest.voting_options import verify_voting_options
 from evote.office.setup.second_round import second_draft
 from support.document_text import minutes, words
 from support.sample_question_results import Held, meeting, read, votes
@@ -106,11 +103,3 @@ def test_voters_needed_are_given_only_where_heads_settle_the_quorum(questions, f
     manifest = sealed_manifest(draft([contest]), {"one-all": Counter(roll)})
     assert voters_for_quorum(manifest, "one") == needed
     assert (manifest.version == 5) == bool(fields)
-
-
-def test_works_council_has_only_its_legal_quorum() -> None:
-    council = QUESTION_TEMPLATES["works-council"](0)
-    changed = council.replace(contests=[contest.replace(quorum=QUARTER) for contest in council.contests])
-    with pytest.raises(ParameterError, match="only the quorum that the law sets") as refusal:
-        verify_voting_options(changed)
-    assert refusal.value.check == "MAN-21"

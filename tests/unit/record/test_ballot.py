@@ -11,7 +11,7 @@ from evote.encoding import canonical_json
 from evote.errors import EncodingError, VerificationError
 from evote.params import MAX_OPTIONS
 from evote.proofs.ballot_validity import verify_selection
-from evote.record.ballot import Ballot, BallotProof, proof_bytes
+from evote.record.ballot import Ballot, BallotProof, Slot, proof_bytes
 from evote.record.sealed_election_data import PublicElection
 from support.forgery import opened, refused, written
 from support.simulator import World, contest, draft, sealed_manifest
@@ -119,3 +119,12 @@ def test_election_with_mismatched_seal_manifest_or_keys_is_rejected(world) -> No
         PublicElection(election.seal, election.manifest, election.keys.replace(share_bits=8))
     resealed = PublicElection(election.seal.replace(manifest=other.digest()), other, election.keys)
     assert resealed.id != election.id
+
+
+def test_answer_needs_a_slots_fields_and_names_no_other_contest_or_voter() -> None:
+    answer = {"contest": "one", "section": "all", "unit": "one-all", "weight": 1}
+    assert Slot.from_answer(answer, contest="one", voter="ada") == Slot("one", "all", "one-all", 1)
+    malformed = (None, [], {}, {"error": "NotOpen"}, answer | {"roll_path": 1})
+    for wrong in (*malformed, answer | {"contest": "two"}, answer | {"voter": "bea"}):
+        with refused(VerificationError, "WGT-4"):
+            Slot.from_answer(wrong, contest="one", voter="ada")

@@ -3,17 +3,25 @@
 
 from __future__ import annotations
 
+from collections import Counter
 from dataclasses import replace
 
 import pytest
 
-from evote.errors import EncodingError, VerificationError
+from evote.errors import EncodingError, NotOpen, VerificationError
 from evote.manifest import Software
-from evote.record.amendments import Amendment, HoursChange, ResumeChange, SoftwareChange, SuspendChange
+from evote.record.amendments import (
+    Amendment,
+    CancelChange,
+    HoursChange,
+    ResumeChange,
+    SoftwareChange,
+    SuspendChange,
+)
 from evote.record.reseal_and_amendment_incidents import incidents, incidents_of, suspensions
-from evote.record.sealed_election_data import PublicElection
+from evote.record.sealed_election_data import PublicElection, verify_not_cancelled
 from support.forgery import refused
-from support.simulator import CLOSES, OPENS, World, small_world
+from support.simulator import CLOSES, OPENS, World, contest, draft, sealed_manifest, small_world
 
 HALF_HOUR = 1800
 GRACE_ENDS = CLOSES + 1200
@@ -37,10 +45,11 @@ def resume(*contests: str) -> ResumeChange:
     return ResumeChange.make(contests=contests)
 
 
-def amended(world: World, *changes, time: int = OPENS) -> PublicElection:
+def amended(world: World, *changes, time: int = OPENS, version: int = 1) -> PublicElection:
     """Return the election with these changes, in mode TEST, unsigned."""
     acts = tuple(
         Amendment.make(
+            version=version,
             election=world.election.id,
             number=number,
             time=time + number,
@@ -102,6 +111,22 @@ def test_timetable_amendment_too_late_for_closing_time_is_rejected(world, time, 
 def test_amendment_shortening_earlier_extension_is_rejected(world) -> None:
     with refused(VerificationError, "AMD-1"):
         _ = amended(world, hours(CLOSES + 600), hours(CLOSES + 300)).timetable
+
+
+@pytest.mark.parametrize("closes", [OPENS, CLOSES])
+def test_early_closing_must_fall_strictly_within_the_vote(tmp_path, closes) -> None:
+    manifest = sealed_manifest(
+        draft((contest("one"),)).replace(early_closing=True), {"one-all": Counter([1, 1])}
+    )
+    election = amended(World(tmp_path / "w", manifest), hours(closes), time=OPENS - 60, version=4)
+    with pytest.raises(VerificationError, match="between the opening and the present closing"):
+        _ = election.timetable
+
+
+def test_cancelled_vote_is_not_open(world) -> None:
+    verify_not_cancelled(amended(world, suspend()))
+    with refused(NotOpen, "CAN-4"):
+        verify_not_cancelled(amended(world, CancelChange.make(), version=4))
 
 
 def test_software_amendment_applies_unless_software_is_unchanged(world) -> None:

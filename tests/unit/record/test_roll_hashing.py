@@ -9,8 +9,12 @@ import pytest
 
 from evote.crypto.merkle import root_of_entries
 from evote.encoding import encode_base64url
+from evote.errors import VerificationError
 from evote.record.attendance import unit_trees
+from evote.record.ballot import Slot
+from evote.record.roll import RegisteredVoter, Roll, roll_weights
 from evote.record.roll_hashing import hash_units
+from support.forgery import refused
 from support.sealed_roll import SALT, line, plan
 
 ELECTION = b"\x11" * 32
@@ -35,3 +39,11 @@ def test_one_pass_equals_definitions(key: bytes) -> None:
             assert (found.weights, dict(found.marked)) == (trees.weights, dict(trees.marked))
             assert root_of_entries(found.entries()) == trees.roll_root
             assert root_of_entries(found.marks()) == trees.attendance_root(ELECTION)
+
+
+def test_roll_with_a_section_that_no_unit_counts_is_refused() -> None:
+    roll = Roll((RegisteredVoter("ada", "Ada", (Slot("one", "removed", "one-all", 1),)),))
+    with refused(VerificationError, "ATT-8"):
+        roll.commitments(plan(), SALT)
+    with refused(VerificationError, "ATT-8"):
+        roll_weights(plan(), roll)
