@@ -7,7 +7,7 @@ import json
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from contextlib import contextmanager
 from pathlib import Path
-from typing import LiteralString
+from typing import Any, LiteralString
 
 from rich.console import Console
 
@@ -21,7 +21,26 @@ from evote.storage.files import is_file
 
 
 class _Console(Console):
-    """A rich console that raises `BrokenPipeError` when its output pipe is closed."""
+    """A rich console that survives Ctrl-C, and raises `BrokenPipeError` when its output pipe is closed."""
+
+    def print(self, *objects: Any, **options: Any) -> None:
+        """Print text."""
+        with self._leaving_buffer():
+            super().print(*objects, **options)
+
+    def control(self, *control: Any) -> None:
+        """Send control codes, such as those that clear the screen."""
+        with self._leaving_buffer():
+            super().control(*control)
+
+    @contextmanager
+    def _leaving_buffer(self) -> Iterator[None]:
+        """Interrupted as it leaves its buffer, rich would hold back all later output, such as how to resume."""
+        try:
+            yield
+        except KeyboardInterrupt:
+            self._buffer_index = 0
+            raise
 
     def on_broken_pipe(self) -> None:
         """Raise `BrokenPipeError` instead of exiting, so that the command chooses the exit status."""
