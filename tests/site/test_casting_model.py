@@ -40,6 +40,13 @@ NEIGHBOUR = MANY[0]
 VOTERS = {"many-voters": MANY[1:], "letters": FEW[1:]}  # by stage
 
 
+def _reset_rate_limits() -> None:
+    """Each run sets the clock back, so the hour never ends, and the neighbour would soon get no more sign-in codes."""
+    from voting_site.accounts.models import RateLimitCounter
+
+    RateLimitCounter.objects.all().delete()
+
+
 class Sites:
     """Gives each run a voter who has not voted, in an election that is open."""
 
@@ -59,6 +66,7 @@ class Sites:
     def browser(self, moment: int) -> Tabs:
         if self._last and self._voters and self._last.box.phase in ("open", "grace"):
             site = self._last.site
+            _reset_rate_limits()
         else:
             self._stack.close()
             folder, self._voters = shutil.copytree(self._stage, next(self._folders)), self._roll.copy()
