@@ -16,6 +16,7 @@ from types import SimpleNamespace
 import pytest
 import time_machine
 
+from evote.board.restore_marker import RESTORED_FILE, RESTRICTIONS, Restored
 from evote.box import BallotBox, Phase
 from evote.cli.terminal.console import format_time
 from support.honest_server import copy
@@ -282,6 +283,17 @@ def test_publish_promises_no_publication_after_a_handover(at) -> None:
     said = succeed("publish", folder)
     assert "handed over to another machine" in said
     assert "Next publication" not in said
+
+
+@pytest.mark.parametrize("outcome", RESTRICTIONS)
+def test_publish_after_a_restore_promises_a_publication_only_if_the_vote_can_go_on(at, outcome: str) -> None:
+    folder = at("voted")
+    restored = Restored(outcome=outcome, backup_time=0, ballots=3, amendments=0)
+    (folder / "private" / RESTORED_FILE).write_bytes(restored.to_bytes())
+    said = succeed("publish", folder)
+    can_go_on = outcome == "halted"
+    assert ("Next publication" in said) == can_go_on
+    assert (f"Nothing can be published here: {RESTRICTIONS[outcome]}" in said) != can_go_on
 
 
 def test_publish_now_publishes_ballots_immediately_in_test_election(at) -> None:
