@@ -4,6 +4,7 @@
 from __future__ import annotations
 
 import json
+import re
 import time
 from collections.abc import Iterator, Sequence
 from concurrent.futures import ThreadPoolExecutor
@@ -22,6 +23,8 @@ from support.voter_client import check_receipt
 from support.waiting import DEADLINE
 
 _WAITING_PAGE_SECONDS = 5
+_UNUSED_LINK = re.compile(r'id="no-link"[^>]* hidden')  # the page of a link that the site has not refused
+_BALLOT_LINK = re.compile(r'href="([^"]*/scrutins/\w+/[\w-]+/)"')
 
 
 class Voter:
@@ -45,9 +48,15 @@ class Voter:
 
     def sign_in(self) -> None:
         address, _, key = self.link.partition("#key=")
-        page = self.navigate(address, _token(self.navigate(address)) | {"key": key})
+        page = self.navigate(address)
+        # The load balancer's own waiting page drops the form, and then the button must be pressed again.
+        while _UNUSED_LINK.search(page):
+            page = self.navigate(address, _token(page) | {"key": key})
+        # Only the first request skips the list of ballots, and its answer may have been lost.
+        if 'id="settings"' not in page and (ballot := _BALLOT_LINK.search(page)):
+            page = self.navigate(ballot[1])
         if 'id="settings"' not in page:
-            raise self._error("no ballot after signing in")
+            raise self._error(f"no ballot after signing in, but: {page.partition('<main')[2][:1000]}")
         self.api = json.loads(_find(r'id="settings"[^>]*>(.*?)</script>', page))["api"]
 
     def prepare(self) -> EncryptedBallot:
