@@ -14,6 +14,7 @@ from threading import Event
 
 import httpx
 from benchmarks.first_hour.voter import _API_PAUSES, _PASSING, VoterError, _find, _token
+from bs4 import BeautifulSoup
 
 from evote.ballot import Choice, EncryptedBallot, encrypt_ballot
 from evote.record.ballot import Slot
@@ -56,7 +57,8 @@ class Voter:
         if 'id="settings"' not in page and (ballot := _BALLOT_LINK.search(page)):
             page = self.navigate(ballot[1])
         if 'id="settings"' not in page:
-            raise self._error(f"no ballot after signing in, but: {page.partition('<main')[2][:1000]}")
+            shown = BeautifulSoup(page, "html.parser").get_text(" ", strip=True)
+            raise self._error(f"no ballot after signing in, but: {shown}")
         self.api = json.loads(_find(r'id="settings"[^>]*>(.*?)</script>', page))["api"]
 
     def prepare(self) -> EncryptedBallot:
