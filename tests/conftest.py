@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Shared test setup: hypothesis profiles, database servers and an isolated key share usage log."""
+"""Shared test setup: caches, database servers and an isolated key share usage log."""
 
 from __future__ import annotations
 
@@ -13,8 +13,6 @@ from contextlib import nullcontext
 from pathlib import Path
 
 import pytest
-from hypothesis import HealthCheck, settings
-from hypothesis.internal.conjecture import providers
 
 from support import shortcuts
 from support.disk_and_clock import disk  # noqa: F401 - a fixture
@@ -33,13 +31,6 @@ _UNCACHED = (
 """The tests of parsing and encoding, which `shortcuts` caches, and those that measure memory."""
 _FRONT_ENDS = ("cli/", "desk/", "hosting/", "site/", "wizard/")
 """Their tests use the caches in every tier; the servers and commands that they start do not."""
-
-settings.register_profile(
-    "evote", max_examples=25, deadline=None, derandomize=True, suppress_health_check=[HealthCheck.too_slow]
-)
-settings.load_profile("evote")
-# Hypothesis would parse every loaded module for constants to try: slow, and examples would depend on earlier tests.
-providers.is_local_module_file = lambda _: False
 
 
 def pytest_configure() -> None:

@@ -102,6 +102,15 @@ def test_queued(n, tmp_path_factory):
     failures = tmp_path_factory.getbasetemp().with_name("failures")
     wait_until(lambda: failures.exists() and failures.read_bytes())
 """
+PROPERTY = """
+import pytest
+from hypothesis import given, strategies
+drawn = []
+@given(strategies.integers())
+def test_property(number): drawn.append(number)
+@pytest.mark.parametrize("n", [0, pytest.param(1, marks=pytest.mark.exhaustive)])
+def test_summary(n): pytest.fail(f"drew {len(drawn)} with the sum {sum(drawn)}")
+"""
 
 
 def run_pytest(folder: Path, source: str, *options: str) -> subprocess.CompletedProcess[str]:
@@ -180,6 +189,22 @@ def test_completeness_check_lists_nothing_after_an_earlier_part_has_failed(tmp_p
     assert run_pytest(tmp_path, "def test_wrong(): assert False", *options).returncode == 1
     said = run_pytest(tmp_path, "def test_nothing(): pass", *options, "--complete").stdout
     assert ("Completeness was not checked" in said, "command evote open" in said) == (True, False)
+
+
+@pytest.mark.exhaustive
+def test_properties_are_seeded_at_a_merge_and_new_in_exhaustive(tmp_path: Path) -> None:
+    def run(*options: str) -> tuple[str, str, list[str]]:
+        plugins = ("-phypothesispytest", "-psupport.properties", "-pxdist", "-n1")
+        output = run_pytest(tmp_path, PROPERTY, *plugins, *options).stdout
+        number, total = re.search(r"drew (\d+) with the sum (\S+)", output).groups()
+        return number, total, re.findall(r"--hypothesis-seed=\d+", output)
+
+    at_a_merge = run()
+    assert (at_a_merge[0], at_a_merge) == ("25", run())
+    number, total, seed = run("--tier=exhaustive")
+    assert number == "1000"
+    assert run("--tier=exhaustive")[1] != total
+    assert run("--tier=exhaustive", *seed) == (number, total, seed)
 
 
 def test_reserved_port_can_be_bound_only_with_address_reuse() -> None:

@@ -152,9 +152,11 @@ class BoardMachine(RuleBasedStateMachine):
             assert all(self.vote.look_up(receipt, end).confirmed for receipt in receipts.values())
 
 
-@pytest.mark.parametrize("elections", [6, pytest.param(200, marks=pytest.mark.exhaustive)])
-def test_each_receipt_is_counted_and_no_voter_has_two(elections, tmp_path) -> None:
+@pytest.mark.parametrize(
+    ("elections", "number"), [(6, 103), pytest.param(200, None, marks=pytest.mark.exhaustive)]
+)
+def test_each_receipt_is_counted_and_no_voter_has_two(elections, number, tmp_path) -> None:
     steps_taken = set()
-    machine = seed(103)(lambda: BoardMachine(tmp_path, steps_taken))
+    machine = seed(number)(lambda: BoardMachine(tmp_path, steps_taken))  # None leaves the seed to the run
     run_state_machine_as_test(machine, settings=settings(max_examples=elections, stateful_step_count=25))
     assert steps_taken >= {"cast", "repeat", "restart", "publish", "extend", "close"}

@@ -217,7 +217,8 @@ def start(
         yield started
 
 
-def explore(sites: Sites, runs: int, number: int = 1) -> None:
+def explore(sites: Sites, runs: int, number: int | None = None) -> None:
+    """Play so many scenarios, from the seed `number` or else from that of the run."""
     options = settings(
         max_examples=runs,
         stateful_step_count=12,
@@ -238,11 +239,8 @@ def play(sites: Sites, steps: list[Step], minutes_left: int = 50) -> Casting:
 
 
 @pytest.mark.exhaustive
-@pytest.mark.parametrize(("runs", "number"), [(3, 1), (40, 2), (1000, 3)])
-def test_page_status_matches_ballot_box_in_random_casting_scenarios(
-    start: Callable[..., Sites], runs: int, number: int
-) -> None:
-    explore(start(), runs, number)
+def test_page_status_matches_ballot_box_in_random_casting_scenarios(start: Callable[..., Sites]) -> None:
+    explore(start(), 1000)
 
 
 @pytest.mark.e2e
@@ -266,9 +264,8 @@ def test_page_status_matches_ballot_box_in_fixed_scenarios_and_at_closing(
 
 
 @pytest.mark.exhaustive
-@pytest.mark.parametrize("runs", [12, 300])
-def test_page_status_matches_ballot_box_with_voting_codes(start: Callable[..., Sites], runs: int) -> None:
-    explore(start(name="letters"), runs)
+def test_page_status_matches_ballot_box_with_voting_codes(start: Callable[..., Sites]) -> None:
+    explore(start(name="letters"), 300)
 
 
 @pytest.mark.e2e
@@ -324,5 +321,5 @@ def test_injected_casting_bug_fails_its_minimal_scenario(start: Callable[..., Si
 def test_model_based_search_finds_injected_casting_bug(start: Callable[..., Sites], planted: str) -> None:
     """With -s, it prints the scenario that Hypothesis has shrunk the failure to."""
     with pytest.raises(AssertionError, match=r"is false|left by itself") as failure:
-        explore(start(planted), 200)
+        explore(start(planted), 200, 1)
     print(planted, failure.value, *failure.value.__notes__, sep="\n")

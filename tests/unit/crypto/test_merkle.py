@@ -9,6 +9,7 @@ from hypothesis import strategies as st
 
 from evote.crypto import merkle
 from evote.errors import BoardInconsistency, ParameterError
+from support.properties import examples
 
 # The eight leaves and the roots that Certificate Transparency implementations share as test vectors.
 LEAVES = [
@@ -91,7 +92,7 @@ def test_every_merkle_proof_of_small_trees_verifies(size: int) -> None:
         merkle.verify_consistency(old, merkle.root_of(leaves[:old]), size, root, proof)
 
 
-@settings(max_examples=60, deadline=None)
+@settings(max_examples=examples(60))
 @given(st.data())
 def test_tampered_inclusion_proof_is_rejected(data: st.DataObject) -> None:
     size = data.draw(st.integers(2, 40))
@@ -116,7 +117,7 @@ def test_tampered_inclusion_proof_is_rejected(data: st.DataObject) -> None:
         assert caught.value.check == "BRD-2"
 
 
-@settings(max_examples=60, deadline=None)
+@settings(max_examples=examples(60))
 @given(st.data())
 def test_tampered_consistency_proof_is_rejected(data: st.DataObject) -> None:
     new = data.draw(st.integers(2, 40))

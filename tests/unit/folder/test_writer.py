@@ -17,6 +17,7 @@ from evote.board import Entry, Kind, LogReader, LogWriter, Phase
 from evote.crypto.signed_notes import NoteSigner
 from evote.errors import EncodingError, EvoteError, InvalidSignature, ParameterError, StateError, StorageError
 from evote.storage.signing_key_files import save_key
+from support.properties import examples
 from support.simulator import in_memory
 
 IN_MEMORY = pytest.mark.parametrize("place", ["memory"], indirect=True)
@@ -29,7 +30,7 @@ def verified(place) -> LogReader:
     return log
 
 
-@settings(max_examples=8, deadline=None, suppress_health_check=[HealthCheck.function_scoped_fixture])
+@settings(max_examples=examples(8), suppress_health_check=[HealthCheck.function_scoped_fixture])
 @given(st.lists(st.integers(1, 300), min_size=1, max_size=4))
 def test_log_files_do_not_depend_on_append_batch_sizes(place, sizes: list[int]) -> None:
     """However the same entries arrive, the files are byte for byte the same."""

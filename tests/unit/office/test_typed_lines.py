@@ -11,6 +11,7 @@ from evote._readers.agenda.items import read_items
 from evote._readers.doubts import collect_doubts
 from evote.notices import collect_notices
 from evote.tables import Faults
+from support.properties import examples
 
 
 def read(text: str, **options) -> tuple[list[str], list[str], list[int]]:
@@ -112,7 +113,7 @@ PIECES = [
 ]
 
 
-@settings(max_examples=300)
+@settings(max_examples=examples(300))
 @given(st.lists(st.lists(st.sampled_from(PIECES), max_size=5).map("".join), max_size=5), st.booleans())
 def test_each_line_is_one_item_and_reading_it_again_changes_nothing(
     lines: list[str], are_people: bool

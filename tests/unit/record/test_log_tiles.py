@@ -11,6 +11,7 @@ from evote.crypto.merkle import leaf_hash, root_of, tree_root
 from evote.errors import BoardInconsistency, EncodingError, ParameterError
 from evote.record import log_tiles
 from evote.record.log_tiles import TileEdge
+from support.properties import examples
 
 
 def test_tile_and_bundle_paths_have_specified_format() -> None:
@@ -30,7 +31,7 @@ def test_log_paths_lists_expected_tiles_for_log_size() -> None:
     assert "tile/1/001.p/17" in set(log_tiles.log_paths(70000))
 
 
-@settings(max_examples=50, deadline=None)
+@settings(max_examples=examples(50))
 @given(st.integers(0, 80000))
 def test_log_path_listing_count_and_predicate_agree(size: int) -> None:
     paths = set(log_tiles.log_paths(size)) - {"checkpoint"}
