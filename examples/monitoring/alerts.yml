@@ -64,7 +64,7 @@ groups:
         expr: evote_spare_unavailable == 1
         for: 1m
         labels: {severity: critical}
-        annotations: {summary: "The spare folder is missing, read-only or full."}
+        annotations: {summary: "The recovery folder is missing, read-only or full."}
       # The rest concern only a site with a standby.
       - alert: EvoteTakeover
         expr: changes(evote_term[10m]) > 0

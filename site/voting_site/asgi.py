@@ -27,7 +27,6 @@ pages = PageThreads(get_wsgi_application(), threads=16)
 import voting_site.urls  # noqa: E402, F401 - now, and not for the first voter
 from evote.web import advancing  # noqa: E402
 from evote.web._hosting.security_headers import CSP_HEADER, HEADERS, PUBLISHED_POLICY  # noqa: E402
-from voting_site.backup.replaced_site import verify_site_not_replaced  # noqa: E402
 from voting_site.desk.hosted.rehearsal import remove_old_rehearsals  # noqa: E402
 from voting_site.desk.hosted.scheduler import advancing_elections  # noqa: E402
 from voting_site.desk.hosted.trustee_app_router import TrusteeAppRouter  # noqa: E402
@@ -105,11 +104,6 @@ class NoIndexMiddleware:
         await self._app(scope, receive, send if indexed else send_with_noindex)
 
 
-def _finish_own_removals() -> None:
-    verify_site_not_replaced()  # the rows may be a successor's (BAK-40)
-    finish_removals()
-
-
 @asynccontextmanager
 async def lifespan(_: Starlette) -> AsyncIterator[None]:
     """Run the background tasks while the site is up: elections' steps, messages, publication, checks and clean-up."""
@@ -121,7 +115,7 @@ async def lifespan(_: Starlette) -> AsyncIterator[None]:
         await stack.enter_async_context(following_logs())
         await stack.enter_async_context(advancing_elections())
         await stack.enter_async_context(advancing(remove_old_rehearsals, every=3600))
-        await stack.enter_async_context(advancing(_finish_own_removals, every=3600))
+        await stack.enter_async_context(advancing(finish_removals, every=3600))
         await stack.enter_async_context(reporting_health())  # last, since it says that this worker is ready
         stack.callback(gc.set_threshold, *gc.get_threshold())
         gc.set_threshold(20_000)  # most of a request's objects are freed before a collection would visit them

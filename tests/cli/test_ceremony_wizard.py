@@ -156,6 +156,7 @@ def test_ceremony_wizard_resumes_after_mistakes_and_kills(start, place: Path) ->
 
     person = start(place)
     person.answer("Is all of this correct? (yes/no)", "yes")
+    person.see("Already done: The electoral roll")
     assert person.see("Step 2 of 9", "Step 3 of 9") == "Step 3 of 9"
     deal(person)
     person.see("Step 5 of 9")

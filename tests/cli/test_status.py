@@ -197,12 +197,15 @@ def test_status_of_open_vote_suggests_publish_now_and_tally_at_closing(at) -> No
     assert "Next:" not in said
 
 
-def test_status_shows_actual_time_of_early_closing(at) -> None:
+def test_status_shows_actual_times_of_opening_and_early_closing(at) -> None:
     folder = at("closed")
     state, said = state_of(folder), succeed("status", folder)
     assert state["closed"] < state["closes"]
     assert format_time(state["closed"]) in said
     assert format_time(state["closes"]) not in said
+    assert state["opened"] != state["opens"]
+    assert f"opened {format_time(state['opened'])}" in " ".join(said.split())
+    assert " opens " not in said
 
 
 def test_status_shows_hours_turnout_and_next_publication(at) -> None:

@@ -19,6 +19,9 @@ from django.core.management import CommandError, call_command
 
 from desk.test_close_file import CLOSE, ERASED, holding
 from desk.test_hosted_election import SUBMIT, prepare_meeting, sealed, site  # noqa: F401 - fixtures
+from evote._folder.replaced_folder import mark_replaced
+from evote._folder.spare_folder import REPLACED_FILE
+from evote.errors import StateError
 from evote.web._hosting.jobs.advance import advance_vote
 from support.hosted_desk import OPENS, Site
 from support.waiting import DEADLINE
@@ -226,12 +229,19 @@ def test_half_closed_file_is_not_called_closed_and_any_worker_finishes_it(sealed
     )
 
 
-def test_interrupted_removal_of_a_vote_is_finished(vote) -> None:
+def test_interrupted_removal_of_a_vote_is_finished_unless_the_site_is_replaced(vote) -> None:
+    from voting_site.backup.spare import election_folders
     from voting_site.models import UnfinishedWork
     from voting_site.vote_removal import finish_removals, take_offline
 
     with stopped_between_batches(lambda: len(identifiers()) == 5):
         take_offline(vote)
+    private = election_folders()[0] / "private"
+    mark_replaced(private)
+    with pytest.raises(StateError, match="restored elsewhere"):
+        finish_removals()
+    assert len(identifiers()) == 5
+    (private / REPLACED_FILE).unlink()
     finish_removals()
     assert (identifiers(), UnfinishedWork.objects.count()) == ({}, 0)
 

@@ -33,7 +33,7 @@ def test_dkg_completes_over_desk_relay_with_desk_and_cli_trustees(
         shutil.copytree(machines.office.folder, at.folder / "bureau")
         shutil.copytree(machines.base / "h1" / "election", at.folder / "own")
         assert (
-            "In a circle, you trust that fewer"
+            "With no dealer, you trust that fewer"
             in at.go("elections/bureau/").press("Start the").press("Yes").text
         )
         at.press("Do without a dealer").press("Begin, over the local network")
@@ -45,7 +45,9 @@ def test_dkg_completes_over_desk_relay_with_desk_and_cli_trustees(
         address = wait_until(lambda: re.search(r"joins with this address: (\S+)", at.visit(at.path).text))[1]
         joined = [machines.join(one, "--relay", address) for one in ("h2", "h3")]
 
-        at.go("elections/own/").press("See what is due").press("Join the circle over the local network")
+        at.go("elections/own/").press("See what is due").press(
+            "Join the key generation over the local network"
+        )
         at.reply(".button", text=address).press("Yes").press("Holder 1")
         at.reply(".button", **dict.fromkeys(("secret", "again"), HOLDERS["Anne Lefèvre"]))
         assert "Fingerprint of this attempt" in at.text

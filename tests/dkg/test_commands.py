@@ -109,7 +109,7 @@ def test_dkg_stores_public_key_and_absent_trustee_fetches_key_share(others, way:
     said(f"ceremony expect copy --as h4 {OWN}")
     (expected,) = Path("safe").iterdir()
     fetch = f"ceremony fetch copy --expected {expected} --code-file code"
-    assert "older than the circle" in said(fetch, 1)
+    assert "older than the key generation" in said(fetch, 1)
     if way == "relay":
         port = reserved_port()
         transport, options = RelayClient(f"127.0.0.1:{port}"), f"--listen 127.0.0.1 --port {port}"

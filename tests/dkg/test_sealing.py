@@ -170,5 +170,5 @@ def test_absent_trustee_rejects_dkg_record_with_uninvited_participant(made) -> N
     keys, circle, sent = made.finished.keys, made.finished.circle, made.finished.sent
     *present, observer = circle.participants
     renamed = circle.replace(participants=(*present, observer.replace(name="Somebody else")))
-    with pytest.raises(VerificationError, match="not what this key's circle has sent"):
+    with pytest.raises(VerificationError, match="not what the makers of this key have sent"):
         combine_subshares(keys, renamed, sent, absentee("moreau"), EncryptionKey(seeded("box", "moreau")))

@@ -7,6 +7,7 @@ import pytest
 
 from evote.office import RemoteDuty
 from hosting import faults
+from hosting.drivers.embedded import EmbeddedHost
 from hosting.drivers.host import CLEO, DAN, MINUTE, PUBLISHES, VOTE, Host
 from hosting.ending import continue_halted_votes, finish
 from hosting.matrix import setups
@@ -21,13 +22,15 @@ def lose_and_restore(host: Host) -> None:
 
 
 @setups("embedded-sqlite-server")
-def test_organiser_is_told_how_many_ballots_are_lost(host: Host) -> None:
+def test_organiser_is_told_how_many_ballots_are_lost(host: Host, caplog: pytest.LogCaptureFixture) -> None:
     host.wait(11 * MINUTE)
     host.vote(CLEO)
     host.vote(DAN)
     host.wait(2 * MINUTE)
     lose_and_restore(host)
     assert "at least 2." in host.messages()[-1]
+    if isinstance(host, EmbeddedHost):  # the site's command prints it
+        assert any("is restored" in said and "at least 2." in said for said in caplog.messages)
     lose_and_restore(host)
     assert "at least 2." in str(host.exchange().status().alerts[0].text)
     continue_halted_votes(host)

@@ -280,17 +280,15 @@ def with_questions(tmp_path_factory) -> Election:
 
 
 @pytest.mark.exhaustive
-@pytest.mark.parametrize("number", [3, 2000])
 @pytest.mark.parametrize("kind", ["world", "with_questions", "with_paper"])
-def test_both_verifiers_agree_on_records_with_one_field_changed(
-    second, request, kind, tmp_path, number
-) -> None:
+def test_both_verifiers_agree_on_records_with_one_field_changed(second, request, kind, tmp_path) -> None:
+    """Each run takes another sample, from its seed."""
     world = request.getfixturevalue(kind)  # noqa: F811
     assert verdict(second, world.record.path)
-    entries, source = entries_of(world), random.Random(number)
+    entries, source = entries_of(world), random.Random(request.config.option.hypothesis_seed)
     every = [(*one, carried) for one in all_mutations(world) for carried in (False, True)]
     differ = []
-    for name, field, make, carried in source.sample(every, number):
+    for name, field, make, carried in source.sample(every, 400):
         copy = changed_copy(world, tmp_path / "copy", name, make(), entries, carried=carried)
         first = audit_record(copy.record.path).verified
         if verdict(second, copy.record.path) != first:

@@ -281,6 +281,15 @@ def test_rollback_of_one_thread_undoes_no_ballot_of_another_on_their_connection(
     assert vote.look_up(receipt).confirmed
 
 
+def test_child_that_is_forked_during_a_transaction_can_begin_its_own(monkeypatch) -> None:
+    own = transactions.CallersTransactions(nullcontext)
+    with ThreadPoolExecutor(1) as child, own.begin():
+        monkeypatch.setattr(
+            transactions.os, "getpid", lambda: -1
+        )  # to a child, the lock's holder is another thread
+        child.submit(own.end_snapshot).result(timeout=60)
+
+
 def test_tables_in_memory_need_no_rollback() -> None:
     vote = BoardElection.opened(
         store={"public": UserDict(), "private": UserDict(), "transaction": nullcontext}

@@ -127,7 +127,7 @@ def test_alert_of_a_workers_box_reaches_the_clock_and_ends_after_a_check(host: H
 
 def test_health_check_answers_despite_silent_clock_damaged_state_and_hung_database(host: Host) -> None:
     host.clock.now += 301
-    assert any("clock is not running" in sentence for sentence in host.votes.check())
+    assert any("scheduler is not running" in sentence for sentence in host.votes.check())
     (host.folder / "elections/agm/private/exchange/state.json").write_bytes(b"{")
     assert "state.json" in sentences(host)[-1]
     release = Event()

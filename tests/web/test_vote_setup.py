@@ -109,6 +109,12 @@ def test_refused_creation_names_the_argument_and_leaves_nothing(host: Host) -> N
     assert files(host) == {}
 
 
+def test_names_by_id_for_several_contests_are_refused_with_the_way_out(host: Host) -> None:
+    contests = [Contest.of_lists(name, {"A": [name], "B": ["Di"]}, seats=1) for name in ("Council", "Board")]
+    with pytest.raises(ParameterError, match="several contests, so give one dictionary for each voter"):
+        host.votes.create("agm", hosted_draft(contests=contests), voters=MEMBERS)
+
+
 def test_refused_or_empty_change_alters_no_file(host: Host) -> None:
     vote = create(host)
     host.votes["agm"].advance()

@@ -45,7 +45,7 @@ _OUTCOMES: Final = {
     "sealed-since": "a draft, with new service keys, but it was sealed after this backup. Try a later backup. "
     "Failing that, the organiser submits it again, and any ballot is lost.",
     "read-only": "read-only: its log went on after this backup in a way that cannot be replayed, or a key is gone. "
-    "If the spare folder is missing or empty, find it and add --spare. Otherwise try a later backup. "
+    "If the recovery folder is missing or empty, find it and add --spare. Otherwise try a later backup. "
     'Failing that, see "Count a copy of the record" in docs/how-to/backup.md, or vote again.',
     "closed": "closed, with every ballot. The count goes on.",
     "closed-after-loss": "closed, without any ballots that were lost earlier. The count goes on.",
@@ -53,7 +53,7 @@ _OUTCOMES: Final = {
     "you can. Otherwise ask the trustees and observers. If nobody has signed or decrypted since, and no copy of "
     "record/checkpoint has a higher number on its second line, add: --assume-latest {name}\n"
     'See "A count without its spare folder" in docs/how-to/backup.md.',
-    "cancel-only": "can only be cancelled: the spare folder is missing or outdated, or lacks its slot key. "
+    "cancel-only": "can only be cancelled: the recovery folder is missing or outdated, or lacks its slot key. "
     "If you find that folder, restore this same file again with --spare.",
     "not-open": "not open yet. It opens as planned.",
     "halted": "halted. Ballots kept: {ballots}; any other cast since the backup is lost. The organiser and the "
@@ -151,7 +151,7 @@ class Restoration:
     def _verify_spare_is_lost(self, election: IndexedElection) -> None:
         if settings.SPARE and not is_folder(settings.SPARE):
             raise BackupError(
-                f"The spare folder {settings.SPARE} is missing, and {election.name} cannot continue without it. "
+                f"The recovery folder {settings.SPARE} is missing, and {election.name} cannot continue without it. "
                 "Mount it, or name it with --spare, and repeat this command. If it is lost, create it empty; "
                 "an open vote is then lost too."
             )
@@ -188,7 +188,7 @@ class Restoration:
         """Advise erasing only if every vote continues. Unused keys may be those of a vote newer than the backup."""
         if self._stopped or has_unused_keys or not all(map(self._has, self.index.elections)):
             self.say(
-                "Keep the old site's disk and the spare folder: they may hold the only copy of a vote that can "
+                "Keep the old site's disk and the recovery folder: they may hold the only copy of a vote that can "
                 "continue. Erase that disk once nothing more is needed from it. "
                 "Never run the old site and this one together."
             )
@@ -202,7 +202,7 @@ class Restoration:
             return
         if not any(spare.glob("*/evote-spare")):
             raise BackupError(
-                f"{spare} is neither a spare folder nor a site's folder. Correct --spare or leave it out, and "
+                f"{spare} is neither a recovery folder nor a site's folder. Correct --spare or leave it out, and "
                 "repeat the command."
             )
 

@@ -22,10 +22,10 @@ _MAX_BYTES: Final = 1 << 20
 
 
 class SharedRestoration(Restoration):
-    """Takes the keys from the spare folder as any restore does, and then gives that folder up."""
+    """Takes the keys from the recovery folder as any restore does, and then gives that folder up."""
 
     def verify_latest(self, others: OtherFiles) -> None:
-        """Check as any restore does, unless this one has already given the spare folder up."""
+        """Check as any restore does, unless this one has already given the recovery folder up."""
         if not is_file(self.site / _RESUMED):
             super().verify_latest(others)
 
@@ -38,7 +38,7 @@ class SharedRestoration(Restoration):
         self._stopped = json.loads(read_bounded(self.site / _RESUMED, _MAX_BYTES) or b"[]")
         self._for_each(self._detach)
         self._advise_on_old_site(
-            "Once this one has its standby, erase the old folders, databases and spare folder, which hold secrets."
+            "Once this one has its standby, erase the old folders, databases and recovery folder, which hold secrets."
         )
 
     def _verify_spare_is_lost(self, election: IndexedElection) -> None:

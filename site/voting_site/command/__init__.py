@@ -82,6 +82,7 @@ def demo(folder: Path | None, count: bool, template: str | None, credentials: bo
     """Serve a demonstration election on this machine.
 
     It is kept in FOLDER, by default a temporary one. PORT=8080 moves it, and PARAMETERS=toy-512 starts it faster.
+    Its made-up sign-in provider takes the next port.
     """
     from voting_site import demo
 
@@ -420,14 +421,14 @@ def backup_key(folder: Path) -> None:
 @folder_argument
 @click.option(
     "--spare", type=click.Path(exists=True, file_okay=False, path_type=Path),
-    help="The spare folder, if it has moved, or else the old site's folder.",
+    help="The recovery folder, if it has moved, or else the old site's folder.",
 )  # fmt: skip
 @click.option(
     "--dry-run", is_flag=True, help="Only test the backup and your key; FOLDER may be the running site."
 )
 @click.option(
     "--assume-latest", metavar="ELECTION", multiple=True,
-    help="Continue this election's count without the spare folder. Only if nobody has a longer log than the backup.",
+    help="Continue this election's count without the recovery folder. Only if nobody has a longer log than the backup.",
 )  # fmt: skip
 @click.option(
     "--accept-loss", is_flag=True, help="Restore although the old site's folder holds more ballots."

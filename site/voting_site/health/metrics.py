@@ -24,7 +24,7 @@ _MEANINGS: Final = {
     "outbox_stopped": "1 if a provider of emails or text messages refuses the site or keeps failing.",
     "backup_overdue": "1 if the last scheduled backup is too old, or there is none.",
     "backup_disk_low": "1 if the backups' folder is nearly full, or missing.",
-    "spare_unavailable": "1 if the spare folder is missing, read-only or full.",
+    "spare_unavailable": "1 if the recovery folder is missing, read-only or full.",
 }
 
 

@@ -55,9 +55,9 @@ def is_replaced(private: Location) -> bool:
     # An empty mount point looks the same as a spare from which the successor has erased the subfolder.
     if not is_folder(spare):
         raise CouldNotCheck(
-            "{folder} is missing, so this vote may have been restored elsewhere. Nothing was erased. Mount the spare "
-            "folder or, if its disk is new, create that folder. If the vote went on elsewhere, erase its old folder "
-            "by hand instead.",
+            "{folder} is missing, so this vote may have been restored elsewhere. Nothing was erased. Mount the "
+            "recovery folder or, if its disk is new, create that folder. If the vote went on elsewhere, erase its old "
+            "folder by hand instead.",
             folder=printable(spare),
             check="BAK-40",
         )

@@ -33,7 +33,9 @@ RestoreOutcome = Literal["ended", "away", "draft", "read-only", "closed", "cance
 """The row of the restore table that applies to an election."""
 RESTRICTIONS: Final = {
     "read-only": Phrase("This election cannot continue after a restore or a loss of data; it is read-only."),
-    "cancel-only": Phrase("This election was restored without its spare folder; it can only be cancelled."),
+    "cancel-only": Phrase(
+        "This election was restored without its recovery folder; it can only be cancelled."
+    ),
     "halted": Phrase(
         "Ballots may have been lost, so the vote is halted until the committee decides to continue it."
     ),

@@ -133,7 +133,7 @@ def verify_spare_not_ahead(private: Location) -> None:
     spare = _mounted_spare(private)
     if is_spare_ahead(spare, private) if spare else _remembers_claim(private):
         raise StateError(
-            "The spare folder knows a later log than this one: the election has been restored elsewhere, or this "
+            "The recovery folder knows a later log than this one: the election has been restored elsewhere, or this "
             "folder is an old copy. Nothing was written.",
             check="BAK-2",
         )

@@ -271,7 +271,7 @@ def verify_secret(secret: SealedElection) -> None:
     roll_of(secret)
     if secret.election.keys.is_distributed and not circle_of(secret):
         raise ParameterError(
-            "This secret lacks the circle of its key. Make it again, with this release of evote.",
+            "This secret lacks the record of its key generation. Make it again, with this release of evote.",
             check="BBD-8",
         )
 

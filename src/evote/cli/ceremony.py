@@ -135,7 +135,7 @@ medium_option = click.option(
     "--first",
     default="",
     metavar="TRUSTEE",
-    help="Who counts twice in an even circle, where half can take the key with them; by default the first.",
+    help="Who counts twice among an even number, where half can take the key with them; by default the first.",
 )
 @medium_option
 @click.option("--listen", default="", metavar="ADDRESS", help="Listen on this address only.")
@@ -255,7 +255,7 @@ def _new_code_for(draft: Draft, trustee: str, code_file: Path | None) -> str:
 )
 @options.code_file_option
 def expect(directory: Path, who: str, home: Path, code_file: Path | None) -> None:
-    """Prepare to get a share from a circle that you will not attend.
+    """Prepare to get a share from a key generation that you will miss.
 
     Give your copy of the election back to the office, and keep the file that is written to --out.
 
@@ -273,7 +273,7 @@ def expect(directory: Path, who: str, home: Path, code_file: Path | None) -> Non
 )
 @options.code_file_option
 def fetch(directory: Path, expected: Path, code_file: Path | None) -> None:
-    """Get your share from a circle that you did not attend, with a new copy of the election.
+    """Get your share from a key generation that you missed, with a new copy of the election.
 
     Example: evote ceremony fetch copy --expected /media/usb/roux-1a2b3c4d.expected
     """

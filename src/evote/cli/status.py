@@ -33,7 +33,7 @@ from evote.office.setup.election_folder_creation import count_roll
 from evote.office.status_and_next_step import Agenda
 from evote.office.trustee_file_checks import read_share_availability
 from evote.phrases import Phrase
-from evote.record import Closing, paths
+from evote.record import Closing, Opening, paths
 from evote.record.amendments import CANCELLED
 from evote.storage.files import is_file
 from evote.verify.claims.remaining_key_shares_check import Availability
@@ -58,6 +58,7 @@ _LABELS = {
     "key": Phrase("key"),
     "drill": Phrase("drill"),
     "opens": Phrase("opens"),
+    "opened": Phrase("opened"),
     "closes": Phrase("closes"),
     "closed": Phrase("closed"),
     "sealed closing": Phrase("sealed closing time"),
@@ -107,6 +108,7 @@ def _public_state(record: RecordFolder, phase: Phase) -> dict[str, Any]:
         "mode": public.manifest.mode,
         "election": public.id.hex(),
         "opens": public.timetable.opens,
+        **({"opened": record.read(paths.OPEN, Opening).time} if record.has(paths.OPEN) else {}),
         "closes": public.timetable.closes,
         **({"closed": record.read(paths.CLOSE, Closing).time} if record.has(paths.CLOSE) else {}),
     }
@@ -232,6 +234,8 @@ def _say_state(state: dict[str, Any], agenda: Agenda) -> None:
     phase = _AWAITING_PAPER if agenda.step == "enter_paper" else _PHASE_TEXTS[Phase(state["phase"])]
     tell(RESTRICTIONS.get(state.get("restriction", "")) or phase)
     for name, value in state.items():
+        if name == "opens" and "opened" in state:
+            continue
         if name == "closes" and ("closed" in state or "reason" in state):
             continue
         if name == "turnout":

@@ -235,7 +235,7 @@ def describe_seal(act: Seal, election: PublicElection, circle: CircleRecord | No
     yield from describe_drawings(manifest.drawings, manifest)
     yield from _describe_policy(manifest.policy)
     if election.keys.is_distributed:
-        yield Phrase("The key was made by a circle, with a protocol not yet reviewed from outside.")
+        yield Phrase("The key was made without a dealer, with a protocol not yet reviewed from outside.")
         if circle:
             yield describe_circle(election.keys, circle)
         yield Phrase("Fingerprint of the public key, to compare aloud:")

@@ -113,7 +113,7 @@ def _subfolder(private: Location, spare: Path) -> Path:
     own = spare / (known.name if known else secrets.token_hex(16))
     if not is_folder(needed := own if own == known else spare):
         raise StorageError(
-            "{folder} is missing: mount the spare folder or, if its disk is new, create that folder.",
+            "{folder} is missing: mount the recovery folder or, if its disk is new, create that folder.",
             folder=printable(needed),
             check="BAK-1",
         )

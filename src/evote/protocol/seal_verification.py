@@ -72,7 +72,9 @@ def verify_sealed_circle(election: PublicElection, circle: CircleRecord | None) 
     if not election.keys.is_distributed:
         return
     if circle is None:
-        raise VerificationError("The key was made by a circle, but circle.json is missing.", check="DKG-9")
+        raise VerificationError(
+            "The key was made without a dealer, but circle.json is missing.", check="DKG-9"
+        )
     if election.seal.circle not in (None, circle.digest()):
         raise VerificationError("The seal names another circle.json.", check="ACT-1")
     verify_circle(election.keys, circle)

@@ -131,7 +131,7 @@ def verify_circle(keys: KeyRecord, circle: CircleRecord) -> None:
     people = circle.participants
     expected = {trustee.id: (trustee.name, trustee.key) for trustee in keys.trustees}
     if not keys.is_distributed or circle.keys != keys.digest():
-        raise VerificationError("The circle vouches for another key.", check="DKG-9")
+        raise VerificationError("The participants vouch for another key.", check="DKG-9")
     if keys.mode == "REAL" and not circle.accepts_unreviewed:
         raise VerificationError("The committee has not accepted the unreviewed protocol.", check="DKG-9")
     trustees = [person for person in people if person.trustee]
@@ -146,12 +146,12 @@ def verify_circle(keys: KeyRecord, circle: CircleRecord) -> None:
         or observers & {trustee.key for trustee in keys.trustees}
     ):
         raise VerificationError(
-            "The participants of the circle do not match the key's trustees.", check="DKG-9"
+            "The participants in the key generation do not match the key's trustees.", check="DKG-9"
         )
     names = [(person.name, person.trustee) for person in people]
     if not are_names_distinct(names, {trustee.name for trustee in keys.trustees}):
         raise VerificationError(
-            "An observer of the circle has a trustee's name, or two participants have the same.",
+            "An observer of the key generation has a trustee's name, or two participants have the same.",
             check="DKG-9",
         )
     for person in people:

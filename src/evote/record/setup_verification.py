@@ -76,7 +76,7 @@ def _judging(file: str) -> Iterator[None]:
 def verify_sealed_ceremony(election: PublicElection) -> None:
     """Check that the seal does not present a dealer's key as one that the trustees made together (ACT-1)."""
     if election.seal.circle is not None and not election.keys.is_distributed:
-        raise VerificationError("The seal names a circle, but a dealer made the key.", check="ACT-1")
+        raise VerificationError("The seal names a circle.json, but a dealer made the key.", check="ACT-1")
 
 
 def verify_seal(election: PublicElection, *, signed: bool = True) -> None:

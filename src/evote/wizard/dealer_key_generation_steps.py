@@ -114,7 +114,7 @@ class _GuidedDeal:
             "Do without a dealer: the trustees make the key together, each on their own machine"
         )
         tell(
-            "As the dealer, this machine has the whole key for a moment, and you trust it to forget. In a circle, "
+            "As the dealer, this machine has the whole key for a moment, and you trust it to forget. With no dealer, "
             "you trust that fewer than half of the participants cheat."
         )
         chosen = choose("Where do the share files go?", (separate, together, in_a_circle))

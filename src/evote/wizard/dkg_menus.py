@@ -95,7 +95,7 @@ def host_dkg(directory: Path, draft: Draft, actor: str) -> None:
             Phrase("Invite an observer, who takes part without getting a share"),
             lambda: observers.append(ask("Participant's name:")),
         ),
-        (Phrase("Choose who counts twice in an even circle"), choose_first),
+        (Phrase("Choose who counts twice among an even number of participants"), choose_first),
         (Phrase("See why an attempt by stick was refused"), show_blame),
         QUIT_ENTRY,
     ]
@@ -109,15 +109,15 @@ def trustee_dkg_menu(directory: Path, draft: Draft) -> list[MenuEntry]:
     """Return a trustee's menu entries for distributed key generation: join by network or USB drive, or be absent."""
     return [
         (
-            Phrase("Join the circle over the local network"),
+            Phrase("Join the key generation over the local network"),
             lambda: _join(directory, draft, RelayClient(ask("The relay's address:"))),
         ),
         (
-            Phrase("Join the circle with the stick that goes round"),
+            Phrase("Join the key generation with the stick that goes round"),
             lambda: _join(directory, draft, UsbTransport(ask_folder("Folder on the stick:", "exchange"))),
         ),
         (
-            Phrase("I will be absent from the circle: prepare my keys"),
+            Phrase("I will be absent from the key generation: prepare my keys"),
             partial(_prepare_absence, directory, draft),
         ),
     ]

@@ -40,7 +40,7 @@ from evote.wizard.ui import current_ui
 
 OPENED_FILE: Final = "opened.json"
 ABSENT_KEYS_FOLDER: Final = "expected"
-UNREVIEWED: Final = Phrase("No cryptographer from outside has reviewed the circle's protocol yet.")
+UNREVIEWED: Final = Phrase("No cryptographer from outside has reviewed the distributed key generation yet.")
 HELP_WRITING: Final = Phrase("Use another stick, or choose a writable folder.")
 CANCEL_DEAL: Final = Phrase("Quit now and cancel this deal")
 _ATTEMPT_OVER: Final = Phrase(
@@ -207,7 +207,7 @@ def verify_invitation_matches(draft: Draft, invitation: Invitation) -> None:
     expected = (draft.mode, draft.parameters, draft.policy)
     if (invitation.mode, invitation.parameters, invitation.policy) != expected:
         raise ParameterError(
-            "This circle is for another committee or election than this folder's; ask for a new copy.",
+            "This key generation is for another committee or election than this folder's; ask for a new copy.",
             check="KEY-8",
         )
 
@@ -359,7 +359,9 @@ def prepare_absent_keys(directory: Path, draft: Draft, trustee: str, code: str, 
     write_durably(path, file.to_bytes(), mode=0o600)
     write_durably(directory / ABSENT_KEYS_FOLDER / f"{trustee}.json", file.public.to_bytes())
     show_fingerprint(
-        "Fingerprint of your keys", file.public.digest(), "Write it down: the circle will ask you for it."
+        "Fingerprint of your keys",
+        file.public.digest(),
+        "Write it down: the key generation will ask you for it.",
     )
     return path
 
@@ -381,11 +383,13 @@ def fetch_share_file(directory: Path, path: Path, code: str) -> Path:
     """
     draft = read_draft(directory)
     if not is_key_dealt(directory):
-        raise StateError("This copy is older than the circle; ask the office for a new one.", check="KEY-8")
+        raise StateError(
+            "This copy is older than the key generation; ask the office for a new one.", check="KEY-8"
+        )
     keys = read_verified_keys(directory, draft)
     circle, sent = read_circle(directory, keys), ceremony_folder(directory) / SENT_FILE
     if circle is None or not exists(sent):
-        raise StateError("No circle has sent a share to an absent trustee for this key.", check="DKG-6")
+        raise StateError("No share of this key was sent to an absent trustee.", check="DKG-6")
     file = read_document(path, AbsentTrusteeFile)
     secret = fetch_share(keys, circle, read_document(sent, DealMessages), file, code)
     share = seal_key_share(keys, file.public.trustee, secret, code, argon2_cost(draft.sizes))

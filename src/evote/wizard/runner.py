@@ -72,6 +72,10 @@ def run_session(office: Office, plan: Callable[[Agenda], SessionPlan]) -> None:
         if step is None:
             return
         if shown != str(step.title):
+            titles = [str(each.title) for each in steps]
+            if shown in titles:  # otherwise the numbers of the steps would seem to jump
+                for skipped in steps[titles.index(shown) + 1 : titles.index(str(step.title))]:
+                    tell_in_terminal("Already done: {step}", step=skipped.title)
             is_first, shown = not shown, str(step.title)
             current_ui().begin_step(
                 step.title, step.description, election.mode, [step.title for step in steps]

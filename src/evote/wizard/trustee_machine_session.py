@@ -113,9 +113,9 @@ def _run_session(directory: Path) -> None:
             entries.append((Phrase("Open my share, and do what is due"), serve))
         if is_file(ceremony_folder(directory) / SENT_FILE):
             fetch = partial(fetch_share_guided, directory)
-            entries.append((Phrase("I was absent from the circle: fetch my share"), fetch))
+            entries.append((Phrase("I was absent from the key generation: fetch my share"), fetch))
         if not entries:
-            tell("This copy has no key yet. If the circle has already met, ask the office for a new copy.")
+            tell("This copy has no key yet. If the key has already been made, ask the office for a new copy.")
         offer("What do you want to do?", [*entries, *trustee_dkg_menu(directory, read_draft(directory))])
 
     by_a_dealer = is_key_dealt(directory) and not read_keys(directory).is_distributed

@@ -68,6 +68,7 @@ def test_help_of_every_command_is_translated_to_french(names: tuple[str, ...]) -
     assert text.startswith("Utilisation :")
     assert "Afficher ce message et quitter." in text
     assert _english_words(text) == []
+    assert re.findall(r"(?m)^\S.*\w:$", text) == [], "French has a space before a colon"
 
 
 def test_cli_language_follows_lang_option_in_any_position_or_locale() -> None:

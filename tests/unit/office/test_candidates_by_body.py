@@ -13,6 +13,7 @@ from evote.errors import ParameterError
 from evote.manifest.candidate_checks import awaiting_candidates
 from evote.manifest.hospital_election_drafts import cspm_2024, hospital_draft
 from evote.manifest.templates import small_list_election, works_council
+from evote.notices import collect_notices
 from evote.office import EligibilityRules, read_roll
 from evote.storage import MemoryStorage
 from evote.tables import BadLine
@@ -42,6 +43,17 @@ def refusal(office, table, **options):
 def ballots(table, draft, rules=None):
     rules = rules and EligibilityRules.read(rules)
     return [[slot.contest for slot in voter.slots] for voter in read_roll(table, draft, rules).roll.entries]
+
+
+def test_contest_that_is_like_several_others_gets_one_notice():
+    bodies = ("Conseil Caba", "Conseil Cada", "Conseil Cafa")
+    lines = [
+        f"{body};;;Chêne;Roy;{name};01/02/1970;1"
+        for body, name in zip(bodies, ("Ada", "Bob", "Eve"), strict=True)
+    ]
+    with collect_notices() as noticed:
+        office_of(SMALL).import_lists("\n".join([f"{HEAD};Sièges", *lines]))
+    assert sum("is very like" in str(sentence) for sentence in noticed.sentences.values()) == 2
 
 
 def test_example_fills_every_contest_of_the_template():

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The spare folder and the restore table in the library (BAK-1, BAK-2, BAK-3, BAK-4, BAK-5, BAK-6, BAK-7)."""
+"""The recovery folder and the restore table in the library (BAK-1, BAK-2, BAK-3, BAK-4, BAK-5, BAK-6, BAK-7)."""
 
 from __future__ import annotations
 
@@ -102,7 +102,7 @@ def test_unmounted_spare_is_reported_and_leaves_only_cancelling(old, spare, tmp_
 
 def test_closed_vote_signs_nothing_unless_its_log_is_known_to_be_whole(hosted_at, tmp_path) -> None:
     new = back_up(old := hosted_at("decryption"), tmp_path / "new")
-    with pytest.raises(CouldNotCheck, match="no spare folder"):
+    with pytest.raises(CouldNotCheck, match="no recovery folder"):
         restore(new)
     with pytest.raises(StateError, match="finish restoring"):
         new.office.take_over()

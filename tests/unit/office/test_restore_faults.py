@@ -195,7 +195,7 @@ def test_read_only_folder_does_not_vouch_for_a_closed_vote(hosted_at, spare, tmp
     old.office.take_over()
     assert restore(first) == "read-only"
     shutil.rmtree(spare)
-    with pytest.raises(CouldNotCheck, match="no spare folder"):
+    with pytest.raises(CouldNotCheck, match="no recovery folder"):
         restore(second, first.folder)
 
 

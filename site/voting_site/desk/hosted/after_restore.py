@@ -20,8 +20,8 @@ def next_after_restore(status: ElectionStatus) -> NextStep:
     progress = status.progress
     if progress.restriction == "read-only":
         text = _(
-            "Ask the site’s administrator for a later backup and the spare folder. Failing that, trustees who have a "
-            "copy of the closed ballot box can count it. Otherwise, hold the vote again."
+            "Ask the site’s administrator for a later backup and the recovery folder. Failing that, trustees who have "
+            "a copy of the closed ballot box can count it. Otherwise, hold the vote again."
         )
         if (restored := read_restored(status.desk_election.folder)) and restored.cause:
             text = _(
@@ -39,8 +39,8 @@ def next_after_restore(status: ElectionStatus) -> NextStep:
     if progress.restriction == "cancel-only":
         return NextStep(
             _(
-                "Ask the site’s administrator whether the backup can be restored with the spare folder. If not, cancel "
-                "this vote, and hold it again."
+                "Ask the site’s administrator whether the backup can be restored with the recovery folder. If not, "
+                "cancel this vote, and hold it again."
             )
         )
     if time.time() < status.desk_election.office.election.timetable.closes:

@@ -7,7 +7,6 @@ Spec: MAN-16
 from __future__ import annotations
 
 from collections.abc import Sequence
-from itertools import combinations
 from typing import Final
 
 from evote._readers.body_names import ContestName, having, name_words
@@ -149,14 +148,20 @@ class BodyFinder:
 
     def note_similar_names(self) -> None:
         """Issue a notice for each new contest whose name is very like an earlier one. It is slow, so it comes last."""
-        for other, name in combinations(self._names, 2):
-            different = [(own, near) for own, near in zip(name, other, strict=True) if own != near]
-            # «Urologie» is as near to «Neurologie» as a misspelling is, so this refuses nothing.
-            if name not in self._given and len(different) == 1 and is_misspelt(*different[0]):
-                own, near = different[0]
-                notice(
-                    "{name!r} is very like {near!r}, but was read as another contest.", name=own, near=near
-                )
+        for place, name in enumerate(self._names):
+            if name in self._given:
+                continue
+            for other in self._names[:place]:
+                different = [(own, near) for own, near in zip(name, other, strict=True) if own != near]
+                # «Urologie» is as near to «Neurologie» as a misspelling is, so this refuses nothing.
+                if len(different) == 1 and is_misspelt(*different[0]):
+                    own, near = different[0]
+                    notice(
+                        "{name!r} is very like {near!r}, but was read as another contest.",
+                        name=own,
+                        near=near,
+                    )
+                    break  # one for each pair would bury the other notices
 
 
 def _on_some_lines(kind: Phrase) -> BadLine:

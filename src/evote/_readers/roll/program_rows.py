@@ -51,6 +51,13 @@ class ProgramRows:
         header = self._header
         if header.twice:
             raise faults.error(Phrase("several keys stand for {columns}", columns=", ".join(header.twice)))
+        if header.missing == ["contests"]:  # whoever gave names by id has never seen a row
+            raise faults.error(
+                Phrase(
+                    "this election has several contests, so give one dictionary for each voter, with the keys "
+                    "voter_id, name and contests"
+                )
+            )
         if missing := ", ".join(header.missing):
             found = ", ".join(header.headings) or "–"
             raise faults.error(

@@ -60,7 +60,8 @@ def assign_schema(private: Location) -> None:
 def other_stores_refused() -> ParameterError:
     """Return the error for databases or a spare folder that nothing would fence."""
     return ParameterError(
-        "An election in a shared folder uses the shared databases, and has no spare folder.", check="SRV-17"
+        "An election in a shared folder uses the shared databases, and has no recovery folder.",
+        check="SRV-17",
     )
 
 

@@ -47,7 +47,7 @@ SENTENCES: Final[Mapping[str, Phrase]] = {
     "server-held": Phrase("The server alone held the key, signed the acts and decrypted."),
     "circle": Phrase("Two trustees and an observer made the key without a dealer; two trustees were absent."),
     "circle-unbound": Phrase(
-        "A circle made the key, and the seal is of version 1, which does not bind its file."
+        "The key had no dealer, and the seal is of version 1, which does not bind circle.json."
     ),
     "letters": Phrase("Voters signed their attendance with voting codes."),
     "shortened": Phrase("The committee brought the closing forward, as the sealed rules allow."),
@@ -195,14 +195,16 @@ SENTENCES: Final[Mapping[str, Phrase]] = {
     "invented-drill": Phrase("The drill that shows that the key opens was never held."),
     "circle-withheld": Phrase("The file that says who made the key is missing."),
     "circle-rewritten": Phrase(
-        "After the sealing, the circle's trustees replaced its observer by an invented one."
+        "After the sealing, the trustees replaced the key's observer by an invented one."
     ),
-    "circle-false-name": Phrase("An invented observer of the circle has the name of an absent trustee."),
-    "circle-unsigned": Phrase("A participant of the circle has not signed for the key."),
+    "circle-false-name": Phrase(
+        "An invented observer of the key generation has the name of an absent trustee."
+    ),
+    "circle-unsigned": Phrase("A participant in the key generation has not signed for the key."),
     "circle-false-absence": Phrase(
-        "A trustee who was in the circle is called absent, to do without their signature."
+        "A trustee who helped to make the key is called absent, to do without their signature."
     ),
-    "circle-of-a-dealer": Phrase("The seal names a circle, though a dealer made the key."),
+    "circle-of-a-dealer": Phrase("The seal names a circle.json, though a dealer made the key."),
     "no-issuer": Phrase("The manifest announces voting codes, but names no issuer."),
     "service-as-issuer": Phrase("The issuer of the voting codes has one of the server's keys."),
     "shortened-without-a-rule": Phrase(

@@ -253,7 +253,7 @@ def verify_product(difference: mpz) -> None:
     Spec: DKG-4
     """
     if difference:
-        raise ProtocolError("The modulus is not the product of the circle's factors.", check="DKG-4")
+        raise ProtocolError("The modulus is not the product of the participants' factors.", check="DKG-4")
 
 
 def _open_shares(

@@ -104,8 +104,8 @@ def combine_subshares(
     transcript, received = _verify_deal_messages(circle, sent)
     if public not in invitation.absent or keys.trustee(trustee)[1].key != public.signing_key:
         raise StateError(
-            "The circle did not send this share to these keys. If they are yours, somebody else may have the share: "
-            "tell the committee, which must make a new key.",
+            "The participants did not send this share to these keys. If they are yours, somebody else may have the "
+            "share: tell the committee, which must make a new key.",
             check="DKG-6",
         )
     position = keys.trustee(trustee)[0]
@@ -167,4 +167,6 @@ def _verify_deal_messages(circle: CircleRecord, sent: DealMessages) -> tuple[Tra
 
 
 def _wrong_deal_error() -> VerificationError:
-    return VerificationError("ceremony/sent.json is not what this key's circle has sent.", check="DKG-6")
+    return VerificationError(
+        "ceremony/sent.json is not what the makers of this key have sent.", check="DKG-6"
+    )

@@ -36,7 +36,7 @@ def verify_circle_size(count: int, *, too_few: Phrase, too_many: Phrase) -> None
     """Raise `ParameterError`, with the remedy that applies, unless so many people can make a key together (DKG-1)."""
     if not MIN_PARTICIPANTS <= count <= MAX_PARTICIPANTS:
         raise ParameterError(
-            "A circle has three to nine participants, not {number}: {remedy}.",
+            "A key generation has three to nine participants, not {number}: {remedy}.",
             number=count,
             remedy=too_few if count < MIN_PARTICIPANTS else too_many,
             check="DKG-1",
@@ -236,7 +236,7 @@ class Invitation(Document):
             )
         names = ", ".join(participant.trustee or participant.name for participant in self.participants)
         raise ParameterError(
-            "{who!r} is not in this circle; it has {names}.", who=who, names=names, check="DKG-1"
+            "{who!r} is not in this key generation; it has {names}.", who=who, names=names, check="DKG-1"
         )
 
     def unsafe_coalitions(self) -> list[tuple[int, ...]]:

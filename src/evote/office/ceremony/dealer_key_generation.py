@@ -109,8 +109,8 @@ def read_circle(directory: Location, keys: KeyRecord) -> CircleRecord | None:
         return None
     if not is_file(path := ceremony_folder(directory) / paths.CIRCLE):
         raise StateError(
-            "The key was made by a circle, but ceremony/circle.json is missing: the attempt may have been refused, and "
-            "its secrets published. Do not use this key without that file.",
+            "The key was made without a dealer, but ceremony/circle.json is missing: the attempt may have been "
+            "refused, and its secrets published. Do not use this key without that file.",
             check="DKG-9",
         )
     verify_circle(keys, circle := read_document(path, CircleRecord))

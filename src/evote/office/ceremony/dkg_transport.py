@@ -44,7 +44,7 @@ class TransportUnavailable(Exception):
 def duplicate_message_error() -> StateError:
     """Return the error for a second, different message from one participant in one round of key generation."""
     return StateError(
-        "This place in the circle is taken. An attempt is never resumed: the office must begin a new one.",
+        "This place in the key generation is taken. An attempt is never resumed: the office must begin a new one.",
         check="DKG-1",
     )
 

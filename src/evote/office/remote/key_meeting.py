@@ -125,7 +125,9 @@ def keep_generated_key(office: Office[Location], snapshot: Snapshot) -> None:
 def read_laptop_key(snapshot: Snapshot, files: Mapping[str, bytes]) -> KeyRecord | None:
     """Parse the key that the station brings, and refuse it unless one is awaited; None if it is already kept."""
     if KEYS_FILE not in files or not files.keys() <= {KEYS_FILE, *CIRCLE_FILES}:
-        raise ExchangeRefusal("Send keys.json, with the files of its circle if it has one.", check="EXC-5")
+        raise ExchangeRefusal(
+            "Send keys.json, with the files of its key generation if it had no dealer.", check="EXC-5"
+        )
     with judging():
         keys = KeyRecord.from_bytes(files[KEYS_FILE])
     if keys == snapshot.dealt_keys:  # sent again

@@ -47,7 +47,7 @@ _RESTORED: Final = {
         "decided to continue."
     ),
     "cancel-only": Phrase(
-        "The server was restored from a backup, without its spare folder. This vote can only be cancelled."
+        "The server was restored from a backup, without its recovery folder. This vote can only be cancelled."
     ),
     "read-only": Phrase(
         "The server was restored from a backup from which this vote cannot continue. It can only be read."

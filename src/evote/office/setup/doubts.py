@@ -18,6 +18,7 @@ from typing import Final, Literal
 from evote._folder.record_folder import ElectionFolder
 from evote._readers.doubts import in_all_languages
 from evote.languages import LANGUAGES
+from evote.manifest import Draft
 from evote.phrases import Phrase, Translated
 from evote.storage.file_location_type import Location
 from evote.storage.files import is_file, read_bounded, remove_file, write_durably
@@ -56,6 +57,12 @@ def save_doubts(
         remove_file(path)
 
 
+def candidate_names(draft: Draft) -> set[str]:
+    """Return the names by which the doubts of a table of candidates are tied to a draft."""
+    options = (option for question in draft.questions.values() for option in question.options)
+    return {named.name for option in options for named in option.candidates or (option,)}
+
+
 def _still_applying(path: Location, staying: AbstractSet[str]) -> list[dict[str, object]]:
     if not (staying and is_file(path)):
         return []
@@ -73,13 +80,25 @@ def _still_applying(path: Location, staying: AbstractSet[str]) -> list[dict[str,
     return kept
 
 
-def read_doubts(directory: Location, source: str) -> list[dict[str, str]]:
-    """Return what `save_doubts` kept. A damaged file is a doubt itself, and stops nothing."""
+def read_doubts(
+    directory: Location, source: str, present: AbstractSet[str] | None = None
+) -> list[dict[str, str]]:
+    """Return what `save_doubts` kept. A damaged file is a doubt itself, and stops nothing.
+
+    With `present`, leave out the doubts of a table of which none of these people came, as after an abandoned import.
+    """
     if not is_file(path := _path(directory, source)):
         return []
     data = read_bounded(path, _MAX_BYTES)
     try:
-        return [_as_stored(doubt, source) for doubt in json.loads(data)]
+        found = []
+        applies = True
+        for doubt in json.loads(data):
+            if present is not None and "about" in doubt:
+                applies = not present.isdisjoint(doubt["about"])
+            if applies:
+                found.append(_as_stored(doubt, source))
+        return found
     except (ValueError, LookupError, TypeError, RecursionError):
         damaged = Phrase("The notes on its reading are damaged. Import it again.")
         return [in_all_languages(damaged)]
@@ -95,10 +114,12 @@ def _as_stored(doubt: Mapping[str, object], source: str) -> dict[str, str]:
     return found
 
 
-def describe_doubts(directory: Location, *sources: str) -> Iterator[Phrase]:
+def describe_doubts(
+    directory: Location, *sources: str, present: AbstractSet[str] | None = None
+) -> Iterator[Phrase]:
     """Yield the doubts of these sources, each after the name of its source."""
     for source in sources:
-        for doubt in {each["en"]: each for each in read_doubts(directory, source)}.values():
+        for doubt in {each["en"]: each for each in read_doubts(directory, source, present)}.values():
             yield Phrase(
                 "{source} – {doubt}", source=_SOURCES[source], doubt=Translated(doubt["en"], doubt["fr"])
             )

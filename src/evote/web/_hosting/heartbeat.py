@@ -17,7 +17,7 @@ from evote.web._hosting.problems import Problem
 _WRITE_SECONDS: Final = 30
 _SILENT_SECONDS: Final = 300
 _SILENT: Final = Problem(
-    "clock", Phrase("The clock is not running, so no vote opens, closes or is backed up.")
+    "clock", Phrase("The scheduler is not running, so no vote opens, closes or is backed up.")
 )
 
 

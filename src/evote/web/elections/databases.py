@@ -199,7 +199,7 @@ def _verify_copy(folder: Path, urls: Urls) -> None:
         is_behind = (mark and not key) or fewest < copy.high_water.read()
         if old != new or (is_behind and not copy.record.is_cancelled()):
             raise StateError(
-                "The copy is out of date: stop the workers and the clock, and copy both databases again."
+                "The copy is out of date: stop the workers and the scheduler, and copy both databases again."
             )
         if damage := find_damage(copy, key):
             raise StateError("The register or the box is damaged: {reason}.", reason=damage)

@@ -8,6 +8,7 @@ from itertools import zip_longest
 from pathlib import Path
 from typing import Final
 
+from evote._folder.acts_awaiting_signatures import amendment_number
 from evote._folder.file_closure_markers import FILE_CLOSED
 from evote._folder.record_folder import ElectionFolder
 from evote.documents.signed_act_text import election_id_heading
@@ -66,6 +67,8 @@ def describe_stage(state: RemoteState, copy: Path) -> Iterator[Phrase]:
                 "The vote is over; only voters who were connected before the closing time may finish."
             )
         yield Phrase("Come back for the count, which can begin by {time}.", time=ends)
+    if any(amendment_number(act) for _step, act in state.duties):
+        yield Phrase("An amendment, such as an extension, awaits your signature.")
     if state.abandoned:
         yield ABANDONED.filled(reason=state.abandoned)
     if state.hold:

@@ -38,14 +38,14 @@ STORES: Final = ("register", "box")
 _STOPPED: Final = {
     "read-only": Phrase(
         "It would be read-only: its log went on after this backup, its trustees or their key meeting have changed "
-        "since, or a key is missing from the spare folder."
+        "since, or a key is missing from the recovery folder."
     ),
     "cancel-only": Phrase(
-        "It could only be cancelled: the spare folder is missing or outdated, or lacks its slot key."
+        "It could only be cancelled: the recovery folder is missing or outdated, or lacks its slot key."
     ),
     "sealed-since": Phrase("It would be a draft again, although it was sealed after this backup."),
     "unconfirmed": Phrase(
-        "It would be read-only: it is closed, and no spare folder shows whether its log went on."
+        "It would be read-only: it is closed, and no recovery folder shows whether its log went on."
     ),
 }
 _FORMER_KEY_HOLDERS: Final = Phrase(
@@ -161,7 +161,7 @@ def verify_mounted(spare: Path | None, folder: Path) -> None:
     """Refuse to decide on a vote under way while its spare may only be unmounted."""
     if spare and not is_folder(spare) and not has_ended(folder):
         raise CouldNotCheck(
-            "{folder} is missing: mount the spare folder or, if its disk is new, create that folder.",
+            "{folder} is missing: mount the recovery folder or, if its disk is new, create that folder.",
             folder=printable(spare),
             check="BAK-1",
         )

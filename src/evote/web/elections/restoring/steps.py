@@ -13,6 +13,7 @@ from contextlib import ExitStack, contextmanager, suppress
 from pathlib import Path
 from typing import Literal
 
+from evote._folder.lost_ballots import describe_lost_ballots
 from evote._folder.restore_marker import RESTORED_SIZE_FILE, RestoreOutcome, read_restored, restriction
 from evote.box import locks
 from evote.box.election_phase import Phase, phase_of
@@ -90,6 +91,8 @@ class VoteRestore:
                 outcome = _present_outcome(self._folder) if is_in_place else self._replace_folder()
                 if outcome in (*CONTINUING, "open"):
                     erase_keys_set_aside(self._settings, self._name)
+                if loss := describe_lost_ballots(self._folder / "private"):
+                    log.warning("The vote %s is restored. %s", self._name, loss)
                 sealed.close(self._name)
                 clock.adopt(self._folder)
                 for problem in back_up_now(

@@ -1,0 +1,23 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""What a trustee's commands say about an election on a server, and about what they sign there."""
+
+from __future__ import annotations
+
+import json
+
+from evote.office.remote_client.server_state import parse_state
+from evote.wizard.remote.stage_text import describe_stage
+from support.hosted import CLOSES
+from support.hosted_stages import hosted_at  # noqa: F401 - a fixture
+
+
+def test_extension_that_awaits_a_signature_is_named(hosted_at) -> None:  # noqa: F811
+    hosted = hosted_at("voting")
+
+    def said() -> str:
+        state = parse_state(json.dumps(hosted.seat("alice").state()).encode(), str)
+        return " ".join(map(str, describe_stage(state, hosted.folder)))
+
+    assert "extension" not in said()
+    hosted.exchange.extend_vote(CLOSES + 3600, reason="A power cut.")
+    assert "An amendment, such as an extension, awaits your signature." in said()
