@@ -301,6 +301,8 @@ class Session:
             commission.trace.append(f"{who}: removes {found[1]}")
         elif found := re.search(r"(/\S*/inbox/\S+\.json): cannot be written \(Is a directory\)", sentence):
             shutil.rmtree(found[1])
+        elif found := re.search(r"(/\S+) is a symbolic link or a special file; remove it", sentence):
+            Path(found[1]).unlink()
         elif found := re.search(r"evote withdraw \S+ (\S+)", sentence):
             self.evote(commission.evote, "withdraw", commission.office, found[1])
         elif outcome.check == "EXC-4" and "not yet collected" in sentence:

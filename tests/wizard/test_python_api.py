@@ -111,7 +111,8 @@ def test_organiser_api_reports_correct_next_step_throughout_real_election(tmp_pa
         for holder in visit("ab"):
             (act,) = holder.acts()
             assert office.agenda().who == "trustees"
-            assert act.summary("fr").endswith(act.act.signed_bytes().hex(" ", 2))
+            shows_digest = act.summary("fr").endswith(act.act.signed_bytes().hex(" ", 2))
+            assert shows_digest == act.name.startswith(("amend", "minutes"))
             assert "Act: " in act.summary()
             assert [(one.step, one.act) for one in holder.duties()] == [("sign", act.name)]
             with pytest.raises(StateError, match="has changed"):
