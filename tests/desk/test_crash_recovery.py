@@ -79,7 +79,7 @@ def go_on(at: Organiser, room: Room, machine: Laptop) -> bool:
     elif at.page.get_by_text("Minutes and results").count():
         return True
     elif at.page.locator(".past a").count():
-        at.press(at.page.locator(".past a"))
+        at.press(at.page.locator(".past a").first)  # the second link copies the election
     else:
         if at.page.get_by_role("button", name="Close and count").count():
             room.counting = True

@@ -415,14 +415,16 @@ def test_surviving_folder_is_served_on_another_machine_with_every_ballot(hosted_
     assert "Ballots: 4" in machine.run("backup", machine.old, machine.file)
 
 
-@pytest.mark.exhaustive
 def test_old_folder_that_turns_up_after_a_failed_restore_keeps_every_ballot(hosted_at, tmp_path) -> None:
-    machine = Machine(tmp_path, hosted_at("voting"))
+    (backups := tmp_path / "backups").mkdir()
+    machine = Machine(tmp_path, hosted_at("voting"), 'BACKUP_TO = "../backups"')
     machine.hosted.cast(["together"])
     machine.back_up().hosted.cast(["together", "renewal"], first=2)
     next(machine.spare.rglob("slot.key")).unlink()
     found = machine.old.rename(tmp_path / "found")
     machine.restore("can only be cancelled")
+    for successors in (machine.file, backups / "newest.evote-backup"):
+        assert "restored elsewhere" in machine.run("backup", found, successors, status=1)
     machine.file, machine.new = tmp_path / "last.evote-backup", tmp_path / "again"
     assert "Ballots: 3" in machine.run(
         "backup", found, machine.file, status=1

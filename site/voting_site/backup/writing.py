@@ -12,6 +12,8 @@ from contextlib import closing
 from dataclasses import dataclass
 from pathlib import Path
 
+from django.conf import settings
+
 from evote.errors import EvoteError
 from evote.frontend.files import (
     DRAFT_FILE,
@@ -75,7 +77,10 @@ def back_up(target: Path) -> Backup:
         )
     if exists(target) and not begins_with(target, SITE_FORMAT):
         raise BackupError(f"{target} exists and is not a backup: name a new file.")
-    verify_site_not_replaced()  # its file would replace the successor's, or pass for the newest
+    # A replaced site's file must not overwrite its successor's, or pass for the newest. A new file elsewhere is
+    # allowed, since it can rescue the ballots of a vote that the restore could not continue.
+    if exists(target) or _is_among_scheduled(target):
+        verify_site_not_replaced()
     key = backup_key(site)
     temporary = target.with_name(f".backup-{key_fingerprint(key)[:16]}.tmp")
     with hold_lock(site / "writing-backup.lock"), temporary_backup(temporary, target) as file:
@@ -100,6 +105,10 @@ def back_up(target: Path) -> Backup:
         tuple(problems),
         is_complete=not (problems or copier.has_damage),
     )
+
+
+def _is_among_scheduled(target: Path) -> bool:
+    return bool(settings.BACKUP_TO) and target.resolve().is_relative_to(Path(settings.BACKUP_TO).resolve())
 
 
 def _is_election(folder: Path) -> bool:
