@@ -252,6 +252,8 @@ def test_faults_of_postgresql_stop_creation_and_joining_and_fail_the_check_of_a_
         create_shared_site(first, SetupOptions.for_address("vote.example.org"), "evote")
         named = {"ORGANISER": "Club", "SUPPORT_PHONE": "01 23 45 67 89", "ALERTS_TO": "it@example.org"}
         change_settings(first, named | {"LEASE_SECONDS": "60", "PAGES": "pages"})
+        for page in ("legal-notice", "personal-data"):
+            write_durably(first / "pages" / f"{page}.en.md", b"Published and hosted by the club.")
         evote_site("share", first, tmp_path / "join")
         connect_to(pooler)
         assert "pool_mode" in evote_site("serve", second, "--join", tmp_path / "join", status=1)
@@ -259,8 +261,7 @@ def test_faults_of_postgresql_stop_creation_and_joining_and_fail_the_check_of_a_
 
         connect_to(cluster.port)
         add_standby(first, second)
-        complete = "import voting_site.pages.legal_facts as facts; facts.REQUIRED_FACTS = ()"
-        assert run("check", first, first=complete).startswith("Nothing is missing.")
+        assert run("check", first).startswith("Nothing is missing.")
         connect_to(pooler)
         box = re.search(r"dbname=(\w+)", databases["box"])[1]
         cluster.sql(
