@@ -71,6 +71,7 @@ def test_tie_ends_in_a_result_that_voters_can_read(
         page, press = site.organiser.page, site.organiser.press
         replace(site.prepare(real=True), seen=choose_run_off).general_meeting()
         closed = vote(site, "comptes=oui comite=ada-roy", "comptes=oui comite=bo-duc")
+        page.click("#more-summary")
         press(page.locator("#change-roll a"))
         page.locator("#person").fill("Zoé Lambert")
         press(page.locator("main button.button"))

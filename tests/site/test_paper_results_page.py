@@ -72,7 +72,7 @@ def test_page_passes_accessibility_checks(serve_site, browser, axe, width) -> No
     page = browser.new_page(viewport={"width": width, "height": 844}, locale="fr")
     with patch("voting_site.pages.results.render", with_samples):
         page.goto(f"{site.url}/results/")
-    assert page.locator(".channels table").count() == 4
+    assert page.locator(".channels:not(.totals) table").count() == 4  # the totals of a body share the class
     assert axe_faults(page, axe) == []
     assert page.evaluate("document.documentElement.scrollWidth") == width
 

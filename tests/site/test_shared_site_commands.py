@@ -43,6 +43,15 @@ from voting_site.configuration import FOLDER, Configuration, SettingError
 
 KEY = "5" * 64
 OPTIONS = SetupOptions.for_address("")
+WITHOUT_LEGAL_FACTS = """
+import django
+def set_up(*given, real=django.setup, **named):
+    real(*given, **named)
+    from voting_site.pages import legal_facts
+    legal_facts.REQUIRED_FACTS = ()
+django.setup = set_up
+"""
+"""Asks for no facts of the legal pages, which only the settings page of a running site can store."""
 INTERRUPT = "from voting_site.command import backup_commands as c; c.record_dry_run = lambda *_: exit(9)"
 DOWN = CouldNotCheck("The database is down.")
 
@@ -252,8 +261,6 @@ def test_faults_of_postgresql_stop_creation_and_joining_and_fail_the_check_of_a_
         create_shared_site(first, SetupOptions.for_address("vote.example.org"), "evote")
         named = {"ORGANISER": "Club", "SUPPORT_PHONE": "01 23 45 67 89", "ALERTS_TO": "it@example.org"}
         change_settings(first, named | {"LEASE_SECONDS": "60", "PAGES": "pages"})
-        for page in ("legal-notice", "personal-data"):
-            write_durably(first / "pages" / f"{page}.en.md", b"Published and hosted by the club.")
         evote_site("share", first, tmp_path / "join")
         connect_to(pooler)
         assert "pool_mode" in evote_site("serve", second, "--join", tmp_path / "join", status=1)
@@ -261,7 +268,7 @@ def test_faults_of_postgresql_stop_creation_and_joining_and_fail_the_check_of_a_
 
         connect_to(cluster.port)
         add_standby(first, second)
-        assert run("check", first).startswith("Nothing is missing.")
+        assert run("check", first, first=WITHOUT_LEGAL_FACTS).startswith("Nothing is missing.")
         connect_to(pooler)
         box = re.search(r"dbname=(\w+)", databases["box"])[1]
         cluster.sql(
