@@ -31,6 +31,8 @@ def stack() -> Iterator[ExitStack]:
 def open_vote(organiser: Organiser, **choices: str) -> NewServer:
     def choose(page: str) -> None:
         for name, value in choices.items() if page == "bureau" else ():
+            if name == "ballot_audit":
+                organiser.page.click("details:has(#ballot_audit) summary")
             organiser.page.locator(f"[name={name}][value={value}]").check()
 
     replace(organiser.prepare, seen=choose).general_meeting()
@@ -110,7 +112,7 @@ def test_link_alone_takes_one_email_and_two_screens(
 def test_sign_in_code_takes_two_emails_and_three_screens(
     stack: ExitStack, browser: Browser, tmp_path: Path
 ) -> None:
-    server = open_vote(Organiser(stack, browser, tmp_path))
+    server = open_vote(Organiser(stack, browser, tmp_path), ballot_audit="on")
     person = Person(stack.enter_context(browser.new_context(**BROWSER)), None, "anna", "en")
     screens = Screens(person.page)
     person.page.goto(link_of(server, "1001"))
