@@ -61,6 +61,20 @@ def test_sample_of_the_selftest_is_judged_rightly(selftest, tmp_path: Path) -> N
     assert judge(folder, sample, tmp_path) == []
 
 
+@pytest.mark.e2e
+def test_witnesses_and_the_final_list_of_files_are_checked(selftest, tmp_path: Path) -> None:
+    folder, _ = selftest
+    renamed = shutil.copytree(folder / "plain", tmp_path / "renamed")
+    (renamed / "end.json").write_bytes(
+        (renamed / "end.json").read_bytes().replace(b"README.txt", b"README.txu")
+    )
+    cosigned = shutil.copytree(folder / "plain", tmp_path / "cosigned")
+    with (cosigned / "checkpoints" / "close").open("a", encoding="utf-8") as checkpoint:
+        checkpoint.write(f"— other.example {'A' * 24}\n")  # only `end.json` shows that the file has changed
+    answers = answers_to(folder / "missing-cosignature", renamed, cosigned)
+    assert [one.get("check") for one in answers] == ["ACT-6", "REC-3", "END-2"]
+
+
 @pytest.mark.exhaustive
 def test_selftest_is_judged_rightly(selftest, tmp_path: Path) -> None:
     folder, specimens = selftest

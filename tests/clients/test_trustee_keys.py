@@ -36,7 +36,7 @@ from evote.office.trustee.proposal import read_verified_closing
 from evote.verify.report import no_progress
 from support.dkg import bureau_of
 from support.hosted import CODE, OPENS, TRUSTEES, HostedElection, hosted_draft
-from support.node import CLIENT, node, npm, run
+from support.node import CLIENT, FRUGAL, node, npm, run
 from support.waiting import wait_until
 
 TESTS = CLIENT / "test" / "keys"
@@ -88,7 +88,7 @@ def test_page_keys_pass_the_quick_vectors(monkeypatch) -> None:
     monkeypatch.setenv("EVOTE_SKIP_SLOW_VECTORS", "1")
     counts = run_tests("vectors", "workers")
     assert counts.pop("pass") > 90
-    assert counts == Counter(skipped=9)
+    assert counts == Counter(skipped=8)
 
 
 @pytest.mark.e2e
@@ -106,9 +106,9 @@ def test_page_keys_pass_all_vectors_and_long_fuzzing(monkeypatch) -> None:
     assert set(run_tests("vectors", "parsers")) == {"pass"}
 
 
-@pytest.mark.exhaustive
+@pytest.mark.e2e
 def test_page_refuses_every_cheat_and_python_blames_the_cheater_from_its_openings() -> None:
-    outcomes = json.loads(run("node", TESTS / "run-cheats.js"))
+    outcomes = json.loads(run("node", *FRUGAL, TESTS / "run-cheats.js"))
     assert {outcome["check"] for outcome in outcomes} == {f"DKG-{number}" for number in range(1, 10)}
     for outcome in outcomes:
         assert (set(outcome["checks"]), outcome["accepted"]) == ({outcome["check"]}, 0), outcome["what"]

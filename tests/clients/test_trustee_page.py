@@ -6,7 +6,7 @@ from __future__ import annotations
 
 import json
 import re
-from collections.abc import Callable, Iterator
+from collections.abc import Callable
 from contextlib import ExitStack
 from datetime import UTC, datetime
 from pathlib import Path
@@ -14,12 +14,9 @@ from pathlib import Path
 import pytest
 
 from evote import BallotBox, Choice, KeyPolicy
-from evote.crypto.password_encryption import decrypt_with_password
-from evote.encoding import encode_base64url
 from evote.manifest import Contest
 from evote.office.archive.purge import hold_purge
 from evote.protocol import outcome_derivation
-from evote.record.key_share import KeyShareFile, KeyShareSecret
 from support import webdriver
 from support.accessibility import axe, axe_faults  # noqa: F401 - fixture
 from support.all_question_kinds import CHOSEN, CONTESTS, LIST_B, OTHERS
@@ -30,7 +27,7 @@ from support.node import ROOT
 from support.second_verifier import second_report
 from support.site_browser import SPILLING, browser  # noqa: F401 - fixture
 from support.trustee_page_fixtures import Visitor, hosted, serve, stack, visitor  # noqa: F401 - fixtures
-from support.trustee_tour import count, make_key_and_seal, vote
+from support.trustee_tour import assert_no_secret_leaks, count, make_key_and_seal, vote
 
 pytestmark = pytest.mark.e2e
 
@@ -120,26 +117,7 @@ def test_whole_election_takes_at_most_twelve_screens_and_leaks_no_secret(
     assert not second_report(hosted.office.record).findings
 
     stores += [trustee.tab.run(STORED) for trustee in committee]
-    assert all("evote/key-share" in store for store in stores)
-    on_server = b"".join(file.read_bytes() for file in hosted.root.rglob("*") if file.is_file())
-    everything = (
-        bytes(server.received)
-        + on_server
-        + "".join(json.dumps(json.loads(one), ensure_ascii=False) for one in stores).encode()
-    )
-    for name, trustee in zip(TRUSTEES, committee, strict=True):
-        for secret in secrets_of(hosted, name, trustee.code):
-            assert secret not in everything
-
-
-def secrets_of(hosted: HostedElection, trustee: str, code: str) -> Iterator[bytes]:
-    """Yield a trustee's code, key share and signing key, in each form in which they could leak."""
-    yield from (code.encode(), re.sub(r"\W", "", code).encode())
-    file = KeyShareFile.from_bytes(hosted.seat(trustee).read_share())
-    secret = KeyShareSecret.from_bytes(decrypt_with_password(file.sealed.box, code, file.header.to_bytes()))
-    for value in (secret.key_share, secret.signing_seed):
-        yield from (value, value.decode("latin-1").encode(), encode_base64url(value).encode())
-        yield from (value.hex().lstrip("0").encode(), str(int.from_bytes(value)).encode())
+    assert_no_secret_leaks(server, committee, stores)
 
 
 def reload(trustee: BrowserTrustee) -> None:

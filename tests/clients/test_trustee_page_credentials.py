@@ -88,6 +88,7 @@ def test_honest_election_is_decrypted_only_after_the_check_and_a_press(
     assert "Go on without" not in alice.text()
     assert not check(alice, keys, notes)
     alice.press("checked")
+    assert "Compare the id first" in alice.attempt("sign-open")
     alice.sign_opening()
     alice.leave()
 

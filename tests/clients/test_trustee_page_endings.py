@@ -19,6 +19,7 @@ from support.accessibility import axe, axe_faults  # noqa: F401 - fixture
 from support.browser_trustee import BrowserTrustee
 from support.hosted import OPENS, TRUSTEES, HostedElection, hosted_draft
 from support.hosted_real import real_election
+from support.hosted_stages import HostedAt, hosted_at, with_endings_at  # noqa: F401 - fixtures
 from support.second_verifier import second_report
 from support.site_browser import SPILLING, browser  # noqa: F401 - fixture
 from support.trustee_page_fixtures import Visitor, hosted, serve, stack, visitor  # noqa: F401 - fixtures
@@ -177,9 +178,10 @@ def test_dropped_ballot_is_found_by_its_receipt_and_the_vote_cancelled_without_a
 
     real.at(real.clock.now + PERIOD)
     alice.set_clock(real.clock.now)
+    alice.tab.choose("[name=checking-list]", listed)
+    assert "tick the box" in alice.attempt("decrypt-checked")
     alice.unfold("[name=receipts]")
     alice.write("receipts", str(receipt.reference))
-    alice.tab.choose("[name=checking-list]", listed)
     alice.tick("no-complaints")
     alice.attempt("decrypt-checked")
     alice.reaches("missing-ballots")
@@ -266,6 +268,15 @@ def test_withdrawn_cancellation_binds_its_signer_and_abandonment_binds_nobody(
     bruno.sign_minutes()
     bruno.reads("Waiting for Chloé Durand…")  # and not for the chair, who has signed
 
+
+def test_no_script_runs_in_minutes_that_the_server_gives_as_a_web_page(
+    hosted_at: HostedAt, serve: Callable, visitor: Visitor
+) -> None:
+    """RMT-13."""
+    hosted = serve(hosted_at("minutes")).hosted
+    chloe = visitor(hosted, "chloe")
+    chloe.unlock()
+    chloe.reaches("minutes")
     page = chloe.tab.page
     script = "<h1>Minutes</h1><script>document.body.append('ran')</script>"
     page.route("**/v1/minutes/draft", lambda route: route.fulfill(body=script, content_type="text/html"))
@@ -273,20 +284,25 @@ def test_withdrawn_cancellation_binds_its_signer_and_abandonment_binds_nobody(
     assert page.inner_text("body") == "Minutes"
 
 
-@pytest.mark.exhaustive
-def test_unattended_checking_screen_locks_and_share_of_an_abandoned_vote_is_destroyed(
-    tmp_path: Path, serve: Callable, visitor: Visitor
+def test_unattended_checking_screen_locks(
+    with_endings_at: HostedAt, serve: Callable, visitor: Visitor
 ) -> None:
-    hosted = HostedElection.create(
-        tmp_path / "server", hosted_draft(checking_minutes=1440, regime="fr-works-council")
-    )
-    serve(hosted.run_until("decryption"))
-    alice = visitor(hosted, "alice")
+    alice = visitor(serve(with_endings_at("decryption")).hosted, "alice")
     alice.unlock()
     alice.compare([None, None])
     alice.reaches("checking")
     with alice.tab.page.expect_navigation():
         alice.tab.run("const later = performance.now() + 31 * 60_000; performance.now = () => later;")
+    alice.reaches("unlock")
+
+
+@pytest.mark.exhaustive
+def test_share_of_an_abandoned_vote_is_destroyed(tmp_path: Path, serve: Callable, visitor: Visitor) -> None:
+    hosted = HostedElection.create(
+        tmp_path / "server", hosted_draft(checking_minutes=1440, regime="fr-works-council")
+    )
+    serve(hosted.run_until("decryption"))
+    alice = visitor(hosted, "alice")
     alice.reaches("unlock")
 
     hosted.exchange.abandon_vote(reason=REASON)

@@ -17,17 +17,24 @@ import pytest
 from playwright.sync_api import Browser
 
 from evote.frontend.files import read_trustee_page
+from evote.office.archive.purge import hold_purge
 from evote.software import software_digest
 from support import webdriver
 from support.accessibility import axe, axe_faults  # noqa: F401 - fixture
-from support.browser_trustee import BrowserTrustee, ChromiumTab, WebDriverTab, seeded_secrets
+from support.browser_trustee import (
+    STORED_BY_OWN_COPY,
+    BrowserTrustee,
+    ChromiumTab,
+    WebDriverTab,
+    seeded_secrets,
+)
 from support.folders import DATA_ONLY
 from support.hosted import TRUSTEES, HostedElection
 from support.node import ROOT
 from support.second_verifier import second_report
 from support.site_browser import SPILLING, browser, keeping  # noqa: F401 - fixture
 from support.trustee_page_fixtures import Visitor, hosted, serve, stack, visitor  # noqa: F401 - fixtures
-from support.trustee_tour import count, hold_first_meeting, vote
+from support.trustee_tour import assert_no_secret_leaks, count, hold_first_meeting, vote
 
 pytestmark = pytest.mark.e2e
 
@@ -70,8 +77,8 @@ def end_log(hosted: HostedElection, committee: list[BrowserTrustee]) -> None:
 def test_whole_election_runs_from_the_files_that_the_links_offer(
     engine: str, browser: Browser, hosted: HostedElection, serve: Callable, stack: ExitStack, tmp_path: Path
 ) -> None:
-    """All three use the same kind of browser. The chair quits hers between the meetings."""
-    serve(hosted)
+    """All three use the same kind of browser. The chair quits hers between the meetings, and destroys her share at the end."""
+    server = serve(hosted)
     hosted.exchange.open_key_meeting(own_copy=True)
     hosted.exchange.submit()
     committee, first_run = [], stack.enter_context(ExitStack())
@@ -86,6 +93,7 @@ def test_whole_election_runs_from_the_files_that_the_links_offer(
         trustee.paste_link()
         committee.append(trustee)
     hold_first_meeting(hosted, committee)
+    stores = [trustee.tab.run(STORED_BY_OWN_COPY) for trustee in committee]
     vote(hosted, committee)
 
     alice = committee[0]
@@ -97,6 +105,16 @@ def test_whole_election_runs_from_the_files_that_the_links_offer(
     count(committee)
     end_log(hosted, committee)
     assert {trustee.tab.run("return location.protocol") for trustee in committee} == {"file:"}
+    stores += [trustee.tab.run(STORED_BY_OWN_COPY) for trustee in committee]
+    assert_no_secret_leaks(server, committee, stores)
+
+    hold_purge(hosted.folder, "Case 12")
+    alice.reads("The election is challenged")
+    assert not alice.count("[value=to-destroy]")
+    hold_purge(hosted.folder, "")
+    alice.destroy()
+    alice.reads("Your statement is recorded")
+    assert "evote/key-share" not in alice.tab.run(STORED_BY_OWN_COPY)
 
 
 @pytest.mark.exhaustive

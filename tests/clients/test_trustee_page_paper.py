@@ -77,7 +77,6 @@ def test_one_trustee_prints_checked_sheets_in_two_screens(
     bruno.reads("ATT-9")
 
 
-@pytest.mark.exhaustive
 def test_sheets_name_holders_and_are_refused_if_a_used_proxy_is_hidden(
     tmp_path: Path, serve, visitor: Visitor
 ) -> None:
@@ -150,20 +149,16 @@ def test_one_press_signs_and_decrypts_and_a_correction_shows_what_changed(
     hosted.run_until("ended", players=("bruno", "chloe"))
 
 
-@pytest.mark.exhaustive
 def test_signer_is_warned_of_a_correction_that_reveals_a_vote(paper_at, serve, visitor: Visitor) -> None:
     """PAP-5."""
-    hosted = serve(paper_at("paper")).hosted
-    hosted.at(PAPER.ends)
-    hosted.exchange.enter_paper([COUNT])
-    hosted.run_until("minutes", players=("bruno", "chloe"))
+    hosted = serve(paper_at("minutes")).hosted
     hosted.exchange.enter_paper([ONE_MORE], reason="A postal vote is admitted.")
     alice = visitor(hosted, "alice")
     alice.unlock()
     alice.reads("differ by very few envelopes")
 
 
-@pytest.mark.exhaustive
+@pytest.mark.sample("True")
 @pytest.mark.parametrize("is_away", [False, True])
 def test_figures_replaced_after_the_press_need_another(
     paper_at, serve, visitor: Visitor, is_away: bool

@@ -102,6 +102,12 @@ def test_missing_ballot_stops_decryption_until_the_minutes_state_the_decision(
     alice.press("accept-risk")
     alice.reads("Your part of the decryption is sent")
     hosted.play("bruno")
+    alice.reaches("minutes")
+    hosted.exchange.seat("alice").post_remarks("")  # the server drops her statement
+    alice.reads("Your statement is missing from the minutes")
+    assert "does not sign minutes that lack your statement" in alice.attempt("sign-minutes")
+    alice.press("remarks")
+    alice.until(lambda: not alice.count(".notice.bad"))
     alice.sign_minutes()
     hosted.run_until("ended", players=["bruno", "chloe"])
     remarks = MinutesAct.from_bytes(hosted.read("record/minutes.json")).remarks
@@ -110,7 +116,6 @@ def test_missing_ballot_stops_decryption_until_the_minutes_state_the_decision(
     assert not any(reference.encode() in server.received for reference in (kept, *lost))
 
 
-@pytest.mark.exhaustive
 def test_receipt_pasted_after_sign_and_decrypt_stops_the_automatic_decryption(
     hosted: HostedElection, serve: Callable, visitor: Visitor, tmp_path: Path
 ) -> None:

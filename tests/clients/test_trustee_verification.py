@@ -157,7 +157,7 @@ def test_honest_records_give_pythons_sums_and_counts(selftest) -> None:
     )
 
 
-@pytest.mark.exhaustive
+@pytest.mark.e2e
 def test_abandonment_of_an_earlier_seal_is_ignored(tmp_path) -> None:
     hosted = HostedElection.create(tmp_path).run_until("opening")
     hosted.at(late := hosted.office.election.timetable.closes + 3600)

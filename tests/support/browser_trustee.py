@@ -43,6 +43,7 @@ STORED = """return (async () => {
   const plain = (_, value) => (ArrayBuffer.isView(value) ? String.fromCharCode(...value) : value);
   return JSON.stringify(found, plain);
 })();"""
+STORED_BY_OWN_COPY = STORED.replace(", await caches.keys()", "")  # a `file://` page may not use caches
 """A script that returns everything that the page has stored, as text."""
 
 

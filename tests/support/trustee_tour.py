@@ -3,11 +3,17 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+import json
+import re
+from collections.abc import Iterator, Sequence
 
 from evote import Choice
+from evote.crypto.password_encryption import decrypt_with_password
+from evote.encoding import encode_base64url
+from evote.record.key_share import KeyShareFile, KeyShareSecret
 from support.browser_trustee import BrowserTrustee, make_key
-from support.hosted import VOTES, HostedElection
+from support.hosted import TRUSTEES, VOTES, HostedElection
+from support.trustee_page_fixtures import Server
 
 
 def make_key_and_seal(hosted: HostedElection, committee: Sequence[BrowserTrustee]) -> None:
@@ -51,3 +57,26 @@ def count(committee: Sequence[BrowserTrustee]) -> None:
         trustee.decrypt()
     for trustee in committee:
         trustee.reaches("minutes")
+
+
+def assert_no_secret_leaks(
+    server: Server, committee: Sequence[BrowserTrustee], stores: Sequence[str]
+) -> None:
+    """Search every request, the server's files, and what `STORED` has read from the browsers."""
+    assert all("evote/key-share" in store for store in stores)
+    on_server = b"".join(file.read_bytes() for file in server.hosted.root.rglob("*") if file.is_file())
+    in_browsers = "".join(json.dumps(json.loads(store), ensure_ascii=False) for store in stores).encode()
+    everything = bytes(server.received) + on_server + in_browsers
+    for name, trustee in zip(TRUSTEES, committee, strict=True):
+        for secret in _secrets_of(server.hosted, name, trustee.code):
+            assert secret not in everything
+
+
+def _secrets_of(hosted: HostedElection, trustee: str, code: str) -> Iterator[bytes]:
+    """Yield a trustee's code, key share and signing key, in each form in which they could leak."""
+    yield from (code.encode(), re.sub(r"\W", "", code).encode())
+    file = KeyShareFile.from_bytes(hosted.seat(trustee).read_share())
+    secret = KeyShareSecret.from_bytes(decrypt_with_password(file.sealed.box, code, file.header.to_bytes()))
+    for value in (secret.key_share, secret.signing_seed):
+        yield from (value, value.decode("latin-1").encode(), encode_base64url(value).encode())
+        yield from (value.hex().lstrip("0").encode(), str(int.from_bytes(value)).encode())

@@ -130,8 +130,8 @@ const ANSWERS = {
   },
 };
 
-/** The default tier runs one circle, and leaves out the full cost of Argon2. */
-const isSlow = (file, name) => (file === "circle-sizes" && name !== "3 participants") || ["circles", "new-share-files"].includes(file);
+/** The default tier runs an odd circle and an even one, and leaves out the full cost of Argon2. */
+const isSlow = (file, name) => (file === "circle-sizes" && !/^[34] /.test(name)) || ["circles", "new-share-files"].includes(file);
 /** ENC-1 or ENC-5: the order of reading decides. */
 const rule = (check) => (["ENC-1", "ENC-5", "ENC-3"].includes(check) ? "ENC" : check);
 
