@@ -121,7 +121,10 @@ def test_election_that_was_handed_over_is_unchanged(hosted_at, tmp_path) -> None
 def test_draft_that_was_sealed_after_the_backup_fails_the_restore(hosted_at, tmp_path) -> None:
     machine = Machine(tmp_path, hosted_at("seal")).back_up()
     machine.hosted.run_until("voting")
-    assert machine.restore("a draft, with new service keys, but").stage == "ready"
+    key = machine.hosted.read("private/log.key")
+    restored = machine.restore("a draft, with new service keys, but")
+    assert restored.stage == "ready"
+    assert restored.read("private/log.key") != key
 
 
 @pytest.mark.exhaustive
@@ -182,7 +185,7 @@ def test_closed_vote_is_not_forked_while_its_spare_is_unmounted(hosted_at, tmp_p
     assert "--until closed" in str(restored.office.agenda().command)
 
 
-@pytest.mark.exhaustive
+@pytest.mark.sample("decryption---assume-latest")
 @pytest.mark.parametrize(
     ("stage", "said"), [("voting", "only be cancelled"), ("decryption", "--assume-latest")]
 )
@@ -291,7 +294,6 @@ def test_sound_backup_is_preferred_to_a_newer_damaged_one(named, hosted_at, tmp_
     machine.restore("halted. Ballots kept: 1")
 
 
-@pytest.mark.exhaustive
 def test_spare_that_turns_up_later_serves_with_the_original_backup(hosted_at, tmp_path) -> None:
     machine = Machine(tmp_path, hosted_at("voting")).back_up()
     found = machine.spare.rename(tmp_path / "found")
@@ -301,7 +303,6 @@ def test_spare_that_turns_up_later_serves_with_the_original_backup(hosted_at, tm
     machine.restore("halted", "--spare", found)
 
 
-@pytest.mark.exhaustive
 def test_election_not_open_yet_continues_with_a_spare_that_has_moved(hosted_at, tmp_path) -> None:
     machine = Machine(tmp_path, hosted_at("scheduled")).back_up()
     moved = machine.spare.rename(tmp_path / "moved")
@@ -328,7 +329,6 @@ def test_open_vote_is_halted_even_if_interrupted_and_only_the_new_backup_serves_
     verify_no_cast(machine.restore("halted"))
 
 
-@pytest.mark.exhaustive
 def test_mistyped_spare_gets_no_keys_and_a_broken_election_can_be_left_out(hosted_at, tmp_path) -> None:
     machine = Machine(tmp_path, hosted_at("voting"))
     broken = hosted_at("voting").folder.rename(machine.old / "desk/broken")
@@ -374,7 +374,6 @@ def test_ballots_of_an_old_folder_that_has_moved_are_dropped_only_on_request(
     machine.restore("halted. Ballots kept: 0", "--spare", moved, *["--accept-loss"] * (box != "lost"))
 
 
-@pytest.mark.exhaustive
 def test_old_folder_in_place_shows_a_closing_that_the_spare_missed(hosted_at, tmp_path) -> None:
     machine = Machine(tmp_path, hosted_at("voting"))
     machine.hosted.cast()
@@ -393,7 +392,6 @@ def test_damaged_old_folder_in_place_does_not_stop_the_restore(hosted_at, tmp_pa
     assert "halted" in machine.run("restore", machine.file, machine.new)
 
 
-@pytest.mark.exhaustive
 def test_vote_created_after_the_backup_is_given_up_only_on_request(hosted_at, tmp_path) -> None:
     machine = Machine(tmp_path, hosted_at("ended")).back_up()
     hosted_at("voting").folder.rename(machine.old / "desk/later")

@@ -17,7 +17,9 @@ from contextlib import closing
 from pathlib import Path
 from unittest.mock import patch
 
+import psycopg
 import pytest
+import time_machine
 
 from evote import verify_record
 from evote.errors import CouldNotCheck
@@ -199,6 +201,47 @@ def add_standby(first: Path, second: Path) -> Path:
         standby.report("b", can_take_over=True)
         active.report("a")
     return second
+
+
+@pytest.mark.e2e
+def test_new_site_is_refused_a_database_that_is_in_use_or_set_up_wrongly(
+    services, postgres, tmp_path
+) -> None:
+    for service, statement, refusal in (
+        ("used", "CREATE TABLE kept ()", "is not empty"),
+        (
+            "wrong",
+            "REVOKE ALL ON FUNCTION pg_logical_emit_message(bool, text, text) FROM PUBLIC",
+            "the role may not",
+        ),
+    ):
+        with psycopg.connect(service=f"{services(service)}_box") as connection:
+            postgres.sql(statement, database=connection.info.dbname)
+        assert refusal in evote_site("serve", tmp_path / "a", "--postgresql", service, status=1)
+        assert not (tmp_path / "a").exists()
+
+
+@pytest.mark.e2e
+def test_open_vote_moves_to_a_shared_site_only_with_its_keys_and_even_if_interrupted(
+    services, hosted_at, tmp_path
+) -> None:
+    old = write_site(tmp_path / "old", 'SPARE = "../spare"')
+    hosted = hosted_at("voting").copy_to(old / "desk")
+    (spare := tmp_path / "spare").mkdir()
+    attach_spare(hosted.folder, spare)
+    hosted.cast()
+    now = hosted.clock.now
+    with time_machine.travel(now, tick=False):
+        evote_site("backup", old, tmp_path / "file")
+    upgrade = ("restore", tmp_path / "file", tmp_path / "a", "--postgresql", services("evote"))
+
+    unmounted = spare.rename(tmp_path / "unmounted")
+    assert f"--spare {old}" in run(*upgrade, now=now, status=1)
+    unmounted.rename(spare)
+    assert "halted. Ballots kept: 3" in run(*upgrade, now=now, first=INTERRUPT, status=9)
+    assert "evote-site share" in run(*upgrade, now=now)
+    assert restriction(tmp_path / "a/desk/election") == "halted"
+    assert not list(spare.iterdir())
 
 
 @pytest.mark.exhaustive

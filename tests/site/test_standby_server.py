@@ -24,7 +24,7 @@ from evote import Office
 from evote._folder.restore_marker import RESTORED_FILE, Restored
 from evote.box.rollback_detection import HighWaterMark
 from evote.box.stores.shared_locations import assign_schema, shared_schema
-from evote.errors import EvoteError
+from evote.errors import CouldNotCheck, EvoteError
 from evote.record.operations_audit_log import translate_event_detail
 from evote.standby import (
     DatabaseStatus,
@@ -189,10 +189,11 @@ def test_takeover_is_recorded_once_and_emailed(votes: ManyVotes, tmp_path: Path)
     with override_settings(SHARED=shared), patch.object(term_start, "Thread"):
         with (
             patch.object(term_start, "migrate") as migrate,
-            patch.object(term_start, "restrict_after_losses"),
+            patch.object(term_start, "restrict_after_losses") as restrict_after_losses,
         ):
             term_start.begin_term()
             term_start.begin_term()
+        restrict_after_losses.assert_called_once_with(shared)
         migrate.assert_called_once()
         with patch.object(term_start, "email_takeover", side_effect=SystemExit), pytest.raises(SystemExit):
             term_start.report_takeover()  # this worker dies
@@ -283,6 +284,35 @@ def test_server_hands_over_and_its_django_connections_are_shut_out(servers: list
     sql(first.folder, "box", "UPDATE fence SET token = 'of an earlier term'")
     second.check_databases()
     assert not second.renew()
+
+
+@pytest.mark.e2e
+def test_server_whose_commits_were_lost_ends_its_term_and_keeps_its_files_until_forced(servers: list) -> None:
+    """SRV-37, SRV-39"""
+    first, _ = servers
+    first.follow(can_take_over=True)
+    take_over(first)
+    ((version,),) = sql(first.folder, "files", "SELECT version FROM head")
+    write_durably(lost := first.folder.root / "notes.txt", b"lost")
+    first.check_losses()
+    assert first.renew()
+
+    for statement in (
+        f"UPDATE head SET (version, id) = (SELECT * FROM history WHERE version = {version})",
+        f"DELETE FROM history WHERE version > {version}",
+        f"DELETE FROM files WHERE version > {version}",
+    ):
+        sql(first.folder, "files", statement)
+    first.check_losses()
+    assert not first.renew()
+    first.resign()
+    with pytest.raises(CouldNotCheck, check=lambda error: error.check == "SRV-5"):
+        first.follow(can_take_over=True)
+    assert lost.exists()
+
+    first._may_discard = True  # as after `serve --force`
+    first.follow(can_take_over=True)
+    assert not lost.exists()
 
 
 @pytest.mark.e2e

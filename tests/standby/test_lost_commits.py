@@ -152,7 +152,7 @@ def test_takeovers_publications_and_the_count_are_no_loss(both) -> None:
     assert read_restored(first.vote) is None
 
 
-@pytest.mark.exhaustive
+@pytest.mark.e2e
 def test_standby_notices_a_rewind_alone_and_the_other_does_not_halt_again(both, save, tmp_path) -> None:
     first, second = both
     shares = open_vote(first.vote)
@@ -200,7 +200,7 @@ def test_loss_noticed_after_the_closing_stops_the_count_and_reopens_nothing(both
     verify_record(second.vote / "record")
 
 
-@pytest.mark.exhaustive
+@pytest.mark.e2e
 def test_loss_noticed_after_the_count_is_noted_and_changes_no_record(both) -> None:
     first, second = both
     shares = open_vote(first.vote)
@@ -317,7 +317,7 @@ def test_servers_resume_without_a_halt_if_the_lost_database_comes_back(both, sav
     first.cast("v2")
 
 
-@pytest.mark.exhaustive
+@pytest.mark.e2e
 def test_draft_whose_sealing_was_lost_gets_new_keys(both, save) -> None:
     first, _ = both
     office = new_election(first.vote)

@@ -321,7 +321,8 @@ def changed(url: str, **parts: str) -> str:
     return make_url(url).set(**parts).render_as_string(hide_password=False)
 
 
-@pytest.mark.exhaustive
+@pytest.mark.sample("folder")
+@pytest.mark.e2e
 @pytest.mark.parametrize("lost", ["folder", "databases", "both"])
 def test_postgresql_keeps_what_has_survived(machines: Machines, postgres: Cluster, lost: str) -> None:
     host = machines.voting(databases=(urls := postgres.fresh_urls()))

@@ -131,7 +131,7 @@ def test_claim_on_an_earlier_spare_does_not_allow_erasing_a_later_successor(mach
         second.votes.delete("agm")
 
 
-@pytest.mark.exhaustive
+@pytest.mark.e2e
 def test_replaced_folder_neither_changes_nor_drops_the_schemas(machines: Machines, postgres: Cluster) -> None:
     urls = postgres.fresh_urls()
     old = machines.host(databases=urls)
