@@ -276,7 +276,8 @@ def test_withdrawing_proposed_closing_lets_voting_resume(at) -> None:
     assert taken == [("Anne", "Somebody still waits", "Act close,")]
 
 
-@pytest.mark.exhaustive
+@pytest.mark.sample("close-11")
+@pytest.mark.resilience
 @pytest.mark.parametrize("every", [11, SLOW])
 @pytest.mark.parametrize("step", ["close", "seal", "open", "finish"])
 def test_bureau_signed_operation_completes_on_rerun_after_kill_at_any_step(at, tmp_path, step, every) -> None:

@@ -91,7 +91,7 @@ def test_vote_can_close_after_simulated_kill_during_publication(tmp_path, step) 
     assert list(crashes("before-close", folder, only=step, die=simulate_death_in)) == [step]
 
 
-@pytest.mark.sample("postgresql-cast", "sqlite-close", "sqlite-publish", "sqlite-after-cast")
+@pytest.mark.sample("postgresql-cast", "sqlite-publish")
 @pytest.mark.resilience
 @pytest.mark.parametrize("where", ["cast", "copy", "after-cast", "after-publish", "close", "publish"])
 def test_box_recovers_from_process_kill_at_sampled_steps(request, tmp_path, stores, where) -> None:
@@ -125,16 +125,8 @@ def test_box_recovers_from_process_kill_at_every_step(request, tmp_path, kind, w
     assert len(set(steps)) >= 2
 
 
-@pytest.mark.sample("sqlite-before create slot.key")
-@pytest.mark.parametrize(
-    "step",
-    [
-        "before create slot.key",
-        pytest.param("after commit", marks=pytest.mark.exhaustive),
-        pytest.param("after create slot.key.next", marks=pytest.mark.exhaustive),
-    ],
-)
-@pytest.mark.resilience
+@pytest.mark.exhaustive
+@pytest.mark.parametrize("step", ["before create slot.key", "after commit", "after create slot.key.next"])
 def test_vote_can_close_after_process_kill_during_publication(tmp_path, stores, step) -> None:
     folder = polling_place(tmp_path / "e", FEW_VOTERS, stores)
     assert crash(folder, "before-close", 1, 1, step) == [step]
@@ -150,13 +142,14 @@ SLOW_COMMITS = """
     ("where", "table", "fewest"),
     [("cast", "sealed", 3), ("publish", "state", 4)],
 )
-@pytest.mark.exhaustive
+@pytest.mark.sample("cast-sealed-3")
+@pytest.mark.resilience
 def test_recovery_waits_for_in_flight_commit_of_killed_process(
     tmp_path, postgres, where, table, fewest
 ) -> None:
     """The server goes on with it, and may wait for its standby, while the next process takes over."""
     register, box = stores = postgres.fresh_urls()
-    folder = polling_place(tmp_path / "e", VOTERS, stores)
+    folder = polling_place(tmp_path / "e", FEW_VOTERS, stores)
     place = make_url(register if table == "entitlements" else box).database
     postgres.store_sql(SLOW_COMMITS.format(table), database=place)
     steps = crash(folder, where, 1, 1, "commit sent")

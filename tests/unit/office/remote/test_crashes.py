@@ -61,7 +61,8 @@ def check_recovery(holder: str, work: Path, every: int) -> int:
     return checked
 
 
-@pytest.mark.exhaustive
+@pytest.mark.sample("29-server")
+@pytest.mark.resilience
 @pytest.mark.parametrize("holder", ["server", "trustees"])
 @pytest.mark.parametrize("every", [29, 1])
 def test_election_recovers_from_crash_at_durable_write(tmp_path: Path, holder: str, every: int) -> None:
