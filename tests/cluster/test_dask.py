@@ -204,7 +204,7 @@ for one in distributed.Worker._instances:
 def test_mismatched_or_paused_dask_workers_do_not_change_verdict(world, expected, cluster) -> None:
     with client_of(cluster.address) as client:
         newer, older = client.nthreads()
-        client.run(exec, LENIENT + "engine._own_software = bytes", {}, workers=[newer])
+        client.run(exec, LENIENT + "engine.first_software_digest = bytes", {}, workers=[newer])
         client.run(exec, LENIENT + "del engine.verify_part_in_worker", {}, workers=[older])
         found, notes = verdict(verify(world, cluster.address))
         assert found == expected

@@ -14,6 +14,7 @@ from multiprocessing import get_context
 from pathlib import Path
 from threading import Thread
 from typing import ClassVar
+from unittest.mock import patch
 
 import pytest
 
@@ -230,6 +231,24 @@ def test_audit_ignores_malformed_worker_result(short) -> None:
             return future
 
     assert verdict(short, Engine(Lying(), 2))[0] == culprits_of(short) != []
+
+
+def test_audit_takes_no_verdict_from_a_worker_with_other_software(short) -> None:
+    """REC-9. That software accepts every proof."""
+
+    class OtherSoftware(Executor):
+        def submit(self, fn, /, *args, **kwargs) -> Future:
+            future = Future()
+            with (
+                patch("evote.verify.parallel.engine.first_software_digest", return_value=bytes(32)),
+                patch("evote.protocol.ballot_verification.find_invalid_selections", return_value={}),
+            ):
+                future.set_result(fn(*args, **kwargs))
+            return future
+
+    found, notes = verdict(short, Engine(OtherSoftware(), 2))
+    assert found == culprits_of(short) != []
+    assert any("other software" in note for note in notes)
 
 
 class Counting(Executor):
