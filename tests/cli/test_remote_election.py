@@ -158,6 +158,16 @@ def test_late_trustee_compares_fingerprints_and_chair_ends_the_log(call: Call) -
     assert ("NON SIGNÉ" in draft, "Signé électroniquement" in draft) == (True, False)
     assert ("NON SIGNÉ" in final, "Signé électroniquement" in final) == (False, True)
 
+    token = call.hosted.token("alice")
+    stored = b"".join(path.read_bytes() for path in alice.home.rglob("*") if path.is_file())
+    sent = b"".join(body or b"" for *_, body in call.requests)
+    assert token not in alice.terminal.shown
+    assert not any(secret.encode() in place for secret in (token, CODE) for place in (stored, sent))
+    assert list(alice.home.rglob("*.share"))
+    call.run("alice")
+    assert "is destroyed" in alice.said
+    assert not list(alice.home.rglob("*.share"))
+
 
 def sync(call: Call, name: str, *options: str) -> list[list[str]]:
     """Run `evote sync`, and return the arguments of the commands that it says are due."""

@@ -18,7 +18,7 @@ from click.testing import CliRunner
 
 from cli.windows_machine import WINDOWS_PYTHON, WindowsMachine
 from dkg.trustee_processes import office_of
-from evote import BallotBox, Office
+from evote import BallotBox, Office, Trustee
 from evote.cli import main
 from evote.cli.terminal.raw_keyboard_input import WindowsKeyboard
 from evote.errors import CouldNotCheck, is_about_the_file
@@ -283,7 +283,7 @@ def test_read_only_commands_print_expected_output_on_windows(
     assert words in windows.evote(f"{command} {arguments}")
 
 
-@pytest.mark.e2e
+@pytest.mark.exhaustive
 def test_verify_command_on_windows_uses_workers_and_cache_and_rejects_altered_record(
     windows: WindowsMachine, tmp_path: Path
 ) -> None:
@@ -388,6 +388,22 @@ def run_election(office: Path, tmp_path: Path, on_windows) -> None:
     assert (office / "inbox" / "moreau" / "destroyed.json").is_file()
     assert [file.name for file in (tmp_path / "clé USB").iterdir()] == ["moreau.code"]
     assert list(tmp_path.glob("state/served/*-moreau.json"))
+
+
+@pytest.mark.e2e
+def test_new_activation_code_on_windows_is_not_echoed_and_opens_the_share(
+    windows: WindowsMachine, at
+) -> None:
+    folder = at("opened")
+    code = "voilà granit œillet lanterne"
+    with closing(windows.console("share recode election/shares/moreau.share")) as console:
+        console.answer_hidden("Activation code for", code_of("moreau"))
+        console.answer_hidden("(hidden):", code + "x\b")
+        console.answer_hidden("Type it again:", code)
+        assert console.end() == 0, console.text
+    assert "granit" not in console.text
+    assert code_of("moreau") not in console.text
+    assert Trustee.open(folder, folder / "shares" / "moreau.share", code).person.id == "moreau"
 
 
 @pytest.mark.exhaustive

@@ -171,7 +171,8 @@ def test_seal_signed_during_a_withdrawal_stands(site: Site, bureau: Bureau) -> N
     assert (bureau.stage, roll(desk), len(accounts())) == ("scheduled", "12345678", 8)
 
 
-@pytest.mark.exhaustive
+@pytest.mark.sample("publish")
+@pytest.mark.e2e
 @pytest.mark.parametrize("small", ["publish", "withhold"])
 def test_server_seals_at_once_with_rules_weights_and_assigned_numbers(tmp_path: Path, small: str) -> None:
     rows = "".join(f"M{number};m{number}@example.org;2;actif\n" for number in range(20))

@@ -193,7 +193,7 @@ def test_resealing_with_the_other_sign_in_invites_again(site: Site) -> None:
     assert visit(site, "sign-in/link/").path == "/e/club/sign-in/"
 
 
-@pytest.mark.exhaustive
+@pytest.mark.e2e
 def test_rehearsal_and_letter_have_links_that_work_only_in_their_vote(site: Site) -> None:
     desk = without_numbers(site).choose(sign_in="link").press("Start a rehearsal")
     made_up = desk.page.select_one("#trial a")["href"]

@@ -411,7 +411,7 @@ def test_server_that_keeps_a_signature_shows_in_the_voters_proof_or_reference(vo
     assert box.check_reference(receipt.reference).presence == "missing"
 
 
-@pytest.mark.exhaustive
+@pytest.mark.e2e
 def test_second_round_takes_the_newest_letters_of_the_first(voting, box, issuer, tmp_path):
     voting.office.accept_notes(issuer.replace("4"))
     for voter in "345":

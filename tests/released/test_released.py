@@ -292,7 +292,7 @@ def test_site_and_desk_data_stored_by_release_2c6b6981_still_work(part: str, tmp
     assert python(SECOND / "stored.py", part, folder=unpack(SECOND / "stored.tar.xz", tmp_path)) == ""
 
 
-@pytest.mark.exhaustive
+@pytest.mark.e2e
 def test_site_and_archive_stored_by_release_025168e_still_work(tmp_path: Path) -> None:
     assert python(FIRST / "stored.py", folder=unpack(FIRST / "site.tar.xz", tmp_path)) == ""
 

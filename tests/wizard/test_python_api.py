@@ -75,7 +75,7 @@ def test_python_tutorial_passes_type_checkers_and_runs_as_script(tutorial, tmp_p
     subprocess.run([node, checker, "--pythonpath", sys.executable, tutorial], cwd=tmp_path, check=True)
 
 
-@pytest.mark.exhaustive
+@pytest.mark.e2e
 def test_organiser_api_reports_correct_next_step_throughout_real_election(tmp_path, monkeypatch) -> None:
     monkeypatch.setitem(params._SETS, "toy-512", replace(params.parameter_set("toy-512"), toy=False))
     monkeypatch.setattr("evote.office.ceremony.dealer_key_generation.STANDARD_COST", TOY_COST)

@@ -10,6 +10,7 @@ from evote.manifest import Contest
 from evote.office import RemoteDuty, prepare_duty
 from evote.record import PaperContest, PaperQuestion
 from support.hosted import CODE, HostedElection, hosted_draft
+from support.known_primes import known_primes
 from support.paper import COUNT, PAPER, paper_at, paper_draft
 from support.restores import back_up, restore
 from support.second_verifier import second_report
@@ -47,7 +48,8 @@ def test_real_election_waits_for_the_end_of_paper_voting_and_for_each_quorum(tmp
     policy = KeyPolicy.of({"alice": "Alice Martin", "bruno": "Bruno Petit"}, threshold=2)
     draft = lists_draft("A", policy, mode="REAL", parameters="evote-2048")
     hosted = HostedElection.create(tmp_path, draft.replace(counting=draft.counting.replace(minimum=5)))
-    hosted.run_until("paper", votes=["a"]).at(PAPER.ends - 1)
+    with known_primes("evote-2048"):
+        hosted.run_until("paper", votes=["a"]).at(PAPER.ends - 1)
     with pytest.raises(StateError, match="Paper voting ends"):
         hosted.exchange.enter_paper(sheet(2))
     hosted.at(PAPER.ends)
@@ -129,7 +131,6 @@ def test_backup_of_the_stage_paper_is_counted(signed, tmp_path):
     assert_verified(new.run_until("ended"), 2)
 
 
-@pytest.mark.exhaustive
 def test_cancellation_that_a_quorum_signed_in_time_takes_effect_after_the_paper_vote(paper_at):
     """Its signers can no longer decrypt, so the vote would otherwise have no end."""
     hosted = paper_at("paper")

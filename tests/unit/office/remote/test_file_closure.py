@@ -7,13 +7,14 @@ from unittest.mock import Mock
 
 import pytest
 
-from evote import BallotBox, Trustee, verify_record
+from evote import BallotBox, KeyPolicy, Trustee, verify_record
 from evote.errors import StateError
 from evote.frontend.files import FileClosure
 from evote.office import ExchangeRefusal, RemoteDuty
 from evote.office.archive.purge import hold_purge
 from support.forgery import refused
 from support.hosted import CODE
+from support.hosted_real import real_election
 from support.hosted_stages import HostedAt
 
 
@@ -47,6 +48,24 @@ def test_hold_withdraws_the_request_to_destroy_and_keeps_the_stored_shares(hoste
     hold_purge(hosted.folder, "")
     seat.post_file("destroyed.json", statement)
     assert "alice" not in FileClosure.read(hosted.exchange).stored
+
+
+@pytest.mark.e2e
+def test_nothing_of_a_real_vote_is_destroyed_during_the_time_for_appeals(tmp_path, monkeypatch) -> None:
+    hosted = real_election(tmp_path, KeyPolicy.server_held("The server"), monkeypatch).run_until("voting")
+    hosted.exchange.cancel_vote(reason="Wrong lists")
+    hosted.exchange.advance()
+    ended = hosted.clock.now
+
+    hosted.clock.now = ended + 14 * 86_400
+    with refused(StateError, "ARC-5"):
+        FileClosure.read(hosted.exchange).close(by="Anne")
+    assert not FileClosure.read(hosted.exchange).is_requested
+    assert list(hosted.folder.rglob("*.db"))
+
+    hosted.clock.now = ended + 15 * 86_400
+    FileClosure.read(hosted.exchange).close(by="Anne")
+    assert FileClosure.read(hosted.exchange).is_requested
 
 
 @pytest.mark.e2e
