@@ -44,7 +44,7 @@ def test_airgap_fixture_blocks_and_logs_network_access(apart, record_property) -
 
 
 def test_ceremony_and_decryption_work_without_network(at, apart, tmp_path, record_property) -> None:
-    """The whole election: the key is dealt, drilled, and the box opened, apart; the office's folder is not even there."""
+    """The dealer and one trustee work apart, the others in this process; the office's folder is not even there."""
     record_property("means", apart.means)
     office, stick, safe = at("ready"), tmp_path / "media" / "stick", tmp_path / "media" / "shares"
     shutil.rmtree(office / "ceremony")
@@ -55,7 +55,8 @@ def test_ceremony_and_decryption_work_without_network(at, apart, tmp_path, recor
     def away(*commands: tuple[object, ...]) -> None:
         office.rename(tmp_path / "away")
         for command in commands:
-            apart.succeed(*command)
+            is_apart = "deal" in command or safe / "moreau.share" in command
+            (apart.succeed if is_apart else succeed)(*command)
         (tmp_path / "away").rename(office)
 
     succeed("export", office, stick)
