@@ -15,7 +15,7 @@ from support.desk_data import text_of_pdf
 from support.hosted_browser import BrowserSite, browser_site, hold_works_council
 from support.hosted_preparation import COUNCIL_TITLE, wait_for_stage
 
-pytestmark = pytest.mark.e2e
+pytestmark = pytest.mark.exhaustive
 
 
 def verify_from_results_page(site: BrowserSite, downloads: Path) -> str:
@@ -48,7 +48,6 @@ def test_overview_follows_works_council_to_minutes_and_keeps_what_is_being_typed
     caplog.clear()
 
 
-@pytest.mark.exhaustive
 def test_server_held_key_needs_no_trustees_and_is_sealed_while_the_page_waits(
     browser: Browser, tmp_path: Path
 ) -> None:

@@ -176,7 +176,7 @@ def test_django_recipe_takes_votes_under_asgi_and_wsgi(described: Office) -> Non
     assert [board.has_voted(voter, "council") for voter in "123"] == [True, True, False]
 
 
-@pytest.mark.e2e
+@pytest.mark.exhaustive
 def test_unattended_demonstration_ends_with_a_verified_record(tmp_path) -> None:
     """The script itself would install packages, so this runs its last line."""
     assert 'examples/board/demo.py "$@"' in (DOCS.parent / "scripts" / "board.sh").read_text()

@@ -70,7 +70,7 @@ def test_restore_after_a_publication(host: Host) -> None:
     finish(host, lost=[DAN])
 
 
-@setups("sqlite-server")
+@setups("embedded-sqlite-server")
 def test_good_backup_outlasts_an_hour_of_damaged_ones(host: Host) -> None:
     host.wait(HOUR + MINUTE)
     faults.alter_ballots(host)
@@ -107,7 +107,7 @@ def extend_and_count_without_backups(host: Host) -> None:
     assert not list(host.spare.rglob("slot.key*"))
 
 
-@setups("sqlite-server")
+@setups("embedded-sqlite-server")
 @pytest.mark.parametrize("fault", ["full", pytest.param("missing", marks=pytest.mark.exhaustive)])
 def test_vote_is_extended_closed_and_counted_while_backups_fail(host: Host, fault: str, monkeypatch) -> None:
     if fault == "missing":
@@ -117,7 +117,7 @@ def test_vote_is_extended_closed_and_counted_while_backups_fail(host: Host, faul
     extend_and_count_without_backups(host)
 
 
-@setups("sqlite-server")
+@setups("embedded-sqlite-server")
 def test_vote_is_extended_closed_and_counted_while_a_backup_hangs(host: Host, monkeypatch) -> None:
     hanging, released, real_open = Event(), Event(), open
 

@@ -85,7 +85,7 @@ def test_every_job_has_a_case() -> None:
     assert {job.name for job in clock.JOBS} == set(DUTIES)
 
 
-@setups("sqlite-server", only="sqlite-server")
+@setups("embedded-sqlite-server", only="sqlite-server")
 @pytest.mark.parametrize("job", DUTIES)
 def test_case_fails_without_its_job(job: str, start: Callable[..., Host]) -> None:
     case, failure = DUTIES[job]

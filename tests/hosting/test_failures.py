@@ -193,7 +193,7 @@ def test_unwritable_results(busy_host: Host) -> None:
     finish(busy_host)
 
 
-@setups("sqlite-server")
+@setups("embedded-sqlite-server")
 def test_typesetter_that_dies(host: Host, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(
         "evote.documents.render.render_pdf", Mock(side_effect=CouldNotCheck("It was killed."))

@@ -193,6 +193,7 @@ def test_selftest_command_passes_with_builtin_verifier() -> None:
 
 
 @pytest.mark.e2e
+@pytest.mark.sample(f"0-{len(LIES)}")
 @pytest.mark.parametrize(("status", "wrong"), [(0, len(LIES)), (1, len(RIGHT)), (2, len(LIES) + len(RIGHT))])
 def test_selftest_fails_external_verifier_with_constant_exit_status(
     tmp_path, status: int, wrong: int

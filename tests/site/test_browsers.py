@@ -72,10 +72,9 @@ def site(tmp_path: Path) -> Iterator[VotingSite]:
         yield started
 
 
-@pytest.mark.e2e
+@pytest.mark.exhaustive
 @pytest.mark.parametrize(
-    ("engine", "device", "name"),
-    [pytest.param("firefox", "large", "anna", marks=pytest.mark.exhaustive), ("webkit", "phone", "lina")],
+    ("engine", "device", "name"), [("firefox", "large", "anna"), ("webkit", "phone", "lina")]
 )
 def test_voter_can_vote_and_check_receipt_offline_in_each_browser_engine(
     site: VotingSite, engine: str, device: str, name: str, tmp_path: Path

@@ -76,7 +76,7 @@ def sessions(*others: str) -> pytest.MarkDecorator:
     )
 
 
-@pytest.mark.parametrize("mode", ["TEST", pytest.param("REAL", marks=pytest.mark.e2e)])
+@pytest.mark.parametrize("mode", ["TEST", pytest.param("REAL", marks=pytest.mark.exhaustive)])
 def test_receipt_of_a_dropped_ballot_stops_the_count_and_no_share_is_made(
     with_endings_at: HostedAt, mode: str, tmp_path, monkeypatch, clock
 ) -> None:

@@ -60,6 +60,7 @@ def dated(folder: Path) -> Iterator[tuple[str, int]]:
 
 
 @pytest.mark.e2e
+@pytest.mark.sample(str(YEAR_2090))
 @pytest.mark.parametrize("start", [YEAR_2001, YEAR_2090])
 def test_whole_election_takes_all_timestamps_from_injected_clock(tmp_path, start) -> None:
     clock = ManualClock(start)
