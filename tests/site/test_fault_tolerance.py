@@ -11,10 +11,11 @@ import signal
 import socket
 import threading
 from collections.abc import Iterator
-from contextlib import contextmanager
+from contextlib import contextmanager, suppress
 from dataclasses import replace
 from pathlib import Path
 
+import psutil
 import pytest
 from playwright.sync_api import Browser, Error, expect
 
@@ -198,8 +199,9 @@ def test_voting_survives_killed_proof_processes_and_restart(tmp_path: Path, brow
         *first, last = [at_the_recap(browser, site, name) for name in PEOPLE]
         for person in first:  # three voters, two workers: one meets a dead helper
             person.confirm()
-            for helper in [one for worker in workers(site) for one in spawned_by(worker)]:
-                os.kill(helper, signal.SIGKILL)
+            for helper in [one for worker in workers(site) for one in psutil.Process(worker).children()]:
+                with suppress(psutil.NoSuchProcess):
+                    helper.kill()
         site.wait_for("(A process that verifies ballots was killed)", 0)
         before = set(workers(site))
         os.kill(site.process, signal.SIGHUP)
