@@ -45,7 +45,7 @@ def voter_finishes_although_a_command_advances(host: Host) -> None:
 def missing_spare_is_told_at_once(host: Host) -> None:
     with faults.unmounted(host.spare):
         host.wait(2 * MINUTE)
-        assert any("spare" in text for text in host.messages()), "Nobody is told."
+        assert any("recovery folder" in text for text in host.messages()), "Nobody is told."
 
 
 def altered_ballots_are_told(host: Host) -> None:

@@ -169,7 +169,7 @@ def test_hung_database(busy_host: Host, cluster: Cluster, monkeypatch: pytest.Mo
 @setups()
 def test_missing_spare(busy_host: Host) -> None:
     with faults.unmounted(busy_host.spare):
-        assert_told_once(busy_host, "spare", votes=2)
+        assert_told_once(busy_host, "recovery folder", votes=2)
         assert_other_vote_goes_on(busy_host)
         busy_host.vote(CLEO)
     finish(busy_host)

@@ -6,6 +6,7 @@ from __future__ import annotations
 import os
 import re
 import signal
+import threading
 from collections.abc import Callable
 from itertools import count
 from pathlib import Path
@@ -87,6 +88,17 @@ class SimulatedDying(Dying):
     def __init__(self, place: int, only: str) -> None:
         super().__init__(place, -1, only)
         self.died_at = ""
+
+    def watch(self, assign: Callable[[object, str, object], None] = setattr) -> None:
+        """Count from now on. The threads of a killed process end without a word, too."""
+        super().watch(assign)
+        report = threading.excepthook
+
+        def report_unless_dead(raised: threading.ExceptHookArgs) -> None:
+            if raised.exc_type is not Died:
+                report(raised)
+
+        assign(threading, "excepthook", report_unless_dead)
 
     def step(self, what: str, last: Callable[[], object] | None = None) -> None:
         if self.died_at:

@@ -130,7 +130,7 @@ def test_lost_vote_waits_for_the_newest_file_its_key_and_its_spare(machines: Mac
         machines.refuses(host, "is newer", file=older, accept_loss=True)
     machines.refuses(machines.host(backup_key=KEY[::-1]), "does not open")
     away = machines.spare.rename(machines.root / "away")
-    machines.refuses(host, "mount the spare", accept_loss=True)
+    machines.refuses(host, "mount the recovery folder", accept_loss=True)
     machines.spare.mkdir()
     machines.refuses(host, "would be read-only")
     assert host.votes.restore("agm", accept_loss=True) == "read-only"

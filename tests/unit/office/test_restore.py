@@ -88,7 +88,7 @@ def test_unmounted_spare_is_reported_and_leaves_only_cancelling(old, spare, tmp_
     new = back_up(old, tmp_path / "new")
     spare.rename(tmp_path / "unmounted")
     spare.mkdir()
-    with pytest.raises(StorageError, match="mount the spare"):
+    with pytest.raises(StorageError, match="mount the recovery folder"):
         attach_spare(old.folder, spare)
     assert not [*spare.iterdir()]
     assert restore(new, old.folder, dry_run=True) == "halted"
