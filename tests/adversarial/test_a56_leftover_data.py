@@ -270,7 +270,9 @@ def left(request: pytest.FixtureRequest, tmp_path_factory: pytest.TempPathFactor
         with voting_site(root / "office") as site:
             with request.param(root / "browser", site) as shared:
                 ways = [vote_with_own_device] * DEVICES
-                ways.insert(3, partial(vote_at_a_shared_computer, *shared))
+                ways.insert(
+                    4, partial(vote_at_a_shared_computer, *shared)
+                )  # this voter chooses the first list
                 ways.insert(AT_A_SHELL, lambda _, voter: vote_at_a_shell(found, voter))
                 for voter, way in zip(voters, ways, strict=True):
                     begun = int(time.time())
@@ -292,7 +294,12 @@ def found(left: Left) -> dict[str, list[dict[tuple[str, object], int]]]:
         facts["hour", number] = [
             str(one) for one in seconds if one % 60
         ]  # the bureau's acts have full minutes
-    return Search(facts).folder(left.root)
+    places = Search(facts).folder(left.root)
+    for name, parts in places.items():
+        if name.startswith("browser/startupCache/"):
+            for part in parts:  # Firefox ships a list of add-ons, and one's id begins with this first name
+                part.pop(("choice", "olivier"), None)
+    return places
 
 
 def kinds(parts: list[dict[tuple[str, object], int]]) -> set[str]:
