@@ -252,7 +252,7 @@ def test_rollback_of_one_thread_undoes_no_ballot_of_another_on_their_connection(
     vote.cast("voter-a")
     second_ballot = vote.encrypt("voter-a")
     waits_or_has_ended = threading.Event()
-    lock = transactions._PROCESS_LOCK
+    lock = transactions._process_lock()
     write = Table.__setitem__
     others = []
 
@@ -272,7 +272,7 @@ def test_rollback_of_one_thread_undoes_no_ballot_of_another_on_their_connection(
             others[0].add_done_callback(lambda _: waits_or_has_ended.set())
             waits_or_has_ended.wait()
 
-    monkeypatch.setattr(transactions, "_PROCESS_LOCK", WatchedLock())
+    monkeypatch.setattr(transactions, "_process_lock", WatchedLock)
     monkeypatch.setattr(Table, "__setitem__", write_then_let_another_roll_back)
     with ThreadPoolExecutor(1) as pool:
         receipt = vote.cast("voter-b")
