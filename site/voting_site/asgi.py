@@ -27,6 +27,7 @@ pages = PageThreads(get_wsgi_application(), threads=16)
 import voting_site.urls  # noqa: E402, F401 - now, and not for the first voter
 from evote.web import advancing  # noqa: E402
 from evote.web._hosting.security_headers import CSP_HEADER, HEADERS, PUBLISHED_POLICY  # noqa: E402
+from voting_site.backup.replaced_site import finish_own_removals  # noqa: E402
 from voting_site.desk.hosted.rehearsal import remove_old_rehearsals  # noqa: E402
 from voting_site.desk.hosted.scheduler import advancing_elections  # noqa: E402
 from voting_site.desk.hosted.trustee_app_router import TrusteeAppRouter  # noqa: E402
@@ -41,7 +42,6 @@ from voting_site.overload.waiting_room import WaitingRoom  # noqa: E402
 from voting_site.sending.sender import sending_messages  # noqa: E402
 from voting_site.serving.static_files import static_mounts  # noqa: E402
 from voting_site.sign_in.sessions import periodic_cleanup  # noqa: E402
-from voting_site.vote_removal import finish_removals  # noqa: E402
 from voting_site.votes import REHEARSAL_PREFIX, split_path  # noqa: E402
 
 INDEXED_PATHS = (
@@ -115,7 +115,7 @@ async def lifespan(_: Starlette) -> AsyncIterator[None]:
         await stack.enter_async_context(following_logs())
         await stack.enter_async_context(advancing_elections())
         await stack.enter_async_context(advancing(remove_old_rehearsals, every=3600))
-        await stack.enter_async_context(advancing(finish_removals, every=3600))
+        await stack.enter_async_context(advancing(finish_own_removals, every=3600))
         await stack.enter_async_context(reporting_health())  # last, since it says that this worker is ready
         stack.callback(gc.set_threshold, *gc.get_threshold())
         gc.set_threshold(20_000)  # most of a request's objects are freed before a collection would visit them

@@ -14,7 +14,6 @@ from django.db import connection, transaction
 from voting_site.accounts.models import Account, RateLimitCounter, SignInCode
 from voting_site.accounts.session_rows import decode_session
 from voting_site.accounts.voter_usernames import voter_users
-from voting_site.backup.replaced_site import verify_site_not_replaced
 from voting_site.backup_state import record_erasure
 from voting_site.batches import Progress, delete_in_batches, in_batches, pause_for_writers, rows_in_batches
 from voting_site.models import AttendanceLookup, HelpDeskAction, IntegrityReport, UnfinishedWork
@@ -36,8 +35,7 @@ def take_offline(vote: Vote) -> None:
 
 
 def finish_removals() -> None:
-    """Finish every `take_offline` that was interrupted, unless the site is replaced."""
-    verify_site_not_replaced()  # the rows may be a successor's (BAK-40)
+    """Finish every `take_offline` that was interrupted."""
     for key in list(
         UnfinishedWork.objects.filter(kind=UnfinishedWork.Kind.REMOVAL).values_list("vote", flat=True)
     ):

@@ -230,19 +230,20 @@ def test_half_closed_file_is_not_called_closed_and_any_worker_finishes_it(sealed
 
 
 def test_interrupted_removal_of_a_vote_is_finished_unless_the_site_is_replaced(vote) -> None:
+    from voting_site.backup.replaced_site import finish_own_removals
     from voting_site.backup.spare import election_folders
     from voting_site.models import UnfinishedWork
-    from voting_site.vote_removal import finish_removals, take_offline
+    from voting_site.vote_removal import take_offline
 
     with stopped_between_batches(lambda: len(identifiers()) == 5):
         take_offline(vote)
     private = election_folders()[0] / "private"
     mark_replaced(private)
     with pytest.raises(StateError, match="restored elsewhere"):
-        finish_removals()
+        finish_own_removals()
     assert len(identifiers()) == 5
     (private / REPLACED_FILE).unlink()
-    finish_removals()
+    finish_own_removals()
     assert (identifiers(), UnfinishedWork.objects.count()) == ({}, 0)
 
 

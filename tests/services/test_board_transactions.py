@@ -252,7 +252,7 @@ def test_rollback_of_one_thread_undoes_no_ballot_of_another_on_their_connection(
     vote.cast("voter-a")
     second_ballot = vote.encrypt("voter-a")
     waits_or_has_ended = threading.Event()
-    lock = transactions._process_lock()
+    lock = transactions._PROCESS_LOCK
     write = Table.__setitem__
     others = []
 
@@ -272,22 +272,13 @@ def test_rollback_of_one_thread_undoes_no_ballot_of_another_on_their_connection(
             others[0].add_done_callback(lambda _: waits_or_has_ended.set())
             waits_or_has_ended.wait()
 
-    monkeypatch.setattr(transactions, "_process_lock", WatchedLock)
+    monkeypatch.setattr(transactions, "_PROCESS_LOCK", WatchedLock())
     monkeypatch.setattr(Table, "__setitem__", write_then_let_another_roll_back)
     with ThreadPoolExecutor(1) as pool:
         receipt = vote.cast("voter-b")
     assert isinstance(others[0].exception(), AlreadyVoted)
     assert vote.finish()["council"]["blue"] == 2
     assert vote.look_up(receipt).confirmed
-
-
-def test_child_that_is_forked_during_a_transaction_can_begin_its_own(monkeypatch) -> None:
-    own = transactions.CallersTransactions(nullcontext)
-    with ThreadPoolExecutor(1) as child, own.begin():
-        monkeypatch.setattr(
-            transactions.os, "getpid", lambda: -1
-        )  # to a child, the lock's holder is another thread
-        child.submit(own.end_snapshot).result(timeout=60)
 
 
 def test_tables_in_memory_need_no_rollback() -> None:

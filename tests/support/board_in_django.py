@@ -192,7 +192,7 @@ if __name__ == "__main__":
     LOSES = (DatabaseError,) if "isolation_level" in database.get("OPTIONS", {}) else ()
     sys.path.append(str(RELEASED_TABLES))
     # Threads stand for processes here, so only the database's lock may order them.
-    patch.object(transactions, "_process_lock", nullcontext).start()
+    patch.object(transactions, "_PROCESS_LOCK", nullcontext()).start()
     settings.configure(
         DATABASES={"default": database | {"ATOMIC_REQUESTS": True}},
         INSTALLED_APPS=[f"django.contrib.{name}" for name in ("auth", "contenttypes", "sessions")],

@@ -15,6 +15,7 @@ from django.db import connection
 
 from evote.web._hosting.backup.spare import verify_may_erase_all, verify_none_has_successor
 from voting_site.backup.spare import election_folders
+from voting_site.vote_removal import finish_removals
 
 
 def verify_site_not_replaced() -> None:
@@ -27,3 +28,9 @@ def verify_site_may_erase(folders: Iterable[Path] = ()) -> None:
     verify_site_not_replaced()
     is_database_shared = connection.vendor == "postgresql"  # a restore keeps it, if it has survived
     verify_may_erase_all(election_folders() if is_database_shared else folders)
+
+
+def finish_own_removals() -> None:
+    """Finish the interrupted removals of votes, unless their rows may be a successor's."""
+    verify_site_not_replaced()
+    finish_removals()

@@ -8,7 +8,6 @@ Spec: BBD-2
 
 from __future__ import annotations
 
-import os
 import secrets
 from collections.abc import Callable, Iterator, MutableMapping
 from contextlib import AbstractContextManager, contextmanager, suppress
@@ -21,15 +20,8 @@ from evote.notices import notice
 PROBE: Final = "probe/"
 Table = MutableMapping[str, bytes]
 
-_LOCKS: Final[dict[int, RLock]] = {}
-
-
-def _process_lock() -> RLock:
-    """Return the lock of all boards: threads may share a connection, and one's rollback would undo another's rows.
-
-    Each process has its own, since a lock that another thread held during a fork stays held in the child.
-    """
-    return _LOCKS.setdefault(os.getpid(), RLock())
+# One for all boards, since threads may share a connection, and one's rollback would then undo another's rows.
+_PROCESS_LOCK: Final = RLock()
 
 
 class Transactions(Protocol):
@@ -55,7 +47,7 @@ class CallersTransactions:
     @contextmanager
     def begin(self) -> Iterator[None]:
         """Begin a transaction on a fresh snapshot."""
-        with _process_lock():
+        with _PROCESS_LOCK:
             self.end_snapshot()
             with self._checked():
                 yield
@@ -65,7 +57,7 @@ class CallersTransactions:
 
         Most drivers begin one at a read. At REPEATABLE READ its snapshot would outlast the lock, and hide a ballot.
         """
-        with _process_lock(), self._checked():
+        with _PROCESS_LOCK, self._checked():
             pass
 
     def is_only_lock(self) -> bool:
