@@ -14,6 +14,7 @@ from evote.errors import ParameterError
 from evote.notices import collect_notices
 from evote.tables import TableReader, write_table
 from evote.tables.flag_hints import flag_hints
+from evote.tables.header import column_letter
 from evote.tables.line_report import format_lines
 
 FIRST_NAMES = ("Maëlle", "Yanis", "Odile", "Félix", "Jean-Luc", "Sanne", "Íñigo", "Anne Marie", "Tilo", "Zoé", "Ali", "Éva")  # fmt: skip
@@ -157,7 +158,8 @@ def assert_exactly_or_named(
     elif found is not None and not reader.header.is_start_unclear:
         assert all(f"line {line}:" in said for line in (*layout.titles, *layout.nobody)), (shown, said)
         assert {noted.line for noted in reader.lines.doubts} <= set(layout.nobody), (shown, said)
-        assert found == expected or f"--skip-line {format_lines(layout.nobody)}" in said, (shown, said)
+        is_told = f"--skip-line {format_lines(layout.nobody)}" in said or _shows_last_names(layout, said)
+        assert found == expected or is_told, (shown, said)
     answered = TableReader(layout.data, skip_lines=layout.nobody, no_header=not layout.has_headings)
     if not layout.has_headings:
         meanings = {"whole": name, "last": name, "first": "first_name", "number": number}
@@ -167,3 +169,11 @@ def assert_exactly_or_named(
     with collect_notices():
         assert sorted(map(name_key, read(answered))) == expected, shown
     assert (answered.is_unclear, answered.lines.doubts) == (False, []), shown
+
+
+def _shows_last_names(layout: Layout, said: str) -> bool:
+    """Without headings, last names that half the people repeat could be departments: a note must show that column."""
+    last_names = {person.last for person in layout.people}
+    if layout.has_headings or "last" not in layout.columns or 2 * len(last_names) > len(layout.people):
+        return False
+    return f"The column “{column_letter(layout.columns.index('last'))}” was not read" in said

@@ -55,7 +55,7 @@ def find_header(
     if is_of_people and not (line or is_known):
         start = _start_by_shapes(top, start)
     if no_header or (is_of_people and not (line or is_known) and is_helios_line(start.cells)):
-        start = _Start(start.first, 0, [])
+        start = _Start(_first_of_block(top, start.first) if no_header else start.first, 0, [])
     above = [row for row in top[: start.first] if _filled(row[1])]
     sample = _whole_rows(top[start.first :])[start.heading_rows :]
     layout = None
@@ -192,6 +192,14 @@ def _start_by_shapes(top: Sequence[_Row], fullest: _Start) -> _Start:
         first = min(fullest.first, next((index - 1 for index in full if fits(index)), fullest.first))
         first = max(index for index in indices if index <= first)
     return _Start(first, 1, top[first][1], is_unclear=True)
+
+
+def _first_of_block(top: Sequence[_Row], index: int) -> int:
+    """Go up from a row while the rows right above it have as many cells, and so are no title."""
+    least = max(2, _filled(top[index][1]))
+    while index > 0 and top[index - 1][0] + 1 == top[index][0] and _filled(top[index - 1][1]) >= least:
+        index -= 1
+    return index
 
 
 def _is_followed_by_gap(top: Sequence[_Row], index: int) -> bool:

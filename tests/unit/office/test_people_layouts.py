@@ -20,8 +20,12 @@ from support.people_layouts import assert_exactly_or_named, random_layout
 from support.proxy_layouts import random_proxy_layout
 
 MOTION = QUESTION_TEMPLATES["referendum"](1_900_000_000)
+# A title's comma beside an empty column, an empty cell written as "", and first rows that fit no column's shape.
+RARE_LAYOUTS = (242, 1394, 2626)
 seeds = pytest.mark.parametrize(
-    "seeds", [range(80), pytest.param(range(80, 3000), marks=pytest.mark.exhaustive)], ids=["few", "many"]
+    "seeds",
+    [(*range(80), *RARE_LAYOUTS), pytest.param(range(80, 3000), marks=pytest.mark.exhaustive)],
+    ids=["few", "many"],
 )
 
 
@@ -50,6 +54,16 @@ def test_candidates_are_exactly_the_people_or_the_lines_are_named(seeds, kind):
         # A remark beside a candidate is doubted on purpose: it may say that they have withdrawn.
         layout = random_layout(random.Random(seed), notes=("", ""), extra=extra)
         assert_exactly_or_named(layout, names, name="candidate", number="")
+
+
+def test_title_above_candidates_and_their_total_is_no_candidate():
+    data = b"Liste des membres\n\nAda Roy\nBo Duc\nCy Fay\n3 membres\n"
+    targets = [CandidateTarget("council", ("Council",), "All", "")]
+    faults = Faults("{reason}", "", "")
+    with collect_notices():
+        (contest,) = read_candidates(TableReader(data), targets, faults).values()
+    assert [person.name for person in contest.candidates] == ["Ada Roy", "Bo Duc", "Cy Fay"]
+    assert list(dict(faults.found)) == [6]
 
 
 @seeds

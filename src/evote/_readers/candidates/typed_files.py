@@ -59,8 +59,16 @@ def _is_agenda(text: str) -> bool:
     """Tell whether a text has offices, or else a single column with more in it than names."""
     with collect_notices(alone=True):
         offices = offices_in(text, Faults("{reason}", "", ""))
+    lines = text.splitlines()
     if any(delimiter in text for delimiter in "\t;,"):
-        lines = text.splitlines()
         return any(office.title and ":" in lines[office.line - 1] for office in offices)
+    lines = list(map(single_spaced, lines))
+    if '""' in lines:  # an empty cell of a CSV file
+        return False
     names = [name for office in offices for _, name in office.candidates]
-    return bool(names) and names != list(filter(None, map(single_spaced, text.splitlines())))
+    is_plain = set(names) <= set(lines) and not any(office.title or office.seats for office in offices)
+    if is_plain and lines[:2] == [*names[:1], ""] and all(lines[2:4]):
+        return (
+            False  # the table's reader knows a title that stands apart, which this one took for a candidate
+        )
+    return bool(names) and names != list(filter(None, lines))

@@ -68,8 +68,10 @@ def read_csv(
     def likelihood(separator: str) -> tuple[int, bool, int]:
         """Between headers that fit equally, prefer one whose separator goes on below it, unlike a title's commas."""
         (fit, width), line = headers[separator].score, headers[separator].line
-        following = [row for row in top[line:] if row.strip()]
-        return fit, width > 1 and 2 * sum(separator in row for row in following) > len(following), width
+        following = [row.strip(" \n") for row in top[line:] if row.strip()]
+        # Beside a single column, a separator can only come before empty cells.
+        separated = sum(separator in row if width > 1 else row.endswith(separator) for row in following)
+        return fit, 2 * separated > len(following), width
 
     header = headers[separator := max(headers, key=likelihood)]
     lines.seek(0)
