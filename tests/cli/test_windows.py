@@ -390,19 +390,24 @@ def run_election(office: Path, tmp_path: Path, on_windows) -> None:
     assert list(tmp_path.glob("state/served/*-moreau.json"))
 
 
+def type_new_code(windows: WindowsMachine, share: str, code: str) -> None:
+    """Change the code of Moreau's share, with a corrected slip, and check that neither code is shown."""
+    with closing(windows.console(f"share recode {share}")) as console:
+        console.answer_hidden("Activation code for", code_of("moreau"))
+        console.answer_hidden("(hidden):", code + "x\b")
+        console.answer_hidden("Type it again:", code)
+        assert console.end() == 0, console.text
+    assert code.split()[1] not in console.text
+    assert code_of("moreau") not in console.text
+
+
 @pytest.mark.e2e
 def test_new_activation_code_on_windows_is_not_echoed_and_opens_the_share(
     windows: WindowsMachine, at
 ) -> None:
     folder = at("opened")
     code = "voilà granit œillet lanterne"
-    with closing(windows.console("share recode election/shares/moreau.share")) as console:
-        console.answer_hidden("Activation code for", code_of("moreau"))
-        console.answer_hidden("(hidden):", code + "x\b")
-        console.answer_hidden("Type it again:", code)
-        assert console.end() == 0, console.text
-    assert "granit" not in console.text
-    assert code_of("moreau") not in console.text
+    type_new_code(windows, "election/shares/moreau.share", code)
     assert Trustee.open(folder, folder / "shares" / "moreau.share", code).person.id == "moreau"
 
 
@@ -428,12 +433,7 @@ def test_trustee_wizard_completes_on_windows_without_echoing_activation_code(
 
     def on_windows(step: str) -> None:
         if step == "ceremony check":
-            with closing(windows.console("share recode 'clé USB/moreau.share'")) as console:
-                console.answer_hidden("Activation code for", code_of("moreau"))
-                console.answer_hidden("(hidden):", code + "x\b")
-                console.answer_hidden("Type it again:", code)
-                assert console.end() == 0, console.text
-                assert "granit" not in console.text
+            type_new_code(windows, "'clé USB/moreau.share'", code)
             (tmp_path / "clé USB" / "moreau.code").write_text(code)
         if step == "share check":  # the code that was typed there is the one that a file gives
             windows.evote(f"share check stick {share_of('moreau')}")

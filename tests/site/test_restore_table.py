@@ -421,9 +421,11 @@ def test_old_folder_that_turns_up_after_a_failed_restore_keeps_every_ballot(host
     next(machine.spare.rglob("slot.key")).unlink()
     found = machine.old.rename(tmp_path / "found")
     machine.restore("can only be cancelled")
-    for successors in (machine.file, backups / "newest.evote-backup"):
+    for successors in (machine.file, machine.file.with_name("newest"), backups / "newest.evote-backup"):
         assert "restored elsewhere" in machine.run("backup", found, successors, status=1)
-    machine.file, machine.new = tmp_path / "last.evote-backup", tmp_path / "again"
+    (tmp_path / "rescue").mkdir()
+    machine.file = tmp_path / "rescue" / "last.evote-backup"
+    machine.new = tmp_path / "again"
     assert "Ballots: 3" in machine.run(
         "backup", found, machine.file, status=1
     )  # the spare is no longer its own

@@ -14,7 +14,7 @@ from pathlib import Path
 
 from django.conf import settings
 
-from evote.errors import EvoteError
+from evote.errors import EvoteError, StateError
 from evote.frontend.files import (
     DRAFT_FILE,
     ElectionFolder,
@@ -22,6 +22,7 @@ from evote.frontend.files import (
     hold_lock,
     is_file,
     is_folder,
+    paths_in,
     snapshot_election,
     snapshot_files,
 )
@@ -77,10 +78,7 @@ def back_up(target: Path) -> Backup:
         )
     if exists(target) and not begins_with(target, SITE_FORMAT):
         raise BackupError(f"{target} exists and is not a backup: name a new file.")
-    # A replaced site's file must not overwrite its successor's, or pass for the newest. A new file elsewhere is
-    # allowed, since it can rescue the ballots of a vote that the restore could not continue.
-    if exists(target) or _is_among_scheduled(target):
-        verify_site_not_replaced()
+    _verify_apart_from_successor(target)
     key = backup_key(site)
     temporary = target.with_name(f".backup-{key_fingerprint(key)[:16]}.tmp")
     with hold_lock(site / "writing-backup.lock"), temporary_backup(temporary, target) as file:
@@ -107,8 +105,24 @@ def back_up(target: Path) -> Backup:
     )
 
 
-def _is_among_scheduled(target: Path) -> bool:
-    return bool(settings.BACKUP_TO) and target.resolve().is_relative_to(Path(settings.BACKUP_TO).resolve())
+def _verify_apart_from_successor(target: Path) -> None:
+    """Keep a replaced site's file from overwriting its successor's, or passing for the newest.
+
+    It is allowed elsewhere, since it can rescue the ballots of a vote that the restore could not continue.
+    """
+    try:
+        verify_site_not_replaced()
+    except StateError as error:
+        if _is_among_backups(target):
+            raise BackupError(
+                f"{error} To rescue its ballots, back it up into a new folder outside BACKUP_TO."
+            ) from None
+
+
+def _is_among_backups(target: Path) -> bool:
+    if settings.BACKUP_TO and target.resolve().is_relative_to(Path(settings.BACKUP_TO).resolve()):
+        return True
+    return any(begins_with(path, SITE_FORMAT) for path in paths_in(target.parent, leftovers=True))
 
 
 def _is_election(folder: Path) -> bool:

@@ -135,7 +135,8 @@ medium_option = click.option(
     "--first",
     default="",
     metavar="TRUSTEE",
-    help="Who counts twice among an even number, where half can take the key with them; by default the first.",
+    help="Who counts twice if the number of participants is even; by default the first. Any half that includes "
+    "this person can get the key.",
 )
 @medium_option
 @click.option("--listen", default="", metavar="ADDRESS", help="Listen on this address only.")
