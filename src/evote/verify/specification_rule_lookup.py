@@ -15,7 +15,7 @@ from pathlib import Path
 from evote.errors import ParameterError
 
 _IDENTIFIER = re.compile(r"[A-Z]{2,3}-\d{1,2}")
-_LINK = re.compile(r"\[([^\]]+)\]\([^)]*\)")
+_LINK = re.compile(r"\[([^][]+)\]\([^)]*\)")  # an interval such as [0, 1) starts none
 
 
 @lru_cache

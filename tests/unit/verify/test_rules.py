@@ -36,6 +36,10 @@ def is_explained(rule: str) -> bool:
     return text.startswith("docs/spec/") or sentence is not None
 
 
+def test_interval_before_a_link_keeps_its_bracket() -> None:
+    assert "uniform in [0, 2^128)" in rule_text("SEL-5")
+
+
 def test_every_published_rule_id_is_still_explained() -> None:
     assert sorted(rule for rule in PUBLISHED if not is_explained(rule)) == []
 
