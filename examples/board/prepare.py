@@ -26,6 +26,9 @@ try:
 except StateError as error:
     if error.check != "BBD-11":
         raise
-    SqlBoard(secret, database)  # raises unless an interrupted run has made this very board
+    try:
+        SqlBoard(secret, database)  # an interrupted run may have made this very board
+    except StateError:
+        raise error from None
 NEW_SECRET.rename(SECRET)
 print("The board is ready.")

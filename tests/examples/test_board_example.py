@@ -63,6 +63,13 @@ def test_tutorial_prints_the_examples_files() -> None:
     assert [name for name in files if f"`{name}`" not in text] == []
 
 
+def test_prepare_says_that_the_origin_is_taken_by_an_earlier_attempt(drilled) -> None:
+    run("prepare.py")
+    Path("secret").unlink()
+    with pytest.raises(StateError, match="another origin"):
+        run("prepare.py")
+
+
 def test_prepare_goes_on_after_a_failure_and_never_replaces_a_secret(drilled, monkeypatch) -> None:
     with monkeypatch.context() as patch:
         patch.setenv("VOTES_DATABASE", "sqlite:///page/vote.js/votes.db")

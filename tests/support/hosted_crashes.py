@@ -138,7 +138,8 @@ def _kill_repeatedly(hosted: HostedElection, every: int) -> None:
             code = os.waitstatus_to_exitcode(os.waitpid(child, 0)[1])
             if code >= 0:
                 assert code in (0, 2)
-                assert not hosted.exchange.status().alerts
+                alerts = hosted.exchange.status().alerts
+                assert {alert.kind for alert in alerts} <= {"lapsed"}, alerts  # the unsigned suspension
                 return deaths + ["steps"] * code
             deaths.append("killed")
             print(flush=True)

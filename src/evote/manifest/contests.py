@@ -302,6 +302,16 @@ def _keep_ages_unused(old: Contest, contest: Contest) -> None:
         notice("{reason}", reason=reason)
 
 
+def _note_new_id(title: str, old_id: str, new_id: str) -> None:
+    """The caller's own object keeps the old id, with which a ballot would be cast for the other title."""
+    notice(
+        "“{title}” now has the id {new_id}, because {old_id} is taken. Use the new id.",
+        title=title,
+        old_id=old_id,
+        new_id=new_id,
+    )
+
+
 def _with_unique_ids(questions: Sequence[Question]) -> list[Question]:
     """Number the derived ids that collide. A repeated title, or an id that the caller chose, is left for QST-1."""
     taken = {question.id for question in questions}
@@ -314,6 +324,7 @@ def _with_unique_ids(questions: Sequence[Question]) -> list[Question]:
             numbered = (f"{question.id[:60].rstrip('-')}-{number}" for number in count(2))
             new_id = next(each for each in numbered if each not in taken)
             taken.add(new_id)
+            _note_new_id(question.title, question.id, new_id)
         found.append(question.replace(id=new_id))
     return found
 
@@ -427,6 +438,7 @@ def with_unique_contest_ids(contests: Sequence[AnyContest]) -> list[AnyContest]:
             numbered = (_derived_id(contest, f"-{number}") for number in count(2))
             taken.add(new_id := next(each for each in numbered if each not in taken))
             found[place] = contest.replace(id=new_id)
+            _note_new_id(contest.title, contest.id, new_id)
         earlier.add(contest.title)
     return found
 

@@ -62,7 +62,7 @@ class Roll:
         """
         if not isinstance(voters, Iterable):
             raise ParameterError(
-                "Give the voters as ids, as a mapping from id to weight, or as `read_roll(…).roll`.",
+                "Give the voters as ids, as a mapping from id to weight, or as `evote.office.read_roll(…).roll`.",
                 check="BOX-1",
             )
         pairs = list(voters.items()) if isinstance(voters, Mapping) else [(voter, 1) for voter in voters]
@@ -76,7 +76,7 @@ class Roll:
         if not is_valid or len(dict(pairs)) < len(pairs):
             raise ParameterError(
                 "Give each voter's id once, as a text of at most 100 characters; a weight is a whole number from 1. "
-                "For names, or for contests with different voters, pass `read_roll(…).roll`.",
+                "For names, or for contests with different voters, pass `evote.office.read_roll(…).roll`.",
                 check="BOX-1",
             )
         firsts = {contest.id: contest.sections[0].id for contest in election.contests}

@@ -7,10 +7,11 @@ from fractions import Fraction
 
 import pytest
 
-from evote import Choice, Draft, KeyPolicy, ParameterError
+from evote import Choice, Contest, Draft, KeyPolicy, ParameterError, toy_draft
 from evote.manifest import Question, QuestionContest, Timetable, verify_election
 from evote.manifest.explicit_rule_defaults import complete_draft
 from evote.manifest.motion_answer_recognition import motion_answers
+from evote.notices import collect_notices
 
 
 def draft_of(*questions: Question) -> Draft:
@@ -92,3 +93,16 @@ def test_long_titles_are_truncated_to_valid_ids() -> None:
 def test_contest_of_no_or_too_many_questions_is_refused_with_the_limits(number: int) -> None:
     with pytest.raises(ParameterError, match="Ask from 1 to 50 questions"):
         QuestionContest.of_questions("Meeting", [Question.of_motion("Budget")] * number)
+
+
+def test_notice_gives_the_new_id_of_a_contest_or_question_that_was_numbered() -> None:
+    """The caller's object keeps the id of the first, which would then get the second's ballots."""
+    titles = ("Zarząd Główny", "Zarząd Oddziału")
+    with collect_notices() as for_contests:
+        draft = toy_draft(*(Contest.of_lists(title, {"Blue": ["Ann"]}, seats=1) for title in titles))
+    with collect_notices() as for_questions:
+        meeting = QuestionContest.of_questions("Meeting", [Question.of_motion(title) for title in titles])
+    assert draft.contests[1].id == meeting.questions[1].id == "zarzad-2"
+    for noticed in (for_contests, for_questions):
+        (sentence,) = noticed.sentences
+        assert sentence.startswith("“Zarząd Oddziału” now has the id zarzad-2")
