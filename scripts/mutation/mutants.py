@@ -93,6 +93,7 @@ EXACT = (
     "tests/vectors/test_vectors.py",
     "tests/records/test_selftest_archive.py",
     "tests/unit/manifest/test_announcements.py",
+    "tests/unit/record/test_archive_digests.py",
 )
 """Prover and verifier hash the same list: that an item is gone from it shows only where bytes were written down."""
 NO_TRANSCRIPTS = (

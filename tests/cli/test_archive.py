@@ -342,6 +342,8 @@ def test_archive_commands_create_verify_and_decrypt_roll(at, tmp_path) -> None:
     (tmp_path / "code").write_text(CODE)
     said = succeed("archive", office, "--out", bundle, "--codes", tmp_path / "codes", "--actor", "bea")
     assert CODE not in said
+    again = run("archive", office, "--out", bundle)  # nobody is asked for a code first
+    assert (again.stdout, "already exists" in again.stderr) == ("", True)
     assert "as they were archived" in succeed("archive", "verify", bundle)
     with tarfile.open(bundle) as tar:
         names = {one.name.removeprefix("bundle/") for one in tar}

@@ -4,6 +4,8 @@
 from __future__ import annotations
 
 import shutil
+from dataclasses import replace
+from pathlib import Path
 
 import pytest
 
@@ -20,6 +22,7 @@ from evote.office.ceremony.dealer_key_generation import save_deal
 from evote.office.review.key_coalition_check import key_coalition_warnings
 from evote.protocol.ballot_box_fingerprint import box_fingerprint
 from evote.record.key_coalitions import example_coalitions
+from evote.record.operations_audit_log import Event
 from evote.storage import MemoryStorage
 from evote.verify import Report, audit_record
 from records.dkg_keys import made_in_a_circle
@@ -145,6 +148,14 @@ def test_minutes_name_the_sets_from_the_record_and_give_the_trustees_fingerprint
     assert digits.count(box_fingerprint(reading.election.id, reading.closing.ballots)) >= 2
     assert digits.count(reading.checkpoint.root.hex()) == 1
     assert text.count("Trustees whose key shares opened the result") == 1
+
+
+def test_log_in_the_minutes_does_not_call_the_trustees_key_dealt():
+    reading = read_record(unpacked()[0] / "circle-unbound", Report("end"))
+    event = Event.from_bytes((Path(__file__).parents[2] / "examples/record/events/1.json").read_bytes())
+    assert event.operation == "key-dealt"
+    text = words(minutes_printout(replace(reading, events=(event,))), "en")
+    assert ("Key made by the trustees together" in text, "Key dealt" in text) == (True, False)
 
 
 def test_minutes_are_printed_without_a_readable_list_of_participants(tmp_path):

@@ -13,6 +13,8 @@ from types import SimpleNamespace
 import pytest
 
 from evote.cli.verify.selftest_sentences import SENTENCES
+from evote.documents.minutes import minutes_printout
+from evote.documents.render import read_verified
 from evote.manifest import KeyPolicy
 from evote.verify import audit_record
 from records.honest import sealed
@@ -20,6 +22,7 @@ from records.paper import COUNCIL, LISTS, STATION_AND_POST, enter, figures, shee
 from records.paper_forgeries import TWO_VOTES, real_with_paper, without_paper, without_post
 from records.selftest_archive import unpacked
 from records.test_hostile import run
+from support.document_text import words
 from support.second_verifier import SECOND, second_report
 from support.simulator import contest
 
@@ -86,6 +89,12 @@ def test_elections_of_the_paper_forgeries_verify_without_the_lie(tmp_path, start
     world.finish()
     assert audit_record(world.record.path).verified
     assert second_report(world.record.path).findings == []
+
+
+@pytest.mark.parametrize(("name", "is_corrected"), [("paper", False), ("paper-corrected", True)])
+def test_minutes_list_a_corrected_paper_count_among_the_incidents(name: str, is_corrected: bool) -> None:
+    text = words(minutes_printout(read_verified(packed(name), 1)))
+    assert ("The paper count was corrected. The note on the result" in text) == is_corrected
 
 
 def test_verdict_names_the_signers_the_note_and_the_correction(verify) -> None:

@@ -31,6 +31,7 @@ from evote.office.archive.purge import (
     verify_due,
 )
 from evote.office.archive.reader import audit_bundle, open_bundle, open_sealed_roll
+from evote.office.archive.writer import verify_name_is_free
 from evote.office.organiser_api import Office
 from evote.phrases import Phrase, printable
 from evote.record.archive import Purge
@@ -74,7 +75,9 @@ def make(
 
     Example: evote archive election --out /media/archive/cspm-2024.tar
     """
-    ElectionFolder(directory).election()  # a mistyped folder is refused before anybody types a code
+    # Both are refused before anybody types a code.
+    ElectionFolder(directory).election()
+    verify_name_is_free(out)
     given = read_codes(codes) if codes else _ask_custodians()
     office = Office(directory, actor, workers=workers)
     with progress_bar("Verifying and archiving the record") as progress:

@@ -72,6 +72,9 @@ def _incident_blocks(reading: RecordContents, contest: str) -> Iterator[Block]:
     early = [act for act in (reading.opening, reading.closing) if act.early]
     if early:
         yield prose("The vote was opened or closed before the sealed time, which a test election allows.")
+    papers = [each.minutes.paper for each in reading.contests if contest in ("", each.contest.id)]
+    if any(paper and len(paper.acts) > 1 for paper in papers):
+        yield prose("The paper count was corrected. The note on the result says what changed, and why.")
     yield from _alert_blocks(reading)
     yield from map(Paragraph, describe_abandonment(reading))
 

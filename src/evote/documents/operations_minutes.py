@@ -216,6 +216,8 @@ def _log_blocks(reading: RecordContents) -> Iterator[Block]:
         kind="note",
     )
     operations = OPERATIONS | SERVER_OPERATIONS if reading.is_server_held else OPERATIONS
+    if reading.election.keys.is_distributed:
+        operations = operations | {"key-dealt": Phrase("Key made by the trustees together")}
     rows = tuple(
         (
             str(event.number),

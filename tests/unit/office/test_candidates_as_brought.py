@@ -166,3 +166,26 @@ def test_added_independent_does_not_join_an_earlier_one():
         ("Libre", "Libre", 1),
         ("Bo Li", "Libre", 1),
     ]
+
+
+@pytest.mark.parametrize(
+    ("heading", "people", "is_doubted"),
+    [
+        ("", "Eve;Adam Dan;Blum Cy;Évin Bo;Fay Ada;Roy", True),
+        ("", "Ada;Roy Bo;Adam Cy;Fay Dan;Blum Eve;Évin", True),
+        ("", "Eve;Adam Dan;Blum Cy;Roy Bo;Fay Ada;Évin", False),
+        ("", "Eve;Adam Dan;Blum Cy;Évin Bo;Fay", False),  # one list of four in 24 is so by chance
+        (";Rang", "Eve;Adam;2 Dan;Blum;1 Cy;Évin;3 Bo;Fay;5 Ada;Roy;4", False),
+    ],
+)
+def test_list_that_looks_sorted_by_name_is_doubted_unless_it_has_positions(heading, people, is_doubted):
+    text = f"Liste;Prénom;Nom{heading}\n" + "".join(f"Sud;{person}\n" for person in people.split())
+    with collect_notices() as noticed:
+        read_candidates(TableReader(text.encode()), [LISTS], Faults("{reason}", "", ""))
+    assert any("alphabetical order" in sentence for sentence in noticed.sentences) == is_doubted
+
+
+def test_two_spellings_of_one_list_are_both_shown_once():
+    with pytest.raises(ParameterError) as refusal:
+        read("Liste;Candidat\nChêne;Ada Roy\nChène;Bo Li\n", LISTS)
+    assert [str(refusal.value).count(name) for name in ("Chêne", "Chène")] == [1, 1]

@@ -369,16 +369,19 @@ def _add_candidate(
     if not (is_joint or row["affiliation"]) and _ONE_UNION.fullmatch(row["unions"]):
         row["affiliation"], row["unions"] = row["unions"], ""  # one union makes no joint list
     entered = lists.setdefault(list_id, TableList(line, {column: row[column] for column in _OF_A_LIST}))
+    differences = {}  # a list's cell may also be its name, and is then reported once
     for column, before in entered.texts.items():
         if before and row[column].casefold() not in ("", before.casefold()):
-            fault = BadLine(
-                "the {column} of list {list} differs from line {line}",
-                column=column,
-                list=list_id,
-                line=entered.line,
-            )
-            faults.add(line, fault)
+            differences[row[column]] = before
         entered.texts[column] = before or row[column]
+    for text, before in differences.items():
+        fault = BadLine(
+            "{text!r} differs from line {line}, where the same list has {before!r}",
+            text=text,
+            before=before,
+            line=entered.line,
+        )
+        faults.add(line, fault)
     with faults.on_line(line):
         entered.unions = entered.unions or parse_unions(row["unions"])
     if row["profession_de_foi"]:

@@ -10,12 +10,13 @@ import re
 from collections import defaultdict
 from collections.abc import Iterator, Mapping, Sequence
 from contextlib import suppress
+from math import factorial, prod
 from typing import Final
 
 from evote._readers.candidates.cells import Row, candidate_name, list_label, parse_rank
 from evote._readers.candidates.columns import LIST_COLUMNS
 from evote._readers.candidates.targets import CandidateTarget
-from evote.encoding.text_decoding import strip_invisible_marks
+from evote.encoding.text_decoding import plain_words, strip_invisible_marks
 from evote.notices import notice
 from evote.phrases import Phrase
 from evote.tables import BadLine, Header, TableReader, column_letter
@@ -27,6 +28,7 @@ from evote.tables.people.unread_values import UnreadColumns
 
 _Cells = Mapping[int, Sequence[str]]
 _Placed = Mapping[CandidateTarget, Sequence[Row]]
+_ORDERS_BEYOND_CHANCE: Final = 100
 _DECISIVE_HEADING: Final = re.compile(
     r"\b(office|post|poste|role|fonction|function|mandat|amt|funktion|posten|stands? for|standing for|running for"
     r"|binomes?|pairs?|duo|tandem|paar|ticket|team|equipe|colistier|running mate|tete de liste|lead candidate"
@@ -47,6 +49,8 @@ _WITHDRAWN: Final = re.compile(
 
 def doubt_other_order(header: Header, choices: Mapping[str, object], cells: _Cells, placed: _Placed) -> None:
     """Ask whether a column gives the positions, if it numbers each list in another order than its lines.
+
+    Without such a column, doubt lists that look sorted by name.
 
     `choices` are the organiser's, and `cells` holds the table's raw rows by line.
     """
@@ -69,6 +73,23 @@ def doubt_other_order(header: Header, choices: Mapping[str, object], cells: _Cel
                 "If it gives their places on the list, choose it as the position.",
                 heading=header.headings[place] or column_letter(place),
             )
+    if "position" not in header.doubts and _is_sorted_by_name(placed, lists):
+        notice(
+            "Each list has its candidates in alphabetical order, and that order decides who is elected. If the table "
+            "was sorted, add a column “position” with each candidate’s place on their list."
+        )
+
+
+def _is_sorted_by_name(placed: _Placed, lists: Sequence[Sequence[int]]) -> bool:
+    """Tell whether all lists are in the order of their last or first names, and too long for that to be chance."""
+    if prod(factorial(min(len(lines), 10)) for lines in lists) < _ORDERS_BEYOND_CHANCE:
+        return False
+    rows = {line: row for own in placed.values() for line, row in own}
+    for column in ("candidate", "first_name"):
+        names = [[plain_words(rows[line][column]) for line in lines] for lines in lists]
+        if all(each == sorted(each) and (len(each) == 1 or each[0] != each[-1]) for each in names):
+            return True
+    return False
 
 
 def doubt_unread_values(reader: TableReader, people: PeopleReader, cells: _Cells, placed: _Placed) -> None:

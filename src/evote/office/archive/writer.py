@@ -109,6 +109,12 @@ class ArchiveSettings:
     documents: Mapping[str, bytes]
 
 
+def verify_name_is_free(out: Location) -> None:
+    """Raise `WrongFile` if an archive would replace something (ARC-4)."""
+    if exists(out):
+        raise WrongFile("{path} already exists; choose another name.", path=printable(out), check="ARC-4")
+
+
 def make_archive(directory: Location, out: Location, settings: ArchiveSettings) -> Archive:
     """Write the archive of an ended election, and return its list of contents.
 
@@ -120,8 +126,7 @@ def make_archive(directory: Location, out: Location, settings: ArchiveSettings) 
 
     Spec: ARC-1 to ARC-4
     """
-    if exists(out):
-        raise WrongFile("{path} already exists; choose another name.", path=printable(out), check="ARC-4")
+    verify_name_is_free(out)
     if not settings.locks:
         raise ParameterError("Specify who can open the sealed roll.", check="ARC-2")
     with _writing():
