@@ -76,7 +76,9 @@ TESTS = (
     "tests/unit/tally",
     "tests/unit/box/test_device_roll_check.py",
     "tests/unit/office/test_election_from_bytes.py",
+    "tests/unit/office/test_list_rules.py",
     "tests/records/test_format_version_3.py",
+    "tests/records/test_witnessed_confirmations.py",
     "tests/records/test_totals.py",
     "tests/dkg/test_sealing.py",
     *(
@@ -313,7 +315,7 @@ def main() -> None:
         is_named = not options.only or any(text in mutant.name for text in options.only)
         return is_named and (not options.hashed or is_transcript(mutant))
 
-    done = hunt(chosen, options.tests or ((EXACT[0], EXACT[2]) if options.hashed else TESTS))
+    done = hunt(chosen, options.tests or ((EXACT[0], *EXACT[2:]) if options.hashed else TESTS))
     killers, reasons = done.killers, explained()
     if options.killers:
         lines = (f"{one.name}\t{killer}\n" for one, killer in killers.items())

@@ -105,6 +105,8 @@ def short_logs(folder: Path) -> list[Case]:
     held.show("honest, counted", counted, kept, "confirmed")
     held.show("counted, the checkpoint withheld", counted, kept, "unchecked")
     (held.cases[-1].record / CLOSE).unlink()
+    held.show("counted, a later checkpoint in its place", counted, kept, "wrong")
+    shutil.copy(counted.record.path / "checkpoint", held.cases[-1].record / CLOSE)
 
     held.show("fork, not cosigned", fork, dropped, "found")
     fork.write(CLOSE, counted.record.bytes_of(CLOSE))

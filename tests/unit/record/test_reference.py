@@ -16,6 +16,7 @@ from evote.record.ballot_reference import (
     parse_code,
     short_code,
     sign_reference,
+    signed_references,
     verify_reference,
 )
 from support.simulator import small_world
@@ -135,3 +136,9 @@ def test_tracking_code_checksum_detects_every_substitution_and_swap() -> None:
     refused(symbols[:11])
     refused([*symbols, "0"])
     refused([*symbols[:11], "U"])
+
+
+def test_only_signed_references_are_taken_from_a_text(world) -> None:
+    reference = sign_reference(world.election, world.reference_signer, "one", LEAF, 1)
+    forged = dataclasses.replace(reference, leaf_hash=b"f" * 32)
+    assert signed_references(world.election, f"{reference} and {forged}") == [reference]

@@ -5,7 +5,7 @@ import itertools
 
 import pytest
 
-from evote.errors import ParameterError, ProtocolError, StateError
+from evote.errors import ParameterError, ProtocolError, StateError, TallyMismatch
 from evote.office.trustee.share_usage import FileShareUsageLog
 from evote.protocol.sum_verification import verify_result
 from evote.record.tally import DecryptionShare
@@ -86,6 +86,13 @@ def test_encrypted_sum_without_ballots_decrypts_to_zero_without_decryption_share
     assert result.counts == (0, 0, 0, 0)
     assert int.from_bytes(result.nonce, "big") == 1
     verify_result(world.election, total, result)
+
+
+def test_sum_that_the_plan_does_not_have_is_not_opened(world, shares) -> None:
+    total = verify_closing(world.record.path).sums["one-all"].replace(unit="other")
+    with pytest.raises(TallyMismatch) as caught:
+        open_sum(world.election, total, list(shares.values()))
+    assert caught.value.check == "RES-1"
 
 
 def test_combining_invalid_decryption_share_raises_protocol_error(world, shares) -> None:

@@ -11,7 +11,8 @@ from unittest.mock import Mock
 import pytest
 
 from evote import LogReader, RecordFolder, verify
-from evote.errors import NoRecord, ParameterError
+from evote._folder.ballot_lookup import _ballot_at
+from evote.errors import NoRecord, ParameterError, VerificationError
 from evote.storage import FolderStorage, MemoryStorage, RecordSource, StoragePath, copy_files, read_files
 from evote.verify import (
     Engine,
@@ -19,10 +20,13 @@ from evote.verify import (
     VerifyOptions,
     audit_record,
     audit_since,
+    check_reference,
     log_audit,
     verify_closing,
     verify_record,
 )
+from evote.verify.file_inventory import has_count_files
+from support.ambiguous_tars import header
 from support.no_io import without_io
 from support.simulator import World, in_memory, small_world
 
@@ -144,3 +148,28 @@ def test_any_main_file_makes_a_folder_a_damaged_record_rather_than_none(name: st
 def test_reading_a_file_of_a_missing_folder_raises_no_record_error(tmp_path) -> None:
     with pytest.raises(NoRecord):
         RecordFolder(tmp_path / "missing").bytes_of("seal.json")
+
+
+def test_tar_file_with_a_member_outside_the_record_has_a_finding(tmp_path) -> None:
+    path = tmp_path / "record.tar"
+    path.write_bytes(header("record/seal.json", b"0") + header("signal.py", b"0") + bytes(1024))
+    assert [finding.check for finding in audit_record(path).failures] == ["RCV-2"]
+
+
+def test_reference_is_checked_only_in_a_record_of_the_announced_election(files) -> None:
+    with pytest.raises(VerificationError, match="not from the expected election"):
+        check_reference(files, "", 0, election=bytes(32))
+    with pytest.raises(NoRecord):
+        check_reference({"notes.txt": b""}, "", 0, election=bytes(32))
+
+
+def test_ballot_is_not_described_if_its_tile_has_changed_since_the_search(closed) -> None:
+    world, _ = closed
+    with pytest.raises(VerificationError, match="do not match the entries"):
+        _ballot_at(world.reader(), world.election, 2, bytes(32))
+
+
+def test_files_of_the_count_are_noticed_wherever_they_are(files) -> None:
+    assert not has_count_files(RecordFolder(files))
+    for name in ("sums/one.json", "minutes.json"):
+        assert has_count_files(RecordFolder(files | {name: b"{}"}))

@@ -3,8 +3,8 @@ from __future__ import annotations
 
 import pytest
 
-from evote.errors import InvalidProof, VerificationError, WrongFile
-from evote.verify.report import STAGES, Finding, Report
+from evote.errors import InvalidProof, TooEarly, VerificationError, WrongFile
+from evote.verify.report import STAGES, Finding, Report, raise_first_finding
 
 
 def test_empty_audit_report_is_not_verified() -> None:
@@ -73,3 +73,16 @@ def test_audit_report_shows_ten_findings_per_rule_and_counts_rest() -> None:
     assert [one.subject for one in told] == [*(f"file {i}" for i in range(10)), "another", ""]
     assert told[-1] == Finding("REC-1", "", "and 990 more")
     assert len(report.failures) == 1001  # a program has them all
+
+
+@pytest.mark.parametrize(
+    ("reasons", "said"),
+    [
+        ({}, "not closed yet"),
+        ({"abandoned": "Codes are lost."}, "abandoned"),
+        ({"abandoned": "Codes are lost.", "cancelled": "No quorum is left."}, "Cancelled"),
+    ],
+)
+def test_unfinished_record_raises_the_reason_why_it_is_unfinished(reasons, said) -> None:
+    with pytest.raises(TooEarly, match=said):
+        raise_first_finding(Report("closed", "open", **reasons))
