@@ -39,6 +39,7 @@ import pytest
 from evote import audit_record
 from evote.cli import main as commands
 from evote.encoding import recent_documents
+from evote.office.trustee import memory
 from evote.verify.parallel.engine import read_election
 from fault_injection.faults import DOCUMENT_ERRORS, ERRORS, Faults, Point
 from fault_injection.scenario import STEPS, Step, StepResult, run_scenario, working_in
@@ -52,8 +53,10 @@ ACCUSING = re.compile(
     r"(?i)not verified|failed|altered|invalid|damaged|wrong|missing|history|backup|retire|remove |destroy "
 )
 _RANDOM = re.compile(r"[\w+/=-]{24,}|\b\w{4}-\w{4}-\w{4}\b|\b[0-9a-f]{4,}\b|\d+\.\d+")
-_CACHE_NOTES = re.compile(
-    r'(Note: |")(It could not be checked against|Keys, drill and the first)[^\n"]*(\n|", )'
+# Work that goes on without a cache, a reminder or the state folder says so.
+_HARMLESS_NOTES = re.compile(
+    r'(Note: |")(It could not be checked against|Keys, drill and the first|Could not note where the share files)'
+    r'[^\n"]*(\n|", )|(Note: )?Your state folder cannot be written.*\n'
 )
 _SHARES_UNCHECKED = re.compile(r"Note: Could not check whether the share files[^\n]*\n")
 _NOT_COMPARED = re.compile(
@@ -98,7 +101,7 @@ def _fingerprint(files: dict[str, bytes]) -> int:
 
 def normalised_output(result: StepResult) -> tuple[int, list[str]]:
     """Return a step's exit status and the words that it printed, with random values masked."""
-    return result.status, _RANDOM.sub("#", _CACHE_NOTES.sub("", result.out + result.err)).split()
+    return result.status, _RANDOM.sub("#", _HARMLESS_NOTES.sub("", result.out + result.err)).split()
 
 
 _verdicts: dict[int, frozenset] = {}
@@ -147,7 +150,7 @@ class Trials:
         copy_folder(before, ".")
         self._folder = WorkingFolder()
         self._start = self._folder.snapshot()
-        self._expected = step.run()
+        self._expected = self._run()
         self._right = [(self._expected.status, election_state(self._folder.read()))]
         self._right.append(
             (step.run().status, election_state(self._folder.read()))
@@ -163,6 +166,7 @@ class Trials:
     def _run(self) -> StepResult:
         read_election.cache_clear()
         recent_documents._recent.clear()
+        memory._unsaved.clear()  # each run stands for a new process
         return self._step.run()
 
     def replay(self, number: int, error: str) -> str:
@@ -221,7 +225,7 @@ class Trials:
         output, expected = normalised_output(result), normalised_output(self._expected)
         if note := _SHARES_UNCHECKED.search(result.out + result.err):
             # `status` goes on without its warning about share files, and says that it could not look for them.
-            rest = _RANDOM.sub("#", _CACHE_NOTES.sub("", note.string.replace(note[0], ""))).split()
+            rest = _RANDOM.sub("#", _HARMLESS_NOTES.sub("", note.string.replace(note[0], ""))).split()
             if result.status == expected[0] and set(rest) <= set(expected[1]):
                 output = expected
         if output != expected:
@@ -233,7 +237,8 @@ class Trials:
     def _accuses(self, result: StepResult) -> bool:
         """Tell whether a step that could not finish blames somebody, or says more than its one sentence."""
         accusing = set(ACCUSING.findall(result.out)) - set(ACCUSING.findall(self._expected.out))
-        return bool(accusing or ACCUSING.search(result.err) or result.err.count("evote: ") != 1)
+        said = result.err.replace(": backup", "").replace(" backup.key", "")  # the scenario's own paths
+        return bool(accusing or ACCUSING.search(said) or result.err.count("evote: ") != 1)
 
     def _judge_second_run(self, fingerprint: int) -> str:
         again = self._run()

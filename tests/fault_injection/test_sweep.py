@@ -76,6 +76,18 @@ def test_fetch_finishes_interrupted_destruction_of_expected_file(snapshots, tmp_
         assert trials.replay(last_rename, "EIO") == "could not check"
 
 
+def test_failed_read_of_a_trustees_memory_never_advises_its_removal(snapshots, tmp_path) -> None:
+    place = step_index("tally decrypt stick")
+    with memoising(), working_in(tmp_path):
+        trials = Trials(STEPS[place], snapshots[place])
+        of_memory = [
+            number
+            for number, point in enumerate(trials.points)
+            if point.call == "read" and "evote.office.trustee.memory" in dict(point.stack)
+        ]
+        assert trials.replay(of_memory[-1], "EIO") == "could not check"
+
+
 FORKING_AND_REPLAYING = """
 import sys
 from pathlib import Path

@@ -136,13 +136,17 @@ def make_archive(directory: Location, out: Location, settings: ArchiveSettings) 
         if not (has_ended or read_abandonment(directory)):
             raise StateError("The election has not ended yet; finish the tally first.", check="ARC-4")
         sealed = _encrypt_roll(context, settings)
+        files = {
+            **_unencrypted_files(context, settings),
+            **sealed,
+        }  # first, or a failure would leave the sink open
         closed = end_of_voting(directory)
         sink = (
             _TarSink(local_path(out), out.name.removesuffix(".tar"), closed)
             if suffix_of(out) == ".tar"
             else _FolderSink(out)
         )
-        return _write_archive(context, sink, {**_unencrypted_files(context, settings), **sealed}, settings)
+        return _write_archive(context, sink, files, settings)
 
 
 def pack_record(directory: Location, out: Location) -> None:

@@ -16,7 +16,7 @@ from pathlib import Path
 from typing import Final
 
 from evote.encoding import decode_base64url, encode_base64url
-from evote.errors import REFUSALS, CouldNotCheck, EncodingError, EvoteError
+from evote.errors import REFUSALS, CouldNotCheck, EncodingError
 from evote.office.ceremony.share_files import read_share_file
 from evote.record import Amendment, MinutesAct, PaperAct, Seal
 from evote.record.sealed_election_data import PublicElection
@@ -250,7 +250,7 @@ class TrusteeMemory:
                 place=self._folder,
                 check="RMT-11",
             ) from error
-        with suppress(EvoteError, OSError):  # then `CouldNotCheck`
+        with suppress(*REFUSALS):  # a disk's failure may pass, so it must not lead anybody to remove the file
             if re.fullmatch(_FORMS[suffix].encode(), data := read_bounded(path, _MAX_BYTES)):
                 return data.decode()
         raise self._unreadable(suffix)
