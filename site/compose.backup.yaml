@@ -8,4 +8,4 @@ services:
       SPARE: /spare
     volumes:
       - ${VOTE_BACKUPS:?Set VOTE_BACKUPS to the folder for backups}:/backups
-      - ${VOTE_SPARE:?Set VOTE_SPARE to the spare folder}:/spare
+      - ${VOTE_SPARE:?Set VOTE_SPARE to the recovery folder}:/spare

@@ -254,6 +254,24 @@ def test_stale_ballot_form_is_rejected_after_rename(at: Laptop) -> None:
     assert at.office.draft == draft
 
 
+def test_table_changes_the_reviews_warnings_only_once_the_form_is_saved(at: Laptop) -> None:
+    def table(*last_names: str) -> bytes:
+        return ("Liste;Nom\n" + "".join(f"Sud;{name}\n" for name in last_names)).encode()
+
+    def is_warned() -> bool:
+        return any("alphabetical order" in str(finding.text) for finding in at.office.review())
+
+    names = ("Roy", "Adam", "Fay", "Blum", "Évin", "Duc")
+    at.begin("lists").fill({"b0-title": "Conseil"}).read(table("Adam", "Blum", "Duc", "Évin", "Fay", "Roy"))
+    assert not is_warned()
+    at.save({"b0-0-seats": 6})
+    assert is_warned()
+    at.step("ballots/").read(table(*names))  # and abandoned
+    assert is_warned()
+    at.step("ballots/").read(table(*names)).save()
+    assert not is_warned()
+
+
 @pytest.mark.e2e
 @pytest.mark.parametrize("kind", ["works-council", "lists"])
 def test_candidate_import_fills_ballot_form_without_saving(at: Laptop, kind: str) -> None:

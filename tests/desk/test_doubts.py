@@ -15,7 +15,6 @@ from evote.encoding.text_decoding import decode_text
 from evote.errors import ParameterError
 from evote.languages import translate
 from evote.manifest import QUESTION_TEMPLATES, Contest, small_list_election
-from evote.office.setup.doubts import save_doubts
 from evote.tables import TableReader
 from support.hosted import hosted_draft
 from support.small_election import OPENS
@@ -168,11 +167,6 @@ def test_candidates_doubts_stay_until_their_own_table_is_replaced(tmp_path):
     office.import_lists(headings + "two;A;Ada Roy;1971-05-31\ntwo;B;Bo Duc;1981-05-31\n")
     assert "Windows-1250" in doubts(office)
     office.import_lists(first)
-    assert doubts(office) == ""
-
-
-def test_doubts_of_candidates_who_never_reached_the_draft_are_left_out(office):
-    save_doubts(office.folder, "candidates", [{"en": "Odd.", "fr": "Étrange."}], about=["Nobody Here"])
     assert doubts(office) == ""
 
 

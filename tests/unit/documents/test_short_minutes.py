@@ -79,7 +79,7 @@ def test_signatures_are_on_the_first_page_of_the_pdf(eventful: RecordContents) -
     motions = [Question.of_motion(f"Résolution {number}") for number in range(1, 13)]
     long = meeting("ended", motions, [" ".join(f"{motion.id}=yes" for motion in motions)] * 3)
     for reading, most in (
-        (eventful, 5),
+        (eventful, 5),  # its incidents, and the verifier's notes on them, need a fifth page
         (read_verified(ranking.folder, 1), 4),
         (read_verified(long.folder, 1), 7),
     ):

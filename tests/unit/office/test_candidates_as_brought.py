@@ -189,3 +189,9 @@ def test_two_spellings_of_one_list_are_both_shown_once():
     with pytest.raises(ParameterError) as refusal:
         read("Liste;Candidat\nChêne;Ada Roy\nChène;Bo Li\n", LISTS)
     assert [str(refusal.value).count(name) for name in ("Chêne", "Chène")] == [1, 1]
+
+
+def test_empty_cell_in_an_agenda_is_an_empty_line():
+    treasurer = CandidateTarget("treasurer", ("Treasurer",), "All", "", "people")
+    text = 'Chair:\r\nAda Roy\r\n""\r\nTreasurer:\r\nCy Fay\r\n'
+    assert read(text, PEOPLE, treasurer) == (["Ada Roy: Ada Roy", "Cy Fay: Cy Fay"], {})

@@ -20,7 +20,6 @@ from evote.frontend.text import (
     collect_notices,
     council_contests,
     missing_fonts,
-    save_doubts,
     update_ballot_doubts,
 )
 from evote.manifest import Draft
@@ -37,6 +36,7 @@ from voting_site.desk.prepare import (
     majority_quorum_fields,
     motion_box,
     preference_form,
+    unsaved_doubts,
 )
 from voting_site.desk.prepare.ballot_form_to_draft import with_ballots, with_one_ballot
 from voting_site.desk.prepare.ballot_option_parsing import SpecialNames, people_of_list
@@ -83,6 +83,7 @@ def _edit(request: HttpRequest, status: ElectionStatus, context: dict[str, Any])
         if not ballots:
             raise Http404
     context |= {"only": only, "takes_table": contest_summary.takes_table(status)}
+    context["table_doubts"] = form.get("table_doubts", "")
     ballot_form.assign_keys(ballots)
     people = [candidate for option in draft.options for candidate in option.candidates]
     entered = [] if has_template_ballots(status) else people
@@ -118,6 +119,7 @@ def _edit(request: HttpRequest, status: ElectionStatus, context: dict[str, Any])
                 context |= {"leaving": removed, "agreed": digest_of(removed), "focus": "leaving"}
                 return False
             save_ballots(desk_election, draft, changed)
+            unsaved_doubts.save(desk_election.folder, context["table_doubts"])
             update_ballot_doubts(desk_election.folder, draft, changed, doubts)
             with collect_notices(alone=True):  # the same doubts again
                 ballots[:] = with_read_lines(ballots, draft)
@@ -185,10 +187,10 @@ def _read_table(
             context["asks_about_independents"] = True
         elif not (reader.is_unclear or reader.lines.doubts):
             ballots[:] = trial
-            save_doubts(
-                desk_election.folder, "candidates", doubts, about=filled.names, present=filled.present
-            )
             context |= {
+                "table_doubts": unsaved_doubts.with_table(
+                    context["table_doubts"], doubts, filled.names, filled.present
+                ),
                 "filled": filled,
                 "fonts": missing_fonts(filled.names),
                 "remarks": noticed.sentences.values(),

@@ -6,6 +6,7 @@ Spec: MAN-16
 
 from __future__ import annotations
 
+import re
 from collections.abc import Sequence
 from typing import Final
 
@@ -19,6 +20,7 @@ from evote.notices import collect_notices, notice
 from evote.tables import Faults, TableReader
 
 _MAX_BYTES: Final = 100_000
+_EMPTY_CELL: Final = re.compile('(?m)^""$')
 
 
 def agenda_rows(reader: TableReader, targets: Sequence[CandidateTarget], faults: Faults) -> list[Row]:
@@ -34,7 +36,9 @@ def agenda_rows(reader: TableReader, targets: Sequence[CandidateTarget], faults:
         text = decode_text(reader.data)
     except UnicodeDecodeError:
         return []
-    if not _is_agenda(text):
+    is_csv = bool(_EMPTY_CELL.search(text))
+    text = _EMPTY_CELL.sub("", text)
+    if not _is_agenda(text, is_csv=is_csv):
         return []
     notice(
         "The file is not a table, and was read as an agenda. Check each office, its seats and its candidates."
@@ -55,7 +59,7 @@ def _has_title(reader: TableReader) -> bool:
     return any(heading.endswith(":") for heading in reader.header.headings[:1])
 
 
-def _is_agenda(text: str) -> bool:
+def _is_agenda(text: str, *, is_csv: bool) -> bool:
     """Tell whether a text has offices, or else a single column with more in it than names."""
     with collect_notices(alone=True):
         offices = offices_in(text, Faults("{reason}", "", ""))
@@ -63,12 +67,10 @@ def _is_agenda(text: str) -> bool:
     if any(delimiter in text for delimiter in "\t;,"):
         return any(office.title and ":" in lines[office.line - 1] for office in offices)
     lines = list(map(single_spaced, lines))
-    if '""' in lines:  # an empty cell of a CSV file
-        return False
     names = [name for office in offices for _, name in office.candidates]
     is_plain = set(names) <= set(lines) and not any(office.title or office.seats for office in offices)
-    if is_plain and lines[:2] == [*names[:1], ""] and all(lines[2:4]):
-        return (
-            False  # the table's reader knows a title that stands apart, which this one took for a candidate
-        )
+    # The table's reader knows a title that stands apart, which this one takes for a candidate.
+    has_misread_title = lines[:2] == [*names[:1], ""] and all(lines[2:4])
+    if is_plain and (is_csv or has_misread_title):
+        return False
     return bool(names) and names != list(filter(None, lines))

@@ -75,8 +75,8 @@ def doubt_other_order(header: Header, choices: Mapping[str, object], cells: _Cel
             )
     if "position" not in header.doubts and _is_sorted_by_name(placed, lists):
         notice(
-            "Each list has its candidates in alphabetical order, and that order decides who is elected. If the table "
-            "was sorted, add a column “position” with each candidate’s place on their list."
+            "The table gives each list in alphabetical order, and a list’s order decides who is elected. If the "
+            "table was sorted, add a column “position” with each candidate’s place on their list."
         )
 
 

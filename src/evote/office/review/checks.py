@@ -70,7 +70,7 @@ from evote.office.review.small_electorates import (
 )
 from evote.office.setup.body_rules import departing_rule_warnings, unconfirmed_rule_warnings
 from evote.office.setup.candidates_on_roll import ineligibility_warnings, unlisted_candidate_warnings
-from evote.office.setup.doubts import candidate_names, describe_doubts
+from evote.office.setup.doubts import describe_doubts
 from evote.office.setup.first_round_winners import (
     round_errors,
 )
@@ -140,8 +140,7 @@ CHECKS: Final = (
           when="beside one of these rules, a tie goes by age ranks that only follow the order of the lists"),
     Check("elected-substitute", "ballots", elected_substitutes,
           when="an elected substitute stands for a full seat"),
-    Check("reading", "ballots", lambda set_up: describe_doubts(
-              set_up.directory, "candidates", "ballots", present=candidate_names(set_up.draft)),
+    Check("reading", "ballots", lambda set_up: describe_doubts(set_up.directory, "candidates", "ballots"),
           when="reading the candidates or the typed ballot raised an import warning"),
     Check("namesakes", "ballots", lambda set_up: namesake_warnings(set_up.questions),
           when="a name appears twice in a question"),

@@ -80,25 +80,13 @@ def _still_applying(path: Location, staying: AbstractSet[str]) -> list[dict[str,
     return kept
 
 
-def read_doubts(
-    directory: Location, source: str, present: AbstractSet[str] | None = None
-) -> list[dict[str, str]]:
-    """Return what `save_doubts` kept. A damaged file is a doubt itself, and stops nothing.
-
-    With `present`, leave out the doubts of a table of which none of these people came, as after an abandoned import.
-    """
+def read_doubts(directory: Location, source: str) -> list[dict[str, str]]:
+    """Return what `save_doubts` kept. A damaged file is a doubt itself, and stops nothing."""
     if not is_file(path := _path(directory, source)):
         return []
     data = read_bounded(path, _MAX_BYTES)
     try:
-        found = []
-        applies = True
-        for doubt in json.loads(data):
-            if present is not None and "about" in doubt:
-                applies = not present.isdisjoint(doubt["about"])
-            if applies:
-                found.append(_as_stored(doubt, source))
-        return found
+        return [_as_stored(doubt, source) for doubt in json.loads(data)]
     except (ValueError, LookupError, TypeError, RecursionError):
         damaged = Phrase("The notes on its reading are damaged. Import it again.")
         return [in_all_languages(damaged)]
@@ -114,12 +102,10 @@ def _as_stored(doubt: Mapping[str, object], source: str) -> dict[str, str]:
     return found
 
 
-def describe_doubts(
-    directory: Location, *sources: str, present: AbstractSet[str] | None = None
-) -> Iterator[Phrase]:
+def describe_doubts(directory: Location, *sources: str) -> Iterator[Phrase]:
     """Yield the doubts of these sources, each after the name of its source."""
     for source in sources:
-        for doubt in {each["en"]: each for each in read_doubts(directory, source, present)}.values():
+        for doubt in {each["en"]: each for each in read_doubts(directory, source)}.values():
             yield Phrase(
                 "{source} – {doubt}", source=_SOURCES[source], doubt=Translated(doubt["en"], doubt["fr"])
             )
