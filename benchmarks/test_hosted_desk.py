@@ -21,4 +21,4 @@ def test_small_election_is_held_beside_another(
         require_programs()
     assert main(["--electors=250", "--ballots=300", "--alone", *options]) == 0
     printed = capsys.readouterr().out
-    assert all(text in printed for text in ("| close the file |", "Errors: none"))
+    assert all(text in printed for text in ("| close the file |", "together held at most", "Errors: none"))

@@ -44,6 +44,7 @@ class Run:
 
     steps: dict[str, Step]
     peaks: dict[str, float]
+    together: float
     answers: list[Answer]
     other_ballots: int
 
@@ -71,7 +72,8 @@ def hold(options: argparse.Namespace, checkout: Path = ROOT, divisor: int = 1) -
             for part in PARTS[: PARTS.index(options.until) + 1]:
                 if part not in options.skip:
                     getattr(journey, part)()
-    return Run({step.name: step for step in meter.steps}, meter.peaks, others.answers, others.ballots)
+    steps = {step.name: step for step in meter.steps}
+    return Run(steps, meter.peaks, meter.together, others.answers, others.ballots)
 
 
 def _ratio(seconds: float, other: float) -> str:
@@ -111,6 +113,7 @@ def describe(run: Run, other: Run | None) -> str:
     errors = Counter(answer.error for answer in run.answers if answer.error)
     return (
         f"{markdown_table(headings, rows)}\n\n{markdown_table(('largest process', 'peak MB'), peaks)}\n\n"
+        f"All the server's processes together held at most {run.together:.0f} MB.\n"
         f"The other election's voters made {len(run.answers)} requests and cast {run.other_ballots} ballots. "
         f"Errors: {dict(errors) or 'none'}.\n"
         f"Ballots were cast through the library, with no sign-in. Invitations are a sample of at least {INVITATIONS}; "

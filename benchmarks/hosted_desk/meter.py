@@ -48,13 +48,23 @@ class Sample:
     times: int = 1
 
 
+def _megabytes(status: str, field: str) -> float:
+    """Read a size from a process's status; one that is ending has none."""
+    found = re.search(rf"{field}:\s*(\d+)", status)
+    return int(found[1]) * 1024 / 1e6 if found else 0
+
+
 class Meter:
-    """Collects `steps`, and in `peaks` the megabytes of the largest process of each part."""
+    """Collects `steps`, and in `peaks` the megabytes of the largest process of each part.
+
+    `together` is the most that the site and its database held at one reading. Shared pages count once for each process.
+    """
 
     def __init__(self, server: Server) -> None:
         self._server = server
         self.steps: list[Step] = []
         self.peaks: dict[str, float] = {}
+        self.together = 0.0
 
     @contextmanager
     def watching_memory(self) -> Iterator[None]:
@@ -75,10 +85,14 @@ class Meter:
             thread.join()
 
     def _read_peaks(self) -> None:
+        resident = 0.0
         for process, part in (self._server.processes() | {psutil.Process(): BENCHMARK}).items():
             with suppress(OSError):  # it has ended
-                if peak := re.search(r"VmHWM:\s*(\d+)", Path(f"/proc/{process.pid}/status").read_text()):
-                    self.peaks[part] = max(self.peaks.get(part, 0), int(peak[1]) * 1024 / 1e6)
+                status = Path(f"/proc/{process.pid}/status").read_text()
+                self.peaks[part] = max(self.peaks.get(part, 0), _megabytes(status, "VmHWM"))
+                if part != BENCHMARK:
+                    resident += _megabytes(status, "VmRSS")
+        self.together = max(self.together, resident)
 
     def _processor_seconds(self) -> float:
         """Return the time so far. That of a process that has ended is in its parent's."""
