@@ -3,7 +3,7 @@
 
     python scripts/mutation/mutants.py                     # all; some minutes
     python scripts/mutation/mutants.py --write             # and update the counts in docs/explanation/measurements.md
-    python scripts/mutation/mutants.py --hashed            # transcripts alone, against the vectors; seconds
+    python scripts/mutation/mutants.py --hashed            # transcripts alone, against the vectors; a minute
     python scripts/mutation/mutants.py --only open_note tests/unit/crypto   # some mutants, against some tests
 
 Exit status 0 only if the survivors are those in survivors.toml. Every test runs once to learn which mutants make a

@@ -53,6 +53,7 @@ def _run(options: argparse.Namespace) -> None:
         runner = Runner(sandbox, options.lanes)
         _append(options.results, {"points": runner.record_points()})
         trials, attempts = _read(options.results)
+        trials.sort()  # files are written in no fixed order, and parts must not overlap
         random.Random(0).shuffle(trials)  # so that every part is a fair sample
         part, parts = map(int, options.part.split("/"))
         due = [
