@@ -136,10 +136,8 @@ def make_archive(directory: Location, out: Location, settings: ArchiveSettings) 
         if not (has_ended or read_abandonment(directory)):
             raise StateError("The election has not ended yet; finish the tally first.", check="ARC-4")
         sealed = _encrypt_roll(context, settings)
-        files = {
-            **_unencrypted_files(context, settings),
-            **sealed,
-        }  # first, or a failure would leave the sink open
+        # Listed before the sink exists, since a failure here would leave it open.
+        files = {**_unencrypted_files(context, settings), **sealed}
         closed = end_of_voting(directory)
         sink = (
             _TarSink(local_path(out), out.name.removesuffix(".tar"), closed)
