@@ -445,8 +445,10 @@ WITH_DOCUMENTS = (
 
 def shape(value: Any) -> Any:
     """Return a JSON value without what stands in its documents."""
+    if isinstance(value, dict) and "type" in value:
+        return {"type": value["type"]}
     if isinstance(value, dict):
-        return value["type"] if "type" in value else {key: shape(one) for key, one in value.items()}
+        return {key: shape(one) for key, one in value.items()}
     return [shape(one) for one in value] if isinstance(value, list) else value
 
 

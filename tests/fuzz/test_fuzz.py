@@ -16,7 +16,7 @@ import pytest
 from scripts.make.schemas import DOCUMENTS
 
 from fuzz.mutators import change
-from fuzz.targets import TARGETS, Target, kinds, refused
+from fuzz.targets import TARGETS, Target, kinds, refused, shape
 
 WHOLE_RUNS = ("records", "circle_messages")
 """Each of their seeds repeats the same honest audit or key generation."""
@@ -43,6 +43,12 @@ def test_fuzz_harness_propagates_non_library_exceptions() -> None:
         refused(Target(lambda data: 1 // len(data) and None, list, 0), b"")
 
 
+def test_fuzz_harness_does_not_take_the_name_of_a_type_for_a_document() -> None:
+    document = {"type": "evote/share-check", "trustee": "t1"}
+    assert shape(document) == shape(document | {"trustee": 1})
+    assert shape(document) != shape("evote/share-check")
+
+
 def test_every_published_document_type_has_fuzz_seed() -> None:
     seeds = b"".join(TARGETS["documents"].seeds())
     missing = {name for name in kinds() if f'"type":"{name}"'.encode() not in seeds}
@@ -54,5 +60,5 @@ def test_every_published_document_type_has_fuzz_seed() -> None:
 def test_one_minute_of_coverage_guided_fuzzing_finds_no_crash(name: str, tmp_path: Path) -> None:
     command = [sys.executable, Path(__file__).with_name("run.py"), name, "60"]
     run = subprocess.run(command, cwd=tmp_path, capture_output=True, text=True, check=False)
-    assert run.returncode == 0, run.stderr[-5000:]
+    assert run.returncode == 0, run.stderr[-2000:] + run.stdout  # atheris prints the traceback there
     assert "stat::number_of_executed_units" in run.stderr
