@@ -10,6 +10,7 @@ from collections.abc import Iterable, Sequence
 from contextlib import suppress
 from dataclasses import replace
 from functools import cache
+from io import BytesIO
 
 from jinja2 import Environment, PackageLoader, StrictUndefined, Template
 
@@ -223,4 +224,6 @@ def render_html(document: LayoutData) -> bytes:
 
     Spec: DOC-3
     """
-    return _template().render(document).encode()
+    html = BytesIO()  # as one string, a long attendance list would take several times the memory
+    html.writelines(part.encode() for part in _template().generate(document))
+    return html.getvalue()

@@ -45,12 +45,18 @@ def compose(paper: building_blocks.Printout, wording: LocaleFormatter) -> Layout
 
 
 def _isolated(value: object, isolate: Isolator) -> object:
-    """Isolate the right-to-left text in every string of a layout."""
+    """Isolate the right-to-left text in every string of a layout.
+
+    A part without such text is not copied, so the rows of a long table still share their equal cells.
+    """
+    changed = value
     if isinstance(value, dict):
-        return {name: _isolated(item, isolate) for name, item in value.items()}
-    if isinstance(value, list):
-        return [_isolated(item, isolate) for item in value]
-    return isolate(value) if isinstance(value, str) else value
+        changed = {name: _isolated(item, isolate) for name, item in value.items()}
+    elif isinstance(value, list):
+        changed = [_isolated(item, isolate) for item in value]
+    elif isinstance(value, str):
+        changed = isolate(value)
+    return value if changed == value else changed
 
 
 def _shades(numbers: Iterable[int]) -> dict[int, tuple[str, str]]:

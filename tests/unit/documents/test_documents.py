@@ -15,6 +15,7 @@ import pytest
 import typst
 from PIL import Image
 
+from evote.documents.building_blocks import Column, Printout, Table
 from evote.documents.contest_minutes import contest_chapter
 from evote.documents.formatting import LocaleFormatter
 from evote.documents.minutes import minutes_printout
@@ -24,6 +25,7 @@ from evote.documents.render import css_text, render_html
 from evote.documents.template_context import compose
 from evote.errors import StateError
 from evote.languages import zone_by_name
+from evote.phrases import Phrase
 from evote.verify.report import Finding
 from support import sample_results
 from support.forgery import refused
@@ -270,6 +272,17 @@ def test_html_minutes_have_screen_reader_markup(reading) -> None:
     assert html.count('role="img" aria-label=') == 3
     assert [int(level) for level in re.findall(r"<h(\d)", html)][:2] == [1, 2]
     assert "http" not in re.sub(r"http-equiv", "", html)
+
+
+def test_rows_share_their_equal_cells_beside_right_to_left_names(reading) -> None:
+    """With a copy in each row, the attendance list of 100,000 electors needs hundreds of megabytes more."""
+    absent, name = Phrase("Did not vote"), "قائمة"
+    columns = (Column(Phrase("Name")), Column(Phrase("Attendance")))
+    table = Table(Phrase("Electors"), columns, [("Ann", absent), (name, absent)])
+    paper = Printout(Phrase("Attendance list"), reading.election, (), [table], [])
+    first, second = compose(paper, LocaleFormatter("en", PARIS))["lead"][0]["rows"]
+    assert first[1] is second[1]
+    assert (first[0]["text"], second[0]["text"]) == ("Ann", f"\u2068{name}\u2069")
 
 
 def test_css_text_escapes_special_characters() -> None:

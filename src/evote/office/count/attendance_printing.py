@@ -12,6 +12,7 @@ from evote.box.proxies import count_represented, holder_of, read_proxies
 from evote.box.roll_proofs import is_closed
 from evote.box.shared_box_resources import BoxContext
 from evote.documents.attendance_list import attendance_printout
+from evote.documents.building_blocks import Printout
 from evote.documents.render import render_printout
 from evote.errors import StateError
 from evote.languages import Language
@@ -25,6 +26,11 @@ def print_attendance(
     """Return the attendance list as a document; see `Office.attendance_list`."""
     if not is_closed(context):
         raise StateError("The attendance list can be printed once the vote is closed.", check="ATT-11")
+    return render_printout(_verified_printout(context, actor, reason), language, pdf=pdf)
+
+
+def _verified_printout(context: BoxContext, actor: str, reason: str) -> Printout:
+    """Export the list and check it. Its lines are freed on return, before the layout needs their memory."""
     election, proxies = context.election, read_proxies(context.private)
     data = export_attendance(context, actor=actor, reason=reason)
     lines = with_last_names(read_attendance_list(data), context.private)
@@ -35,5 +41,4 @@ def print_attendance(
     verify_attendance_list(election, closing, lines)
     if any(by_proxy[turnout.contest] != (turnout.represented or 0) for turnout in closing.turnout):
         raise StateError("The proxies in this folder are not those of the closing.", check="PRX-4")
-    printout = attendance_printout(election, lines, lambda line: holder_of(proxies, line.voter, line.contest))
-    return render_printout(printout, language, pdf=pdf)
+    return attendance_printout(election, lines, lambda line: holder_of(proxies, line.voter, line.contest))
