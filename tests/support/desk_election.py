@@ -26,11 +26,10 @@ CHOICES = {
 }
 
 
-def _submit(office: Organiser, *, real: bool) -> str:
+def _submit(office: Organiser) -> str:
     """Submit a received draft on the server, and return the laptop's link."""
     office.press("Review and submit")
-    if real:
-        office.tick("publish")  # the server asks again
+    office.reads("Publish the result anyway")  # the committee's answer, which the server does not ask again
     for draw in office.page.locator("fieldset.lots").all():
         for place, select in enumerate(draw.locator("select").all(), 1):
             select.select_option(index=place)
@@ -81,7 +80,7 @@ def hold_election(
         office = Organiser(browser.new_context(**LARGE | {"locale": language}), language, seen)
         office.sign_in_to_office(site, password)
         office.receive("Receive an election from the committee", file, secret)
-        link = _submit(office, real=real)
+        link = _submit(office)
 
         at.press("Join an election on a voting site")
         at.look("join")
