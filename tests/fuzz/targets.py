@@ -634,7 +634,8 @@ def inspected(data: bytes) -> None:
     name, _, content = data.partition(b"\n")
     path = Path("record", text_of(name))
     for line in inspect_file._formatter_for(path)(path, content, 6):
-        assert line.isprintable()
+        # French punctuation needs the two no-break spaces, which cannot control a terminal.
+        assert re.sub("[\u00a0\u202f]", " ", line).isprintable(), ascii(line)
 
 
 @target(lambda: [ARCHIVE.read_bytes()], changes=5)
