@@ -224,6 +224,6 @@ def render_html(document: LayoutData) -> bytes:
 
     Spec: DOC-3
     """
-    html = BytesIO()  # as one string, a long attendance list would take several times the memory
+    html = BytesIO()  # written in parts, so that a long attendance list is never held as one string
     html.writelines(part.encode() for part in _template().generate(document))
     return html.getvalue()
