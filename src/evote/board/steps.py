@@ -22,14 +22,13 @@ from evote.board.destruction import verify_can_be_signed_again
 from evote.board.extension import settle_extension
 from evote.board.gaps import note_pass, present_gap
 from evote.board.last_signatures import end_log, is_waiting, start_waiting
-from evote.board.log import log_documents, record_rows
+from evote.board.log import log_documents
 from evote.board.publishing import publish_frozen
 from evote.board.remarks import remarks_closed_error
 from evote.board.running import Caller
-from evote.board.tables import RECORD, State
-from evote.encoding.canonical_document_base import Document
+from evote.board.sealing import log_seal, propose_seal
+from evote.board.tables import State
 from evote.errors import StateError
-from evote.keys.sealed_election import circle_of
 from evote.manifest.lot_drawing_model import Drawing
 from evote.protocol.record_building.acts import MAX_CLOCK_SKEW, make_opening, verify_can_open
 from evote.protocol.record_building.log import last_slot
@@ -83,7 +82,7 @@ def _take_step(board: Context, state: State, this: Pass) -> Outcome | None:
         return _follow_act(board, state, this.now, this.remarks)
     match state.stage:
         case "new":
-            _propose_seal(board, state)
+            propose_seal(board, state)
         case "sealed":
             _propose_opening(board, state, this.now)
         case "vote":
@@ -102,35 +101,6 @@ def _under_lease(board: Context, state: State, this: Pass, step: Callable[[], ob
         if is_ours:
             step()
     return None if is_ours or board.tables.state() != state else "busy"
-
-
-def _set_up_files(board: Context) -> dict[str, Document]:
-    proposed = board.secret.election
-    files: dict[str, Document] = {
-        paths.MANIFEST: proposed.manifest,
-        paths.KEYS: proposed.keys,
-        paths.DRILL: board.secret.drill,
-    }
-    if circle := circle_of(board.secret):
-        files[paths.CIRCLE] = circle
-    return files
-
-
-def _propose_seal(board: Context, state: State) -> None:
-    board.tables.verify_new()
-    rows = {f"acts/proposed/{name}": document.to_bytes() for name, document in _set_up_files(board).items()}
-    board.propose(state, "seal", board.secret.election.seal, rows)
-
-
-def _log_seal(board: Context, state: State, act: SignedAct) -> None:
-    set_up = _set_up_files(board)
-    rows = {
-        **record_rows(set_up),
-        RECORD + paths.README: paths.README_TEXT,
-        **log_documents(board, state, {Kind.SEAL: {paths.SEAL: act}}),
-        **dict.fromkeys([act_path("seal"), *(f"acts/proposed/{name}" for name in set_up)]),
-    }
-    board.tables.commit(state, rows, stage="sealed", pending=b"", election=act.digest())
 
 
 def _propose_opening(board: Context, state: State, now: int) -> None:
@@ -184,7 +154,7 @@ def _follow_act(board: Context, state: State, now: int, remarks: str) -> Awaited
         elif not start_waiting(board, state, now):
             return "trustees"
     else:
-        _log_seal(board, state, act)
+        log_seal(board, state, act)
     return None
 
 

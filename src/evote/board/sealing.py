@@ -1,0 +1,47 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Sealing an election on a board: the files that trustees review, and the first ones of the record.
+
+Spec: BBD-5, ACT-1
+"""
+
+from __future__ import annotations
+
+from evote.board.context import Context, act_path
+from evote.board.log import log_documents, record_rows
+from evote.board.tables import RECORD, State
+from evote.encoding.canonical_document_base import Document
+from evote.keys.sealed_election import circle_of
+from evote.record import paths
+from evote.record.log_entry import Kind
+from evote.record.signatures import SignedAct
+
+
+def _set_up_files(board: Context) -> dict[str, Document]:
+    proposed = board.secret.election
+    files: dict[str, Document] = {
+        paths.MANIFEST: proposed.manifest,
+        paths.KEYS: proposed.keys,
+        paths.DRILL: board.secret.drill,
+    }
+    if circle := circle_of(board.secret):
+        files[paths.CIRCLE] = circle
+    return files
+
+
+def propose_seal(board: Context, state: State) -> None:
+    """Show the trustees the seal, with all that it commits to."""
+    board.tables.verify_new()
+    rows = {f"acts/proposed/{name}": document.to_bytes() for name, document in _set_up_files(board).items()}
+    board.propose(state, "seal", board.secret.election.seal, rows)
+
+
+def log_seal(board: Context, state: State, act: SignedAct) -> None:
+    """Begin the record with the signed seal."""
+    set_up = _set_up_files(board)
+    rows = {
+        **record_rows(set_up),
+        RECORD + paths.README: paths.README_TEXT,
+        **log_documents(board, state, {Kind.SEAL: {paths.SEAL: act}}),
+        **dict.fromkeys([act_path("seal"), *(f"acts/proposed/{name}" for name in set_up)]),
+    }
+    board.tables.commit(state, rows, stage="sealed", pending=b"", election=act.digest())
