@@ -4,11 +4,13 @@
 from __future__ import annotations
 
 from collections.abc import Callable
+from hashlib import sha256
 
 from evote import Board, Choice, Draft, Receipt, TrusteeDevice, encrypt_ballot, keys, tally, verify
 from evote.board.api import context_of, verify_secret
 from evote.board.transactions import InMemory
 from evote.manifest import Contest, toy_draft
+from evote.manifest.ballot_options import Profession
 from support import simulator
 
 OPENS, CLOSES = 1_704_067_200, 1_704_153_600
@@ -25,9 +27,17 @@ def make_draft(*contests, times=(), **changes) -> Draft:
     )
 
 
-def propose(draft: Draft, voters=VOTERS) -> keys.SealedElection:
+def with_manifesto(data: bytes, **changes) -> Draft:
+    """Return a draft whose first list has the attachment `blue.txt`."""
+    blue = COUNCIL.lists[0].replace(
+        professions=(Profession.make(file="blue.txt", digest=sha256(data).digest()),)
+    )
+    return make_draft(COUNCIL.replace(lists=(blue, COUNCIL.lists[1])), **changes)
+
+
+def propose(draft: Draft, voters=VOTERS, attachments=None) -> keys.SealedElection:
     deal, _, drill = simulator.dealt(draft.parameters, draft.policy, draft.mode)
-    return keys.propose_seal(draft, deal.record, drill, voters)
+    return keys.propose_seal(draft, deal.record, drill, voters, attachments=attachments)
 
 
 def board_on(secret, *, public: dict, private: dict, transaction: Callable | None = None) -> Board:
@@ -45,10 +55,15 @@ class BoardElection:
     """An election that has not been proposed yet. `store` holds the arguments of its `board`."""
 
     def __init__(
-        self, draft: Draft | None = None, voters=VOTERS, store=None, quorum=("chair", "clerk")
+        self,
+        draft: Draft | None = None,
+        voters=VOTERS,
+        store=None,
+        quorum=("chair", "clerk"),
+        attachments=None,
     ) -> None:
         draft = draft or make_draft()
-        self.secret = propose(draft, voters)
+        self.secret = propose(draft, voters, attachments)
         self.shares = simulator.dealt(draft.parameters, draft.policy, draft.mode)[1]
         self.trustees = [TrusteeDevice(self.shares[name]) for name in quorum]
         self.use(store or {"public": {}, "private": {}})

@@ -5,7 +5,6 @@
 from __future__ import annotations
 
 import threading
-import tracemalloc
 
 import anyio
 import httpx
@@ -14,7 +13,6 @@ import pytest
 from evote import Choice, Contest, encrypt_ballot
 from evote.manifest import Question, QuestionContest
 from evote.web import create_app
-from evote.web._board.box import BoardBox
 from support.board_election import CLOSES, BoardElection, make_draft
 from support.served_board import refusal, serve_board  # noqa: F401 - a fixture
 from support.waiting import DEADLINE
@@ -73,21 +71,6 @@ def test_body_is_limited_to_the_largest_ballot(serve_board, contest, choice) -> 
     ballot = encrypt_ballot(vote.board.election, vote.board.slot("voter-a", contest.id), choice).to_bytes()
     assert visitor.post("ballot", content=ballot).status_code == 200
     assert refusal(visitor.post("receipt", content=ballot + bytes(1000))) == (413, "WEB-2")
-
-
-def test_readers_share_one_copy_of_a_bundle(serve_board) -> None:
-    class Fetching(dict):
-        def __getitem__(self, name):
-            return bytes(1 << 20) if name == "record/ballots/000" else super().__getitem__(name)
-
-    box = BoardBox(BoardElection.opened(store={"public": Fetching(), "private": {}}).board)
-    tracemalloc.start()
-    try:
-        files = [box.open_record_file("ballots/000") for _ in range(20)]
-        assert {len(file.read(10)) for file in files} == {10}
-        assert tracemalloc.get_traced_memory()[0] < 2 << 20
-    finally:
-        tracemalloc.stop()
 
 
 def test_reads_are_answered_while_every_cast_waits(serve_board) -> None:

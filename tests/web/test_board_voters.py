@@ -10,6 +10,7 @@ from fastapi import FastAPI
 from fastapi.middleware.cors import CORSMiddleware
 
 from evote import Choice, ParameterError, PublicElection, Slot, encrypt_ballot
+from evote.record.attendance import AttendanceNote
 from evote.web import create_app
 from support.asgi import AsgiTransport
 from support.board_election import CLOSES, OPENS, BoardElection, make_draft
@@ -74,10 +75,24 @@ def test_refused_casts_get_the_statuses_of_the_api(served) -> None:
     assert refusal(served.visitor("voter-b").post("ballot", content=ballot)) == (403, "BOX-8")
 
 
-def test_turnout_and_proof_of_voting_are_absent(served) -> None:
+def test_proof_of_voting_is_the_registers_note(served) -> None:
+    assert refusal(served.visitor("voter-a").get("voter/attendance/council")) == (404, "BOX-7")
     cast(served, "voter-a")
-    assert served.visitor("voter-a").get("voter/attendance/council").status_code == 404
-    assert served.visitor().get("turnout", headers=COMMITTEE).status_code == 404
+    note = served.visitor("voter-a").get("voter/attendance/council").content
+    found = AttendanceNote.from_note(note, served.board.election)
+    assert (found.voter, found.contest, found.minute) == ("voter-a", "council", OPENS)
+    assert refusal(served.visitor("stranger").get("voter/attendance/council")) == (403, "BOX-7")
+
+
+def test_turnout_is_the_committees_until_the_closing(served) -> None:
+    assert served.visitor().get("turnout").status_code == 403
+    for number, voter in enumerate(("voter-a", "voter-b"), 1):
+        cast(served, voter)
+        assert served.visitor().get("turnout", headers=COMMITTEE).json()["contests"][0]["voted"] == number
+    served.vote.finish()
+    served.set_time(CLOSES)
+    (contest,) = served.visitor().get("turnout").json()["contests"]
+    assert (contest["registered"], contest["voted"]) == (3, 2)
 
 
 def test_every_route_answers_before_the_seal_without_a_failure(serve_board, caplog) -> None:

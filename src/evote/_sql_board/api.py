@@ -17,6 +17,7 @@ from evote._sql_board.running import SharedRunning
 from evote._sql_board.table import ROWS, SqlTable, no_board_error
 from evote.board.api import Board, identity_of, verify_secret
 from evote.board.copying import checked_rows
+from evote.board.sealing import verify_can_propose
 from evote.board.steps import Awaited, Pass, run_pass
 from evote.board.tables import LOCK, STATE, State
 from evote.errors import ParameterError, StateError, StorageError, verify_type
@@ -144,6 +145,7 @@ def _first_rows(
 ) -> tuple[dict[str, bytes], dict[str, bytes]]:
     verify_secret(secret)
     if public is None and private is None:
+        verify_can_propose(secret)
         return {}, {STATE: State.make(secret=identity_of(secret)).to_bytes()}
     if public is None or private is None:
         raise ParameterError("To copy a board, give both its tables: `public` and `private`.", check="BBD-1")

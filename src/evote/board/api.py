@@ -23,6 +23,7 @@ from evote.board.grace import connect_voter
 from evote.board.last_signatures import end_log
 from evote.board.links import issue_token
 from evote.board.running import Running
+from evote.board.sealing import verify_can_propose
 from evote.board.steps import Awaited, Pass, run_pass
 from evote.board.tables import Tables
 from evote.board.transactions import InMemory, Table, Transactions
@@ -80,6 +81,8 @@ class Board:
         running: Running | None = None,
     ) -> None:
         tables = Tables(public, private, transactions, identity_of(secret))
+        if secret.election.manifest.attachments and tables.state().stage == "new":
+            verify_can_propose(secret)
         self._context = Context(secret, slot_key_of(secret), tables, running)
 
     @property

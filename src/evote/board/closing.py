@@ -8,12 +8,13 @@ from __future__ import annotations
 
 from collections import Counter, defaultdict
 
-from evote.board.casting import VOTED, mark_name
+from evote.board.attendance import voted
 from evote.board.context import Context, act_path
 from evote.board.copies import deleted_rows
 from evote.board.grace import deleted_connections
 from evote.board.log import ballots_head, log_documents, published_ballots
 from evote.board.tables import RECORD, State
+from evote.crypto.merkle import root_of_entries
 from evote.keys.sealed_election import roll_of
 from evote.protocol.record_building.acts import make_closing, make_turnout, verify_marks_match
 from evote.record import paths
@@ -27,14 +28,14 @@ from evote.record.signed_acts import HOUR, Opening, turnout_span
 def propose_closing(board: Context, state: State, now: int) -> None:
     """Propose the closing of a vote whose ballots are all published; raise `StateError` if the marks differ (ACT-4)."""
     election = board.election
-    minutes = _minutes_of_votes(board)
-    trees = roll_of(board.secret).trees(minutes)
+    minutes = voted(board)
+    units = roll_of(board.secret).hashes(minutes, election.id)
     ballots: defaultdict[str, Counter[int]] = defaultdict(Counter)
     for ballot in map(Ballot.from_bytes, published_ballots(board, state)):
         ballots[ballot.unit][ballot.weight] += 1
     head = ballots_head(board, state)
-    for unit, tree in trees.items():
-        verify_marks_match(unit, tree.marked, ballots[unit])
+    for unit, hashes in units.items():
+        verify_marks_match(unit, hashes.marked, ballots[unit])
     hours: defaultdict[str, Counter[int]] = defaultdict(Counter)
     for (contest, _), minute in minutes.items():
         hours[contest][minute // HOUR * HOUR] += 1
@@ -43,18 +44,9 @@ def propose_closing(board: Context, state: State, now: int) -> None:
     turnout = make_turnout(
         election.manifest, hours, turnout_span(opened, time, election.timetable.grace_ends)
     )
-    marks = {unit: (tree.marked, tree.attendance_root(election.id)) for unit, tree in trees.items()}
+    marks = {unit: (hashes.marked, root_of_entries(hashes.marks())) for unit, hashes in units.items()}
     act = make_closing(election, board.secret.service_keys.register, time, head, marks, turnout)
     board.propose(state, "close", act)
-
-
-def _minutes_of_votes(board: Context) -> dict[tuple[str, str], int]:
-    """Return when each vote was cast, by contest and voter."""
-    private = board.tables.private
-    # The rows are read in the order of their names: the roll's order would tell the database whose each mark is.
-    marks = {name: int(private[name]) for name in private.names(VOTED)}
-    names = {(contest, voter): mark_name(board, voter, contest) for voter, contest in board.secret.slots}
-    return {key: marks[name] for key, name in names.items() if name in marks}
 
 
 def log_closing(board: Context, state: State, act: SignedAct) -> None:

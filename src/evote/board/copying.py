@@ -7,13 +7,15 @@ Spec: BBD-11, BBD-1
 from __future__ import annotations
 
 from collections.abc import Mapping
+from hashlib import sha256
 from typing import Final
 
 from evote.board.casting import VOTED
 from evote.board.context import Context
 from evote.board.copies import WITH_COPIES, count_seen
 from evote.board.publishing import ballots_in_box
-from evote.board.tables import LOCK, STATE, Tables, different_ages
+from evote.board.sealing import verify_can_propose
+from evote.board.tables import LOCK, RECORD, STATE, Tables, damaged_row, different_ages
 from evote.board.transactions import InMemory
 from evote.errors import ParameterError, StateError, verify_type
 from evote.keys.sealed_election import SealedElection, slot_key_of
@@ -52,7 +54,11 @@ def _read(argument: str, table: Mapping[str, bytes]) -> dict[str, bytes]:
 def _verify_whole(board: Context) -> None:
     with board.tables.locked() as state:  # which compares the two tables' checkpoints
         pass
-    board.tables.documents(state)
+    if state.stage == "new":
+        verify_can_propose(board.secret)
+    for name, digest in board.tables.digests(state).items():
+        if sha256(board.tables.file(name)).digest() != digest:
+            raise damaged_row(RECORD + name)
     if state.election:
         board.election_at(state)
     if state.pending:

@@ -166,8 +166,9 @@ def publish_result(
 def end_record(board: Context, state: State, act: SignedAct) -> None:
     """Publish the adopted minutes, and end the log."""
     minutes = {paths.MINUTES: act}
-    files = board.tables.documents(state)
-    end = make_end(board.election, [*files, *minutes], _digests(files, minutes))
+    board.tables.documents(state)  # the log must not end over a damaged file
+    digests = {**board.tables.digests(state), paths.MINUTES: act.digest()}
+    end = make_end(board.election, digests, digests.__getitem__)
     rows = {**record_rows(minutes), **log_documents(board, state, {Kind.END: {paths.END: end}})}
     board.tables.commit(state, {**rows, act_path("minutes"): None}, stage="ended", pending=b"")
 

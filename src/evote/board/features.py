@@ -20,7 +20,6 @@ def verify_board_can_hold(election: Election) -> None:
         (election.proxy_limit, Phrase("proxies")),
         (election.policy.is_server_held, Phrase("a server-held key")),
         (election.early_closing, Phrase("an early closing")),
-        (election.attachments, Phrase("attachments")),
     )
     if used := [name for is_used, name in features if is_used]:
         raise ParameterError(

@@ -15,18 +15,27 @@ _CONNECTED: Final = "connected/"
 _LAST_SECONDS: Final = 10 * 60
 
 
-def connect_voter(board: Context, voter: str, given: int) -> None:
-    """Admit an elector to the grace period, if the vote is in its last minutes at the caller's time."""
+def connect_voter(board: Context, voter: str, given: int) -> bool:
+    """Admit an elector to the grace period, if the vote is in its last minutes at the caller's time.
+
+    Return whether that period is running, and they may still finish.
+    """
     sealed = board.secret.election.timetable
     if sealed.grace_ends == sealed.closes:  # an extension keeps that length
-        return
+        return False
+    state = board.tables.state()
+    if state.stage != "vote":
+        return False
     now = board.running.arrival(given)
-    row = _row_due(board, board.tables.state(), voter, now)
-    if not row or row in board.tables.private:
-        return
-    with board.tables.locked() as state:
-        if row := _row_due(board, state, voter, now):  # or it could outlast the closing
-            board.tables.write(private={row: b""})
+    hours = board.election_at(state).timetable
+    if now >= hours.closes:
+        return now < hours.grace_ends and is_connected(board, voter, hours.closes)
+    row = _row_due(board, state, voter, now)
+    if row and row not in board.tables.private:
+        with board.tables.locked() as state:
+            if row := _row_due(board, state, voter, now):  # or it could outlast the closing
+                board.tables.write(private={row: b""})
+    return False
 
 
 def _row_due(board: Context, state: State, voter: str, now: int) -> str:

@@ -10,7 +10,7 @@ from evote.board.context import Context, act_path
 from evote.board.log import log_documents, record_rows
 from evote.board.tables import RECORD, State
 from evote.encoding.canonical_document_base import Document
-from evote.keys.sealed_election import circle_of
+from evote.keys.sealed_election import SealedElection, attachments_of, circle_of, verify_attachments
 from evote.record import paths
 from evote.record.log_entry import Kind
 from evote.record.signatures import SignedAct
@@ -28,10 +28,20 @@ def _set_up_files(board: Context) -> dict[str, Document]:
     return files
 
 
+def verify_can_propose(secret: SealedElection) -> None:
+    """Raise `ParameterError` if a secret lacks the attachments that a new board must publish."""
+    if not attachments_of(secret):  # those that it has were checked when it was made or read
+        verify_attachments(secret.election.manifest, {})
+
+
 def propose_seal(board: Context, state: State) -> None:
     """Show the trustees the seal, with all that it commits to."""
     board.tables.verify_new()
+    attachments = attachments_of(board.secret)
+    verify_attachments(board.secret.election.manifest, attachments)
     rows = {f"acts/proposed/{name}": document.to_bytes() for name, document in _set_up_files(board).items()}
+    # Straight into the record, so that no later step has to move them.
+    rows |= {RECORD + paths.profession_path(file): data for file, data in attachments.items()}
     board.propose(state, "seal", board.secret.election.seal, rows)
 
 

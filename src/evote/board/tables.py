@@ -25,17 +25,27 @@ Spec: BBD-1, BBD-2
 from __future__ import annotations
 
 import secrets
-from collections.abc import Callable, ItemsView, Iterator, Mapping
+from collections.abc import Callable, Collection, ItemsView, Iterator, Mapping
 from contextlib import contextmanager
 from hashlib import sha256
 from types import MappingProxyType
-from typing import Annotated, Final, Literal, TypeVar
+from typing import Annotated, BinaryIO, Final, Literal, TypeVar
 
-from evote.board.transactions import Table, Transactions, delete_from, names_in
+from evote.board.transactions import (
+    Table,
+    Transactions,
+    delete_from,
+    names_in,
+    open_in,
+    present_in,
+    rows_in,
+    sizes_in,
+)
 from evote.encoding.canonical_document_base import Document
 from evote.encoding.fields import Bytes, Count, Digest, Field, Identifier, Time
 from evote.errors import CouldNotCheck, EncodingError, ParameterError, StateError
 from evote.record.log_tiles import CHECKPOINT
+from evote.record.paths import PROFESSIONS
 
 RECORD: Final = "record/"
 LOCK: Final = "lock"
@@ -113,6 +123,25 @@ class ReadOnlyView(Mapping[str, bytes]):
     def names(self, prefix: str) -> list[str]:
         """Return the names that begin with a further prefix, in order."""
         return [name.removeprefix(self._prefix) for name in names_in(self._table, self._prefix + prefix)]
+
+    def rows(self, prefix: str) -> dict[str, bytes]:
+        """Return those rows, read at once and in that order."""
+        found = rows_in(self._table, self._prefix + prefix)
+        return {name.removeprefix(self._prefix): data for name, data in found.items()}
+
+    def sizes(self, prefix: str) -> dict[str, int]:
+        """Return their lengths, without reading them."""
+        found = sizes_in(self._table, self._prefix + prefix)
+        return {name.removeprefix(self._prefix): size for name, size in found.items()}
+
+    def present(self, names: Collection[str]) -> set[str]:
+        """Return those of a few names that exist, from one query."""
+        found = present_in(self._table, [self._prefix + name for name in names])
+        return {name.removeprefix(self._prefix) for name in found}
+
+    def open(self, name: str) -> BinaryIO:
+        """Open a row without reading it whole; raise `KeyError` if there is none."""
+        return open_in(self._table, self._prefix + name)
 
     def __len__(self) -> int:
         return sum(1 for _ in self)
@@ -238,14 +267,20 @@ class Tables:
         raise CouldNotCheck("Another process keeps changing this board; try again.", check="BRD-17")
 
     def documents(self, state: State) -> dict[str, bytes]:
-        """Return the record's files apart from the log, each checked to be as the board has written it (ANS-4)."""
+        """Return the record's files but the log and attachments, each checked to be as it was written (ANS-4)."""
         files = {}
-        for line in self._listed(state).decode().splitlines():
-            digest, _, name = line.partition(" ")
+        for name, digest in self.digests(state).items():
+            if name.startswith(f"{PROFESSIONS}/"):  # each may have 64 MiB, and no step builds on its contents
+                continue
             files[name] = self.file(name)
-            if sha256(files[name]).hexdigest() != digest:
+            if sha256(files[name]).digest() != digest:
                 raise damaged_row(RECORD + name)
         return files
+
+    def digests(self, state: State) -> dict[str, bytes]:
+        """Return the SHA-256 that each of the record's files outside the log had when the board wrote it."""
+        lines = (line.partition(" ") for line in self._listed(state).decode().splitlines())
+        return {name: bytes.fromhex(digest) for digest, _, name in lines}
 
     def _listed(self, state: State) -> bytes:
         if sha256(listed := self.private.get(_DOCUMENTS, b"")).digest() != state.documents:

@@ -7,9 +7,12 @@ Spec: BBD-2
 from __future__ import annotations
 
 from collections.abc import Collection, Mapping, MutableMapping
-from contextlib import AbstractContextManager
+from contextlib import AbstractContextManager, suppress
+from io import BytesIO
 from threading import RLock
-from typing import Final, Protocol, cast
+from typing import BinaryIO, Final, Protocol, cast
+
+from evote.errors import CouldNotCheck
 
 Table = MutableMapping[str, bytes]
 
@@ -39,6 +42,10 @@ class InMemory:
 
 class _InDatabase(Protocol):
     def names(self, prefix: str) -> list[str]: ...
+    def rows(self, prefix: str) -> dict[str, bytes]: ...
+    def sizes(self, prefix: str) -> dict[str, int]: ...
+    def present(self, names: Collection[str]) -> set[str]: ...
+    def open(self, name: str) -> BinaryIO: ...
     def delete_all(self, names: Collection[str]) -> None: ...
 
 
@@ -49,6 +56,38 @@ def names_in(table: Mapping[str, bytes], prefix: str) -> list[str]:
     return cast("_InDatabase", table).names(prefix)
 
 
+def rows_in(table: Mapping[str, bytes], prefix: str) -> dict[str, bytes]:
+    """Return the rows whose names have a prefix, read in the order of their names."""
+    if isinstance(table, dict):
+        rows = {}
+        for name in names_in(table, prefix):
+            with suppress(KeyError):  # another thread has deleted it
+                rows[name] = bytes(table[name])
+        return rows
+    return cast("_InDatabase", table).rows(prefix)
+
+
+def sizes_in(table: Mapping[str, bytes], prefix: str) -> dict[str, int]:
+    """Return the length of each row whose name has a prefix, in the order of their names."""
+    if isinstance(table, dict):
+        return {name: len(data) for name, data in rows_in(table, prefix).items()}
+    return cast("_InDatabase", table).sizes(prefix)
+
+
+def present_in(table: Mapping[str, bytes], names: Collection[str]) -> set[str]:
+    """Return those of a few names that the table has."""
+    if isinstance(table, dict):
+        return {name for name in names if name in table}
+    return cast("_InDatabase", table).present(names)
+
+
+def open_in(table: Mapping[str, bytes], name: str) -> BinaryIO:
+    """Open a row as a seekable file; raise `KeyError` if there is none."""
+    if isinstance(table, dict):
+        return BytesIO(table[name])  # which copies nothing
+    return cast("_InDatabase", table).open(name)
+
+
 def delete_from(table: Table, names: Collection[str]) -> None:
     """Delete those of these rows that exist. Casts wait meanwhile, so a database gets few statements."""
     if not isinstance(table, dict):
@@ -57,3 +96,10 @@ def delete_from(table: Table, names: Collection[str]) -> None:
     for name in names:
         if name in table:
             del table[name]
+
+
+def changed_row_error(name: str) -> CouldNotCheck:
+    """Return the error for a row that was replaced or deleted while it was being read."""
+    return CouldNotCheck(
+        "The row {name} has changed while it was read; try again.", name=name, check="BRD-17"
+    )

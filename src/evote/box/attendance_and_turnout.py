@@ -27,6 +27,7 @@ from evote.encoding import decode_base64url
 from evote.errors import NotEligible, ParameterError, StateError, VerificationError
 from evote.manifest import Manifest
 from evote.manifest.model import Election
+from evote.protocol.casting_rules import export_while_open_error, not_voted_error
 from evote.protocol.record_building.acts import make_turnout
 from evote.record import paths
 from evote.record.attendance import (
@@ -37,7 +38,7 @@ from evote.record.attendance import (
     attendance_mark,
     credential_fields,
 )
-from evote.record.attendance_list import write_attendance_list
+from evote.record.attendance_list import in_list_order, write_attendance_list
 from evote.record.roll import Roll
 from evote.record.signed_acts import Closing, ContestTurnout
 from evote.storage.file_location_type import Location
@@ -86,7 +87,7 @@ def sign_attendance_note(context: BoxContext, voter: str, contest: str) -> bytes
     """
     right = context.entitlement(voter, contest)
     if right.state != Attendance.VOTED or right.in_flight:
-        raise StateError("This voter has no attendance mark in this contest.", check="BOX-7", subject=contest)
+        raise not_voted_error(contest)
     note = AttendanceNote.make(contest=contest, voter=voter, minute=right.voted_at)
     return note.sign(context.election, context.signer(REGISTER_KEY))
 
@@ -151,7 +152,7 @@ def log_export(context: BoxContext, *, actor: str, reason: str, detail: str = ""
     """
     closing = context.acts.closing() if context.manifest.paper else None
     if context.phase in (Phase.OPEN, Phase.GRACE, Phase.CLOSING) and not (closing or _is_abandoned(context)):
-        raise StateError("Attendance cannot be exported while the vote is open.", check="ATT-11")
+        raise export_while_open_error()
     context.record_operation("attendance-exported", actor=actor, reason=reason, detail=detail)
     if closing:
         mark_sheets_fetched(context.private, closing)
@@ -168,9 +169,7 @@ def _is_abandoned(context: BoxContext) -> bool:
 
 def attendance_csv(election: Manifest, trees: Mapping[str, UnitTrees], private: Location) -> bytes:
     """Return the secret attendance list, ordered by contest and voter. The caller logs the export (ATT-7)."""
-    order = {contest.id: place for place, contest in enumerate(election.contests)}
-    lines = [line for tree in trees.values() for line in tree.lines]
-    lines.sort(key=lambda line: (order[line.contest], line.voter))
+    lines = in_list_order(election, (line for tree in trees.values() for line in tree.lines))
     if election.paper and (proxies := read_proxies(private)):
         lines = [replace(line, holder=holder_of(proxies, line.voter, line.contest) or "") for line in lines]
     if election.paper and election.version >= _LAST_NAMES_VERSION:

@@ -30,7 +30,8 @@ from evote.documents.template_context import LayoutData, compose
 from evote.documents.works_council_form_figures import cerfa_csv
 from evote.errors import ParameterError, StateError
 from evote.languages import Language, display_zone
-from evote.phrases import printable
+from evote.notices import notice
+from evote.phrases import Phrase, printable
 from evote.record import paths
 from evote.record.sealed_election_data import PublicElection
 from evote.record.setup_verification import verify_setup
@@ -108,9 +109,21 @@ def render_documents(
     """
     found, layouts, verified = lay_out_documents(folder, workers, progress)
     for name, document in layouts.items():
-        with suppress(StateError):  # typst is not installed
-            found |= render(document, "pdf", name)
+        found |= typeset(document, name)
     return found, verified
+
+
+def typeset(layout: LayoutData, stem: str) -> dict[str, bytes]:
+    """Return a PDF by its file name, or nothing without typst; raise `CouldNotCheck` if the typesetter dies."""
+    try:
+        return dict(render(layout, "pdf", stem))
+    except StateError:  # typst is not installed
+        return {}
+
+
+def notice_missing_pdf(reason: Phrase) -> None:
+    """Say why the results lack a PDF."""
+    notice("The results are published without the minutes as PDF. {reason}", reason=reason)
 
 
 def lay_out_documents(

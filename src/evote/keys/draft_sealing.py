@@ -13,7 +13,7 @@ from types import NoneType
 
 from evote.errors import ParameterError, verify_type
 from evote.keys.dealer import Deal
-from evote.keys.sealed_election import SealedElection
+from evote.keys.sealed_election import SealedElection, verify_attachments
 from evote.keys.sealed_roll import SealedRoll
 from evote.keys.trial_decryption_drill import contribute_to_drill, finish_drill, make_drill_shares
 from evote.manifest import Draft, Manifest
@@ -68,6 +68,8 @@ def propose_seal(
     drill: Drill,
     voters: Roll | Iterable[str] | Mapping[str, int],
     circle: CircleRecord | None = None,
+    *,
+    attachments: Mapping[str, bytes] | None = None,
 ) -> SealedElection:
     """Commit to the voter roll, make the voting service's keys, and propose the seal that the trustees are to sign.
 
@@ -79,9 +81,10 @@ def propose_seal(
         drill: From `run_drill`, or from `finish_drill` if the trustees already hold their shares apart.
         voters: Their ids, a mapping of id to weight, or a roll from `read_roll`.
         circle: The attestation, if the trustees made the key together.
+        attachments: All the files that the draft names, such as manifestos, by file name. A board publishes them.
 
     Raises:
-        ParameterError: The draft or the roll breaks a rule (MAN, WGT, BOX-1).
+        ParameterError: The draft or the roll breaks a rule (MAN, WGT, BOX-1), or an attachment is wrong (REC-4).
         VerificationError: The key is invalid or was dealt for another draft (KEY, MOD), or `circle` is not its (DKG-9).
 
     Spec: ACT-1
@@ -94,6 +97,7 @@ def propose_seal(
         raise ParameterError(
             "Paper votes need a published record; seal this election with Office.", check="PAP-1"
         )
+    files = {} if attachments is None else _checked_attachments(draft, attachments)
     roll = voters if isinstance(voters, Roll) else Roll.of(draft, voters)
     salt = secrets.token_bytes(32)
     verify_roll_keys(draft, roll)
@@ -111,7 +115,18 @@ def propose_seal(
         for voter in roll.entries
         for slot in voter.slots
     )
-    return SealedElection(election, drill, signers, SealedRoll(manifest, rights, salt), _circle=circle)
+    slots = SealedRoll(manifest, rights, salt)
+    return SealedElection(election, drill, signers, slots, _circle=circle, _attachments=files)
+
+
+def _checked_attachments(draft: Draft, attachments: Mapping[str, bytes]) -> dict[str, bytes]:
+    verify_type("attachments", attachments, Mapping)
+    files = dict(attachments)
+    for file, data in files.items():
+        verify_type("attachments", file, str)
+        verify_type("attachments", data, bytes)
+    verify_attachments(draft, files)
+    return files
 
 
 def _warn_of_small_counts(manifest: Manifest) -> None:

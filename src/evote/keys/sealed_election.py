@@ -8,7 +8,8 @@ from __future__ import annotations
 
 from collections import defaultdict
 from collections.abc import Mapping
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
+from hashlib import sha256
 from typing import Annotated, ClassVar, Final, Literal, Self
 
 from evote.crypto.signed_notes import NoteSigner, signer_from_text, signer_to_text
@@ -18,6 +19,9 @@ from evote.encoding.canonical_document_base import Document, Part
 from evote.encoding.fields import Bytes, Count, Digest, Field, Identifier
 from evote.errors import REFUSALS, EncodingError, NotEligible, ParameterError, UnknownContest, verify_type
 from evote.keys.sealed_roll import SealedRoll
+from evote.manifest.model import Election
+from evote.params import MAX_PROFESSION_BYTES
+from evote.phrases import printable
 from evote.protocol.manifest_and_seal_building import ServiceKeys
 from evote.protocol.slot_key import VERSIONED_KEY_BYTES, SlotKey
 from evote.record.ballot import Slot
@@ -39,6 +43,11 @@ class _Voters(Part):
     keys: Annotated[tuple[Bytes, ...], _AS_LONG_AS_THE_ROLL] = Field(repr=False)
 
 
+class _Attachment(Part):
+    file: Bytes
+    data: Bytes = Field(repr=False)
+
+
 class _SecretFile(Document):
     max_bytes: ClassVar[int] = _MAX_BYTES
 
@@ -53,6 +62,7 @@ class _SecretFile(Document):
     salt: Digest = Field(repr=False)
     roll: Annotated[tuple[_Voters, ...], _AS_LONG_AS_THE_ROLL]
     circle: Bytes | None = None  # exactly in version 2
+    attachments: Annotated[tuple[_Attachment, ...], _AS_LONG_AS_THE_ROLL] | None = None
 
 
 @dataclass(frozen=True)
@@ -72,6 +82,7 @@ class SealedElection:
     slots: Mapping[tuple[str, str], Slot] = field(repr=False)
     _slot_key: bytes = field(default_factory=lambda: SlotKey.generate().key, repr=False, compare=False)
     _circle: CircleRecord | None = field(default=None, repr=False, compare=False)
+    _attachments: Mapping[str, bytes] = field(default_factory=dict, repr=False, compare=False)
 
     def slot(self, voter: str, contest: str) -> Slot:
         """Return a voter's counting unit and vote weight in a contest, with the proof that `encrypt_ballot` needs.
@@ -86,7 +97,7 @@ class SealedElection:
         """Return all of it, with the service's keys and the roll in clear. It never changes, so write it once.
 
         Keep it out of the database and its backups: with both, one can tell whose each encrypted ballot is. It holds
-        no share of the election's key.
+        no share of the election's key. It holds the attachments, and can have 1 GiB at most (BBD-8).
         """
         roll = roll_of(self)
         election = self.election
@@ -94,7 +105,11 @@ class SealedElection:
         groups: defaultdict[tuple[str, str, int], dict[bytes, bytes]] = defaultdict(dict)
         for (voter, contest), place in roll.places.items():
             groups[contest, place.section, place.weight][voter.encode()] = decode_base64url(place.key)
-        return _SecretFile.make(
+        attachments = tuple(
+            _Attachment.make(file=file.encode(), data=data)
+            for file, data in sorted(self._attachments.items())
+        )
+        data = _SecretFile.make(
             version=2 if self._circle else 1,  # so that release 0.5.0 reads all that it can hold
             circle=self._circle.to_bytes() if self._circle else None,
             seal=election.seal.to_bytes(),
@@ -116,7 +131,13 @@ class SealedElection:
                 )
                 for (contest, section, weight), keys in groups.items()
             ),
+            attachments=attachments or None,
         ).to_bytes()
+        if len(data) > _MAX_BYTES:  # it could never be read again
+            raise ParameterError(
+                "The secret would exceed 1 GiB. Make the attachments smaller.", check="BBD-8"
+            )
+        return data
 
     @classmethod
     def from_secret_bytes(cls, data: bytes) -> Self:
@@ -152,7 +173,42 @@ class SealedElection:
         circle = None if file.circle is None else CircleRecord.from_bytes(file.circle)
         if (file.version == 2) != bool(circle) or (circle and circle.digest() != seal.circle):
             raise ValueError
-        return cls(election, drill, ServiceKeys(*signers), roll, file.slot_key, circle)
+        attachments = {one.file.decode(): one.data for one in file.attachments or ()}
+        if attachments:
+            verify_attachments(election.manifest, attachments)
+        return cls(election, drill, ServiceKeys(*signers), roll, file.slot_key, circle, attachments)
+
+
+def verify_attachments(election: Election, files: Mapping[str, bytes]) -> None:
+    """Raise `ParameterError` unless these files, by name, are exactly those that an election names (REC-4)."""
+    digests = {attachment.file: attachment.digest for attachment in election.attachments}
+    for file in sorted({*digests, *files}):
+        if file not in files:
+            raise ParameterError(
+                "The secret lacks the attachment {file}. Give it to propose_seal in `attachments`.",
+                file=file,
+                argument="attachments",
+                check="REC-4",
+                subject=file,
+            )
+        if len(files[file]) > MAX_PROFESSION_BYTES or sha256(files[file]).digest() != digests.get(file):
+            raise ParameterError(
+                "The attachment {file} is not one that the draft names with this digest, or exceeds 64 MiB.",
+                file=printable(file),
+                argument="attachments",
+                check="REC-4",
+                subject=printable(file),
+            )
+
+
+def attachments_of(secret: SealedElection) -> Mapping[str, bytes]:
+    """Return the attachments that a secret carries, by file name: all of the manifest's, or none."""
+    return secret._attachments  # noqa: SLF001 - not for integrators
+
+
+def without_attachments(secret: SealedElection) -> SealedElection:
+    """Return the same secret for a board that has proposed its seal, and so has the attachments as rows."""
+    return replace(secret, _attachments={})
 
 
 def circle_of(secret: SealedElection) -> CircleRecord | None:

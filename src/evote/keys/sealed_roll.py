@@ -1,32 +1,61 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """A sealed roll with its secret salt, from which each voter's slot is derived when it is asked for.
 
+Every web worker holds one, so a line of the roll costs no object but its key, and the trees are packed.
+
 Spec: ATT-1 to ATT-3, WGT-4
 """
 
 from __future__ import annotations
 
+from bisect import bisect_left
 from collections.abc import Iterable, Iterator, Mapping
-from functools import cached_property
+from functools import cached_property, partial
 
-from evote.crypto.merkle import NodeSource, list_nodes, tree_inclusion
+from evote.crypto.merkle import HASH_BYTES, fold_level, leaf_hash, tree_inclusion, tree_root
 from evote.encoding import decode_base64url
 from evote.encoding.base64url import encode_base64url
 from evote.manifest import Manifest
 from evote.manifest.roll_commitment import RollCommitment
-from evote.record.attendance import (
-    AttendanceLine,
-    UnitTrees,
-    unit_trees,
-    units_by_section,
-    unknown_section_error,
-)
+from evote.record.attendance import AttendanceLine, roll_entry, units_by_section, unknown_section_error
 from evote.record.ballot import Slot
 from evote.record.roll import voter_salt
-from evote.record.roll_hashing import commitments_of, hash_units
+from evote.record.roll_hashing import UnitHashes, hash_units
 
 Right = tuple[str, str, str, int, str]
 """A voter's id, contest, section and weight, and the key of their voting code or ""."""
+Minutes = Mapping[tuple[str, str], int]
+"""(contest, voter) -> the time of voting, for those who have voted."""
+
+
+class _RollTree:
+    """A counting unit's Merkle tree of registered voters. Each level is one string of hashes."""
+
+    def __init__(self, unit: UnitHashes) -> None:
+        entries = unit.entries()
+        self.weights = unit.weights
+        self._size = len(entries)
+        self._entries = b"".join(entries)
+        self._levels = []
+        level = [leaf_hash(entry) for entry in entries]
+        while level:
+            self._levels.append(b"".join(level))
+            level = fold_level(level)
+
+    def _node(self, height: int, index: int) -> bytes:
+        return _hash_at(self._levels[height], index)
+
+    def root(self) -> bytes:
+        return tree_root(self._size, self._node)
+
+    def prove(self, entry: bytes) -> tuple[int, list[bytes]]:
+        """Return an entry's index and path. The entries are sorted (ATT-2), so no table of indices is needed."""
+        index = bisect_left(range(self._size), entry, key=partial(_hash_at, self._entries))
+        return index, tree_inclusion(index, self._size, self._node)
+
+
+def _hash_at(hashes: bytes, index: int) -> bytes:
+    return hashes[index * HASH_BYTES : (index + 1) * HASH_BYTES]
 
 
 class SealedRoll(Mapping[tuple[str, str], Slot]):
@@ -42,16 +71,22 @@ class SealedRoll(Mapping[tuple[str, str], Slot]):
         self.salt = salt
         self.places: dict[tuple[str, str], Slot] = {}
         units = units_by_section(manifest)
+        shared: dict[tuple[str, str, int, str], Slot] = {}
         for voter, contest, section, weight, key in rights:
-            if (unit := units.get((contest, section))) is None:
-                raise unknown_section_error(contest, section)
-            self.places[voter, contest] = Slot(contest, section, unit, weight, key=key)
+            if (place := shared.get((contest, section, weight, key))) is None:
+                if (unit := units.get((contest, section))) is None:
+                    raise unknown_section_error(contest, section)
+                place = Slot(contest, section, unit, weight, key=key)
+                shared[contest, section, weight, key] = place
+            self.places[voter, place.contest] = place
 
     def __getitem__(self, key: tuple[str, str]) -> Slot:
         place = self.places[key]
-        line, index, voters, nodes = self._leaves[key]
-        path = tuple(map(encode_base64url, tree_inclusion(index, voters, nodes)))
-        proof = line.voter, encode_base64url(line.salt), index, path, place.key
+        voter, contest = key
+        salt = voter_salt(self.salt, contest, voter)
+        entry = roll_entry(place.unit, voter, place.section, place.weight, salt, decode_base64url(place.key))
+        index, path = self._trees[place.unit].prove(entry)
+        proof = voter, encode_base64url(salt), index, tuple(map(encode_base64url, path)), place.key
         return Slot(place.contest, place.section, place.unit, place.weight, *proof)
 
     def __iter__(self) -> Iterator[tuple[str, str]]:
@@ -60,25 +95,40 @@ class SealedRoll(Mapping[tuple[str, str], Slot]):
     def __len__(self) -> int:
         return len(self.places)
 
-    def __getstate__(self) -> dict[str, object]:
-        return {name: value for name, value in vars(self).items() if name != "_leaves"}  # it holds functions
-
     @cached_property
-    def _leaves(self) -> dict[tuple[str, str], tuple[AttendanceLine, int, int, NodeSource]]:
-        """Each line with its index in its unit's tree, and that tree's size and nodes."""
-        leaves = {}
-        for tree in self.trees({}).values():
-            nodes = list_nodes(tree.roll_leaves)
-            for index, line in enumerate(tree.lines):
-                leaves[line.voter, line.contest] = line, index, len(tree.lines), nodes
-        return leaves
+    def _trees(self) -> dict[str, _RollTree]:
+        return {unit: _RollTree(hashes) for unit, hashes in self.hashes({}).items()}
 
-    def trees(self, minutes: Mapping[tuple[str, str], int]) -> dict[str, UnitTrees]:
-        """Return each counting unit's trees, given (contest, voter) -> time of voting for those who have voted."""
-        lines = (
-            AttendanceLine(
+    def commitments(self) -> tuple[RollCommitment, ...]:
+        """Return what a manifest holds of this roll."""
+        return tuple(
+            RollCommitment.of(unit, tree.weights, tree.root(), sealed=self._manifest.seals_weights)
+            for unit, tree in self._trees.items()
+        )
+
+    def hashes(self, minutes: Minutes, election_id: bytes = b"") -> dict[str, UnitHashes]:
+        """Return each counting unit's entries; with `election_id`, its marks too."""
+        rows = (
+            (
+                contest,
+                place.section,
+                place.weight,
+                voter,
+                place.key,
+                None,
+                minutes.get((contest, voter), 0),
+                None,
+            )
+            for (voter, contest), place in self.places.items()
+        )
+        return hash_units(self._manifest, rows, self.salt, election_id)
+
+    def lines(self, minutes: Minutes, names: Mapping[str, str]) -> Iterator[AttendanceLine]:
+        """Yield the lines of the attendance list, given the voters' names by id."""
+        for (voter, contest), place in self.places.items():
+            yield AttendanceLine(
                 voter=voter,
-                name="",
+                name=names.get(voter, ""),
                 contest=contest,
                 section=place.section,
                 weight=place.weight,
@@ -86,14 +136,3 @@ class SealedRoll(Mapping[tuple[str, str], Slot]):
                 salt=voter_salt(self.salt, contest, voter),
                 key=decode_base64url(place.key),
             )
-            for (voter, contest), place in self.places.items()
-        )
-        return unit_trees(self._manifest, lines)
-
-    def commitments(self) -> tuple[RollCommitment, ...]:
-        """Return what a manifest holds of this roll."""
-        rows = (
-            (contest, place.section, place.weight, voter, place.key, None, 0, None)
-            for (voter, contest), place in self.places.items()
-        )
-        return commitments_of(self._manifest, hash_units(self._manifest, rows, self.salt))

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from typing import Final
 
-from evote.errors import REFUSALS, AlreadyVoted, InvalidBallot, NotOpen, ParameterError
+from evote.errors import REFUSALS, AlreadyVoted, InvalidBallot, NotOpen, ParameterError, StateError
 from evote.manifest import Manifest
 from evote.protocol.ballot_verification import invalid_ballot
 from evote.record.ballot import Ballot, Slot
@@ -61,3 +61,13 @@ def copied_ballot_error() -> InvalidBallot:
 def floor_to_minute(now: float) -> int:
     """Round a time down to the minute, the precision at which the voter register stores times."""
     return int(now) // _MINUTE * _MINUTE
+
+
+def not_voted_error(contest: str) -> StateError:
+    """Return the error for a voter who asks for a proof of voting too early (ATT-12)."""
+    return StateError("This voter has no attendance mark in this contest.", check="BOX-7", subject=contest)
+
+
+def export_while_open_error() -> StateError:
+    """Return the error for an attendance list that is asked for during the vote (ATT-11)."""
+    return StateError("Attendance cannot be exported while the vote is open.", check="ATT-11")

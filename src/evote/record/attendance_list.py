@@ -19,6 +19,7 @@ from evote.crypto.signing import KEY_BYTES, SIGNATURE_BYTES
 from evote.encoding import decode_base64url
 from evote.encoding.base64url import encode_base64url
 from evote.errors import EncodingError, ParameterError
+from evote.manifest.model import Election
 from evote.phrases import Phrase
 from evote.record.attendance import MAX_VOTER_ID_LENGTH, AttendanceLine
 
@@ -29,6 +30,12 @@ _OPTIONAL_COLUMNS: Final = ("holder", "last_name")
 _MINUTE: Final = "%Y-%m-%dT%H:%MZ"
 _SALT_BYTES: Final = 32
 _MAX_DIGITS: Final = 15
+
+
+def in_list_order(election: Election, lines: Iterable[AttendanceLine]) -> list[AttendanceLine]:
+    """Sort lines by the manifest's order of contests, and then by voter."""
+    order = {contest.id: place for place, contest in enumerate(election.contests)}
+    return sorted(lines, key=lambda line: (order[line.contest], line.voter))
 
 
 def write_attendance_list(lines: Iterable[AttendanceLine]) -> bytes:

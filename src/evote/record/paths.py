@@ -28,6 +28,7 @@ EVENTS: Final = "events"
 AMENDMENTS: Final = "amendments"
 DESTROYED: Final = "destroyed"
 PAPER: Final = "paper"
+PROFESSIONS: Final = "professions"
 MAX_PAPER_ACTS: Final = 10
 MAX_EVENTS: Final = 100_000
 _MAX_NUMBER: Final = {EVENTS: MAX_EVENTS, AMENDMENTS: MAX_AMENDMENTS}
@@ -36,7 +37,7 @@ _NUMBERED: Final = re.compile(r"([a-z]+)/([1-9][0-9]{0,5})\.json", re.ASCII)
 
 def profession_path(file: str) -> str:
     """Return the path of a candidate list's campaign statement (profession de foi)."""
-    return f"professions/{file}"
+    return f"{PROFESSIONS}/{file}"
 
 
 def sum_path(unit: str) -> str:

@@ -197,6 +197,22 @@ def read_bounded(path: Location | str, limit: int) -> bytes:
     return data
 
 
+def digest_bounded(path: Location, limit: int) -> bytes:
+    """Return the SHA-256 of what `read_bounded` would return, without holding it in memory."""
+    digest = sha256()
+    length = 0
+    with open_plain(path) as file:
+        try:
+            while length <= limit and (chunk := file.read(_SMALL_FILE)):
+                digest.update(chunk)
+                length += len(chunk)
+        except OSError as error:
+            raise unreadable(path, error) from None
+    if length > limit:
+        raise _refuse(path, "{path}: exceeds the limit of {limit} bytes.", limit=limit)
+    return digest.digest()
+
+
 def _read_up_to(file: BinaryIO, most: int) -> bytes:
     """Read at most `most` bytes from a file, avoiding the full-size buffer that `file.read(most)` would allocate."""
     # The files that a cast reads end here, without a call for their size.

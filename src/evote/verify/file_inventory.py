@@ -15,15 +15,15 @@ from contextlib import suppress
 from dataclasses import replace
 from typing import Final
 
-from evote._folder.record_folder import RecordFolder
-from evote.errors import BoardInconsistency, CouldNotCheck, VerificationError
+from evote._folder.record_folder import MAX_FILE_BYTES, RecordFolder
+from evote.errors import BoardInconsistency, CouldNotCheck, VerificationError, WrongFile
 from evote.phrases import Phrase
 from evote.record import paths
 from evote.record.log_entry import Kind
 from evote.record.log_tiles import CHECKPOINT, is_tile_path
 from evote.record.sealed_election_data import PublicElection
 from evote.storage.file_location_type import name_below
-from evote.storage.files import exists, holds, is_link, walk_files
+from evote.storage.files import digest_bounded, exists, holds, is_link, walk_files
 from evote.verify.report import Finding, Report, Step
 
 _SINGLE_FILES = {
@@ -41,6 +41,9 @@ _UNEXPECTED_FILE_CHECKS: Final = ("REC-1", "BRD-14")
 
 def file_digest(folder: RecordFolder, name: str) -> bytes:
     """Return the SHA-256 of a file of the public record; an unreadable file raises as in `RecordFolder.bytes_of`."""
+    if name.startswith(f"{paths.PROFESSIONS}/"):
+        with suppress(WrongFile):  # `bytes_of` then says what is wrong
+            return digest_bounded(folder.path / name, MAX_FILE_BYTES)
     return hashlib.sha256(folder.bytes_of(name)).digest()
 
 

@@ -18,7 +18,7 @@ from fastapi import FastAPI
 from fastapi.exceptions import RequestValidationError
 from starlette.datastructures import Headers, MutableHeaders
 from starlette.exceptions import HTTPException
-from starlette.types import ASGIApp, Message, Receive, Scope, Send
+from starlette.types import ASGIApp, Lifespan, Message, Receive, Scope, Send
 
 from evote.ballot.receipt_qr_code import base_url
 from evote.board.api import Board
@@ -28,6 +28,7 @@ from evote.record.ballot import Ballot
 from evote.storage.file_location_type import LocationLike
 from evote.web import api_routes
 from evote.web._board.box import BoardBox
+from evote.web._board.record_box import RecordBox
 from evote.web.arrival import arrived_now
 from evote.web.background_ballot_publisher import publishing
 from evote.web.errors import (
@@ -106,27 +107,52 @@ def create_app(
 
     Spec: WEB
     """
-    address = base_url(host)
-    allowed = parse_origins(origins)
-    lifespan = None
-    ballot_bytes = Ballot.max_bytes
     if isinstance(box, Board):
         if record is not None or sequencer:
             raise ParameterError(
                 "A board serves its own record and publishes by itself; leave out `record` and `sequencer`.",
                 check="BBD-12",
             )
-        adapter = BoardBox(box)
-        ballot_bytes = min(ballot_bytes, max(adapter.largest_ballot, _SMALL_BODY))
-        service = Service(adapter, authenticate, bureau, address, adapter.open_record_file, threads, allowed)
-    else:
-        if record is None:
-            opener = partial(open_amendment, box)
-        else:
-            opener = partial(open_record_file, record_to_serve(box, record))
-        service = Service(box, authenticate, bureau, address, opener, threads, allowed)
-        if sequencer:
-            lifespan = partial(_publishing, box)
+        return create_board_app(
+            BoardBox(box),
+            authenticate=authenticate,
+            host=host,
+            bureau=bureau,
+            origins=origins,
+            threads=threads,
+            body_seconds=body_seconds,
+        )
+    address = base_url(host)
+    allowed = parse_origins(origins)
+    opener = partial(open_amendment, box)
+    if record is not None:
+        opener = partial(open_record_file, record_to_serve(box, record))
+    service = Service(box, authenticate, bureau, address, opener, threads, allowed)
+    return _application(
+        service, body_seconds, Ballot.max_bytes, partial(_publishing, box) if sequencer else None
+    )
+
+
+def create_board_app(
+    box: BoardBox | RecordBox,
+    *,
+    authenticate: Hook,
+    host: str,
+    bureau: Hook | None = None,
+    origins: Iterable[str] = (),
+    threads: int = 8,
+    body_seconds: float = 10.0,
+) -> FastAPI:
+    """Do as `create_app` does, for the library's own callers, whose pages share the box with its API."""
+    allowed = parse_origins(origins)
+    service = Service(box, authenticate, bureau, base_url(host), box.open_record_file, threads, allowed)
+    ballot_bytes = min(Ballot.max_bytes, max(box.largest_ballot, _SMALL_BODY))
+    return _application(service, body_seconds, ballot_bytes, None)
+
+
+def _application(
+    service: Service, body_seconds: float, ballot_bytes: int, lifespan: Lifespan[FastAPI] | None
+) -> FastAPI:
     app = FastAPI(
         title="evote",
         summary="A ballot box for verifiable elections: evote/1.",

@@ -8,6 +8,7 @@ from evote import NotOpen
 from support.board_election import CLOSES, OPENS, BoardElection, make_draft
 from support.forgery import refused
 from support.gaps import as_if_real  # noqa: F401 - a fixture
+from support.served_board import serve_board  # noqa: F401 - a fixture
 
 GRACE = 1200
 
@@ -33,6 +34,22 @@ def test_only_who_asked_in_the_last_ten_minutes_votes_until_the_grace_ends() -> 
     assert vote.finish(CLOSES + GRACE)["council"]["blue"] == 1
     assert vote.look_up(receipt, CLOSES + GRACE).confirmed
     assert vote.rows("connected/") == []
+
+
+def test_status_is_in_progress_for_who_may_still_finish(serve_board) -> None:
+    served = serve_board(opened(), CLOSES - 60)
+
+    def states() -> list[str]:
+        voters = ("voter-a", "voter-b", "voter-c")
+        return [served.visitor(voter).get("voter").json()["contests"]["council"] for voter in voters]
+
+    for voter in ("voter-a", "voter-b"):
+        assert served.visitor(voter).get("voter").json() == {"contests": {"council": "not voted"}}
+    served.vote.cast("voter-a", now=CLOSES - 60)
+    served.set_time(CLOSES)
+    assert states() == ["voted", "in progress", "not voted"]
+    served.set_time(CLOSES + GRACE)
+    assert states() == ["voted", "not voted", "not voted"]
 
 
 def test_extension_keeps_the_length_and_voids_the_admissions() -> None:

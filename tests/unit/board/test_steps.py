@@ -23,7 +23,7 @@ from evote import (
     encrypt_ballot,
     tally,
 )
-from evote.manifest import Profession, Question, QuestionContest, Witness, drawn_by_hand
+from evote.manifest import Question, QuestionContest, Witness, drawn_by_hand
 from evote.manifest.templates import small_policy
 from evote.storage import copy_files
 from support.board_election import CLOSES, COUNCIL, OPENS, BoardElection, make_draft, propose
@@ -236,8 +236,6 @@ def _changed(secret, part: str, **fields):
 
 
 DRAFT = make_draft()
-STATEMENT = Profession.make(file="blue.txt", digest=bytes(32))
-CAMPAIGN = COUNCIL.replace(lists=(COUNCIL.lists[0].replace(professions=(STATEMENT,)), COUNCIL.lists[1]))
 OUTSIDE = {
     "paper votes": lambda: _changed(propose(DRAFT), "manifest", paper=paper_draft().paper),
     "witnesses of the log": lambda: _changed(
@@ -247,7 +245,6 @@ OUTSIDE = {
     "proxies": lambda: propose(make_draft(proxy_limit=1)),
     "a server-held key": lambda: propose(make_draft(policy=KeyPolicy.server_held("Server"))),
     "an early closing": lambda: propose(make_draft(early_closing=True)),
-    "attachments": lambda: propose(make_draft(CAMPAIGN)),
 }
 
 

@@ -40,6 +40,15 @@ def test_secret_has_the_folders_roll_and_leaves_it_unsealed(tmp_path) -> None:
     assert not (office.record / "seal.json").exists()
 
 
+def test_manifestos_reach_the_board(tmp_path) -> None:
+    office = drilled(tmp_path / "election")
+    (tmp_path / "blue.txt").write_bytes(b"Vote Blue.")
+    file = office.add_profession("council", "blue", tmp_path / "blue.txt").file
+    board = Board(office.propose_secret(), public={}, private={})
+    board.advance(DRAFT.timetable.opens)
+    assert board.record[f"professions/{file}"] == b"Vote Blue."
+
+
 def test_grace_period_is_kept(tmp_path) -> None:
     closes = DRAFT.timetable.closes
     draft = DRAFT.replace(timetable=DRAFT.timetable.replace(grace_ends=closes + 600))

@@ -22,8 +22,9 @@ class PurgedStore:
     def __getattr__(self, name: str) -> Callable[..., NoReturn]:
         if not (hasattr(RegisterStore, name) or hasattr(BoxStore, name)):  # it has no optional interface
             raise AttributeError(name)
-        return _refuse
+        return refuse_as_purged
 
 
-def _refuse(*_arguments: object, **_options: object) -> NoReturn:
+def refuse_as_purged(*_arguments: object, **_options: object) -> NoReturn:
+    """Raise the error for whatever needs the voters' data."""
     raise StateError("The file of this election is closed, and the voters' data was erased.", check="ARC-6")

@@ -240,6 +240,15 @@ class _FolderSink:
         remove_tree(self._part)
 
 
+def tar_member(name: str, size: int, time: int) -> tarfile.TarInfo:
+    """Return a file's header, which says nothing of the machine."""
+    member = tarfile.TarInfo(name)
+    member.size = size
+    member.mtime = time
+    member.mode = 0o644
+    return member
+
+
 class _TarSink:
     """Writes an archive as a reproducible tar file, renamed into place once complete. It needs a disk."""
 
@@ -252,9 +261,7 @@ class _TarSink:
         self._tar = tarfile.open(fileobj=self._file, mode="w", format=tarfile.USTAR_FORMAT)  # noqa: SIM115
 
     def add(self, name: str, data: bytes) -> None:
-        member = tarfile.TarInfo(f"{self._top}/{name}")
-        member.size, member.mtime, member.mode = len(data), self._time, 0o644
-        self._tar.addfile(member, io.BytesIO(data))
+        self._tar.addfile(tar_member(f"{self._top}/{name}", len(data), self._time), io.BytesIO(data))
 
     def finish(self) -> None:
         self._tar.close()

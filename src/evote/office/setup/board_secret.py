@@ -33,4 +33,5 @@ def propose_secret(directory: Location, clock: Clock) -> SealedElection:
         verify_board_can_hold(draft)
         setup = verify_folder_setup(context)
         roll = StoredRoll(context, draft).roll
-    return propose_seal(draft, setup.keys, setup.drill, roll, setup.circle)
+    files = {one.file: setup.professions[paths.profession_path(one.file)] for one in draft.attachments}
+    return propose_seal(draft, setup.keys, setup.drill, roll, setup.circle, attachments=files)

@@ -6,39 +6,46 @@ Spec: BBD-12, WEB
 
 from __future__ import annotations
 
+from collections import Counter
 from collections.abc import Callable
-from typing import BinaryIO, Final, NoReturn, TypeVar
+from threading import Lock
+from typing import BinaryIO, Final, TypeVar
 
 from evote._folder.ballot_lookup import FoundBallot, ReferenceVerdict, check_reference_in, find_code_in
 from evote._folder.record_folder import RecordFolder
 from evote._folder.verified_log_cache import LogCache
 from evote.board.api import Board, context_of
+from evote.board.attendance import attendance_note, voted
+from evote.board.casting import mark_name
 from evote.board.grace import connect_voter
-from evote.board.tables import Stage
+from evote.board.tables import State
 from evote.box import Phase
-from evote.box.attendance_and_turnout import VoterStatus
+from evote.box.attendance_and_turnout import VoterStatus, turnout_by_contest, turnout_by_hour
+from evote.box.stores.interfaces import MarkCount
 from evote.errors import NotEligible
 from evote.keys.sealed_election import roll_of
+from evote.manifest.contests import AnyContest
 from evote.manifest.question_validation import raw_ballot_size
 from evote.record.ballot import Slot
 from evote.record.ballot_reference import Receipt
 from evote.record.sealed_election_data import PublicElection
+from evote.record.signed_acts import HOUR
 from evote.web._board.clock import board_time, clock_of
-from evote.web._board.shared_files import SharedFiles
+from evote.web._board.results import record_of
 from evote.web.arrival import arrival_time
-from evote.web.errors import NotFound
 from evote.web.record_files import open_record_file
 
 _Found = TypeVar("_Found")
 _AROUND_A_NUMBER: Final = 4  # two quotes, a comma, and the rounding of base64
 _OTHER_FIELDS: Final = 512
-_PHASES: Final[dict[Stage, Phase]] = {
+_PHASES: Final[dict[str, Phase]] = {
     "vote": Phase.OPEN,
     "close": Phase.CLOSING,
     "closed": Phase.CLOSED,
     "decrypt": Phase.CLOSED,
     "minutes": Phase.TALLIED,
     "ended": Phase.TALLIED,
+    "cancelled": Phase.CANCELLED,
 }
 
 
@@ -50,14 +57,14 @@ class BoardBox:
         self._context = context_of(board)
         self._clock = clock_of(board)
         self._known_log = LogCache()
-        self._downloads = SharedFiles()
+        self._record = record_of(self._context.tables.public)
+        self._counting = Lock()
+        self._final_counts: tuple[State, list[MarkCount]] | None = None
 
     @property
     def largest_ballot(self) -> int:
         """A number of bytes that no valid ballot of this election exceeds."""
-        election = self._context.secret.election
-        contests = [contest.id for contest in election.manifest.contests if contest.has_candidates]
-        return max((_most_bytes(election, contest) for contest in contests), default=0)
+        return largest_ballot(self._context.secret.election)
 
     def _advanced(self) -> Board:
         self._clock.catch_up(self._board)
@@ -86,18 +93,25 @@ class BoardBox:
 
     def status(self, voter: str) -> dict[str, VoterStatus]:
         """Return whether a voter has voted, in each of their contests that has candidates."""
-        board = self._advanced()
-        secret = self._context.secret
-        places = roll_of(secret).places
-        contests = [contest for contest in secret.election.manifest.contests if (voter, contest.id) in places]
+        self._advanced()
+        board = self._context
+        contests = self._contests_of(voter)
         if not contests:
             raise NotEligible("This voter is not on any roll of this election.", check="BOX-7")
-        connect_voter(self._context, voter, int(arrival_time()))
-        return {
-            contest.id: "voted" if board.has_voted(voter, contest.id) else "not voted"
-            for contest in contests
-            if contest.has_candidates
-        }
+        may_finish = connect_voter(board, voter, int(arrival_time()))
+        unmarked: VoterStatus = "in progress" if may_finish else "not voted"
+        marks = {one.id: mark_name(board, voter, one.id) for one in contests if one.has_candidates}
+        found = board.tables.private.present(marks.values())
+        return {contest: "voted" if mark in found else unmarked for contest, mark in marks.items()}
+
+    def without_candidates(self, voter: str) -> tuple[str, ...]:
+        """Return the ids of a voter's contests in which nobody stands."""
+        return tuple(contest.id for contest in self._contests_of(voter) if not contest.has_candidates)
+
+    def _contests_of(self, voter: str) -> list[AnyContest]:
+        secret = self._context.secret
+        places = roll_of(secret).places
+        return [contest for contest in secret.election.manifest.contests if (voter, contest.id) in places]
 
     def slot(self, voter: str, contest: str, *, holder: str | None = None) -> Slot:
         """Return a voter's slot."""
@@ -136,29 +150,48 @@ class BoardBox:
     def _look_up(self, read: Callable[[RecordFolder, PublicElection], _Found]) -> _Found:
         board = self._advanced()
         board.election  # noqa: B018 - raises `NotOpen` while there is no record
-        # The files are listed afresh each time, since a publication renames the log's last ones.
-        return RecordFolder(board.record).while_still(
-            lambda: read(RecordFolder(board.record), board.election)
-        )
+        return self._record.while_still(lambda: read(self._record, board.election))
 
     def open_record_file(self, name: str) -> BinaryIO:
         """Open a file of the record."""
-        data = self._board.record.get(name)
-        if data is None:  # only now are all the files listed
-            return open_record_file(RecordFolder(self._board.record), name)
-        return self._downloads.open(name, data)
+        return open_record_file(self._record, name)
 
-    def attendance_note(self, voter: str, contest: str) -> NoReturn:  # noqa: ARG002
-        """Refuse: a board gives no proof of voting."""
-        raise NotFound
+    def attendance_note(self, voter: str, contest: str) -> bytes:
+        """Return the signed note that a voter has voted (ATT-12)."""
+        return attendance_note(self._context, voter, contest)
 
-    def turnout(self) -> NoReturn:
-        """Refuse: a board's turnout is in its closing."""
-        raise NotFound
+    def turnout(self) -> dict[str, int]:
+        """Return how many have voted in each contest. Only the committee may see it before the closing (BOX-11)."""
+        return turnout_by_contest(self._context.secret.election.manifest, self._mark_counts())
 
-    def turnout_by_hour(self) -> NoReturn:
-        """Refuse likewise."""
-        raise NotFound
+    def turnout_by_hour(self) -> dict[str, dict[int, int]]:
+        """Return the same by hour, without the hours that have too few voters."""
+        return turnout_by_hour(self._context.secret.election.manifest, self._mark_counts())
+
+    def _mark_counts(self) -> list[MarkCount]:
+        """Count the marks. That goes through the whole roll, so it is not repeated once anybody may ask."""
+        with self._counting:
+            state = self._context.tables.state()
+            if self._final_counts and self._final_counts[0] == state:
+                return self._final_counts[1]
+            places = roll_of(self._context.secret).places
+            cells = Counter(
+                (contest, places[voter, contest].unit, minute // HOUR * HOUR, places[voter, contest].weight)
+                for (contest, voter), minute in voted(self._context).items()
+            )
+            counts = [
+                MarkCount(contest, unit, hour, voters, voters * weight)
+                for (contest, unit, hour, weight), voters in cells.items()
+            ]
+            if state.stage != "vote":  # a cast does not change the state
+                self._final_counts = state, counts
+            return counts
+
+
+def largest_ballot(election: PublicElection) -> int:
+    """Return a number of bytes that no valid ballot of an election exceeds."""
+    contests = [contest.id for contest in election.manifest.contests if contest.has_candidates]
+    return max((_most_bytes(election, contest) for contest in contests), default=0)
 
 
 def _most_bytes(election: PublicElection, contest: str) -> int:

@@ -7,19 +7,21 @@ Spec: BBD-10, RMT-17, DOC-4
 from __future__ import annotations
 
 import re
-from hashlib import sha256
+from hashlib import file_digest
+from io import SEEK_END, BytesIO
 from threading import Lock
-from typing import Final
+from typing import BinaryIO, Final
 
 from evote.board.context import ACTS, Context
-from evote.board.tables import damaged_row
+from evote.board.tables import RECORD, damaged_row
 from evote.errors import CouldNotCheck, EncodingError
 from evote.languages import Language
 from evote.office.remote.refusal import ExchangeRefusal
+from evote.record import paths
 from evote.record.amendments import Amendment
 from evote.record.signatures import SignedAct
 from evote.storage.file_location_type import as_location
-from evote.storage.mapping import MappingStorage
+from evote.web._board.row_storage import RowStorage
 
 _KEYS: Final = "ceremony/keys.json"  # where trustees' tools look for the key before the seal
 _SHOWN: Final = re.compile(r"(record|acts)/[A-Za-z0-9_./-]{1,290}")
@@ -32,30 +34,38 @@ class BoardFiles:
 
     def __init__(self, board: Context) -> None:
         self._board = board
+        attachments = board.secret.election.manifest.attachments
+        self._sealed = {RECORD + paths.profession_path(one.file): one.digest for one in attachments}
         self._listed: dict[str, tuple[int, str]] = {}
         self._minutes: dict[Language, tuple[bytes, bytes]] = {}
         self._rendering = Lock()
 
-    def read(self, name: str) -> bytes | None:
-        """Return the file with this untrusted name, if trustees may read it."""
+    def open(self, name: str) -> BinaryIO | None:
+        """Open the file with this untrusted name, if trustees may read it."""
         if name == _KEYS:
-            return self._board.secret.election.keys.to_bytes()
+            return BytesIO(self._board.secret.election.keys.to_bytes())
         if not _SHOWN.fullmatch(name):
             return None
-        data = self._board.tables.public.get(name)
-        if data is not None and (act := _PROPOSED.fullmatch(name)):
-            return _without_signatures(_KINDS.get(act[1], Amendment), name, data)
-        return data
+        try:
+            file = self._board.tables.public.open(name)
+        except KeyError:
+            return None
+        if act := _PROPOSED.fullmatch(name):
+            with file:
+                return BytesIO(_without_signatures(_KINDS.get(act[1], Amendment), name, file.read()))
+        return file
 
     def listing(self) -> dict[str, tuple[int, str]]:
         """Return the size and tag of every file. A file of the record is read only once, since none changes."""
         listed = {}
-        for name in (_KEYS, *sorted(self._board.tables.public)):
+        for name in (_KEYS, *self._board.tables.public.names("")):
             is_final = name.startswith("record/") and name != "record/checkpoint"
             if is_final and (known := self._listed.get(name)):
                 listed[name] = known
-            elif (data := self.read(name)) is not None:
-                listed[name] = len(data), sha256(data).hexdigest()[:32]
+            elif file := self.open(name):
+                with file:
+                    digest = self._sealed.get(name) or file_digest(file, "sha256").digest()  # type: ignore[call-overload]
+                    listed[name] = file.seek(0, SEEK_END), digest.hex()[:32]
         self._listed = listed
         return listed
 
@@ -73,7 +83,7 @@ class BoardFiles:
             version = self._board.pending(state).signed_bytes() if draft else b"final"
             known, document = self._minutes.get(language, (b"", b""))
             if known != version:
-                document = render_trustees_minutes(as_location(MappingStorage(tables.public)), language)
+                document = render_trustees_minutes(as_location(RowStorage(tables.public)), language)
                 if tables.state() != state:
                     raise CouldNotCheck("The minutes have just changed; try again.", check="MIN-2")
                 self._minutes[language] = version, document

@@ -8,7 +8,6 @@ from __future__ import annotations
 
 from collections.abc import Callable
 from dataclasses import dataclass, field
-from io import BytesIO
 from typing import Any, BinaryIO, Final, NoReturn
 
 from evote.board.api import Board, context_of
@@ -50,10 +49,10 @@ class BoardSeat:
 
     def open_file(self, name: str) -> BinaryIO:
         """Open one of `files`."""
-        data = self._files.read(name)
-        if data is None:
+        file = self._files.open(name)
+        if file is None:
             raise absent()
-        return BytesIO(data)
+        return file
 
     def read_minutes(self, language: Language = "en", *, draft: bool = False) -> bytes:
         """Return the final minutes, or the draft that awaits signatures."""

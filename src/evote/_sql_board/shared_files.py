@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""One copy in memory of a file that many are downloading, however slowly.
+"""One copy in memory of a piece that many are downloading, however slowly.
 
 Spec: BBD-12
 """
@@ -24,7 +24,7 @@ class _Reader(BytesIO):
 
 
 class SharedFiles:
-    """The files that are being read. Each is forgotten with its last reader."""
+    """The pieces that are being read. Each is forgotten with its last reader."""
 
     def __init__(self) -> None:
         self._copies: WeakValueDictionary[str, _Copy] = WeakValueDictionary()

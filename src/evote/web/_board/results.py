@@ -1,0 +1,90 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""What everybody may download of a board: its record, the record's archive, and the results. None needs the secret.
+
+`public` is always the board's public table: a dict, an `SqlTable`, or a view of one.
+
+Spec: DOC-3, ARC-4, BBD-12
+"""
+
+from __future__ import annotations
+
+import tarfile
+from collections.abc import Mapping
+from io import SEEK_END, BytesIO
+from typing import BinaryIO
+
+from evote._folder.record_folder import RecordFolder
+from evote._internal.joined_file import join_parts
+from evote.board.tables import RECORD
+from evote.board.transactions import changed_row_error, open_in, sizes_in
+from evote.documents.render import lay_out_documents, notice_missing_pdf, typeset
+from evote.errors import CouldNotCheck, EncodingError, VerificationError
+from evote.office.archive.writer import tar_member
+from evote.office.endings import end_of_voting
+from evote.storage.file_location_type import StoragePath
+from evote.verify.report import no_progress
+from evote.web._board.row_storage import RowStorage
+
+
+def record_of(public: Mapping[str, bytes]) -> RecordFolder:
+    """Return a live view of the record. It reads nothing yet, and `open_plain` streams its files."""
+    return RecordFolder(StoragePath(RowStorage(public, RECORD)))
+
+
+def render_results(public: Mapping[str, bytes]) -> dict[str, bytes] | None:
+    """Verify the record row by row, and return the minutes and tables by file name; None if it is invalid.
+
+    If the typesetter dies, a notice says that the PDF is missing.
+
+    Raises:
+        StateError: Nothing is sealed (ACT-1), or the count is not finished (DOC-4).
+        CouldNotCheck: The database or the machine has failed.
+    """
+    try:
+        files, layouts, verified = lay_out_documents(StoragePath(RowStorage(public)), 1, no_progress)
+    except (EncodingError, VerificationError):  # it is too damaged to be laid out
+        return None
+    if not verified:
+        return None
+    try:
+        for stem, layout in layouts.items():
+            files |= typeset(layout, stem)
+    except CouldNotCheck as error:
+        notice_missing_pdf(error.phrase)
+    return files
+
+
+def open_archive(public: Mapping[str, bytes]) -> BinaryIO:
+    """Open `record.tar` of a vote that is over, as `Office.pack_record` writes it. It is seekable, and never stored.
+
+    Reading raises `CouldNotCheck` if a row has gone, or has another length, since this call.
+    """
+    time = end_of_voting(StoragePath(RowStorage(public)))
+    files = list(sizes_in(public, RECORD).items())  # a row's name is also its name in the archive
+    sizes = []
+    for _, size in files:
+        sizes += [tarfile.BLOCKSIZE, size, -size % tarfile.BLOCKSIZE]
+    end = 2 * tarfile.BLOCKSIZE
+    sizes.append(end + -(sum(sizes) + end) % tarfile.RECORDSIZE)
+
+    def open_part(index: int) -> BinaryIO:
+        number, part = divmod(index, 3)  # each file has a header, its contents, and padding
+        if number == len(files) or part == 2:
+            return BytesIO(bytes(sizes[index]))
+        name, size = files[number]
+        if part == 0:
+            return BytesIO(tar_member(name, size, time).tobuf(tarfile.USTAR_FORMAT))
+        return _open_unchanged(public, name, size)
+
+    return join_parts(sizes, open_part)
+
+
+def _open_unchanged(public: Mapping[str, bytes], name: str, size: int) -> BinaryIO:
+    try:
+        file = open_in(public, name)
+    except KeyError:
+        raise changed_row_error(name) from None
+    if file.seek(0, SEEK_END) != size:
+        file.close()
+        raise changed_row_error(name)
+    return file
