@@ -46,7 +46,7 @@ class Reader:
         self.has_trustees, self._trustees = holder == "trustees", SimulatedTrustees(folder / "trustees")
         self._clock, self._capsys, self._mail = clock, capsys, ""
         self._told: list[Notification] = []
-        self.votes._host._notify = self._notify
+        self.votes._votes.host._notify = self._notify
 
     def _notify(self, notification: Notification) -> None:
         self._told.append(notification)

@@ -40,7 +40,7 @@ def votes_in(host: Starlette, folder: Path) -> Iterator[tuple[Elections, str]]:
         try:
             yield votes, url
         finally:
-            votes._sealed.close("agm")
+            votes._votes.sealed_votes.close("agm")
 
 
 def submit(votes: Elections, draft) -> None:

@@ -149,7 +149,7 @@ def test_own_screens_of_elections_are_accessible_with_a_long_title(
     faults += faults_of(member.page, axe, "embedded-menu", [390])
     member.sign_in("stranger")
     look("not-on-the-roll", "You are not on the roll")
-    site.votes._sealed.close("long")
+    site.votes._votes.sealed_votes.close("long")
     (vote.office.folder / "private" / "register.db").write_bytes(b"damaged" * 1000)
     look("unavailable", "This vote cannot be shown at the moment")
     assert "The vote long cannot be served" in caplog.text

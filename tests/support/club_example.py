@@ -60,7 +60,7 @@ def imported_voting(folder: Path, club: Path = CLUB, **environment: str) -> Iter
 
 
 def close_boxes(voting: ModuleType) -> None:
-    voting.votes._sealed._cache.close_idle(lambda _: False, idle_seconds=0)
+    voting.votes._votes.sealed_votes._cache.close_idle(lambda _: False, idle_seconds=0)
 
 
 @contextmanager

@@ -115,4 +115,4 @@ def hosting(folder: Path, **options: Any) -> Iterator[Host]:
     try:
         yield host
     finally:
-        host.votes._sealed._cache.close_idle(lambda _: False, idle_seconds=0)
+        host.votes._votes.sealed_votes._cache.close_idle(lambda _: False, idle_seconds=0)

@@ -121,4 +121,4 @@ def embedded_site(folder: Path, url: str, moment: int, **settings: str) -> Itera
         try:
             yield EmbeddedSite(url, folder, clock, votes)
         finally:
-            votes._sealed.close("agm")
+            votes._votes.sealed_votes.close("agm")

@@ -46,7 +46,7 @@ class FolderVote:
         self.host.clock.now = START
 
     def stop(self) -> None:
-        self.host.votes._sealed._cache.close_idle(lambda _: False, idle_seconds=0)
+        self.host.votes._votes.sealed_votes._cache.close_idle(lambda _: False, idle_seconds=0)
 
     @property
     def vote(self):

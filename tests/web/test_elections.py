@@ -240,12 +240,12 @@ def test_run_starts_each_job_in_a_thread_of_its_own(host: Host) -> None:
     started = {}
 
     def pause(_seconds: float) -> None:
-        started.update(host.votes._clock._threads)
-        for thread in host.votes._clock._threads.values():
+        started.update(host.votes._votes.clock._threads)
+        for thread in host.votes._votes.clock._threads.values():
             thread.join()
         if ("agm", "scheduled") in host.reports:
             raise KeyboardInterrupt
 
     with patch("evote.web.elections.host.time.sleep", pause), pytest.raises(KeyboardInterrupt):
         host.votes.run()
-    assert {job for _, job in started} == set(host.votes._clock.jobs) - {"deletion"}
+    assert {job for _, job in started} == set(host.votes._votes.clock.jobs) - {"deletion"}

@@ -98,7 +98,7 @@ def test_hourly_check_finds_altered_ballot_and_keeps_time_of_last_sound_one(host
 
 
 def test_outage_is_told_once_although_jobs_fail_first_and_leaves_no_alert(host: Host, told: list) -> None:
-    clock, store = host.votes._clock, type(host.votes.box("agm")._context.ballots.store)
+    clock, store = host.votes._votes.clock, type(host.votes.box("agm")._context.ballots.store)
     with patch.object(store, "state", side_effect=StorageError("It is away.")):
         host.clock.now = OPENS + HOUR
         for job in ("publish", "notify"):
@@ -135,7 +135,7 @@ def test_health_check_answers_despite_silent_clock_damaged_state_and_hung_databa
     with patch.object(probes, "probe_stores", hanging), patch.object(health, "WAIT_SECONDS", 0):
         assert all("may be hanging" in sentences(host)[0] for _ in range(2))
         release.set()
-        for inquiry in host.votes._health._inquiries.values():
+        for inquiry in host.votes._votes.health._inquiries.values():
             inquiry.join()
     assert hanging.call_count == 1
 

@@ -21,7 +21,7 @@ from django.urls import path, re_path
 
 from evote._internal import host_process
 from evote.web._hosting.screens import assets, rendering
-from evote.web.elections.settings import STATIC
+from evote.web.elections.site_settings import STATIC
 from support.django_in_process import configured, site_environment
 from support.embedded import Host, hosting, page_of
 

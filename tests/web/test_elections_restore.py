@@ -55,7 +55,7 @@ class Machines:
         return host
 
     def back_up(self, host: Host) -> Path:
-        back_up_now(host.votes._settings, "agm")
+        back_up_now(host.votes._votes.settings, "agm")
         return max(self.root.glob("backups/agm/*"))
 
     def lose_folder(self) -> None:

@@ -84,7 +84,7 @@ def test_new_key_does_not_reuse_a_code_that_was_stored_in_clear(tmp_path: Path, 
     votes.tick()
     stored = ShareCode(server_key_folder(votes["tour"].office.folder))
     assert stored.in_clear() is None
-    assert stored.read(votes._settings.key) != known
+    assert stored.read(votes._votes.settings.key) != known
 
 
 def test_restore_needs_no_former_key_and_encrypts_the_code_again(tmp_path: Path, monkeypatch) -> None:

@@ -56,7 +56,7 @@ def last_report(on_change: Mock) -> tuple[str, set[str]]:
 
 
 def run_threads(host: Host) -> None:
-    for thread in host.votes._clock.start_due():
+    for thread in host.votes._votes.clock.start_due():
         thread.join()
 
 
@@ -96,7 +96,7 @@ def test_problem_is_told_once_when_no_file_can_be_written_or_locked(host, notify
 
 
 def test_failure_is_told_without_its_cause_once_nothing_explains_it(host, notify) -> None:
-    vote, problems = host.create(), host.votes._clock.problems
+    vote, problems = host.create(), host.votes._votes.clock.problems
     problems.report(vote.office.folder, "test", [Problem("disk", Phrase("The disk is full."))])
     with patch(f"{ADVANCE}.advance_vote", side_effect=FULL):
         host.at(START)
@@ -114,7 +114,7 @@ def test_failure_is_told_without_its_cause_once_nothing_explains_it(host, notify
 
 
 def test_hung_job_and_frozen_lock_holder_are_reported_but_a_standby_is_not(host, notify) -> None:
-    vote, clock, release = host.create(), host.votes._clock, Event()
+    vote, clock, release = host.create(), host.votes._votes.clock, Event()
     with patch(f"{ADVANCE}.advance_vote", side_effect=not_active(host.folder)):
         host.at(START)
     assert not vote.status().alerts
@@ -180,7 +180,7 @@ def test_publication_or_count_may_take_hours(host, notify, job, now) -> None:
 
 def test_clock_that_stops_can_wait_for_its_publication(host) -> None:
     host.create()
-    clock, release = host.votes._clock, Event()
+    clock, release = host.votes._votes.clock, Event()
     with patch.object(clock.jobs["publish"], "run", lambda _: release.wait()):
         threads = clock.start_due()
         clock.wait_for("publish", 0)
@@ -195,9 +195,9 @@ def test_worker_sees_the_heartbeat_stop(host) -> None:
     host.create()
     host.at(START)
     with hosting(host.folder) as worker:
-        assert not worker.votes._clock.heartbeat.problems()
+        assert not worker.votes._votes.clock.heartbeat.problems()
         worker.clock.now += 300
-        assert worker.votes._clock.heartbeat.problems()
+        assert worker.votes._votes.clock.heartbeat.problems()
 
 
 def test_trustees_are_told_of_each_duty_and_a_failing_message_delays_no_other(host, notify) -> None:

@@ -54,7 +54,7 @@ def files(host: Host) -> list[Path]:
 
 
 def warnings(host: Host) -> str:
-    return " ".join(map(str, backup_warnings(host.votes._settings)))
+    return " ".join(map(str, backup_warnings(host.votes._votes.settings)))
 
 
 def names_a_voter(file: Path) -> bool:
@@ -176,7 +176,7 @@ def test_erasure_keeps_the_earlier_files_of_an_open_vote_whose_damage_no_check_h
 
     def back_up_after(erasure: str) -> str:
         with patch.object(VoteBackups, "_erased_shares", return_value=[erasure]):
-            return " ".join(map(str, back_up_now(host.votes._settings, "agm")))
+            return " ".join(map(str, back_up_now(host.votes._votes.settings, "agm")))
 
     host.cast("1", "together")
     with patch("evote.box.copied_stores._logged_digests", cast_meanwhile):
@@ -211,13 +211,13 @@ def test_spare_stops_a_rolled_back_disk_until_a_restore(host: Host, tmp_path: Pa
     host.cast("2", "together")
     host.at(OPENS + 600)
     good = files(host)[0]
-    host.votes._sealed.close("agm")
+    host.votes._votes.sealed_votes.close("agm")
     shutil.rmtree(folder)
     (tmp_path / "snapshot").rename(folder)
     with pytest.raises(StateError, match="held 2 ballots, but now holds 1"):
         BallotBox.open(folder, clock=host.clock).close()
     for _ in range(3):
-        back_up_now(host.votes._settings, "agm")
+        back_up_now(host.votes._votes.settings, "agm")
     assert good in files(host)
     assert "holds a damaged vote" in warnings(host)
     assert spare_ballot_count(folder / "private") == 2
@@ -235,10 +235,10 @@ def test_backup_excludes_checks_and_ends_once_the_vote_is_restored_elsewhere(
             assert not is_free
 
     with patch.object(BackupWriter, "finish", finish):
-        assert not back_up_now(host.votes._settings, "agm")
+        assert not back_up_now(host.votes._votes.settings, "agm")
     before = files(host)
     claim_spares(tmp_path / "elsewhere", *(tmp_path / "spare").iterdir())
-    assert "restored elsewhere" in str(back_up_now(host.votes._settings, "agm"))
+    assert "restored elsewhere" in str(back_up_now(host.votes._votes.settings, "agm"))
     assert files(host) == before
 
 
@@ -250,7 +250,7 @@ def test_subprocess_writes_a_backup(host: Host, tmp_path: Path, monkeypatch, pro
     monkeypatch.chdir(tmp_path)
     monkeypatch.setattr(sys, "executable", program)
     before = files(host)
-    schedule = BackupSchedule(VoteBackups.of(host.votes._settings, host.votes["agm"].office.folder))
+    schedule = BackupSchedule(VoteBackups.of(host.votes._votes.settings, host.votes["agm"].office.folder))
     schedule.back_up(in_subprocess=True)
     assert not schedule.state.failure
     assert files(host)[0] not in before
@@ -291,7 +291,7 @@ def test_ended_votes_leave_a_place_for_the_backup_of_an_open_one(monkeypatch) ->
 def test_member_of_a_vote_that_was_restored_elsewhere_cannot_vote(host: Host, tmp_path: Path) -> None:
     (member, *_) = host.votes["agm"].yet_to_vote()
     claim_spares(tmp_path / "elsewhere", *(tmp_path / "spare").iterdir())
-    host.votes._clock.adopt(host.votes["agm"].office.folder)  # every job is due
+    host.votes._votes.clock.adopt(host.votes["agm"].office.folder)  # every job is due
     host.votes.tick()
     assert host.votes["agm"].state_of(member) == "not-open"
     assert "restored on another machine" in " ".join(map(str, host.votes.check()))

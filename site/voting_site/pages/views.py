@@ -26,7 +26,6 @@ from evote.web._hosting.screens.contexts import (
     dashboard_context,
 )
 from evote.web._hosting.screens.page_locale import active_language
-from evote.web._hosting.screens.proxy_notices import revoke_proxy
 from voting_site.accounts.voter_usernames import voter_id
 from voting_site.elections.registry import SiteElection, election_or_404, served_elections
 from voting_site.pages.custom_pages import page_text
@@ -140,7 +139,7 @@ def scanned(request: HttpRequest) -> HttpResponse:
 @login_required
 def revoke(request: HttpRequest, election: str) -> HttpResponse:
     """Revoke the signed-in voter's proxy. Their list of ballots then shows where it stands."""
-    revoke_proxy(election_or_404(election), voter_id(request.user))
+    election_or_404(election).revoke_proxy(voter_id(request.user))
     return redirect("dashboard")
 
 

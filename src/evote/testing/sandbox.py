@@ -28,6 +28,7 @@ from evote.storage.files import make_folder
 from evote.testing.simulated_trustees import SimulatedTrustees
 from evote.web._hosting.backup.folders import real_path
 from evote.web.elections.api import Elections
+from evote.web.elections.folder_votes import FolderVotes
 from evote.web.elections.settings import Settings
 
 log = logging.getLogger("evote.web")
@@ -61,7 +62,8 @@ class Sandbox:
         self._now = 0.0
 
     def __enter__(self) -> Self:
-        outside = self._votes._settings  # noqa: SLF001 - `Elections` offers no public way to redirect it
+        outside = self._votes._votes  # noqa: SLF001 - `Elections` offers no public way to redirect it
+        former, outside = outside, outside.settings
         self._now = outside.clock()
         with ExitStack() as stack:
             root = real_path(stack.enter_context(TemporaryDirectory(prefix="evote-sandbox-")))
@@ -81,7 +83,10 @@ class Sandbox:
             )
             self._trustees = SimulatedTrustees(root / "trustees")
             stack.enter_context(_state_folder_at(root / "state"))
-            stack.enter_context(self._votes._using(self._inside))  # noqa: SLF001 - as above
+            inside = FolderVotes(self._inside)
+            stack.callback(inside.close)
+            stack.callback(self._votes._use, former)
+            self._votes._use(inside)
             self._exits.append(stack.pop_all())
         return self
 
@@ -96,7 +101,7 @@ class Sandbox:
 
     def _entered(self) -> Settings:
         """Return the temporary settings. Outside the block, a tick or a cast would reach the real votes."""
-        if self._inside is None or self._inside is not self._votes._settings:  # noqa: SLF001 - as above
+        if self._inside is None or self._inside is not self._votes._votes.settings:  # noqa: SLF001 - as above
             raise StateError("A Sandbox works only inside its with block.")
         return self._inside
 

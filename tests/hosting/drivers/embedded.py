@@ -51,7 +51,7 @@ class EmbeddedHost(Host):
         try:
             yield votes
         finally:
-            votes._sealed._cache.close_idle(lambda _: False, idle_seconds=0)
+            votes._votes.sealed_votes._cache.close_idle(lambda _: False, idle_seconds=0)
 
     @contextmanager
     def _serving(self) -> Iterator[None]:

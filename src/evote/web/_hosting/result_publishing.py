@@ -6,7 +6,7 @@ from __future__ import annotations
 import json
 import time
 from pathlib import Path
-from typing import Any, Final
+from typing import Any, BinaryIO, Final
 
 from evote._folder.file_closure_markers import provisional_result_time, record_provisional_result
 from evote._folder.file_repair import damaged_file_error
@@ -17,6 +17,7 @@ from evote.errors import CouldNotCheck, StateError, VerificationError
 from evote.notices import notice
 from evote.office.organiser_api import Office
 from evote.phrases import Phrase
+from evote.storage.file_location_type import Location
 from evote.storage.files import is_file, paths_in, read_bounded, remove_file, write_durably
 from evote.verify.log_audit import Progress
 from evote.verify.report import no_progress
@@ -36,11 +37,10 @@ def is_published(election: Path) -> bool:
     return is_file(results_folder(election) / "record.tar")
 
 
-def read_published_results(election: Path) -> dict[str, Any]:
-    """Return an election's published `results.json`."""
-    data = read_bounded(path := results_folder(election) / "results.json", _MAX_BYTES)
+def read_results(file: BinaryIO, path: Location) -> dict[str, Any]:
+    """Parse a published `results.json`."""
     try:
-        results = json.loads(data)
+        results = json.loads(file.read(_MAX_BYTES))
     except ValueError:
         raise damaged_file_error(path) from None
     if not isinstance(results, dict):

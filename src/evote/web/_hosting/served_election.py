@@ -6,10 +6,9 @@ from __future__ import annotations
 import hashlib
 import math
 import time
-from abc import ABC, abstractmethod
-from collections.abc import Callable, Hashable
+from abc import abstractmethod
+from collections.abc import Callable, Hashable, Sequence
 from contextlib import suppress
-from functools import cached_property
 from pathlib import Path
 from threading import Lock
 from typing import TYPE_CHECKING, Final, Generic, TypeVar
@@ -17,22 +16,26 @@ from typing import TYPE_CHECKING, Final, Generic, TypeVar
 from evote._folder.file_closure_markers import is_voter_data_purged
 from evote._folder.record_folder import RecordFolder
 from evote._folder.restore_marker import restriction
+from evote._folder.time_note import is_held_up
 from evote._internal.clock import Clock, system_clock
 from evote._internal.host_process import notice_fork, reset_after_fork
 from evote.box import Alert, BallotBox, Phase
 from evote.box.integrity_problem_types import log_alert
+from evote.box.proxies import Proxy
 from evote.box.voter_names import contest_ids_of
-from evote.errors import CouldNotCheck, EvoteError
-from evote.manifest import Manifest
+from evote.errors import CouldNotCheck, EvoteError, ParameterError, StateError
 from evote.manifest.contests import AnyContest
 from evote.phrases import Phrase
 from evote.record import Seal, paths
 from evote.record.sealed_election_data import PublicElection
+from evote.storage.files import paths_in
 from evote.web._hosting.integrity.findings import Finding, finding_from_alert
 from evote.web._hosting.integrity.state import changing_check_state
 from evote.web._hosting.page_memo import once_per_page
-from evote.web._hosting.result_publishing import is_published, results_folder
+from evote.web._hosting.result_publishing import is_published, results_folder, shows_provisional_result
 from evote.web._hosting.screens.endings import Ending, ending_of
+from evote.web._hosting.screens.restore_notices import RestoreState, restore_state
+from evote.web._hosting.screens.shown_election import ShownElection
 
 if TYPE_CHECKING:
     from fastapi import FastAPI
@@ -46,16 +49,13 @@ QUIET_SECONDS: Final = 600
 _OPENING_WAIT_SECONDS: Final = 5
 
 
-class ServedElection(ABC):
+class ServedElection(ShownElection):
     """One sealing of an election, with its public record, and its ballot box and web API once they are needed.
 
     A subclass supplies what depends on the host: the addresses, the sign-in, the voters' names and a secret.
 
     Attributes:
         folder: The election folder.
-        record: The folder of its public record, from which anybody can verify the election.
-        name: The first 12 hexadecimal digits of the election id.
-        is_purged: Whether its voters' data was erased, so that its box answers only from the record.
     """
 
     def __init__(self, folder: Path, clock: Clock = system_clock) -> None:
@@ -77,41 +77,6 @@ class ServedElection(ABC):
 
     @property
     @abstractmethod
-    def api(self) -> str:
-        """The URL prefix of this election's web API."""
-
-    @property
-    @abstractmethod
-    def downloads(self) -> str:
-        """The URL prefix of the files in `published`."""
-
-    @abstractmethod
-    def url(self, page: str, *parts: str) -> str:
-        """Return the address of one of this election's pages, or "" if the host has no such page.
-
-        The pages are `vote`, `vote-by-proxy`, `contest-lists`, `printed-lists`, `profession` and `revoke-proxy`.
-        """
-
-    @property
-    @abstractmethod
-    def storage_prefix(self) -> str:
-        """How the names of this election's entries in the browser's storage begin."""
-
-    @abstractmethod
-    def derive_secret(self, purpose: str, owner: str) -> str:
-        """Return 32 secret bytes in hexadecimal, which are always the same for the same arguments."""
-
-    @abstractmethod
-    def name_of(self, voter: str) -> str:
-        """Return a voter's name, or else their id."""
-
-    @property
-    @abstractmethod
-    def is_opening_held(self) -> bool:
-        """Whether the organiser keeps the vote from opening."""
-
-    @property
-    @abstractmethod
     def restore_advice(self) -> Phrase:
         """How this host restores a vote that has lost ballots. Trustees read it too."""
 
@@ -125,7 +90,7 @@ class ServedElection(ABC):
         """The seconds between scheduled integrity checks; 0 for none."""
         return 3600
 
-    def report(self, findings: list[Finding], actor: str = "", seconds: int = 0) -> None:  # noqa: B027 - optional
+    def report(self, findings: list[Finding], actor: str = "", seconds: int = 0) -> None:
         """Keep a check's findings for the committee. Without an `actor` they are the box's own, and a cast waits."""
 
     def alert(self, alert: Alert) -> None:
@@ -170,11 +135,6 @@ class ServedElection(ABC):
         if self._final_public is None and self.is_finished:
             self._final_public = self.record.election()
         return self._final_public or self.record.election()
-
-    @cached_property
-    def manifest(self) -> Manifest:
-        """The sealed manifest. Unlike `public`, it needs no look for new amendments."""
-        return self.public.manifest
 
     @property
     @once_per_page
@@ -242,9 +202,34 @@ class ServedElection(ABC):
         """Whether the election's downloadable result files have all been written."""
         return is_published(self.folder)
 
-    def contest(self, contest_id: str) -> AnyContest:
-        """Return the election's contest with this id; raise ParameterError if there is none."""
-        return self.manifest.contest(contest_id)
+    @property
+    def published_names(self) -> list[str]:
+        """The names of the result files that exist."""
+        return [path.name for path in paths_in(self.published)]
+
+    @property
+    def restore_state(self) -> RestoreState:
+        """What a restore means for the voters."""
+        return restore_state(self.folder, self.public)
+
+    @property
+    def is_provisional(self) -> bool:
+        """Whether the result is shown while the minutes lack signatures."""
+        return shows_provisional_result(self.folder)
+
+    @property
+    def is_held_up(self) -> bool:
+        """Whether a gap keeps the vote from being counted."""
+        return is_held_up(self.folder, self.public.timetable, self.clock())
+
+    def proxies(self, voter: str) -> Sequence[Proxy]:
+        """Return the proxies that a voter has given or holds."""
+        return self.box.proxies(voter) if self.manifest.proxy_limit else ()
+
+    def revoke_proxy(self, giver: str) -> None:
+        """Revoke a voter's proxy if that is still possible. Their list of ballots then shows where it stands."""
+        with suppress(ParameterError, StateError):  # pressed twice, or too late
+            self.box.revoke_proxy(giver)
 
     def contests_of(self, voter: str) -> list[AnyContest]:
         """Return the contests that have this voter on their roll, whether or not they have voted."""

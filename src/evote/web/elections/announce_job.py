@@ -69,7 +69,7 @@ class AnnounceJob(NotifyJob):
             return math.inf
         deliveries = self._deliveries.setdefault(run.folder, Deliveries(run.folder, _FILE))
         self._begin(run.folder, deliveries)
-        language = next(iter(self._settings.languages))
+        language = self._settings.language
         with using_locale(FixedLocale(language, self._settings.zone, language)):
             messages = [*self._to_everybody(served, deliveries), *self._about_proxies(served, deliveries)]
         if self._has_callback:

@@ -4,64 +4,50 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
-from contextlib import contextmanager
-from copy import copy
 from pathlib import Path
 from typing import Any, Literal, NoReturn
 from wsgiref.types import WSGIApplication
 
 from starlette.types import ASGIApp, Receive, Scope, Send
 
-from evote._folder.file_closure_markers import is_voter_data_purged
 from evote._folder.restore_marker import RestoreOutcome
 from evote._internal.clock import Clock, system_clock
 from evote.ballot.receipt_qr_code import base_url
 from evote.box import BallotBox
 from evote.documents.record_reader import ContestResult, read_contest_result
-from evote.errors import ParameterError, StateError, TooEarly
+from evote.errors import ParameterError
 from evote.languages import display_zone, zone_by_name
 from evote.manifest import Draft
 from evote.office.remote.host_key import HostKey
 from evote.office.remote.status import ExchangeStatus
-from evote.record import paths
-from evote.storage.files import hold_lock, is_file, is_folder, make_folder, move
-from evote.web._hosting.backup.folders import real_path
 from evote.web._hosting.backup.key import checked_key
-from evote.web._hosting.clock import VoteClock
 from evote.web._hosting.installation import load_installation
-from evote.web._hosting.jobs.job import Job
 from evote.web._hosting.notifications import Notification
 from evote.web._hosting.screens.theme_colour_contrast import DEFAULT
 from evote.web._hosting.trial_hosts import is_localhost
 from evote.web.elections import adapters
-from evote.web.elections.announce_job import AnnounceJob
 from evote.web.elections.callbacks import synchronous, verify_callback
 from evote.web.elections.database_urls import checked_databases
-from evote.web.elections.databases import DatabasesJob, switch_databases
-from evote.web.elections.deletion import DeletionJob, finish_deletion, prepare_deletion
-from evote.web.elections.embedded_election import EmbeddedElection, SealedVotes
-from evote.web.elections.health import HealthCheck
-from evote.web.elections.host import EmbeddedHost, run_for_ever
-from evote.web.elections.known_votes import RememberJob
-from evote.web.elections.report_job import ReportJob
-from evote.web.elections.restoring.steps import VoteRestore
+from evote.web.elections.folder_votes import FolderVotes
 from evote.web.elections.router import Router
-from evote.web.elections.settings import (
-    Settings,
+from evote.web.elections.settings import Settings, checked_folder
+from evote.web.elections.setup.arguments import (
+    checked_attachments,
+    checked_draft,
+    checked_roll,
+    verify_name,
+)
+from evote.web.elections.site_settings import (
+    SiteSettings,
     checked_accent,
-    checked_folder,
     checked_languages,
     checked_link,
     checked_logo,
     checked_site_name,
-    is_name,
+    verify_backups_argument,
 )
-from evote.web.elections.setup.arguments import checked_draft, checked_roll, finish_setup, verify_name
-from evote.web.elections.setup.creation import creating
-from evote.web.elections.setup.staging import erase_leftovers
-from evote.web.elections.trustee_accounts import read_accounts, write_accounts
-from evote.web.elections.trustee_job import TrusteeJob
 from evote.web.elections.vote import Vote
+from evote.web.elections.votes import Votes, needs_folder_error
 
 
 class Elections:
@@ -135,8 +121,10 @@ class Elections:
     ) -> None:
         if not (isinstance(url, str) and url.startswith(("https://", "http://"))):
             raise ParameterError("url must be a whole address, such as https://club.example.org/votes.")
-        settings = Settings(
-            folder=Path(folder).absolute(),
+        verify_callback("notify", notify)
+        verify_callback("on_change", on_change)
+        verify_backups_argument(backups, has_backup_to=backup_to is not None)
+        site = SiteSettings(
             url=base_url(url),
             sign_in=checked_link("sign_in", sign_in),
             home=checked_link("home", home),
@@ -148,47 +136,34 @@ class Elections:
             zone=zone_by_name(zone) if zone else display_zone(),
             clock=clock,
             key=HostKey.of(key, is_optional=is_localhost(url)),
+            backups=backups,
+            notify=synchronous("notify", notify) if notify else None,
+            on_change=synchronous("on_change", on_change) if on_change else None,
+            is_trial=is_localhost(url),
+        )
+        load_installation()
+        settings = Settings(
+            **vars(site),
+            folder=Path(folder).absolute(),
             databases=checked_databases(databases),
             backup_to=checked_folder("backup_to", backup_to),
             backup_key=None if backup_to is None and backup_key is None else checked_key(backup_key),
             spare=checked_folder("spare", spare),
-            backups=backups,
-            is_trial=is_localhost(url),
         )
-        verify_callback("notify", notify)
-        verify_callback("on_change", on_change)
-        self._notify = synchronous("notify", notify) if notify else None
-        self._on_change = synchronous("on_change", on_change) if on_change else None
-        load_installation()
-        self._assemble(settings)
+        self._use(FolderVotes(settings))
 
-    def _assemble(self, settings: Settings) -> None:
-        self._settings, notify, on_change = settings, self._notify, self._on_change
-        self._sealed = SealedVotes(self._settings)
-        self._router = Router(self._settings, self._sealed)
-        self._host = EmbeddedHost(self._settings, self._sealed, notify)
-        own_jobs: list[Job] = [ReportJob(self._host, on_change)] if on_change else []
-        own_jobs.append(AnnounceJob(self._host, has_callback=notify is not None))
-        own_jobs.append(TrusteeJob(self._host, has_callback=notify is not None))
-        own_jobs += [RememberJob(self._host, self._host.known), DeletionJob(self._host)]
-        self._clock = VoteClock(self._host, [*own_jobs, DatabasesJob(self._host, self._settings.databases)])
-        self._health = HealthCheck(self._settings, self._clock)
+    def _use(self, votes: Votes) -> None:
+        """Keep the votes there from now on. `Sandbox` calls it too."""
+        self._router = Router(votes)
+        self._votes = votes
 
-    @contextmanager
-    def _using(self, settings: Settings) -> Iterator[None]:
-        """Work with other settings and new parts within this block, for `Sandbox`."""
-        former = dict(vars(self))
-        self._assemble(settings)
-        sealed = self._sealed
-        parts = {name: part for name, part in former.items() if vars(self)[name] is not part}
-        try:
-            yield
-        finally:
-            vars(self).update(parts)
-            sealed.close_all()
+    def _in_folder(self, member: str) -> FolderVotes:
+        if not isinstance(self._votes, FolderVotes):
+            raise needs_folder_error(member)
+        return self._votes
 
     async def _route(self, scope: Scope, receive: Receive, send: Send) -> None:
-        """Look the router up for each request, so that what is already mounted follows `_using`."""
+        """Look the router up for each request, so that what is already mounted follows `_use`."""
         await self._router(scope, receive, send)
 
     # The votes
@@ -199,6 +174,7 @@ class Elections:
         draft: Draft,
         *,
         voters: Mapping[Any, str] | Iterable[Mapping[str, object]] | None = None,
+        attachments: Mapping[str, bytes] | None = None,
         prepare: Callable[[Vote], object] | None = None,
     ) -> Vote:
         """Create a vote, which the clock then seals, opens, closes and counts.
@@ -211,6 +187,7 @@ class Elections:
             voters: Names by id, or rows with `voter_id`, `name`, and perhaps `weight` and `contests`. An id is what
                 `authenticate` returns. Nobody can be added once the vote is open. Without `voters` the vote stays a
                 draft, until `Vote.change` gives it some.
+            attachments: The manifestos and texts that the draft names, as `Office.attachments` returns them.
             prepare: Called with the vote before it is submitted, to draw lots or allow proxies. The object that it
                 gets is valid only during that call.
 
@@ -219,32 +196,28 @@ class Elections:
             StateError: The name is taken, or a real vote lacks `key` or backups.
             CouldNotCheck: The disk or a database has failed.
         """
-        # On a copy, so that a `Sandbox` that ends meanwhile in another thread leaves no toy key in the real folder.
-        votes = copy(self)
-        settings, clock = votes._settings, votes._clock  # noqa: SLF001 - of this class
-        draft = checked_draft(settings, draft)
+        votes = (
+            self._votes
+        )  # once, so that a `Sandbox` that ends meanwhile leaves no toy key among real votes
+        verify_name(name)
+        draft = checked_draft(votes.settings, draft)
         roll = None if voters is None else checked_roll(voters, draft)
-        with creating(settings, clock, name, draft) as folder:
-            staged = Vote(votes, name, folder)
-            if roll:
-                staged.office.import_roll(roll)
-            finish_setup(staged, prepare, submit=roll is not None)
-            write_accounts(folder, read_accounts(folder).replace(removed=()))  # nobody was invited yet
-        return votes[name]
+        votes.create(name, draft, roll, checked_attachments(attachments, draft), prepare)
+        return votes.vote(name)
 
     def __getitem__(self, name: str) -> Vote:
         """Return a vote; raise `KeyError` if there is no such vote."""
         if name not in self:
             raise KeyError(name)
-        return Vote(self, name)
+        return self._votes.vote(name)
 
     def __contains__(self, name: object) -> bool:
         """Tell whether there is a vote of this name."""
-        return self._settings.has(name)
+        return self._votes.has(name)
 
     def __iter__(self) -> Iterator[str]:
         """Yield the names of all votes, sorted."""
-        return iter(self._settings.names())
+        return iter(self._votes.names())
 
     def box(self, name: str) -> BallotBox:
         """Return a vote's ballot box, to see who has voted or to cast in a test. Neither keep nor close it.
@@ -253,7 +226,7 @@ class Elections:
             KeyError: There is no such vote.
             TooEarly: It is not sealed yet.
         """
-        return self._served(name).box
+        return self._in_folder("box").box(name)
 
     def results(self, name: str) -> dict[str, ContestResult | None]:
         """Return a vote's verified results by contest id; None for a contest whose result is withheld.
@@ -263,24 +236,9 @@ class Elections:
             TooEarly: It is not counted and verified yet.
             StateError: It was cancelled or abandoned.
         """
-        served = self._counted(name)
+        served = self._votes.counted(name)
         found = (read_contest_result(served.record, served.public, one) for one in served.manifest.contests)
         return {result.contest.id: None if result.is_withheld else result for result in found}
-
-    def _counted(self, name: str) -> EmbeddedElection:
-        served = self._served(name)
-        if served.ending:
-            raise StateError("The vote {name} has ended without a result.", name=name)
-        if not served.is_published:
-            raise TooEarly("The vote {name} is not counted and verified yet.", name=name)
-        return served
-
-    def _served(self, name: str) -> EmbeddedElection:
-        if name not in self:
-            raise KeyError(name)
-        if not (served := self._sealed.get(name)):
-            raise TooEarly("The vote {name} is not sealed yet.", name=name)
-        return served
 
     def delete(self, name: str) -> None:
         """Remove a vote with its folder, its spare, its stores and its backups. Its name is free again.
@@ -294,36 +252,7 @@ class Elections:
             CouldNotCheck: Its databases or backups cannot be reached. It is no longer served; the clock finishes.
                 Or it may have been restored elsewhere, as when its spare folder is missing; nothing was changed.
         """
-        if not is_name(name):
-            raise KeyError(name)
-        erase_leftovers(self._settings)
-        removed = self._settings.folder / "deleted" / name
-        with (
-            hold_lock(self._settings.lock_path(name, "create")),
-            self._clock.paused(self._settings.folder_of(name)),
-        ):
-            if is_folder(removed):  # an earlier call was interrupted
-                finish_deletion(self._host, removed)
-                if name not in self:
-                    return
-            folder = self._settings.folder_of(name)
-            self._verify_deletable(name)
-            prepare_deletion(self._settings, folder)
-            self._sealed.close(name)
-            self._settings.visits(name).erase()
-            make_folder(removed.parent, mode=0o700)
-            move(folder, removed)  # first, so that no other process opens it again, or finds half a vote
-            finish_deletion(self._host, removed)
-
-    def _verify_deletable(self, name: str) -> None:
-        folder, office = self._settings.folder_of(name), self[name].office
-        was_opened = is_file(folder / "record" / paths.OPEN)
-        if was_opened and office.election.manifest.mode == "REAL" and not is_voter_data_purged(folder):
-            raise StateError(
-                "The vote {name} was opened, so its file must be kept until close_file has closed it.",
-                name=name,
-                check="ARC-6",
-            )
+        self._votes.delete(name)
 
     # After a loss or a move
 
@@ -347,11 +276,7 @@ class Elections:
             StateError: It needs `accept_loss`, no backup can be used, or a newer one is better. Nothing was changed.
             CouldNotCheck: The spare folder, a disk or a database cannot be reached.
         """
-        verify_name(name)
-        restore = VoteRestore(
-            self._settings, name, None if file is None else real_path(file), accept_loss=accept_loss
-        )
-        return restore.rehearse() if dry_run else restore.carry_out(self._clock, self._sealed)
+        return self._in_folder("restore").restore(name, file, dry_run=dry_run, accept_loss=accept_loss)
 
     def switch_databases(self) -> None:
         """Have every vote in PostgreSQL use `databases`, to which you have moved the register and the box.
@@ -362,7 +287,7 @@ class Elections:
             StateError: A vote is missing there, out of date or damaged. No vote was switched.
             CouldNotCheck: They cannot be reached; call this again later.
         """
-        switch_databases(self._settings, self._clock)
+        self._in_folder("switch_databases").switch_databases()
 
     # Serving
 
@@ -377,7 +302,7 @@ class Elections:
                 for personal pages and requests only. An id must never change or pass to somebody else, so use the
                 account's primary key, and no username or address.
         """
-        return adapters.wsgi_app(self._route, self._settings.path, app, authenticate)
+        return adapters.wsgi_app(self._route, self._votes.settings.path, app, authenticate)
 
     def asgi(self, *, authenticate: Callable[[Any], object]) -> ASGIApp:
         """Return an ASGI application to mount at the path of `url`: `app.mount("/votes", votes.asgi(…))`.
@@ -385,7 +310,7 @@ class Elections:
         Args:
             authenticate: As for `wsgi`, given Starlette's request. It may be a coroutine function.
         """
-        return adapters.asgi_app(self._route, self._settings.path, authenticate)
+        return adapters.asgi_app(self._route, self._votes.settings.path, authenticate)
 
     def django(self, *, authenticate: Callable[[Any], str | None]) -> Any:
         """Return the votes for Django's URL configuration: `path("votes/", votes.django(…))`.
@@ -396,7 +321,7 @@ class Elections:
         Args:
             authenticate: As for `wsgi`, given Django's request.
         """
-        return adapters.django_urls(self._route, self._settings.path, authenticate)
+        return adapters.django_urls(self._route, self._votes.settings.path, authenticate)
 
     # The clock
 
@@ -407,7 +332,7 @@ class Elections:
         backups. Any process may call it, and it waits at most 20 seconds for a database. The sentences are in the
         first of the `languages` and may name files and servers, so do not publish them.
         """
-        return self._health.sentences()
+        return self._votes.check()
 
     def tick(self) -> None:
         """Do what is due in every vote, one after another in this thread, and return.
@@ -416,11 +341,11 @@ class Elections:
         files, and calling `notify` and `on_change`. A failure is logged to `evote.web`, told to the organiser, and
         tried again by the next call.
         """
-        self._clock.tick()
+        self._votes.tick()
 
     def run(self) -> NoReturn:
         """Do the same every two seconds, for ever. Each job has its own thread, so no vote or callback delays another.
 
         Several processes may call it at once, and any of them may be killed at any moment.
         """
-        run_for_ever(self._clock, self._sealed)
+        self._votes.run()

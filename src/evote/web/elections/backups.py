@@ -45,7 +45,8 @@ from evote.web._hosting.backup.vote_file import (
     own_backups,
 )
 from evote.web._hosting.backup.vote_process import BackupRequest
-from evote.web.elections.settings import SETTING_NAMES, Settings, is_name
+from evote.web.elections.settings import SETTING_NAMES, Settings
+from evote.web.elections.site_settings import is_name
 
 
 class VoteBackups(BackupUnit):

@@ -17,7 +17,8 @@ from evote.web._hosting.problems import Problem
 from evote.web.elections.backups import VoteBackups, erase_backups
 from evote.web.elections.databases import shares_stores
 from evote.web.elections.host import EmbeddedHost
-from evote.web.elections.settings import Settings, is_name
+from evote.web.elections.settings import Settings
+from evote.web.elections.site_settings import is_name
 
 
 def unfinished_deletions(settings: Settings) -> list[Path]:

@@ -1,18 +1,16 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A sealed vote of `Elections` as the screens see it, and the ballot boxes that a process keeps open."""
+"""A sealed vote in a folder as the screens see it, and the ballot boxes that a process keeps open."""
 
 from __future__ import annotations
 
-import hmac
 import time
+from collections.abc import Mapping
 from contextlib import suppress
 from functools import cached_property, partial
 from pathlib import Path
-from typing import Final
-from urllib.parse import quote
+from typing import BinaryIO, Final
 
 from fastapi import FastAPI
-from starlette.requests import Request
 
 from evote.box import BallotBox, Phase
 from evote.box.attendance_reader import open_for_reading
@@ -21,34 +19,21 @@ from evote.box.stores.throttled_problem_logging import log_for_operator
 from evote.box.voter_names import voter_names
 from evote.phrases import Phrase
 from evote.record import paths
-from evote.storage.files import change_stamp
+from evote.storage.files import change_stamp, open_plain
 from evote.web._hosting.installation import restart_notice
 from evote.web._hosting.screens.voter_contests import is_closing_near
 from evote.web._hosting.served_election import ELECTION_FAILURES, ElectionCache, ServedElection
 from evote.web.app import create_app
+from evote.web.elections.mounted_election import MountedElection, signed_in_voter
 from evote.web.elections.recent_visits import SESSION_SECONDS
 from evote.web.elections.settings import Settings
 
-VOTER: Final = "evote.voter"
-"""The key, in a request's ASGI scope, of the signed-in member's id; "" for nobody."""
-_PAGES: Final = {
-    "vote": "ballot/{}/",
-    "vote-by-proxy": "ballot/{}/{}/",
-    "contest-lists": "lists/{}/",
-    "profession": "attachments/{}",
-    "revoke-proxy": "revoke-proxy",
-}
 _CLOSING_SECONDS: Final = 20
 """How often unused ballot boxes are closed."""
 
 
-class EmbeddedElection(ServedElection):
-    """A sealed vote below `url`.
-
-    Attributes:
-        vote_name: The name under which it was created.
-        path: The path of its first page, with a final slash.
-    """
+class EmbeddedElection(ServedElection, MountedElection):
+    """A sealed vote in a folder."""
 
     def __init__(self, settings: Settings, name: str) -> None:
         super().__init__(settings.folder_of(name), settings.clock)
@@ -63,28 +48,7 @@ class EmbeddedElection(ServedElection):
     def _open_box(self) -> tuple[BallotBox, FastAPI]:
         box = BallotBox.open(self.folder, on_alert=self.alert, clock=self.clock)
         address = f"{self._settings.url}/{self.vote_name}"
-        return box, create_app(
-            box, authenticate=_signed_in_voter, host=address, record=self.folder / "record"
-        )
-
-    @property
-    def api(self) -> str:
-        """The URL prefix of this election's web API."""
-        return f"{self.path}v1"
-
-    @property
-    def downloads(self) -> str:
-        """The URL prefix of the files in `published`."""
-        return f"{self.path}published"
-
-    def url(self, page: str, *parts: str) -> str:
-        """Return the address of one of this election's pages, or "" if there is no such page."""
-        return self.path + _PAGES[page].format(*map(quote, parts)) if page in _PAGES else ""
-
-    @property
-    def storage_prefix(self) -> str:
-        """Keeps the entries in the browser's storage apart from the host's own."""
-        return "evote:"
+        return box, create_app(box, authenticate=signed_in_voter, host=address, record=self.folder / "record")
 
     @property
     def restore_advice(self) -> Phrase:
@@ -100,17 +64,18 @@ class EmbeddedElection(ServedElection):
         """A lock beside those of the jobs."""
         return self._settings.folder / "locks" / "check-turn.lock"
 
-    def derive_secret(self, purpose: str, owner: str) -> str:
-        """Derive a secret from the election's own, so that the host need configure none."""
-        return hmac.digest(self._secret, f"{purpose}\0{owner}".encode(), "sha256").hex()
-
     @cached_property
     def _secret(self) -> bytes:
         return self._settings.exchange(self.vote_name).office.derive_secret("evote.web.Elections")
 
-    def name_of(self, voter: str) -> str:
-        """Return a voter's name on the roll, or else their id."""
-        return voter_names(self.box).get(voter) or voter
+    @property
+    def names(self) -> Mapping[str, str]:
+        """The names on the roll, by id."""
+        return voter_names(self.box)
+
+    def open_published(self, name: str) -> BinaryIO:
+        """Open one of `published_names`."""
+        return open_plain(self.published / name)
 
     def note_visit(self, voter: str) -> None:
         """Remember that a member is here, if the closing may be brought forward during their visit (BOX-8)."""
@@ -151,11 +116,6 @@ class _ReadOnlyElection(EmbeddedElection):
 
     def _open_box(self) -> tuple[BallotBox, FastAPI]:
         return open_for_reading(self.folder, self.clock), FastAPI(openapi_url=None)
-
-
-async def _signed_in_voter(request: Request) -> str:
-    voter: str = request.scope[VOTER]
-    return voter
 
 
 class SealedVotes:

@@ -11,6 +11,7 @@ from contextlib import suppress
 from datetime import datetime
 from functools import partial
 from pathlib import Path
+from zoneinfo import ZoneInfo
 
 from evote._folder.file_closure_markers import is_voter_data_purged
 from evote.box.stores.shared_locations import has_own_databases
@@ -33,11 +34,11 @@ from evote.web.elections.settings import Settings
 
 def close_file(settings: Settings, clock: VoteClock, sealed: SealedVotes, name: str, by: str) -> list[str]:
     """Close a vote's file, and return a sentence for each place that may still name its voters."""
-    _verify_author(by)
+    verify_author(by)
     folder = settings.folder_of(name)
     with hold_lock(settings.lock_path(name, "create")), clock.paused(folder):
         if not (closure := FileClosure.read(settings.exchange(name))):
-            raise StateError("A file is closed only once its vote has ended.", check="ARC-6")
+            raise not_ended_error()
         if backups := VoteBackups.of(settings, folder):
             backups.verify_may_erase()
         closure.close(by=by, purge_elsewhere=partial(_erase_copies, settings, name))
@@ -53,16 +54,22 @@ def close_file(settings: Settings, clock: VoteClock, sealed: SealedVotes, name: 
                 for place in dict.fromkeys(_remaining_places(settings, name))
             ]
         else:
-            day = datetime.fromtimestamp(closure.purgeable_at, settings.zone).date()
-            left = [
-                Phrase(
-                    "The voters' data must be kept until {day}: call close_file again after that.", day=day
-                )
-            ]
-    return [translate(next(iter(settings.languages)), sentence) for sentence in left]
+            left = [kept_until(closure.purgeable_at, settings.zone)]
+    return [translate(settings.language, sentence) for sentence in left]
 
 
-def _verify_author(by: str) -> None:
+def not_ended_error() -> StateError:
+    """Return the refusal to close the file of a vote that goes on."""
+    return StateError("A file is closed only once its vote has ended.", check="ARC-6")
+
+
+def kept_until(time: int, zone: ZoneInfo) -> Phrase:
+    """Say that the law keeps the voters' data for longer than the shares."""
+    day = datetime.fromtimestamp(time, zone).date()
+    return Phrase("The voters' data must be kept until {day}: call close_file again after that.", day=day)
+
+
+def verify_author(by: str) -> None:
     """Refuse a name that cannot be recorded, before anything is destroyed."""
     try:
         PurgeEntry.make(item=VOTER_DATA, time=0, by=by, how="deleted", remark="")

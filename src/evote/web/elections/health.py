@@ -66,7 +66,7 @@ class HealthCheck:
 
     def sentences(self) -> list[str]:
         """Return what is wrong with the host, and then with each vote, after its name."""
-        host, language = self._clock.host, next(iter(self._settings.languages))
+        host, language = self._clock.host, self._settings.language
         try:
             votes = {f"{folder.name}: ": partial(self._of_vote, folder) for folder in host.folders()}
         except (EvoteError, OSError) as error:  # the failure is the answer

@@ -27,7 +27,8 @@ from evote.web.elections.embedded_election import EmbeddedElection, SealedVotes
 from evote.web.elections.known_votes import KnownVotes
 from evote.web.elections.meeting_choices import repeat_meeting
 from evote.web.elections.recent_visits import SESSION_SECONDS
-from evote.web.elections.settings import Settings, is_name
+from evote.web.elections.settings import Settings
+from evote.web.elections.site_settings import is_name
 from evote.web.elections.trustee_accounts import read_accounts
 
 log = logging.getLogger("evote.web")
@@ -132,7 +133,7 @@ class EmbeddedHost(Host):
                 return False
             title = self.exchange(folder).office.draft.event
         sentence = with_remedy(message.kind, message.text, folder.name)
-        text = f"{title}\n\n{translate(next(iter(self.settings.languages)), sentence)}"
+        text = f"{title}\n\n{translate(self.settings.language, sentence)}"
         accounts = message.accounts or message.recipients
         if message.audience == "trustees" and not message.accounts:
             accounts = tuple(map(read_accounts(folder).host_id_of, message.recipients))

@@ -4,33 +4,31 @@
 from __future__ import annotations
 
 import logging
-from contextlib import suppress
 from functools import partial
 from hmac import compare_digest
+from mimetypes import guess_type
 from typing import Any
-from urllib.parse import parse_qs
+from urllib.parse import parse_qs, quote
 
 from markupsafe import escape
-from starlette.responses import FileResponse, Response
+from starlette.responses import Response
 
-from evote.box.cast_stop import are_casts_stopped
-from evote.box.voter_names import voter_names
+from evote.record.paths import profession_path
 from evote.software import read_trustee_page
-from evote.storage.files import paths_in
+from evote.storage.files import open_plain
 from evote.web._hosting.screens import contexts
 from evote.web._hosting.screens.check_page import units_as_json
 from evote.web._hosting.screens.page_locale import gettext as _
-from evote.web._hosting.screens.proxy_notices import revoke_proxy
 from evote.web._hosting.screens.question_text import file_kind
 from evote.web._hosting.screens.restore_notices import restore_notice
 from evote.web._hosting.screens.results_page import results_context
 from evote.web._hosting.screens.vote_status import vote_status_of
 from evote.web._hosting.screens.voter_contests import VoterContest, ballots_of
 from evote.web._hosting.security_headers import CSP_HEADER, PUBLISHED_POLICY
-from evote.web._hosting.served_election import ELECTION_FAILURES
-from evote.web.elections.embedded_election import EmbeddedElection
+from evote.web.elections.mounted_election import MountedElection
 from evote.web.elections.recent_visits import SESSION_SECONDS
 from evote.web.elections.visit import CSRF_FIELD, PAGE_HEADERS, Visit
+from evote.web.file_response import OpenFileResponse
 
 log = logging.getLogger("evote.web")
 
@@ -47,21 +45,20 @@ def not_ready(visit: Visit) -> Response:
     return visit.message(_("Not open yet"), _("This vote is being prepared. Come back later."), 200)
 
 
-def unavailable(visit: Visit) -> Response:
+def unavailable(visit: Visit, *, is_halted: bool) -> Response:
     """Say that the vote's files or databases have failed."""
     advice = _("Try again in a few minutes. If this page stays, contact %(assistance)s.")
     text = escape(advice) % {"assistance": visit.assistance}
-    with suppress(*ELECTION_FAILURES):  # the disk may be what has failed
-        if visit.name and are_casts_stopped(visit.settings.folder_of(visit.name) / "private"):
-            text = escape(restore_notice("halted", is_open=True))
+    if is_halted:
+        text = escape(restore_notice("halted", is_open=True))
     return visit.message(_("This vote cannot be shown at the moment"), text, 503)
 
 
-def dashboard(visit: Visit, served: EmbeddedElection) -> Response:
+def dashboard(visit: Visit, served: MountedElection) -> Response:
     """Show the hours, and the member's own and proxy ballots."""
     if served.is_purged:
         return visit.redirect(visit.url("results"))
-    ballots, names = _ballots(visit, served), voter_names(served.box)
+    ballots, names = _ballots(visit, served), served.names
     context = _personal_context(visit, served, ballots) | contexts.dashboard_context(
         visit.voter, ballots, [served]
     )
@@ -69,7 +66,7 @@ def dashboard(visit: Visit, served: EmbeddedElection) -> Response:
     return visit.show("dashboard.html", _("My ballots"), context, 200 if visit.voter in names else 403)
 
 
-def ballot(visit: Visit, served: EmbeddedElection, contest: str, proxy_key: str = "") -> Response:
+def ballot(visit: Visit, served: MountedElection, contest: str, proxy_key: str = "") -> Response:
     """Show a ballot. Choice, review, encryption and receipt then happen in the browser."""
     ballots = [] if served.is_purged else _ballots(visit, served)
     found = next((one for one in ballots if (one.contest.id, one.proxy_key) == (contest, proxy_key)), None)
@@ -83,26 +80,26 @@ def ballot(visit: Visit, served: EmbeddedElection, contest: str, proxy_key: str 
     return visit.show("vote.html", found.contest.title, context)
 
 
-def _ballots(visit: Visit, served: EmbeddedElection) -> list[VoterContest]:
+def _ballots(visit: Visit, served: MountedElection) -> list[VoterContest]:
     served.note_visit(visit.voter)
     served.connect_near_closing(visit.voter)
     return list(ballots_of(visit.voter, [served]))
 
 
-def _personal_context(visit: Visit, served: EmbeddedElection, ballots: list[VoterContest]) -> dict[str, Any]:
+def _personal_context(visit: Visit, served: MountedElection, ballots: list[VoterContest]) -> dict[str, Any]:
     opened = [one.url for one in ballots if one.was_started(SESSION_SECONDS)]
     return contexts.voter_context(ballots) | {"voter_name": served.name_of(visit.voter), "opened": opened}
 
 
-def revoke(visit: Visit, served: EmbeddedElection) -> Response:
+def revoke(visit: Visit, served: MountedElection) -> Response:
     """Revoke the member's proxy, if the form was made for them."""
     (token, *_rest) = parse_qs(visit.body.decode(errors="replace")).get(CSRF_FIELD, [""])
     if _is_own_token(visit, token):
-        revoke_proxy(served, visit.voter)
+        served.revoke_proxy(visit.voter)
     return visit.redirect(visit.url("dashboard"))
 
 
-def copied(visit: Visit, _served: EmbeddedElection) -> Response:
+def copied(visit: Visit, _served: MountedElection) -> Response:
     """Log a browser's report that somebody else copied its encrypted ballot and cast it first (A47)."""
     if not _is_own_token(visit, visit.request.headers.get("x-csrftoken", "")):
         return Response(status_code=403, headers=PAGE_HEADERS)
@@ -117,7 +114,7 @@ def _is_own_token(visit: Visit, token: str) -> bool:
     return compare_digest(token.encode(errors="replace"), visit.csrf_token.encode())
 
 
-def contest_page(visit: Visit, served: EmbeddedElection, contest: str) -> Response:
+def contest_page(visit: Visit, served: MountedElection, contest: str) -> Response:
     """Show the candidates or questions of one contest."""
     found = next((one for one in served.manifest.contests if one.id == contest), None)
     if found is None:
@@ -125,46 +122,47 @@ def contest_page(visit: Visit, served: EmbeddedElection, contest: str) -> Respon
     return visit.show("contest.html", found.title, contexts.contest_page_context(served, found))
 
 
-def attachment(visit: Visit, served: EmbeddedElection, file: str) -> Response:
+def attachment(visit: Visit, served: MountedElection, file: str) -> Response:
     """Send a candidate's statement or a motion's text. Only a PDF is shown inline."""
     if all(one.file != file for one in served.manifest.attachments):
         return not_found(visit)
-    path = served.folder / "record" / "professions" / file
+    opened = open_plain(served.record.path / profession_path(file))
     if file_kind(file) == "PDF":
-        return FileResponse(path, headers=PAGE_HEADERS, media_type="application/pdf")
-    return FileResponse(path, headers=PAGE_HEADERS, media_type="application/octet-stream", filename=file)
+        return OpenFileResponse(opened, "application/pdf", PAGE_HEADERS)
+    headers = PAGE_HEADERS | {"Content-Disposition": f'attachment; filename="{quote(file)}"'}
+    return OpenFileResponse(opened, "application/octet-stream", headers)
 
 
-def check(visit: Visit, served: EmbeddedElection, status: int = 200) -> Response:
+def check(visit: Visit, served: MountedElection, status: int = 200) -> Response:
     """Show the page on which a browser checks, from a receipt, that its ballot was recorded."""
     return visit.show("proof.html", _("Check a ballot"), contexts.check_context([served]), status)
 
 
-def scanned(visit: Visit, served: EmbeddedElection) -> Response:
+def scanned(visit: Visit, served: MountedElection) -> Response:
     """Show that page for a receipt's QR code. Status 404 keeps the address, and its reference, out of the history."""
     return check(visit, served, 404)
 
 
-def units(_visit: Visit, served: EmbeddedElection) -> Response:
+def units(_visit: Visit, served: MountedElection) -> Response:
     """Send the counting unit of each published ballot, for that page."""
     return Response(units_as_json([served]), headers=PAGE_HEADERS, media_type="application/json")
 
 
-def results(visit: Visit, served: EmbeddedElection) -> Response:
+def results(visit: Visit, served: MountedElection) -> Response:
     """Show the result, with the minutes and the record, once that record is verified."""
     is_counted = vote_status_of(served).phase == "counted" and served.is_published
     return visit.show("results.html", _("Results"), results_context([served], is_counted=is_counted))
 
 
-def record_checker(_visit: Visit, _served: EmbeddedElection) -> Response:
+def record_checker(_visit: Visit, _served: MountedElection) -> Response:
     """Send `trustee.html`, in which anybody can verify the record offline."""
     headers = PAGE_HEADERS | {"Content-Disposition": 'attachment; filename="trustee.html"'}
     return Response(read_trustee_page(), headers=headers, media_type="application/octet-stream")
 
 
-def published_file(visit: Visit, served: EmbeddedElection, file: str) -> Response:
+def published_file(visit: Visit, served: MountedElection, file: str) -> Response:
     """Send the minutes, a table of results, or the record's archive."""
-    files = {path.name: path for path in paths_in(served.published)}
-    if file not in files:
+    if file not in served.published_names:
         return not_found(visit)
-    return FileResponse(files[file], headers=PAGE_HEADERS | {CSP_HEADER: PUBLISHED_POLICY})
+    kind = guess_type(file)[0] or "application/octet-stream"
+    return OpenFileResponse(served.open_published(file), kind, PAGE_HEADERS | {CSP_HEADER: PUBLISHED_POLICY})

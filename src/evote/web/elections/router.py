@@ -16,7 +16,6 @@ from starlette.types import ASGIApp, Receive, Scope, Send
 
 from evote.box import Phase
 from evote.box.stores.throttled_problem_logging import log_for_operator
-from evote.storage.files import try_lock
 from evote.web import api_routes
 from evote.web._hosting.page_memo import one_page
 from evote.web._hosting.screens.assets import library_files
@@ -25,16 +24,15 @@ from evote.web._hosting.served_election import ELECTION_FAILURES
 from evote.web._hosting.static_files import static_response
 from evote.web.app import BodyLimits, ResponseGuard
 from evote.web.elections import pages
-from evote.web.elections.embedded_election import VOTER, EmbeddedElection, SealedVotes
-from evote.web.elections.settings import STATIC, Settings, is_name
+from evote.web.elections.mounted_election import VOTER, MountedElection
+from evote.web.elections.site_settings import STATIC, is_name
 from evote.web.elections.visit import PAGE_HEADERS, Visit
+from evote.web.elections.votes import OVERDUE_SECONDS, Votes
 from evote.web.errors import AnotherOrigin, NotFound, Unavailable, error_response
 from evote.web.route_dependencies import is_from_another_origin
-from evote.web.trustee_app import passive_trustee_app
 
 _THREADS: Final = 16
 _BODY_SECONDS: Final = 10.0
-_OVERDUE_SECONDS: Final = 60
 
 
 class _Page(NamedTuple):
@@ -76,9 +74,9 @@ def is_personal(path: str) -> bool:
 class Router:
     """Answers a request whose `path` is the part below `url`, and whose scope says who is signed in."""
 
-    def __init__(self, settings: Settings, sealed: SealedVotes) -> None:
-        self._settings, self._sealed = settings, sealed
-        self._trustee_apps: dict[str, ASGIApp] = {}
+    def __init__(self, votes: Votes) -> None:
+        self._votes = votes
+        self._settings = votes.settings
         self._threads = CapacityLimiter(
             _THREADS
         )  # of its own, so that a vote that hangs leaves the host its threads
@@ -108,7 +106,7 @@ class Router:
 
     def _web_api(self, name: str, voter: str) -> ASGIApp:
         try:
-            served = self._sealed.get(name) if self._settings.has(name) else None
+            served = self._votes.served(name)
             if served and voter:  # a ballot may have been on the screen for longer than a visit lasts
                 served.note_visit(voter)
             return served.web_api() if served else error_response(NotFound())
@@ -118,16 +116,14 @@ class Router:
 
     def _trustee_app(self, name: str, page: str) -> ASGIApp:
         try:
-            if not self._settings.has(name):
+            if not self._votes.has(name):
                 return error_response(NotFound())
             if page == "trustee/":
-                self._log_if_overdue(name)
+                self._votes.note_waiting(name)
+            return self._votes.trustee_app(name)
         except ELECTION_FAILURES as error:
             _log_failure(name, error)
             return error_response(Unavailable())
-        if name not in self._trustee_apps:
-            self._trustee_apps.setdefault(name, passive_trustee_app(self._settings.exchange(name)))
-        return self._trustee_apps[name]
 
     async def _serve_page(self, scope: Scope, receive: Receive, send: Send) -> None:
         request = Request(scope, receive)
@@ -143,12 +139,12 @@ class Router:
         except ELECTION_FAILURES as error:
             _log_failure(name, error)
             with using_locale(unknown.locale):
-                return pages.unavailable(unknown)
+                return pages.unavailable(unknown, is_halted=self._votes.is_halted(unknown.name))
 
     def _route(self, visit: Visit, page: str) -> Response:
         matches = ((known, re.fullmatch(known.path, page)) for known in _PAGES)
         known, match = next((pair for pair in matches if pair[1]), (None, None))
-        if not (known and match and self._settings.has(visit.name)):
+        if not (known and match and self._votes.has(visit.name)):
             with using_locale(visit.locale):
                 return pages.not_found(visit)
         if visit.request.method not in known.methods:
@@ -157,36 +153,16 @@ class Router:
             )
         if known.is_personal and not visit.voter:
             return visit.ask_to_sign_in(page if "GET" in known.methods else "")
-        served = self._sealed.get(visit.name)
+        served = self._votes.served(visit.name)
         if served is None or _may_be_overdue(served):
-            self._log_if_overdue(visit.name)
+            self._votes.note_waiting(visit.name)
         visit = replace(visit, served=served)
         with using_locale(visit.locale):
             return known.view(visit, served, *match.groups()) if served else pages.not_ready(visit)
 
-    def _log_if_overdue(self, name: str) -> None:
-        """Tell the operator if a step that needs nobody was not taken: the usual cause is that no clock runs."""
-        exchange = self._settings.exchange(name)
-        status, late = exchange.status(), self._settings.clock() - _OVERDUE_SECONDS
-        if status.alerts or status.hold:
-            return
-        if status.stage in ("scheduled", "voting"):
-            hours = exchange.office.election.timetable
-            is_overdue = (hours.opens if status.stage == "scheduled" else hours.grace_ends) < late
-        else:
-            is_overdue = status.frozen and (status.stage == "preparation" or status.server_held)
-        if not is_overdue:
-            return
-        with try_lock(self._settings.lock_path(name, "advance")) as free:
-            is_unattended = free  # otherwise a clock is at work, for instance on the key
-        if is_unattended:
-            log_for_operator(
-                f"A step of the vote {name} is due. Does a process call Elections.run or Elections.tick?"
-            )
 
-
-def _may_be_overdue(served: EmbeddedElection) -> bool:
-    hours, late = served.public.timetable, served.clock() - _OVERDUE_SECONDS
+def _may_be_overdue(served: MountedElection) -> bool:
+    hours, late = served.public.timetable, served.clock() - OVERDUE_SECONDS
     due = {Phase.SEALED: hours.opens, Phase.GRACE: hours.grace_ends}.get(served.phase)
     return due is not None and due < late
 

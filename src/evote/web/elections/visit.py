@@ -17,6 +17,7 @@ from markupsafe import Markup
 from starlette.requests import Request
 from starlette.responses import RedirectResponse, Response
 
+from evote._internal.clock import system_clock
 from evote.web._hosting.screens.assets import default_emblem, style_sheet
 from evote.web._hosting.screens.contexts import election_context
 from evote.web._hosting.screens.page_locale import FixedLocale
@@ -25,9 +26,9 @@ from evote.web._hosting.screens.rendering import TEXT_SIZES, render_screen
 from evote.web._hosting.screens.vote_status import vote_status_of
 from evote.web._hosting.security_headers import CSP_HEADER, HEADERS, page_policy
 from evote.web.document_response import accepts_gzip
-from evote.web.elections.embedded_election import VOTER, EmbeddedElection
+from evote.web.elections.mounted_election import VOTER, MountedElection
 from evote.web.elections.recent_visits import SESSION_SECONDS
-from evote.web.elections.settings import Settings
+from evote.web.elections.site_settings import SiteSettings
 
 PAGE_HEADERS: Final = HEADERS | {
     "Cross-Origin-Opener-Policy": "same-origin",
@@ -55,11 +56,11 @@ class Visit:
         served: The vote, once it is known to be sealed.
     """
 
-    settings: Settings
+    settings: SiteSettings
     request: Request
     name: str
     body: bytes
-    served: EmbeddedElection | None = None
+    served: MountedElection | None = None
 
     @property
     def voter(self) -> str:
@@ -90,7 +91,7 @@ class Visit:
         known = self.request.cookies.get(_VISIT_COOKIE, "")
         return known if re.fullmatch("[0-9a-f]{32}", known) else secrets.token_hex(16)
 
-    def session_key(self, served: EmbeddedElection, purpose: str) -> str:
+    def session_key(self, served: MountedElection, purpose: str) -> str:
         """Derive a key that is lost with the visit's cookie, so that what a tab keeps under it cannot be read later."""
         return served.derive_secret(f"visit: {purpose}", f"{self._visit_secret} {self.voter}")
 
@@ -182,7 +183,7 @@ class Visit:
             "assistance": self.assistance,
             "address": f"{settings.url}/{self.name}",
             "cookie_path": f"{settings.path}/",
-            "now": int(settings.clock()),
+            "now": int(self.served.clock() if self.served else system_clock()),
             "session_seconds": SESSION_SECONDS,
             "text_size": size if size in TEXT_SIZES else "1",
         }

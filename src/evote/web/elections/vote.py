@@ -1,37 +1,34 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-# ruff: noqa: SLF001 - `Vote` shares the private parts of `Elections`
-"""`Vote`: one vote of `Elections`. Its members only document and delegate."""
+# ruff: noqa: ARG002 - subclasses use them
+"""`Vote`: one vote of `Elections`, as it behaves while it is prepared. Each place for votes has a subclass."""
 
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from contextlib import AbstractContextManager, suppress
-from copy import copy
 from datetime import datetime
 from pathlib import Path
 from typing import Any
 from uuid import UUID
 
-from evote import web  # loads `Elections` only if an annotation is evaluated
 from evote._folder.record_folder import RecordFolder
+from evote._readers.roll.prepared_roll import PreparedRoll
 from evote.box.proxies import Proxy
-from evote.errors import EvoteError, StateError, TooEarly
+from evote.errors import EvoteError
 from evote.manifest import Draft, Timetable
 from evote.manifest.lot_drawing_model import Drawing
 from evote.office.remote.exchange import Exchange
 from evote.office.remote.snapshot import Snapshot
-from evote.office.setup.candidate_list_editing import profession_files
 from evote.record import paths
-from evote.web._hosting.result_publishing import read_published_results
+from evote.storage.file_location_type import Location
+from evote.web._hosting.result_publishing import read_results
 from evote.web.elections import file_closing, lots, proxies, voter_state
 from evote.web.elections.lots import Tie
-from evote.web.elections.meeting_choices import inherit_meeting
 from evote.web.elections.setup.arguments import finish_setup
-from evote.web.elections.setup.change import change_staged, changing
-from evote.web.elections.setup.creation import creating
-from evote.web.elections.setup.second_round import second_round_draft
+from evote.web.elections.setup.change import change_staged
 from evote.web.elections.trustee_accounts import read_accounts, write_accounts
 from evote.web.elections.voter_state import VoterState
+from evote.web.elections.votes import Prepare, Votes, deleted_error, needs_folder_error, not_sealed_error
 
 
 class Vote(Exchange):
@@ -43,20 +40,20 @@ class Vote(Exchange):
     effect or raise. Otherwise the trustees in `status().awaited` are notified, and the organiser hears of a lapse.
     """
 
-    def __init__(self, votes: web.Elections, name: str, folder: Path | None = None) -> None:
-        votes = copy(votes)  # so that a vote from a `Sandbox` never reaches the real folder afterwards
-        self._votes, self._settings, self._name = votes, votes._settings, name
-        self._folder = folder or self._settings.folder_of(name)  # another one while the vote is being created
-        self._is_staged = folder is not None
-        super().__init__(self._folder, **self._settings.exchange_options(name))
+    def __init__(self, votes: Votes, name: str, folder: Location, *, is_staged: bool, **options: Any) -> None:
+        self._votes = votes
+        self._name = name
+        self._folder = folder
+        self._is_staged = is_staged  # it is being created, or is the trial copy of a change
+        super().__init__(folder, **options)
 
     def __repr__(self) -> str:
         return f"<Vote {self._name}>"
 
     def _verify_exists(self) -> None:
         """Spare the host's users the office's own refusal, which names a path and a command."""
-        if not (self._is_staged or self._settings.has(self._name)):
-            raise StateError("There is no longer a vote called {name}.", name=self._name)
+        if not (self._is_staged or self._votes.has(self._name)):
+            raise deleted_error(self._name)
 
     def _snapshot(self) -> Snapshot:
         self._verify_exists()
@@ -66,11 +63,6 @@ class Vote(Exchange):
         self._verify_exists()
         return super()._lock()
 
-    def _verify_host(self, draft: Draft, former: Snapshot) -> None:
-        if self._is_staged and self._settings.has(self._name):  # the trial copy of `change` has no past
-            former = Snapshot(self._settings.folder_of(self._name), former.now)
-        super()._verify_host(draft, former)
-
     @property
     def name(self) -> str:
         """The name that `create` was given."""
@@ -79,7 +71,7 @@ class Vote(Exchange):
     @property
     def url(self) -> str:
         """The whole address of the voters' page."""
-        return f"{self._settings.url}/{self._name}/"
+        return f"{self._votes.settings.url}/{self._name}/"
 
     @property
     def election_id(self) -> str:
@@ -90,7 +82,7 @@ class Vote(Exchange):
         """
         snapshot = self._snapshot()
         if not snapshot.is_sealed:  # after a change, the record still holds the former seal
-            raise TooEarly("The vote {name} is not sealed yet.", name=self._name)
+            raise not_sealed_error(self._name)
         return snapshot.election.id.hex()
 
     @property
@@ -108,12 +100,12 @@ class Vote(Exchange):
     @property
     def opens(self) -> datetime:
         """The opening time, in the `zone` of `Elections`."""
-        return datetime.fromtimestamp(self._hours().opens, self._settings.zone)
+        return datetime.fromtimestamp(self._hours().opens, self._votes.settings.zone)
 
     @property
     def closes(self) -> datetime:
         """The closing time in force, after any extension or early closing, in the `zone` of `Elections`."""
-        return datetime.fromtimestamp(self._hours().closes, self._settings.zone)
+        return datetime.fromtimestamp(self._hours().closes, self._votes.settings.zone)
 
     def _hours(self) -> Timetable:
         self._verify_exists()
@@ -172,14 +164,10 @@ class Vote(Exchange):
             ParameterError: A value is refused, and the error's `argument` names it.
             StateError: The vote has opened, a decision awaits the trustees, or a proxy no longer fits.
         """
-        if self._is_staged:
-            change_staged(self._settings, self.office, draft, voters, accept_server_key=accept_server_key)
-            finish_setup(self, prepare, submit=False)
-            return
-        with changing(
-            self._settings, self._name, draft, voters, reason, accept_server_key=accept_server_key
-        ) as folder:
-            finish_setup(Vote(self._votes, self._name, folder), prepare)
+        if not self._is_staged:
+            raise needs_folder_error("change")
+        change_staged(self._votes.settings, self.office, draft, voters, accept_server_key=accept_server_key)
+        finish_setup(self, prepare, submit=False)
 
     def second_round(
         self,
@@ -204,15 +192,7 @@ class Vote(Exchange):
             TooEarly: This vote is not counted and verified yet.
             StateError: Nothing is left to decide, or the name is taken.
         """
-        self._votes.results(self._name)
-        draft = second_round_draft(self._settings, self._folder, opens, closes)
-        attachments = profession_files(self._folder, draft)
-        with creating(self._settings, self._votes._clock, name, draft, attachments) as folder:
-            self.office.second_round(folder)  # keeps the draft that it finds, and adds the roll
-            write_accounts(folder, read_accounts(self._folder).under(draft.policy).replace(removed=()))
-            finish_setup(second := Vote(self._votes, name, folder), prepare)
-            inherit_meeting(self._snapshot(), second._snapshot())
-        return self._votes[name]
+        raise needs_folder_error("second_round")
 
     # Lots
 
@@ -277,7 +257,10 @@ class Vote(Exchange):
         - `cancelled`: the vote was cancelled or abandoned.
         - `unknown`: the roll was erased or cannot be read, or the vote could not continue after a restore.
         """
-        return voter_state.state_of(self._votes._sealed, self._name, self._folder, voter)
+        return voter_state.state_of(self._name, voter, self._state_of)
+
+    def _state_of(self, voter: str) -> VoterState:
+        return "not-open" if any(one.id == voter for one in self.office.voters()) else "not-eligible"
 
     def yet_to_vote(self) -> list[str]:
         """Return the sorted ids of the members who are `can-vote`; none from the closing time on.
@@ -287,7 +270,7 @@ class Vote(Exchange):
         Raises:
             CouldNotCheck: The register cannot be read.
         """
-        return voter_state.yet_to_vote(self._votes._sealed.get(self._name, read_only=True))
+        return []
 
     # After the count
 
@@ -298,7 +281,8 @@ class Vote(Exchange):
             TooEarly: The vote is not counted and verified yet.
             StateError: It was cancelled or abandoned.
         """
-        return read_published_results(self._votes._counted(self._name).folder)
+        with self._votes.counted(self._name).open_published("results.json") as file:
+            return read_results(file, Path(self._name, "published/results.json"))
 
     def close_file(self, *, by: str) -> list[str]:
         """Erase the roll and who has voted, also from the backups and from what a restore has set aside.
@@ -315,6 +299,13 @@ class Vote(Exchange):
             StateError: The vote has not ended, the 15 days for appeals are not over, or there is a hold.
             CouldNotCheck: A database, the spare or the backups cannot be reached; call this again later.
         """
-        return file_closing.close_file(
-            self._settings, self._votes._clock, self._votes._sealed, self._name, by
-        )
+        raise file_closing.not_ended_error()
+
+
+def fill_and_submit(staged: Vote, roll: PreparedRoll | None, prepare: Prepare) -> None:
+    """Give a new vote its voters, have the host prepare it, and submit it unless it is to stay a draft."""
+    if roll:
+        staged.office.import_roll(roll)
+    finish_setup(staged, prepare, submit=roll is not None)
+    folder = staged.office.folder
+    write_accounts(folder, read_accounts(folder).replace(removed=()))  # nobody was invited yet

@@ -4,7 +4,7 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator, Mapping
 from pathlib import Path
 from typing import Final, Literal
 from uuid import UUID
@@ -15,6 +15,7 @@ from evote.box.proxies import holder_of, read_proxies
 from evote.box.stores.throttled_problem_logging import log_for_operator
 from evote.storage.files import is_file
 from evote.web._hosting.page_memo import one_page
+from evote.web._hosting.screens.shown_election import ShownElection
 from evote.web._hosting.screens.vote_status import vote_status_of
 from evote.web._hosting.screens.voter_contests import VoterContest
 from evote.web._hosting.served_election import ELECTION_FAILURES, ServedElection
@@ -24,30 +25,38 @@ VoterState = Literal[
     "not-eligible", "not-open", "can-vote", "voted", "represented", "missed", "cancelled", "unknown"
 ]
 """Where a member stands in a vote, as `Vote.state_of` returns it."""
+ReadMarks = Callable[[str], Mapping[str, str]]
+"""Returns a voter's status in each of their contests, and writes nothing; nothing for a stranger."""
 _UNSTORABLE: Final = re.compile(r"[\x00\ud800-\udfff]")
 
 
-def state_of(sealed: SealedVotes, name: str, folder: Path, member: object) -> VoterState:
-    """Return a member's state; see `Vote.state_of`."""
+def state_of(name: str, member: object, read: Callable[[str], VoterState]) -> VoterState:
+    """Return what `read` says of a member, without ever raising; see `Vote.state_of`."""
     if not isinstance(member, str | int | UUID) or _UNSTORABLE.search(voter := str(member)):
         return "not-eligible"
     try:
-        if not is_file(folder / DRAFT_FILE):  # deleted or lost
-            return "unknown"
         with one_page():
-            if served := sealed.get(name, read_only=True):
-                return "unknown" if served.is_purged else _state_in(served, voter)
-        return "not-open" if is_on_draft_roll(folder / "private", voter) else "not-eligible"
+            return read(voter)
     except ELECTION_FAILURES as error:  # the host's page must not fail with the vote
         log_for_operator(f"A member's state in the vote {name} cannot be read: {error}")
         return "unknown"
 
 
-def _state_in(served: ServedElection, voter: str) -> VoterState:
+def state_in_folder(sealed: SealedVotes, name: str, folder: Path, voter: str) -> VoterState:
+    """Return a member's state in a vote that a folder holds."""
+    if not is_file(folder / DRAFT_FILE):  # deleted or lost
+        return "unknown"
+    if not (served := sealed.get(name, read_only=True)):
+        return "not-open" if is_on_draft_roll(folder / "private", voter) else "not-eligible"
+    return "unknown" if served.is_purged else state_in(served, voter, AttendanceReader(served.box).status)
+
+
+def state_in(served: ShownElection, voter: str, read_marks: ReadMarks) -> VoterState:
+    """Return a member's state in a sealed vote."""
     status = vote_status_of(served)
     if status.phase == "before":  # a changed roll may name contests that the seal does not have yet
-        return "not-open" if AttendanceReader(served.box).status(voter) else "not-eligible"
-    if not (ballots := list(_ballots_concerning(served, voter))):
+        return "not-open" if read_marks(voter) else "not-eligible"
+    if not (ballots := list(_ballots_concerning(served, voter, read_marks))):
         return "not-eligible"
     if status.ending:
         return "cancelled"
@@ -69,28 +78,32 @@ def _state_by_ballots(voter: str, ballots: list[VoterContest], *, is_open: bool)
     return "missed"
 
 
-def _ballots_concerning(served: ServedElection, voter: str) -> Iterator[VoterContest]:
+def _ballots_concerning(served: ShownElection, voter: str, read_marks: ReadMarks) -> Iterator[VoterContest]:
     """Yield a member's own ballots, also those given away, and those that they hold by proxy."""
-    reader, status = AttendanceReader(served.box), vote_status_of(served)
-    proxies = {proxy.giver: proxy for proxy in served.box.proxies(voter)}
+    status = vote_status_of(served)
+    proxies = {proxy.giver: proxy for proxy in served.proxies(voter)}
     for owner in {voter, *proxies}:
-        for contest_id, state in reader.status(owner).items():
+        for contest_id, state in read_marks(owner).items():
             contest, holder = served.contest(contest_id), holder_of(proxies, owner, contest_id)
             if contest.has_candidates and voter in (owner, holder):
                 yield VoterContest(served, contest, state, status, owner, holder)
+
+
+def open_contests(served: ShownElection) -> set[str]:
+    """Return the ids of the contests in which a ballot can be begun now."""
+    status = vote_status_of(served)
+    return {
+        contest.id
+        for contest in served.manifest.contests
+        if contest.has_candidates and VoterContest(served, contest, "not voted", status, "").open
+    }
 
 
 def yet_to_vote(served: ServedElection | None) -> list[str]:
     """Return the ids of those who could begin a ballot now; see `Vote.yet_to_vote`."""
     if served is None or served.is_purged:
         return []
-    status = vote_status_of(served)
-    contests = {
-        contest.id
-        for contest in served.manifest.contests
-        if contest.has_candidates and VoterContest(served, contest, "not voted", status, "").open
-    }
-    if not contests:
+    if not (contests := open_contests(served)):
         return []
     proxies, uncast = read_proxies(served.folder / "private"), AttendanceReader(served.box).uncast(contests)
     # The roll comes sorted, and keeping its order makes the sort nearly linear.

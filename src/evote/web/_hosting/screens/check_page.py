@@ -17,13 +17,13 @@ from threading import Lock
 from evote.box import Phase
 from evote.documents.record_reader import read_contest_result
 from evote.errors import EvoteError
-from evote.web._hosting.served_election import ServedElection
+from evote.web._hosting.screens.shown_election import ShownElection
 
 log = logging.getLogger("evote.web")
 _reading = Lock()  # reading every ballot takes seconds, and many voters may ask at once
 
 
-def page_settings(served: ServedElection) -> dict[str, object]:
+def page_settings(served: ShownElection) -> dict[str, object]:
     """Return the data about one election that the script of the page for checking a cast ballot needs."""
     counted = served.phase == Phase.TALLIED
     return {
@@ -34,7 +34,7 @@ def page_settings(served: ServedElection) -> dict[str, object]:
     }
 
 
-def _withheld(served: ServedElection) -> list[str] | None:
+def _withheld(served: ShownElection) -> list[str] | None:
     """Return the ids of the contests left undecrypted because too few ballots were cast to keep votes secret.
 
     Return None if the results cannot be read. Spec: SUM-2.
@@ -51,12 +51,12 @@ def _withheld(served: ServedElection) -> list[str] | None:
         return None
 
 
-def has_whole_log(served: ServedElection) -> bool:
+def has_whole_log(served: ShownElection) -> bool:
     """Tell whether the vote is closed, so that the public log holds every ballot."""
     return served.phase in (Phase.CLOSED, Phase.TALLIED)
 
 
-def units_of(served: ServedElection) -> tuple[int, ...]:
+def units_of(served: ShownElection) -> tuple[int, ...]:
     """Return, for each entry of the public log, its ballot's counting unit (a group of ballots tallied together).
 
     A unit is given as an index into the manifest's units, and -1 marks an entry that is not a ballot.
@@ -74,7 +74,7 @@ def units_of(served: ServedElection) -> tuple[int, ...]:
 
 
 @lru_cache(maxsize=16)
-def _read_units(served: ServedElection, _head: bytes) -> tuple[int, ...]:
+def _read_units(served: ShownElection, _head: bytes) -> tuple[int, ...]:
     """Read `units_of`. `_head` is only the cache key, so the log is read again when it grows."""
     election = served.public
     indexes = {unit.id: index for index, unit in enumerate(election.manifest.counting.units)}
@@ -82,7 +82,7 @@ def _read_units(served: ServedElection, _head: bytes) -> tuple[int, ...]:
     return tuple(indexes[json.loads(ballot)["unit"]] if ballot else -1 for ballot in ballots)
 
 
-def units_as_json(elections: Iterable[ServedElection]) -> str:
+def units_as_json(elections: Iterable[ShownElection]) -> str:
     """Return `units_of` each election by its id, as the page reads it from `proof/units.json`."""
     return json.dumps(
         {served.public.id.hex(): units_of(served) for served in elections}, separators=(",", ":")

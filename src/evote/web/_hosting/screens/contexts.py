@@ -11,12 +11,12 @@ from evote.web._hosting.screens.check_page import has_whole_log, page_settings
 from evote.web._hosting.screens.counting_notices import counting_notices
 from evote.web._hosting.screens.proxy_notices import proxy_notices
 from evote.web._hosting.screens.question_text import subject_of
+from evote.web._hosting.screens.shown_election import ShownElection
 from evote.web._hosting.screens.vote_status import VoteStatus
 from evote.web._hosting.screens.voter_contests import VoterContest, contests_without_candidates
-from evote.web._hosting.served_election import ServedElection
 
 
-def election_context(elections: Sequence[ServedElection], status: VoteStatus) -> dict[str, Any]:
+def election_context(elections: Sequence[ShownElection], status: VoteStatus) -> dict[str, Any]:
     """Return what every screen knows of the elections that it shows together; `status` stands for them all."""
     manifests = [served.manifest for served in elections]
     is_over = status.ending or status.interrupted or status.phase == "counted"
@@ -40,7 +40,7 @@ def voter_context(ballots: Sequence[VoterContest]) -> dict[str, Any]:
 
 
 def dashboard_context(
-    voter: str, ballots: Sequence[VoterContest], elections: Sequence[ServedElection]
+    voter: str, ballots: Sequence[VoterContest], elections: Sequence[ShownElection]
 ) -> dict[str, Any]:
     """Return what `dashboard.html` shows besides the ballots."""
     return {
@@ -91,7 +91,7 @@ def ballot_context(
     }
 
 
-def contest_page_context(served: ServedElection, contest: AnyContest) -> dict[str, Any]:
+def contest_page_context(served: ShownElection, contest: AnyContest) -> dict[str, Any]:
     """Return what `contest.html` shows: the candidates or questions of one contest."""
     return {
         "served": served,
@@ -101,7 +101,7 @@ def contest_page_context(served: ServedElection, contest: AnyContest) -> dict[st
     }
 
 
-def check_context(elections: Sequence[ServedElection]) -> dict[str, Any]:
+def check_context(elections: Sequence[ShownElection]) -> dict[str, Any]:
     """Return what `proof.html` shows, and the settings of its script."""
     settings = [page_settings(served) for served in elections]
     return {"settings": settings, "early": not all(map(has_whole_log, elections))}

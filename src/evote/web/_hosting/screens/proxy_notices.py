@@ -4,12 +4,10 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
-from contextlib import suppress
 from typing import NamedTuple
 
-from evote.errors import ParameterError, StateError
+from evote.web._hosting.screens.shown_election import ShownElection
 from evote.web._hosting.screens.vote_status import vote_status_of
-from evote.web._hosting.served_election import ServedElection
 
 
 class ProxyNotice(NamedTuple):
@@ -21,7 +19,7 @@ class ProxyNotice(NamedTuple):
         needs_letter: Whether only a new letter from the issuer revokes it (ELG-12).
     """
 
-    served: ServedElection
+    served: ShownElection
     other: str
     is_given: bool
     is_revoked: bool
@@ -30,10 +28,10 @@ class ProxyNotice(NamedTuple):
     needs_letter: bool
 
 
-def proxy_notices(voter: str, elections: Iterable[ServedElection]) -> Iterator[ProxyNotice]:
+def proxy_notices(voter: str, elections: Iterable[ShownElection]) -> Iterator[ProxyNotice]:
     """Yield a notice for each such proxy of a voter."""
-    for served in (served for served in elections if served.public.manifest.proxy_limit):
-        for proxy in served.box.proxies(voter):
+    for served in elections:
+        for proxy in served.proxies(voter):
             is_given = proxy.giver == voter
             if not (is_given or proxy.revoked):
                 continue
@@ -50,9 +48,3 @@ def proxy_notices(voter: str, elections: Iterable[ServedElection]) -> Iterator[P
             )
             name, needs_letter = served.name_of(other), served.manifest.issuer is not None
             yield ProxyNotice(served, name, is_given, proxy.revoked, cast, may_revoke, needs_letter)
-
-
-def revoke_proxy(served: ServedElection, giver: str) -> None:
-    """Revoke a voter's proxy if that is still possible. Their list of ballots then shows where it stands."""
-    with suppress(ParameterError, StateError):  # pressed twice, or too late
-        served.box.revoke_proxy(giver)

@@ -8,15 +8,14 @@ from typing import Any
 
 from evote.record import paths
 from evote.record.signed_acts import MinutesAct
-from evote.storage.files import is_file
 from evote.web._hosting.screens.page_locale import gettext as _
 from evote.web._hosting.screens.page_locale import language
 from evote.web._hosting.screens.result_view_models import audience_context, contest_context, totals_context
+from evote.web._hosting.screens.shown_election import ShownElection
 from evote.web._hosting.screens.time_formatting import from_timestamp
-from evote.web._hosting.served_election import ServedElection
 
 
-def results_context(served_elections: Sequence[ServedElection], *, is_counted: bool) -> dict[str, Any]:
+def results_context(served_elections: Sequence[ShownElection], *, is_counted: bool) -> dict[str, Any]:
     """Return what `results.html` shows. There are no figures unless every election `is_counted`."""
     endings = {served: served.ending for served in served_elections}
     counted = [served for served in endings if not endings[served]] if is_counted else []
@@ -62,9 +61,10 @@ def _file_titles() -> dict[str, str]:
     }
 
 
-def _downloads(served: ServedElection) -> dict[str, dict[str, str]]:
+def _downloads(served: ShownElection) -> dict[str, dict[str, str]]:
     """Split the published files into the minutes, in the reader's language if they exist in it, and the rest."""
-    files = {name: words for name, words in _file_titles().items() if is_file(served.published / name)}
+    published = served.published_names
+    files = {name: words for name, words in _file_titles().items() if name in published}
     minutes = [name for name in files if name.startswith("minutes-")]
     preferred = [name for name in minutes if name.startswith(f"minutes-{language()}.")] or minutes
     return {

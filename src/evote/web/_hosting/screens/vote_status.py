@@ -6,18 +6,16 @@ from __future__ import annotations
 from dataclasses import dataclass, field
 from datetime import datetime
 
-from evote._folder.time_note import is_held_up
 from evote._internal.clock import Clock, system_clock
 from evote.box import Phase
 from evote.box.election_phase import is_past_grace
 from evote.web._hosting.page_memo import once_per_page
-from evote.web._hosting.result_publishing import shows_provisional_result
 from evote.web._hosting.screens.endings import Ending, early_closing_reason
 from evote.web._hosting.screens.paper_notices import PaperNotices
-from evote.web._hosting.screens.restore_notices import RestoreState, restore_notice, restore_state
+from evote.web._hosting.screens.restore_notices import RestoreState, restore_notice
+from evote.web._hosting.screens.shown_election import ShownElection
 from evote.web._hosting.screens.suspended_contests import is_wholly_suspended
 from evote.web._hosting.screens.time_formatting import from_timestamp
-from evote.web._hosting.served_election import ServedElection
 
 PHASES = ("open", "grace", "before", "closed", "counted")
 """The phases that pages show, by priority. In "grace", voters who were signed in at closing time may finish."""
@@ -94,7 +92,7 @@ class VoteStatus:
 
 
 @once_per_page
-def vote_status_of(served: ServedElection) -> VoteStatus:
+def vote_status_of(served: ShownElection) -> VoteStatus:
     """Return an election's current phase and timetable."""
     public = served.public
     hours = public.timetable
@@ -102,7 +100,7 @@ def vote_status_of(served: ServedElection) -> VoteStatus:
     paper = PaperNotices(public.in_force.paper) if public.in_force.paper else None
     if ending := served.ending:
         return VoteStatus("closed", opens, closes, grace_ends, ending=ending, paper=paper, clock=served.clock)
-    if (restore := restore_state(served.folder, public)) == "stopped":
+    if (restore := served.restore_state) == "stopped":
         return VoteStatus(
             "closed", opens, closes, grace_ends, restore=restore, paper=paper, clock=served.clock
         )
@@ -115,7 +113,7 @@ def vote_status_of(served: ServedElection) -> VoteStatus:
     }.get(served.phase, "closed")
     if phase == "grace" and is_past_grace(hours, served.clock()):
         phase = "closed"
-    if provisional := phase == "closed" and shows_provisional_result(served.folder):
+    if provisional := phase == "closed" and served.is_provisional:
         phase = "counted"
     held = phase == "before" and served.is_opening_held
     suspended = phase in VOTING_PHASES and (restore == "halted" or is_wholly_suspended(public))
@@ -132,5 +130,5 @@ def vote_status_of(served: ServedElection) -> VoteStatus:
         restore,
         paper,
         served.clock,
-        awaits_organiser=phase == "closed" and is_held_up(served.folder, hours, served.clock()),
+        awaits_organiser=phase == "closed" and served.is_held_up,
     )

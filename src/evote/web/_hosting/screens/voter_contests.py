@@ -13,9 +13,9 @@ from evote.errors import NotEligible, NotOpen
 from evote.manifest.contests import AnyContest
 from evote.record.amendments import HoursChange
 from evote.web._hosting.screens.counting_notices import checking_notice
+from evote.web._hosting.screens.shown_election import ShownElection
 from evote.web._hosting.screens.suspended_contests import suspension_reasons
 from evote.web._hosting.screens.vote_status import VOTING_PHASES, VoteStatus, vote_status_of
-from evote.web._hosting.served_election import ServedElection
 
 
 @dataclass(frozen=True)
@@ -30,7 +30,7 @@ class VoterContest:
         holder: The signed-in voter's id, if they cast it by proxy.
     """
 
-    served: ServedElection
+    served: ShownElection
     contest: AnyContest
     state: str
     vote_status: VoteStatus
@@ -109,11 +109,11 @@ class VoterContest:
         return self.state == "in progress" and closes - self.served.clock() >= session_seconds
 
 
-def ballots_of(voter: str, elections: Iterable[ServedElection]) -> Iterator[VoterContest]:
+def ballots_of(voter: str, elections: Iterable[ShownElection]) -> Iterator[VoterContest]:
     """Yield a voter's own ballots except those given away, then those that they hold by proxy."""
     for served in elections:
         vote_status, manifest = vote_status_of(served), served.manifest
-        proxies = {proxy.giver: proxy for proxy in served.box.proxies(voter)} if manifest.proxy_limit else {}
+        proxies = {proxy.giver: proxy for proxy in served.proxies(voter)}
         for owner in dict.fromkeys([voter, *proxies]):
             with suppress(NotEligible):
                 states, holder = served.box.status(owner), None if owner == voter else voter
@@ -123,14 +123,14 @@ def ballots_of(voter: str, elections: Iterable[ServedElection]) -> Iterator[Vote
                         yield VoterContest(served, contest, states[contest.id], vote_status, owner, holder)
 
 
-def contests_without_candidates(voter: str, elections: Iterable[ServedElection]) -> Iterator[AnyContest]:
+def contests_without_candidates(voter: str, elections: Iterable[ShownElection]) -> Iterator[AnyContest]:
     """Yield a voter's contests in which nobody stands, and so nobody votes."""
     for served in elections:
         with suppress(NotEligible):
             yield from map(served.contest, served.box.without_candidates(voter))
 
 
-def is_closing_near(served: ServedElection, session_seconds: int) -> bool:
+def is_closing_near(served: ShownElection, session_seconds: int) -> bool:
     """Tell whether a session that is used now lasts until the closing time, and the grace period is not over."""
     hours = served.public.timetable
     return hours.closes - session_seconds < served.clock() <= hours.grace_ends

@@ -32,7 +32,8 @@ from evote.storage.files import (
     write_durably,
 )
 from evote.web.elections.database_urls import saved_urls
-from evote.web.elections.settings import Settings, is_name
+from evote.web.elections.settings import Settings
+from evote.web.elections.site_settings import is_name
 
 WORK_FOLDER: Final = "restoring"
 SET_ASIDE: Final = "set-aside"

@@ -4,6 +4,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Mapping
+from types import NoneType
 from typing import Any, Final
 
 from evote._readers.roll.columns import ROLL_COLUMNS
@@ -18,7 +19,7 @@ from evote.manifest.validation import undrawn, verify_election
 from evote.office.remote.exchange import Exchange
 from evote.phrases import Phrase
 from evote.web.elections.callbacks import synchronous
-from evote.web.elections.settings import Settings, is_name
+from evote.web.elections.site_settings import SiteSettings, is_name
 
 Voters = Mapping[Any, str] | Iterable[Mapping[str, object]]
 _ARGUMENT_BY_RULE: Final = {
@@ -41,7 +42,7 @@ def verify_name(name: object) -> None:
         )
 
 
-def checked_draft(settings: Settings, draft: Draft) -> Draft:
+def checked_draft(settings: SiteSettings, draft: Draft) -> Draft:
     """Return the draft to store, if the clock could run it."""
     with about_argument("draft"):
         verify_type("draft", draft, Draft)
@@ -82,6 +83,16 @@ def checked_roll(voters: Voters, draft: Draft) -> PreparedRoll:
                     check="BOX-1",
                 )
         return prepared
+
+
+def checked_attachments(given: Mapping[str, bytes] | None, draft: Draft) -> dict[str, bytes]:
+    """Return those of the files that the draft names. `prepare` may add the others, and the submission checks all."""
+    with about_argument("attachments"):
+        verify_type("attachments", given, Mapping, NoneType)
+        files = {one.file: given[one.file] for one in draft.attachments if given and one.file in given}
+        for data in files.values():
+            verify_type("attachments", data, bytes)
+        return files
 
 
 def finish_setup(vote: Exchange, prepare: Callable[..., object] | None, *, submit: bool = True) -> None:

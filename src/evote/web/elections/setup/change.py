@@ -38,6 +38,7 @@ from evote.web.elections.meeting_choices import choices_after_change
 from evote.web.elections.settings import Settings
 from evote.web.elections.setup.arguments import Voters, checked_draft, checked_roll
 from evote.web.elections.setup.staging import staging_folder
+from evote.web.elections.site_settings import SiteSettings
 from evote.web.elections.trustee_accounts import TrusteeAccounts, note_policy, read_accounts, write_accounts
 
 
@@ -123,7 +124,7 @@ def changing(
 
 
 def change_staged(
-    settings: Settings,
+    settings: SiteSettings,
     office: Office[Location],
     draft: Draft | None,
     voters: Voters | None,
@@ -167,7 +168,9 @@ def _verify_reason(reason: str) -> None:
         verify_texts(reason=reason)
 
 
-def _next_draft(settings: Settings, present: Draft, given: Draft | None, *, accept_server_key: bool) -> Draft:
+def _next_draft(
+    settings: SiteSettings, present: Draft, given: Draft | None, *, accept_server_key: bool
+) -> Draft:
     """Return the draft that the vote is to have."""
     if given is None:
         return present

@@ -8,7 +8,6 @@ from contextlib import contextmanager
 from pathlib import Path
 
 from evote.box.stores.database_locations import has_database_owner, prefer_own_schemas
-from evote.errors import StateError
 from evote.manifest import Draft
 from evote.office.organiser_api import Office
 from evote.office.remote.stored_state import mark_hosted
@@ -19,6 +18,7 @@ from evote.web.elections.settings import Settings
 from evote.web.elections.setup.arguments import verify_name
 from evote.web.elections.setup.staging import staging_folder
 from evote.web.elections.trustee_accounts import note_policy
+from evote.web.elections.votes import name_taken_error
 
 
 @contextmanager
@@ -35,7 +35,7 @@ def creating(
     with staging_folder(settings, name) as folder:
         # A vote that has lost its draft still has ballots.
         if settings.has(name) or has_database_owner(target / "private") or exists(target / "record"):
-            raise StateError("There is already a vote called {name}.", name=name, argument="name")
+            raise name_taken_error(name)
         office = Office.create(folder, draft, attachments=attachments, clock=settings.clock)
         prefer_own_schemas(folder / "private")
         if settings.databases:

@@ -16,7 +16,8 @@ from evote.phrases import Phrase
 from evote.storage.files import hold_lock, is_folder, make_folder, paths_in, remove_tree, storing, try_lock
 from evote.web.elections.database_urls import are_same_databases, saved_urls
 from evote.web.elections.databases import note_schemas, shares_stores
-from evote.web.elections.settings import Settings, is_name
+from evote.web.elections.settings import Settings
+from evote.web.elections.site_settings import is_name
 
 
 @contextmanager
