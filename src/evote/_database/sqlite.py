@@ -22,7 +22,6 @@ from evote._internal.host_process import notice_fork, reset_after_fork
 BEGIN: Final = "BEGIN IMMEDIATE"
 """A transaction that began by reading could not wait for another writer."""
 _SESSION: Final = (
-    "PRAGMA cache_size=-16384",  # KiB
     "PRAGMA journal_mode=DELETE",
     "PRAGMA synchronous=EXTRA",  # or a power cut could bring the journal back, and undo a commit
     "PRAGMA fullfsync=ON",  # on macOS, fsync leaves the data in the drive's cache
@@ -34,7 +33,7 @@ _FILE: Final = "evote_file"
 _FORK_SECONDS: Final = 30  # a transaction may itself be waiting for the thread that forks
 
 
-def configure(engine: sa.Engine, path: Path | None, *, lock_seconds: float) -> None:
+def configure(engine: sa.Engine, path: Path | None, *, lock_seconds: float, cache_kib: int = 16384) -> None:
     """Configure an engine's new connections. Its user issues `BEGIN` itself."""
 
     @sa.event.listens_for(engine, "connect")
@@ -43,7 +42,8 @@ def configure(engine: sa.Engine, path: Path | None, *, lock_seconds: float) -> N
             connection.isolation_level = None
         try:
             cursor = connection.cursor()
-            for setting in (f"PRAGMA busy_timeout={lock_seconds * 1000:.0f}", *_SESSION):
+            timeout = f"PRAGMA busy_timeout={lock_seconds * 1000:.0f}"
+            for setting in (timeout, f"PRAGMA cache_size=-{cache_kib}", *_SESSION):
                 cursor.execute(setting)
             cursor.close()
         except BaseException:

@@ -127,7 +127,8 @@ def _sqlite_engine(url: sa.URL, size: int) -> sa.Engine:
     path = Path(url.database or "")
     # With `rw`, a file that is deleted later is not made anew.
     engine = make_engine(url.set(database=path.as_uri(), query={"uri": "true", "mode": "rw"}), size)
-    sqlite.configure(engine, path, lock_seconds=LOCK_SECONDS)
+    # One download fills a connection's whole cache.
+    sqlite.configure(engine, path, lock_seconds=LOCK_SECONDS, cache_kib=2048)
     return engine
 
 

@@ -32,6 +32,7 @@ class Context:
 
     Attributes:
         last_marks: In a real vote, the marks that this process has written last, with the times of their casts.
+        published_copy: The digest of the row `published` and its sorted lines, once it is long.
     """
 
     def __init__(
@@ -42,6 +43,7 @@ class Context:
         self.tables = tables
         self.running = running or Running()
         self.last_marks: dict[str, int] = {}
+        self.published_copy = (b"", b"")
         self._cached: tuple[bytes, PublicElection] | None = None
 
     @property

@@ -3,13 +3,15 @@
 
 A row `seen/…` is written together with a voter's mark. If a published ballot led to a query for that row, any voter
 could send the log's ballots one by one, and the database would see whose each is. So before a ballot is published, it
-enters the single row `published`, which every cast reads whole. Its `seen/…` is then never asked for again.
+enters the single row `published`, which every cast searches. Its `seen/…` is then never asked for again.
+Once that row is long, a process keeps a sorted copy, and reads only the row's digest until that changes.
 
 Spec: BBD-3, BBD-4, BAL-4
 """
 
 from __future__ import annotations
 
+from bisect import bisect_left
 from collections.abc import Iterable
 from hashlib import sha256
 from typing import Final, NamedTuple
@@ -21,6 +23,8 @@ WITH_COPIES: Final = ("vote", "close")
 """The stages at which these rows exist."""
 _SEEN: Final = "seen/"
 _PUBLISHED: Final = "published"
+_PUBLISHED_DIGEST: Final = "published-digest"
+_KEPT_FROM: Final = 1 << 14  # bytes; a shorter row is read as fast as its digest
 _DIGEST: Final = 16  # bytes are enough, since passing for another voter's ballot takes a second preimage
 _TIME: Final = 8
 _LINE: Final = 2 * _DIGEST + _TIME
@@ -43,22 +47,22 @@ class Found(NamedTuple):
 
 def find_copy(board: Context, square: bytes, ballot: bytes) -> Found | None:
     """Look for a ballot with this square; the caller holds the lock, and the closing is not logged yet."""
-    return _find(board, board.tables.private.get(_PUBLISHED, b""), square, ballot)
+    return _find(board, _published_line(board, square), square, ballot)
 
 
 def find_copy_unlocked(board: Context, square: bytes, ballot: bytes) -> Found | None:
     """Look for it without the lock, which anybody could otherwise keep from the voters; None after the closing."""
     # In this order. The closing deletes `published`, so a state that was read first could be followed by an empty
     # row, and then by a query for the row `seen/…` of a published ballot.
-    published = board.tables.private.get(_PUBLISHED, b"")
+    published = _published_line(board, square)
     if board.tables.state().stage not in WITH_COPIES:
         return None
     return _find(board, published, square, ballot)
 
 
 def _find(board: Context, published: bytes, square: bytes, ballot: bytes) -> Found | None:
-    if line := _line_of(published, square):
-        return Found(line[_DIGEST:-_TIME] == _digest(ballot), int.from_bytes(line[-_TIME:]))
+    if published:
+        return Found(published[_DIGEST:-_TIME] == _digest(ballot), int.from_bytes(published[-_TIME:]))
     if line := board.tables.private.get(_seen_name(board, square), b""):
         return Found(line[:-_TIME] == _keyed_digest(board, ballot), int.from_bytes(line[-_TIME:]))
     return None
@@ -80,7 +84,7 @@ def published_row(board: Context, ballots: Iterable[Stored]) -> Rows:
         for square, ballot, due in ballots
         if square[:_DIGEST] not in known
     )
-    return {_PUBLISHED: old + new} if new else {}
+    return {_PUBLISHED: old + new, _PUBLISHED_DIGEST: sha256(old + new).digest()} if new else {}
 
 
 def count_seen(board: Context) -> int:
@@ -90,7 +94,24 @@ def count_seen(board: Context) -> int:
 
 def deleted_rows(board: Context) -> Rows:
     """Return the deletion of all these rows, in the order of their names."""
-    return dict.fromkeys([_PUBLISHED, *board.tables.private.names(_SEEN)])
+    return dict.fromkeys([_PUBLISHED, _PUBLISHED_DIGEST, *board.tables.private.names(_SEEN)])
+
+
+def _published_line(board: Context, square: bytes) -> bytes:
+    """Return a square's line of the row `published`, or b"". The queries do not depend on the square."""
+    private = board.tables.private
+    digest, ordered = board.published_copy
+    if not digest or private.get(_PUBLISHED_DIGEST) != digest:
+        row = private.get(_PUBLISHED, b"")
+        if len(row) < _KEPT_FROM:
+            board.published_copy = (b"", b"")
+            return _line_of(row, square)
+        if (found := sha256(row).digest()) != digest:  # an earlier release has left no row with the digest
+            ordered = b"".join(sorted(row[start : start + _LINE] for start in range(0, len(row), _LINE)))
+            board.published_copy = (found, ordered)
+    starts = range(0, len(ordered), _LINE)
+    index = bisect_left(starts, square[:_DIGEST], key=lambda start: ordered[start : start + _DIGEST])
+    return _line_of(ordered[index * _LINE : (index + 1) * _LINE], square)
 
 
 def _line_of(lines: bytes, square: bytes) -> bytes:

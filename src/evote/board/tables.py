@@ -10,6 +10,7 @@ The public table has `record/`, and under `acts/` the act that awaits signatures
     waiting/TIME/…     a ballot under the slot key, named by a keyed hash of it, until its publication at TIME
     seen/…             that keyed hash and TIME, named by a keyed hash of the squared ciphertext, until the closing
     published          for each published ballot, 40 bytes: digests of its square and of itself, and TIME
+    published-digest   the SHA-256 of that row
     connected/…        empty; named by a keyed hash of a voter and the closing time, until the closing
     lease, scheduled   on an `SqlBoard`, who takes a long step, and when a scheduler last ended a pass
     shares/…, lots/…   what the count has received

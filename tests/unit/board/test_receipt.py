@@ -109,6 +109,29 @@ def test_receipt_never_asks_for_the_row_of_a_published_ballot(vote) -> None:
         assert set(private.asked) == {"state", "published"}
 
 
+def test_long_row_of_published_ballots_is_read_once_for_each_publication(monkeypatch) -> None:
+    monkeypatch.setattr("evote.board.copies._KEPT_FROM", 1)
+    voters = [f"voter-{number}" for number in range(7)]
+    vote = BoardElection.opened(make_draft(times=[HOUR, HOUR + 3600]), voters)
+    ballots = {voter: vote.encrypt(voter) for voter in voters}
+    private = watch(vote)
+    receipts = {}
+    for time, batch in ((HOUR, voters[:3]), (HOUR + 3600, voters[3:6])):
+        receipts |= {voter: vote.board.cast(voter, ballots[voter], time - 1) for voter in batch}
+        vote.other_board().advance(time)
+        private.asked.clear()
+        assert {voter: vote.board.receipt(ballots[voter]) for voter in receipts} == receipts
+        assert set(private.asked) == {"state", "published", "published-digest"}
+        assert private.asked.count("published") == 1
+    with refused(StateError, "BOX-6"):
+        vote.board.receipt(ballots["voter-6"])
+    del private["published-digest"]  # as an earlier release has left it
+    assert vote.board.receipt(ballots["voter-0"]) == receipts["voter-0"]
+    vote.cast("voter-6", now=HOUR + 3600)
+    vote.finish()
+    assert vote.rows("published") == []
+
+
 @pytest.mark.parametrize("reads_before", range(3))
 def test_closing_between_two_reads_leads_to_no_query_for_the_ballots_row(vote, reads_before) -> None:
     ballot = vote.encrypt("voter-a")
