@@ -11,10 +11,12 @@ from collections.abc import Mapping
 from datetime import datetime
 from typing import Final, Self
 
-from evote._internal.clock import system_clock
+from evote._internal.clock import Clock, system_clock
 from evote._sql_board.database import Database
+from evote._sql_board.leases import Leases
 from evote._sql_board.running import SharedRunning
 from evote._sql_board.table import ROWS, SqlTable, no_board_error
+from evote._sql_board.used_keys import claim_key
 from evote.board.api import Board, identity_of, verify_secret
 from evote.board.copying import checked_rows
 from evote.board.sealing import verify_can_propose
@@ -22,8 +24,8 @@ from evote.board.steps import Awaited, Pass, run_pass
 from evote.board.tables import LOCK, STATE, State
 from evote.errors import ParameterError, StateError, StorageError, verify_type
 from evote.keys.sealed_election import SealedElection
+from evote.protocol.gaps import applies_to
 from evote.record.ballot import Slot
-from evote.record.keys import KEY_ALREADY_USED
 
 _POLL_SECONDS: Final = 0.5
 
@@ -66,10 +68,23 @@ class SqlBoard(Board):
         origin = secret.election.manifest.origin
         if not database.has_table(ROWS):
             raise no_board_error(origin)
+        self._open(secret, database, origin, is_live=applies_to(secret.election.manifest))
+
+    def _open(
+        self,
+        secret: SealedElection,
+        database: Database,
+        origin: str,
+        *,
+        is_live: bool,
+        clock: Clock | None = None,
+    ) -> None:
         public = SqlTable(database, origin, "public")
         private = SqlTable(database, origin, "private")
-        self._running = SharedRunning(database, secret.election.manifest)
+        leases = Leases(database, private, lambda: tables.locked())  # noqa: PLW0108 - they are made below
+        self._running = SharedRunning(database, leases, is_live=is_live, clock=clock)
         self._attach(secret, public, private, database, self._running)
+        tables = self._context.tables
 
     @classmethod
     def create(
@@ -97,12 +112,9 @@ class SqlBoard(Board):
         """
         public_rows, private_rows = _first_rows(secret, public, private)
         database = _connect(secret, url, create=True)
-        _create_table(database)
+        create_table(database)
         origin = secret.election.manifest.origin
         tables = {part: SqlTable(database, origin, part) for part in ("public", "private")}
-        # Outside the election's rows, so that it outlasts them. Trustees would refuse to count a second election.
-        used_keys = SqlTable(database, "", "keys")
-        key = secret.election.keys.digest().hex()
         with database.begin():  # of two that run at once, the primary key stops one
             if LOCK in tables["private"]:
                 raise StateError(
@@ -111,10 +123,7 @@ class SqlBoard(Board):
                     origin=origin,
                     check="BBD-11",
                 )
-            if key not in used_keys:
-                used_keys.insert(key, origin.encode())
-            elif used_keys[key] != origin.encode():
-                raise StateError(KEY_ALREADY_USED, check="RMT-22")
+            claim_key(database, secret.election.keys, origin)
             for part, rows in (("private", {LOCK: b"", **private_rows}), ("public", public_rows)):
                 for name in sorted(rows):  # any other order could pair a voter's rows anew (BBD-3)
                     tables[part].insert(name, rows[name])
@@ -131,13 +140,23 @@ class SqlBoard(Board):
             time.sleep(_POLL_SECONDS)
             later = given._replace(now=given.now + int(time.monotonic() - started))
         # Only now: a job that fails or is killed in every long step must not keep the web workers from taking it.
-        if not (given.drawings or given.remarks):  # these come from a person, who will not call again
-            self._running.leases.note_scheduler(self._context)
+        is_from_person = given.drawings or given.remarks  # who will not call again
+        if applies_to(self._context.secret.election.manifest) and not is_from_person:
+            self._running.leases.note_scheduler()
         return outcome
 
     def continue_vote(self, now: datetime | float | None = None, *, reason: str, restored: bool) -> None:
         """Answer a gap, as `Board.continue_vote` does; by default at the present time."""
         super().continue_vote(system_clock() if now is None else now, reason=reason, restored=restored)
+
+
+def open_board(secret: SealedElection, database: Database, origin: str, clock: Clock | None) -> SqlBoard:
+    """Open the board of a vote of `Elections`. In both modes it follows the database's clock, or else `clock`."""
+    if secret.election.manifest.mode == "REAL":
+        database.verify_durable()
+    board = SqlBoard.__new__(SqlBoard)
+    board._open(secret, database, origin, is_live=True, clock=clock)  # noqa: SLF001 - a second constructor
+    return board
 
 
 def _first_rows(
@@ -161,7 +180,8 @@ def _connect(secret: SealedElection, url: str, *, create: bool) -> Database:
     return database
 
 
-def _create_table(database: Database) -> None:
+def create_table(database: Database) -> None:
+    """Make the table, unless the database has it."""
     try:
         with database.begin() as connection:
             ROWS.create(connection, checkfirst=True)

@@ -12,36 +12,43 @@ from contextlib import AbstractContextManager
 from time import monotonic
 from typing import Final
 
-from evote._internal.clock import system_clock
+from evote._internal.clock import Clock, system_clock
 from evote._sql_board.database import Database
 from evote._sql_board.leases import Leases
 from evote.board import running
 from evote.board.context import Context
+from evote.board.gaps import note_pass
 from evote.board.tables import State
-from evote.manifest.model import Election
-from evote.protocol.gaps import applies_to
 
 log = logging.getLogger("evote.board")
 _TOLERATED_SECONDS: Final = 60
 
 
 class SharedRunning(running.Running):
-    """The rules for a database. A test election keeps its caller's time, so that a program can skip ahead."""
+    """The rules for a database.
 
-    def __init__(self, database: Database, election: Election) -> None:
+    Args:
+        is_live: Whether time passes by the database's clock. If not, it is the caller's, who can skip ahead.
+        clock: Replaces both.
+    """
+
+    def __init__(
+        self, database: Database, leases: Leases, *, is_live: bool, clock: Clock | None = None
+    ) -> None:
         self._database = database
-        self._election = election
+        self._is_live = is_live and clock is None
+        self._clock = clock
         self._is_clock_wrong = False
-        self.leases = Leases(database)
+        self.leases = leases
 
     def time(self, given: int) -> int:
-        """Return the database server's time in a real vote, whatever the caller says."""
+        """Return the database server's time if that counts, whatever the caller says."""
         now = self._server_time()
         return given if now is None else int(now)
 
     def clock(self, given: int) -> Callable[[], int]:
-        """In a real vote, time goes on during a pass, also in SQLite."""
-        if not applies_to(self._election):
+        """On a live board, time goes on during a pass, also in SQLite."""
+        if not (self._is_live or self._clock):
             return super().clock(given)
         started = monotonic()
         return lambda: self.time(given + int(monotonic() - started))
@@ -58,18 +65,23 @@ class SharedRunning(running.Running):
         return int(now) - min(max(waited, 0), running.ARRIVAL_SECONDS)
 
     def freezing_delay(self, caller: running.Caller) -> int:
-        """In a real vote a job waits too, since other processes may have ballots in their queues."""
-        return running.ARRIVAL_SECONDS if applies_to(self._election) else super().freezing_delay(caller)
+        """On a live board a job waits too, since other processes may have ballots in their queues."""
+        return running.ARRIVAL_SECONDS if self._is_live else super().freezing_delay(caller)
 
     def lease(
         self, board: Context, state: State, now: int, caller: running.Caller
     ) -> AbstractContextManager[bool]:
         """Return a context that holds the lease, if it can be had."""
-        return self.leases.holding(board, state, now, caller)
+        return self.leases.holding(
+            "lease",
+            caller,
+            is_wanted=lambda: board.tables.state() == state,
+            on_renewal=lambda age: note_pass(board, self.time(now + age)),  # a long step is no gap
+        )
 
     def _server_time(self) -> float | None:
-        if not applies_to(self._election):
-            return None
+        if not self._is_live:
+            return self._clock() if self._clock else None
         before = system_clock()
         now = self._database.now()
         if now is not None:

@@ -8,6 +8,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 from functools import cached_property
+from hashlib import sha256
 from typing import Annotated, ClassVar, Final, Literal
 
 from evote.crypto.big_integer_arithmetic import decode_number, encode_number, mpz, power
@@ -301,3 +302,8 @@ class Drill(Document):
     contributions: Annotated[tuple[DrillContribution, ...], Field(max_length=200)]
     shares: Annotated[tuple[DrillShares, ...], Field(max_length=200)]
     roots: Annotated[tuple[Bytes, ...], Field(min_length=DRILL_VALUES, max_length=DRILL_VALUES)]
+
+
+def modulus_name(keys: KeyRecord) -> str:
+    """Return a key's name in a list of used keys. It is not the digest: one key can be put into another record."""
+    return sha256(f"{keys.public_key.n:x}".encode()).hexdigest()

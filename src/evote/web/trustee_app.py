@@ -54,6 +54,7 @@ _MAX_MESSAGE_BYTES: Final = 8 << 20
 _MAX_REMARKS_BYTES: Final = 128 << 10
 _BODY_SECONDS: Final = 300.0  # megabytes, over a home connection; only for those who have a token
 _WAIT_SECONDS, _POLL_SECONDS = 10.0, 0.05
+_DATABASE_POLL_SECONDS: Final = 0.5
 _READ_ATTEMPTS: Final = 3
 _THREADS: Final = 16
 _REQUESTS_EACH: Final = 4  # at once, so that one link cannot take every thread, or fill memory with bodies
@@ -107,6 +108,11 @@ def passive_trustee_app(exchange: Exchange) -> FastAPI:
     return _create_app(_Service(exchange, None, None, advances=False))
 
 
+def shared_trustee_app(exchange: ServedExchange) -> FastAPI:
+    """Create the same application for a vote in a database, which waiting requests ask less often than a disk."""
+    return _create_app(_Service(exchange, None, None, poll_seconds=_DATABASE_POLL_SECONDS))
+
+
 def _create_app(service: _Service) -> FastAPI:
     app = FastAPI(
         title="evote trustees",
@@ -133,6 +139,7 @@ class _Service:
     authenticate: Hook | None
     on_post: Callable[[], object] | None
     advances: bool = True
+    poll_seconds: float = _POLL_SECONDS
     _queued: threading.Lock = field(default_factory=threading.Lock)
     _advancing: threading.Lock = field(default_factory=threading.Lock)
     _threads: anyio.CapacityLimiter = field(default_factory=lambda: anyio.CapacityLimiter(_THREADS))
@@ -393,7 +400,7 @@ async def get_senders(
         senders, is_over = await service.call(seat.senders, attempt, round_name)
         if is_over or anyio.current_time() >= deadline:
             return JSONResponse(senders)
-        await anyio.sleep(_POLL_SECONDS)
+        await anyio.sleep(service.poll_seconds)
 
 
 @trustee_router.get("/v1/circle/{attempt}/{round_name}/{sender}")

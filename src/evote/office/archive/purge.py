@@ -9,7 +9,7 @@ Spec: ARC-5, ARC-6
 from __future__ import annotations
 
 import json
-from collections.abc import Collection, Iterator
+from collections.abc import Callable, Collection, Iterator
 from dataclasses import dataclass
 from datetime import UTC, datetime
 from fnmatch import fnmatchcase
@@ -34,6 +34,7 @@ from evote.box.service_keys import KEY_FILES
 from evote.box.stores.database_locations import STORES_FILE
 from evote.box.stores.schema_removal import drop_shared_stores
 from evote.errors import ParameterError, StateError
+from evote.manifest.model import Election
 from evote.manifest.regime import regime_of
 from evote.office.archive.declared_shares import SHARE_ITEM
 from evote.office.archive.hold import verify_no_hold
@@ -330,12 +331,15 @@ def closure_times(folder: Location) -> tuple[int, int] | None:
         ended := (record.has(paths.CLOSE) and provisional_result_time(folder)) or read_only_end(folder)
     ):
         return None
-    if election.manifest.mode == "TEST":
+    return closure_delays(election.manifest, ended, lambda: read_purge(folder).due)
+
+
+def closure_delays(election: Election, ended: int, retention_end: Callable[[], int]) -> tuple[int, int]:
+    """Return those two times for an election that has ended at `ended`."""
+    if election.mode == "TEST":
         return 0, 0
     appeals_end = ended + APPEAL_DAYS * 86_400
-    return appeals_end, max(
-        appeals_end, read_purge(folder).due if regime_of(election.manifest).keeps_voter_data else 0
-    )
+    return appeals_end, max(appeals_end, retention_end() if regime_of(election).keeps_voter_data else 0)
 
 
 def verify_closure_due(folder: Location, now: float, *, voter_data: bool) -> Purge:
@@ -390,6 +394,11 @@ def finish_deleting_voter_data(folder: Location, now: float) -> None:
 
 def _verify_released(folder: Location, due: int, now: float) -> None:
     verify_no_hold(folder)
+    verify_time_has_come(due, now)
+
+
+def verify_time_has_come(due: int, now: float) -> None:
+    """Raise `StateError` while data must still be kept."""
     if now < due:
         day = datetime.fromtimestamp(due, UTC).date()
         raise StateError("Nothing is due before {day}.", day=day, check="ARC-5")

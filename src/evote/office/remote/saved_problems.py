@@ -60,6 +60,12 @@ class JobProblems(NamedTuple):
         failure = self.failure and _to_row(self.failure)
         return json.dumps([[*map(_to_row, self.found)], failure, float(self.retry_at)]).encode()
 
+    @classmethod
+    def from_bytes(cls, data: bytes) -> JobProblems:
+        """Read those contents."""
+        found, failure, retry_at = json.loads(data)
+        return cls(tuple(map(_from_row, found)), _from_row(failure) if failure else None, float(retry_at))
+
 
 def _to_row(problem: Problem) -> list[str]:
     words = (translate(code, text) for text in (problem.text, problem.cause or "") for code in ("en", "fr"))
@@ -77,9 +83,8 @@ def read_problems(directory: Location) -> dict[str, JobProblems]:
     with suppress(EvoteError, OSError):  # the jobs fail on such a folder, and say so
         for path in paths_in(directory / "private" / "problems", "*.json", leftovers=True):
             with suppress(EvoteError, OSError, ValueError, TypeError, RecursionError):  # damaged
-                found, failure, retry_at = json.loads(read_bounded(path, _MAX_BYTES))
-                saved[path.name.removesuffix(".json")] = JobProblems(
-                    tuple(map(_from_row, found)), _from_row(failure) if failure else None, float(retry_at)
+                saved[path.name.removesuffix(".json")] = JobProblems.from_bytes(
+                    read_bounded(path, _MAX_BYTES)
                 )
     return saved
 

@@ -9,11 +9,10 @@ from __future__ import annotations
 from collections.abc import Iterator
 from contextlib import contextmanager
 from dataclasses import dataclass
-from hashlib import sha256
 
 from evote.errors import StateError
 from evote.office.remote.stored_state import make_private_folder
-from evote.record.keys import KEY_ALREADY_USED, KeyRecord
+from evote.record.keys import KEY_ALREADY_USED, KeyRecord, modulus_name
 from evote.record.sealed_election_data import PublicElection
 from evote.storage.file_location_type import Location
 from evote.storage.files import exists, hold_lock, holds, write_durably
@@ -26,8 +25,7 @@ class UsedKeys:
     folder: Location
 
     def _path(self, keys: KeyRecord) -> Location:
-        # Named after the modulus: the same key can be put into another key record.
-        return self.folder / sha256(f"{keys.public_key.n:x}".encode()).hexdigest()
+        return self.folder / modulus_name(keys)
 
     def verify_unused(self, keys: KeyRecord, election: bytes = b"") -> None:
         """Raise `StateError` if a vote was opened with this key, other than that of the election with this id."""

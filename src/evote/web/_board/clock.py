@@ -8,8 +8,8 @@ from __future__ import annotations
 
 import logging
 import threading
-import time
 from contextlib import suppress
+from functools import partial
 from typing import Final
 from weakref import WeakKeyDictionary, ref
 
@@ -21,11 +21,9 @@ from evote.board.gaps import note_pass
 from evote.board.steps import Outcome, Pass, run_pass
 from evote.errors import EvoteError
 from evote.protocol.gaps import PASS_SECONDS, applies_to
+from evote.web._board.background_passes import BackgroundPasses
 
 log = logging.getLogger("evote.web")
-_PAUSE_SECONDS: Final = 1.0
-_MAX_PAUSE_SECONDS: Final = 30.0
-_WAIT_SECONDS: Final = 2.0
 
 
 def board_time(board: Context) -> int:
@@ -39,7 +37,7 @@ def serve_pass(board: Board) -> Outcome:
 
 
 class RequestClock:
-    """Runs a pass in one thread at a time, so that a long step outlasts the request that has started it.
+    """One process's passes over a board that it serves.
 
     Attributes:
         awaited: What the last pass has returned.
@@ -48,15 +46,13 @@ class RequestClock:
 
     def __init__(self) -> None:
         self._reset()
+        self._passes = BackgroundPasses()
         self.awaited = ""
         self.failure = ""
         reset_after_fork(self, RequestClock._reset)
 
     def _reset(self) -> None:
         self._lock = threading.Lock()
-        self._is_running = False
-        self._is_due_again = False
-        self._not_before = float("-inf")
         self._is_ticking = False
         self._has_ended = threading.Event()
 
@@ -87,29 +83,7 @@ class RequestClock:
         After a post there is always another pass, since a running one may have missed what was posted.
         """
         self.keep_ticking(board)  # no thread outlives a fork
-        with self._lock:
-            if self._is_running:
-                self._is_due_again |= after_post
-                return
-            if not after_post and time.monotonic() < self._not_before:
-                return
-            thread = threading.Thread(target=self._run, args=(board,), name="evote-board", daemon=True)
-            thread.start()
-            self._is_running = True
-        thread.join(_WAIT_SECONDS)
-
-    def _run(self, board: Board) -> None:
-        while True:
-            started = time.monotonic()
-            self._advance(board)
-            ended = time.monotonic()
-            with self._lock:
-                if not self._is_due_again:
-                    self._is_running = False
-                    # A pass that finds a tie, or fails late, is long each time, and must not take a whole core.
-                    self._not_before = ended + min(max(_PAUSE_SECONDS, ended - started), _MAX_PAUSE_SECONDS)
-                    return
-                self._is_due_again = False
+        self._passes.start(partial(self._advance, board), again=after_post)
 
     def _advance(self, board: Board) -> None:
         try:

@@ -25,7 +25,7 @@ from evote.web._hosting import job_runner
 from evote.web._hosting.file_watch import FileWatch
 from evote.web._hosting.heartbeat import Heartbeat
 from evote.web._hosting.host import Host
-from evote.web._hosting.host_key_checks import are_older_keys_unused
+from evote.web._hosting.host_key_checks import OLDER_KEYS_UNUSED, are_older_keys_unused
 from evote.web._hosting.jobs.advance import AdvanceJob
 from evote.web._hosting.jobs.backup import BackupJob
 from evote.web._hosting.jobs.check import CheckJob
@@ -115,7 +115,7 @@ class VoteClock(job_runner.JobRunner):
         self.heartbeat.beat()
         if not self._has_freed_older_keys and are_older_keys_unused(folders, self.host.key):
             self._has_freed_older_keys = True
-            log.warning("Every vote opens with the first key of EVOTE_KEY. The others are no longer needed.")
+            log.warning(OLDER_KEYS_UNUSED)
         for gone in self._votes.keys() - folders:
             self._forget(gone)
         self._votes = {folder: self._votes.get(folder) or FileWatch(folder) for folder in folders}

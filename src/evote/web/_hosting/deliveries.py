@@ -7,6 +7,7 @@ import hashlib
 import json
 import math
 import secrets
+from abc import ABC, abstractmethod
 from collections.abc import Collection, Mapping
 from contextlib import suppress
 from pathlib import Path
@@ -31,21 +32,28 @@ class _Entry(NamedTuple):
     is_event: bool = False
 
 
-class Deliveries:
-    """The deliveries of one vote. No method raises because of a disk."""
+class StoredDeliveries(ABC):
+    """The deliveries of one vote. No method raises because of a disk or a database."""
 
-    def __init__(self, folder: Path, name: str = "notified.json") -> None:
-        self._file = folder / "private" / name
-        self._salt = secrets.token_hex(16)  # tells apart the votes that have had one name
+    def __init__(self, salt: str) -> None:
+        self._salt = salt  # tells apart the votes that have had one name
         self._entries: dict[str, _Entry] = {}
         self._unsaved: dict[str, _Entry] = {}
+
+    @abstractmethod
+    def _read(self) -> bytes:
+        """Return what was last written."""
+
+    @abstractmethod
+    def _write(self, data: bytes) -> bool:
+        """Store the deliveries; return False if the vote is gone."""
 
     def load(self) -> bool:
         """Take in what other processes have saved, and tell whether `begin` was ever called."""
         with suppress(  # what is in memory is used
             EvoteError, OSError, ValueError, TypeError, OverflowError, RecursionError
         ):
-            salt, rows = json.loads(read_bounded(self._file, _MAX_BYTES))
+            salt, rows = json.loads(self._read())
             saved = {
                 key: _Entry(int(endings), bool(is_told), float(time), bool(is_event))
                 for key, (endings, is_told, time, is_event) in dict(rows).items()
@@ -62,10 +70,9 @@ class Deliveries:
     def save(self) -> None:
         """Write what the file lacks, if that is possible."""
         with suppress(EvoteError, OSError):  # they stay in memory
-            if self._unsaved and is_folder(self._file.parent):  # a callback may have deleted the vote
-                write_durably(
-                    self._file, json.dumps([self._salt, self._entries], sort_keys=True).encode(), mode=0o600
-                )
+            if self._unsaved and self._write(
+                json.dumps([self._salt, self._entries], sort_keys=True).encode()
+            ):
                 self._unsaved = {}
 
     def is_told(self, message: Message) -> bool:
@@ -105,3 +112,20 @@ class Deliveries:
         self._entries.update(entries)
         self._unsaved.update(entries)
         self.save()
+
+
+class Deliveries(StoredDeliveries):
+    """Those of a vote in a folder."""
+
+    def __init__(self, folder: Path, name: str = "notified.json") -> None:
+        super().__init__(secrets.token_hex(16))
+        self._file = folder / "private" / name
+
+    def _read(self) -> bytes:
+        return read_bounded(self._file, _MAX_BYTES)
+
+    def _write(self, data: bytes) -> bool:
+        if not is_folder(self._file.parent):  # a callback may have deleted the vote
+            return False
+        write_durably(self._file, data, mode=0o600)
+        return True

@@ -32,14 +32,19 @@ class Heartbeat:
         if abs((now := self._clock()) - self._last) >= _WRITE_SECONDS:
             self._last = now
             with suppress(EvoteError, OSError):  # the jobs report the disk
-                if self._file and is_folder(self._file.parent.parent):  # which the first vote creates
-                    make_folder(self._file.parent, mode=0o700)
-                    write_durably(self._file, b"%d" % now)
+                self._write(b"%d" % now)
+
+    def _write(self, data: bytes) -> None:
+        if self._file and is_folder(self._file.parent.parent):  # which the first vote creates
+            make_folder(self._file.parent, mode=0o700)
+            write_durably(self._file, data)
+
+    def _read(self) -> bytes:
+        return read_bounded(self._file, 20) if self._file else b""
 
     def problems(self) -> list[Problem]:
         """Return a problem if no clock has looked at the votes for five minutes."""
         times = [self._last]
         with suppress(EvoteError, OSError, ValueError):  # an unreadable heartbeat is none
-            if self._file:
-                times.append(int(read_bounded(self._file, 20)))
+            times.append(int(self._read()))
         return [] if any(abs(self._clock() - time) < _SILENT_SECONDS for time in times) else [_SILENT]

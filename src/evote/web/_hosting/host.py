@@ -96,10 +96,8 @@ class Host(ABC):
         """Return what this host adds to the job `advance`."""
 
     def describe(self, error: Exception) -> Phrase:
-        """Say why a job has failed. The text of an unforeseen error may hold a voter's data, so it is left out."""
-        if isinstance(error, EvoteError | OSError):
-            return describe_error(error)
-        return Phrase("The server had an unexpected error ({kind}).", kind=type(error).__name__)
+        """Say why a job has failed."""
+        return describe_failure(error)
 
     # Backups
 
@@ -123,3 +121,10 @@ class Host(ABC):
 
         `events` have happened before the clock first saw the vote.
         """
+
+
+def describe_failure(error: Exception) -> Phrase:
+    """Say why a job has failed. The text of an unforeseen error may hold a voter's data, so it is left out."""
+    if isinstance(error, EvoteError | OSError):
+        return describe_error(error)
+    return Phrase("The server had an unexpected error ({kind}).", kind=type(error).__name__)

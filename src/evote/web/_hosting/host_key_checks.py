@@ -18,6 +18,8 @@ from evote.office.remote.stored_state import lock_path, server_key_folder
 from evote.phrases import Phrase
 from evote.storage.files import try_lock
 
+OLDER_KEYS_UNUSED = "Every vote opens with the first key of EVOTE_KEY. The others are no longer needed."
+
 
 def clear_code_warnings(folder: Path, host_key: HostKey) -> Iterator[Phrase]:
     """Yield a sentence if a real vote's folder alone opens its ballots, unless the host is a trial."""

@@ -20,11 +20,13 @@ from evote.office.archive.hold import read_hold
 from evote.office.count.tie_break_drawing_lookup import tie_subjects
 from evote.office.remote.gaps import present_gap
 from evote.office.remote.saved_problems import JobProblems
-from evote.office.remote.snapshot import Snapshot
+from evote.office.remote.snapshot import RemoteDuty, Snapshot
 from evote.office.remote.status import ExchangeStatus
 from evote.phrases import Joined, Phrase
+from evote.protocol.gaps import Gap
 from evote.record.amendments import Amendment, SoftwareChange
 from evote.software import software
+from evote.storage.file_location_type import Location
 from evote.web._hosting.problems import exchange_alerts
 from evote.web._hosting.repeated_requests import ASKED_AGAIN, may_have_lost_work, request_key
 from evote.web._hosting.result_publishing import is_published
@@ -101,6 +103,11 @@ class Message:
     accounts: tuple[str, ...] = ()
 
 
+RESULT: Final = Message(
+    "result", "result", Phrase("The results and the minutes are published."), is_event=True
+)
+
+
 def problem_messages(by_job: Mapping[str, JobProblems]) -> Iterator[Message]:
     """Yield what the jobs have found, and why they fail. It reads no file."""
     for job, known in by_job.items():
@@ -115,7 +122,7 @@ def is_explained(message: Message, by: Message) -> bool:
     return bool(message.cause) and (by.kind in ROOT_CAUSES or by.cause == message.cause)
 
 
-def alert_messages(folder: Path, status: ExchangeStatus, now: float) -> Iterator[Message]:
+def alert_messages(folder: Location, status: ExchangeStatus, now: float) -> Iterator[Message]:
     """Yield the alerts of a vote's `Exchange`, an early closing that has lapsed, and a tie."""
     if status.abandoned:  # the organiser has given up on what was wrong
         return
@@ -124,7 +131,7 @@ def alert_messages(folder: Path, status: ExchangeStatus, now: float) -> Iterator
         if alert.kind == status.restriction and (restored := read_restored(folder)):
             key = f"restricted {restored.backup_time}"  # a backup may remember the message about an earlier restore
         if alert.kind == "gap" and (gap := present_gap(Snapshot(folder, now))):
-            key = f"gap {gap.since} {int(now - gap.until) // _DAY}"  # a new key each day, so that it is repeated
+            key = gap_key(gap, now)
         elif alert.kind == "gap":
             key = f"gap {int(now) // _DAY}"
         if alert.kind == "lapsed" and (lapse := Snapshot(folder, now).state.lapse):
@@ -137,14 +144,25 @@ def alert_messages(folder: Path, status: ExchangeStatus, now: float) -> Iterator
     if status.stage == "tie":
         # One drawing may lead to another tie. Drawn ones still count, so only a new tie changes the key.
         called = len(tie_subjects(folder, Snapshot(folder, now).election))
-        yield Message(
-            "tie" if called == 1 else f"tie {called}",
-            "tie",
-            Phrase("The count ended in a tie. Lots must be drawn."),
-        )
+        yield tie_message("tie" if called == 1 else f"tie {called}")
 
 
-def _is_being_accepted(folder: Path, now: float) -> bool:
+def gap_key(gap: Gap, now: float) -> str:
+    """Return a key that is new each day, so that the message is repeated."""
+    return f"gap {gap.since} {int(now - gap.until) // _DAY}"
+
+
+def tie_message(key: str) -> Message:
+    """Return the request to draw lots."""
+    return Message(key, "tie", Phrase("The count ended in a tie. Lots must be drawn."))
+
+
+def duty_text(duty: RemoteDuty) -> Phrase:
+    """Return what a participant is told of a duty."""
+    return _ACTS.get(duty.act.partition("-")[0], _DUTIES[duty.step])
+
+
+def _is_being_accepted(folder: Location, now: float) -> bool:
     """Tell whether the server is about to accept the installed software, or has just done so.
 
     The job that signs runs beside this one, and notes the difference a moment before it removes it.
@@ -157,7 +175,7 @@ def _is_being_accepted(folder: Path, now: float) -> bool:
     return Snapshot(folder, now).election.software == software()
 
 
-def trustee_messages(folder: Path, status: ExchangeStatus, now: float) -> Iterator[Message]:
+def trustee_messages(folder: Location, status: ExchangeStatus, now: float) -> Iterator[Message]:
     """Yield a message for each thing that a trustee or an observer is asked to do."""
     snapshot = Snapshot(folder, now)
     for person in status.participants:
@@ -175,7 +193,7 @@ def trustee_messages(folder: Path, status: ExchangeStatus, now: float) -> Iterat
             if duty.act in snapshot.pending_acts:
                 occasion = hashlib.sha256(snapshot.signatures(duty.act).act.signed_bytes()).hexdigest()[:16]
             key = request_key(folder, f"duty {person.id} {duty.step} {occasion}")
-            text = _ACTS.get(duty.act.partition("-")[0], _DUTIES[duty.step])
+            text = duty_text(duty)
             if may_have_lost_work(folder):
                 text = Joined(" ", (text, ASKED_AGAIN))
             yield Message(key, duty.step, text, "trustees", (person.id,))
@@ -184,4 +202,4 @@ def trustee_messages(folder: Path, status: ExchangeStatus, now: float) -> Iterat
 def result_messages(folder: Path) -> Iterator[Message]:
     """Yield the message that the result is ready, if it is."""
     if is_published(folder):
-        yield Message("result", "result", Phrase("The results and the minutes are published."), is_event=True)
+        yield RESULT

@@ -6,7 +6,6 @@ Spec: BAK-42
 
 from __future__ import annotations
 
-from pathlib import Path
 from typing import Final
 
 from evote._folder.record_folder import ElectionFolder
@@ -14,13 +13,14 @@ from evote._folder.restore_marker import read_restored
 from evote._folder.spare_folder import read_restore_id
 from evote.phrases import Phrase
 from evote.record import paths
+from evote.storage.file_location_type import Location
 
 ASKED_AGAIN: Final = Phrase(
     "The server was restored from a backup. If you did this before the restore, please do it again."
 )
 
 
-def request_key(folder: Path, key: str) -> str:
+def request_key(folder: Location, key: str) -> str:
     """Return the key under which a request counts as sent until the next restore."""
     restored = read_restored(folder)
     restore_id = read_restore_id(ElectionFolder(folder).private).decode()
@@ -30,7 +30,7 @@ def request_key(folder: Path, key: str) -> str:
     return f"{key} {restored.backup_time if restored else 0} {restore_id}"
 
 
-def may_have_lost_work(folder: Path) -> bool:
+def may_have_lost_work(folder: Location) -> bool:
     """Tell whether a restore fell into the opening or the count that is still under way."""
     restored = read_restored(folder)
     record = ElectionFolder(folder).record

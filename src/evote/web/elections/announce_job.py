@@ -29,10 +29,12 @@ from evote.web._hosting.notifications import Message
 from evote.web._hosting.problems import Translated
 from evote.web._hosting.screens.page_locale import FixedLocale, using_locale
 from evote.web._hosting.screens.page_locale import gettext as _
+from evote.web._hosting.screens.shown_election import ShownElection
 from evote.web._hosting.screens.time_formatting import time_with_zone
 from evote.web._hosting.screens.vote_status import vote_status_of
 from evote.web._hosting.served_election import ELECTION_FAILURES, ServedElection
 from evote.web.elections.host import EmbeddedHost
+from evote.web.elections.site_settings import SiteSettings
 
 _FILE: Final = "announced.json"
 
@@ -58,7 +60,7 @@ class AnnounceJob(NotifyJob):
         if served := self.host.served(folder):  # no database is opened, since every job waits for this
             if served.is_purged:
                 return
-            old.update(map(_key_of, announcements(served)))
+            old.update(map(key_of, announcements(served)))
             old.update(map(_ProxyKeys(served, deliveries).next_key, proxy_parties(served)))
         if not deliveries.load():  # another process may have begun, and taken steps since
             deliveries.begin(dict.fromkeys(old, 0), old)
@@ -80,9 +82,14 @@ class AnnounceJob(NotifyJob):
 
     def _to_everybody(self, served: ServedElection, deliveries: Deliveries) -> Iterator[Message]:
         for news in announcements(served):
-            if (key := _key_of(news)) not in deliveries.told_keys():
-                yield self._message(
-                    served, key, news.kind, _text_of(news, served), sorted_voter_ids(served.box)
+            if (key := key_of(news)) not in deliveries.told_keys():
+                yield voter_message(
+                    self._settings,
+                    served.folder.name,
+                    key,
+                    news.kind,
+                    text_of(news, served),
+                    sorted_voter_ids(served.box),
                 )
 
     def _about_proxies(self, served: ServedElection, deliveries: Deliveries) -> Iterator[Message]:
@@ -95,20 +102,26 @@ class AnnounceJob(NotifyJob):
                 kind = "proxy-revoked" if change.is_revoked else "proxy-recorded"
                 named = ProxyParty(*(voter if voter in roll else "…" for voter in party))
                 text = change._replace(party=named).text(served)
-                yield self._message(served, keys.next_key(party), kind, text, (party.voter,))
-
-    def _message(
-        self, served: ServedElection, key: str, kind: str, text: str, voters: tuple[str, ...]
-    ) -> Message:
-        text = f"{text}\n\n{self._settings.url}/{served.folder.name}/"
-        return Message(key, kind, Translated(text, text), "voters", voters, is_event=True)
+                yield voter_message(
+                    self._settings, served.folder.name, keys.next_key(party), kind, text, (party.voter,)
+                )
 
 
-def _key_of(news: Announcement) -> str:
+def voter_message(
+    settings: SiteSettings, name: str, key: str, kind: str, text: str, voters: tuple[str, ...]
+) -> Message:
+    """Return a message to voters, which ends with the address of their vote."""
+    text = f"{text}\n\n{settings.url}/{name}/"
+    return Message(key, kind, Translated(text, text), "voters", voters, is_event=True)
+
+
+def key_of(news: Announcement) -> str:
+    """Return the key under which an announcement is delivered."""
     return f"{news.kind} {news.occasion}" if news.occasion else "no-result"
 
 
-def _text_of(news: Announcement, served: ServedElection) -> str:
+def text_of(news: Announcement, served: ShownElection) -> str:
+    """Word an announcement in the active language."""
     status = vote_status_of(served)
     if status.ending:
         return status.ending.explanation + "\n" + _("If the vote is held again, you will need to vote again.")

@@ -3,10 +3,22 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable
+import json
+import logging
+import sys
+from collections.abc import Callable, Iterator
+from contextlib import contextmanager, suppress
 from inspect import iscoroutine, iscoroutinefunction
 
 from evote.errors import ParameterError
+from evote.languages import translate, using_zone
+from evote.office.remote.status import ExchangeStatus
+from evote.phrases import Joined, Phrase
+from evote.web._hosting.notifications import Message, Notification
+from evote.web.elections.site_settings import SiteSettings
+from evote.web.elections.trustee_accounts import TrusteeAccounts
+
+log = logging.getLogger("evote.web")
 
 
 def verify_callback(argument: str, callback: object) -> None:
@@ -31,3 +43,65 @@ def _refusal(argument: str) -> ParameterError:
         "{argument} must be an ordinary function. To run a coroutine, call asyncio.run in it.",
         argument=argument,
     )
+
+
+@contextmanager
+def job_context(settings: SiteSettings, *, in_background: bool) -> Iterator[None]:
+    """Set the time zone, and close the connections that a callback has made Django open in a job's thread."""
+    try:
+        with using_zone(settings.zone.key):
+            yield
+    finally:
+        if in_background and (django := sys.modules.get("django.db")):
+            with suppress(Exception):  # Django may be imported, but not set up
+                django.connections.close_all()
+
+
+def with_remedy(kind: str, text: Phrase, name: str) -> Phrase:
+    """Add the call that answers a gap. The alert itself names none, since trustees and the desk show it too."""
+    call = f'votes["{name}"].continue_vote(reason=…, restored=…)'
+    return Joined(" ", (text, Phrase("To continue, call {call}.", call=call))) if kind == "gap" else text
+
+
+def make_notification(
+    settings: SiteSettings,
+    name: str,
+    title: str,
+    message: Message,
+    message_id: str,
+    read_accounts: Callable[[], TrusteeAccounts],
+) -> Notification:
+    """Word a message of the vote `name` for the host."""
+    text = f"{title}\n\n{translate(settings.language, with_remedy(message.kind, message.text, name))}"
+    accounts = message.accounts or message.recipients
+    if message.audience == "trustees" and not message.accounts:
+        accounts = tuple(map(read_accounts().host_id_of, message.recipients))
+    return Notification(message_id, name, message.kind, message.audience, message.recipients, text, accounts)
+
+
+def call_notify(notify: Callable[[Notification], object], notification: Notification) -> None:
+    """Pass a notification on, or raise."""
+    try:
+        notify(notification)
+    except Exception:  # the host's own code, whose author needs the traceback
+        log.exception("notify failed for the vote %s, and will be called again.", notification.vote)
+        raise
+
+
+def news_of(status: ExchangeStatus) -> bytes:
+    """Return what must differ from the last report for `on_change` to be called."""
+    awaited = () if status.meeting else status.awaited  # a key meeting has hundreds of rounds
+    alerts = sorted({alert.kind for alert in status.alerts})
+    return json.dumps([status.stage, status.act, awaited, alerts]).encode()
+
+
+def call_on_change(
+    on_change: Callable[[str, ExchangeStatus], object], name: str, status: ExchangeStatus
+) -> bool:
+    """Report a status, and tell whether that has worked."""
+    try:
+        on_change(name, status)
+    except Exception:  # the host's own code, which was told nothing about any voter
+        log.exception("on_change failed for the vote %s, and will be called again.", name)
+        return False
+    return True

@@ -12,6 +12,7 @@ from typing import Final
 
 from evote.errors import EvoteError
 from evote.languages import translate
+from evote.office.remote.status import ExchangeStatus
 from evote.phrases import Joined, Phrase
 from evote.web._hosting.clock import VoteClock
 from evote.web._hosting.host_key_checks import clear_code_warnings, wrong_key_warnings
@@ -22,9 +23,9 @@ from evote.web._hosting.jobs.probe import ProbeJob
 from evote.web._hosting.notifications import ROOT_CAUSES
 from evote.web._hosting.problems import Problem, Translated, exchange_alerts
 from evote.web.elections.backups import backup_warnings
+from evote.web.elections.callbacks import with_remedy
 from evote.web.elections.databases import database_warnings
 from evote.web.elections.deletion import DeletionJob, unfinished_deletions
-from evote.web.elections.host import with_remedy
 from evote.web.elections.restoring.set_aside import restore_leftovers
 from evote.web.elections.settings import Settings
 from evote.web.elections.setup.staging import setup_warnings
@@ -88,7 +89,7 @@ class HealthCheck:
         return list(dict.fromkeys(found))
 
     def _of_host(self) -> Iterator[Phrase]:
-        yield from map(_with_cause, self._clock.heartbeat.problems())
+        yield from map(with_cause, self._clock.heartbeat.problems())
         if notice := restart_notice():
             yield notice
         yield from backup_warnings(self._settings, self._explains_failed_backup)
@@ -96,7 +97,7 @@ class HealthCheck:
         yield from restore_leftovers(self._settings)
         for folder in unfinished_deletions(self._settings):
             if failure := self._clock.problems.of_job(folder, DeletionJob.name).failure:
-                yield Phrase("{vote}: {problem}", vote=folder.name, problem=_with_cause(failure))
+                yield Phrase("{vote}: {problem}", vote=folder.name, problem=with_cause(failure))
         yield from database_warnings(self._settings)
 
     def _explains_failed_backup(self, folder: Path) -> bool:
@@ -109,34 +110,39 @@ class HealthCheck:
             if not host.has(folder):
                 return
         except MissingVoteError as missing:
-            yield _with_cause(missing.problem)
+            yield with_cause(missing.problem)
             return
         with host.working_on(folder, in_background=True):
             saved = [its for job, its in problems.by_job(folder).items() if job != ProbeJob.name]
             known = [problem for its in saved for problem in its.found]
-            yield from map(_with_cause, known)
+            yield from map(with_cause, known)
             try:
                 for problem in ProbeJob(host).find(JobRun(folder, ProbeJob.name, problems)) or ():
                     if all(problem.kind != other.kind for other in known):
                         known.append(problem)
-                        yield _with_cause(problem)
+                        yield with_cause(problem)
             finally:  # a probe that raises explains no failure
                 for failure in filter(None, (its.failure for its in saved)):
                     if failure.kind == "delivery" or not _has_root_cause(known):
-                        yield _with_cause(failure)
+                        yield with_cause(failure)
             yield from wrong_key_warnings(folder, self._settings.key)
             yield from clear_code_warnings(folder, self._settings.key)
-            status = host.exchange(folder).status()
-            if not status.abandoned:
-                for alert in exchange_alerts(status):
-                    cause = Translated(alert.detail("en"), alert.detail("fr"))
-                    text = with_remedy(alert.kind, alert.text, folder.name)
-                    yield _with_cause(Problem(alert.kind, text, cause=cause))
+            yield from alert_sentences(folder.name, host.exchange(folder).status())
+
+
+def alert_sentences(name: str, status: ExchangeStatus) -> Iterator[Phrase]:
+    """Yield a vote's own alerts, each with its remedy and its cause."""
+    if not status.abandoned:
+        for alert in exchange_alerts(status):
+            cause = Translated(alert.detail("en"), alert.detail("fr"))
+            text = with_remedy(alert.kind, alert.text, name)
+            yield with_cause(Problem(alert.kind, text, cause=cause))
 
 
 def _has_root_cause(problems: list[Problem]) -> bool:
     return any(problem.kind in ROOT_CAUSES for problem in problems)
 
 
-def _with_cause(problem: Problem) -> Phrase:
+def with_cause(problem: Problem) -> Phrase:
+    """Return a problem as the operator reads it."""
     return Joined(" ", filter(None, (problem.text, problem.cause)))

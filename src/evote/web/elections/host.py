@@ -4,17 +4,14 @@
 from __future__ import annotations
 
 import logging
-import sys
 import time
-from collections.abc import Callable, Iterator, Mapping, Sequence
-from contextlib import contextmanager, suppress
+from collections.abc import Callable, Mapping, Sequence
+from contextlib import AbstractContextManager, suppress
 from pathlib import Path
 from typing import NoReturn
 
 from evote.errors import EvoteError
-from evote.languages import translate, using_zone
 from evote.office.remote.exchange import Exchange
-from evote.phrases import Joined, Phrase
 from evote.storage.files import paths_in
 from evote.web._hosting.clock import VoteClock
 from evote.web._hosting.host import Host
@@ -23,6 +20,7 @@ from evote.web._hosting.jobs.advance import HostSteps
 from evote.web._hosting.notifications import Message, Notification
 from evote.web._hosting.served_election import ServedElection
 from evote.web.elections.backups import VoteBackups
+from evote.web.elections.callbacks import call_notify, job_context, make_notification
 from evote.web.elections.embedded_election import EmbeddedElection, SealedVotes
 from evote.web.elections.known_votes import KnownVotes
 from evote.web.elections.meeting_choices import repeat_meeting
@@ -32,12 +30,6 @@ from evote.web.elections.site_settings import is_name
 from evote.web.elections.trustee_accounts import read_accounts
 
 log = logging.getLogger("evote.web")
-
-
-def with_remedy(kind: str, text: Phrase, name: str) -> Phrase:
-    """Add the call that answers a gap. The alert itself names none, since trustees and the desk show it too."""
-    call = f'votes["{name}"].continue_vote(reason=…, restored=…)'
-    return Joined(" ", (text, Phrase("To continue, call {call}.", call=call))) if kind == "gap" else text
 
 
 class _EmbeddedSteps(HostSteps):
@@ -104,16 +96,9 @@ class EmbeddedHost(Host):
         """Return the lock file of a vote's job."""
         return self.settings.lock_path(folder.name, job)
 
-    @contextmanager
-    def working_on(self, folder: Path, *, in_background: bool) -> Iterator[None]:  # noqa: ARG002
-        """Set the time zone, and close the connections that a callback has made Django open in a job's thread."""
-        try:
-            with using_zone(self.settings.zone.key):
-                yield
-        finally:
-            if in_background and (django := sys.modules.get("django.db")):
-                with suppress(Exception):  # Django may be imported, but not set up
-                    django.connections.close_all()
+    def working_on(self, folder: Path, *, in_background: bool) -> AbstractContextManager[None]:  # noqa: ARG002
+        """Return the context of each job."""
+        return job_context(self.settings, in_background=in_background)
 
     def steps(self, folder: Path) -> HostSteps:
         """Return steps that keep the choices of a key meeting."""
@@ -132,19 +117,10 @@ class EmbeddedHost(Host):
             if message.kind != "deletion" and not self.has(folder):  # the last call has deleted it
                 return False
             title = self.exchange(folder).office.draft.event
-        sentence = with_remedy(message.kind, message.text, folder.name)
-        text = f"{title}\n\n{translate(self.settings.language, sentence)}"
-        accounts = message.accounts or message.recipients
-        if message.audience == "trustees" and not message.accounts:
-            accounts = tuple(map(read_accounts(folder).host_id_of, message.recipients))
-        notification = Notification(
-            message_id, folder.name, message.kind, message.audience, message.recipients, text, accounts
+        notification = make_notification(
+            self.settings, folder.name, title, message, message_id, lambda: read_accounts(folder)
         )
-        try:
-            self._notify(notification)
-        except Exception:  # the host's own code, whose author needs the traceback
-            log.exception("notify failed for the vote %s, and will be called again.", folder.name)
-            raise
+        call_notify(self._notify, notification)
         return True
 
     def told_earlier(self, folder: Path, events: Sequence[Message]) -> Mapping[str, float]:  # noqa: ARG002

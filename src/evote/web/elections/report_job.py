@@ -4,7 +4,6 @@
 from __future__ import annotations
 
 import json
-import logging
 import math
 from collections.abc import Callable
 from contextlib import suppress
@@ -22,8 +21,8 @@ from evote.web._hosting.host import Host
 from evote.web._hosting.jobs.job import Job, JobRun
 from evote.web._hosting.problems import exchange_alerts
 from evote.web._hosting.result_publishing import is_published
+from evote.web.elections.callbacks import call_on_change, news_of
 
-log = logging.getLogger("evote.web")
 _FILE: Final = "reported.json"
 _UNKNOWN: Final = ExchangeStatus(
     stage="preparation", event="", mode="", participants=(), duties={}, awaited=(), act="", signers=(), decrypted=(),
@@ -65,14 +64,9 @@ class ReportJob(Job):
         until = self.next_step_time(run)
         if not (status := self._status(run)):
             return until
-        awaited = () if status.meeting else status.awaited  # a key meeting has hundreds of rounds
-        alerts = sorted({alert.kind for alert in status.alerts})
-        report = json.dumps([status.stage, status.act, awaited, alerts]).encode()
+        report = news_of(status)
         if report != self._last_report(folder):
-            try:
-                self._on_change(folder.name, status)
-            except Exception:  # the host's own code, which was told nothing about any voter
-                log.exception("on_change failed for the vote %s, and will be called again.", folder.name)
+            if not call_on_change(self._on_change, folder.name, status):
                 self._failed_at[folder] = self.host.clock()
                 return 0
             self._unsaved[folder] = report

@@ -6,16 +6,15 @@ Spec: RMT-19
 
 from __future__ import annotations
 
-import hashlib
 import math
 from collections.abc import Iterator
+from functools import partial
 from pathlib import Path
 from typing import Final
 
 from evote._folder.file_closure_markers import is_destruction_requested
-from evote.office.remote.snapshot import STATION, Participant, Snapshot
+from evote.office.remote.snapshot import STATION, Snapshot
 from evote.office.remote.status import read_status
-from evote.office.remote.stored_state import StoredState, read_state
 from evote.phrases import Joined, Phrase
 from evote.web._hosting import job_runner
 from evote.web._hosting.deliveries import Deliveries
@@ -24,13 +23,10 @@ from evote.web._hosting.jobs.job import JobRun
 from evote.web._hosting.jobs.notify import NotifyJob, collect
 from evote.web._hosting.notifications import Message
 from evote.web._hosting.problems import Problem
-from evote.web.elections.link_requests import LinkRequest, note_request, read_requests
+from evote.web.elections.link_requests import link_messages, missing_links, offer_link
 from evote.web.elections.trustee_accounts import TrusteeAccounts, read_accounts
 
 _FILE: Final = "told-trustees.json"
-_LINK: Final = Phrase(
-    "You are invited to make this vote's key, through a personal link. Keep that link, and pass it on to nobody."
-)
 _REMOVED: Final = Phrase("You are no longer a trustee of this vote, and your link no longer works.")
 _KEY_ON_SERVER: Final = Phrase("The server now holds the key, so whoever runs it can read every vote.")
 
@@ -73,47 +69,17 @@ class TrusteeJob(NotifyJob):
         accounts = accounts.under(policy)
         deliveries.load()
         yield from _removals(accounts, is_server_held=policy.is_server_held)
-        if snapshot.meeting == "online" and self._has_callback:
-            for person in snapshot.participants.values():
-                if person.role == "trustee":  # an observer has no account to write to
-                    yield from self._link(folder, person, snapshot, accounts, deliveries)
-
-    def _link(
-        self,
-        folder: Path,
-        person: Participant,
-        snapshot: Snapshot,
-        accounts: TrusteeAccounts,
-        deliveries: Deliveries,
-    ) -> Iterator[Message]:
-        """Yield the request for a trustee's link, if they have none or the last request has failed."""
-        last, token = read_requests(folder).get(person.id), _token_of(snapshot.state, person.id)
-        if last and last.key not in deliveries.told_keys():
-            if last.left in (None, token):
-                yield _link_message(last.key, person)
-                return
-            # The organiser has issued or revoked a link since, so the failed request is dropped.
-            deliveries.note(_link_message(last.key, person), self.host.clock())
-        if not person.has_token:
-            yield _link_message(_link_key(person, accounts, voided=token), person)
-            return
-        # If the organiser revokes this link, no new one may go to the same address.
-        after_revocation = _link_message(_link_key(person, accounts, voided=""), person)
-        if not deliveries.is_told(after_revocation):
-            deliveries.note(after_revocation, self.host.clock())
+        if self._has_callback:
+            yield from link_messages(snapshot, accounts, deliveries)
 
     def _offer(self, folder: Path, message: Message, message_id: str) -> bool:
         if not self.host.has(folder):  # the callback has deleted it, and a note would make its folder again
             return False
         if message.kind != "link":
             return super()._offer(folder, message, message_id)
-        (trustee,) = message.recipients
-        note_request(folder, request := LinkRequest.make(trustee=trustee, key=message.key))
-        try:
-            return super()._offer(folder, message, message_id)
-        except Exception:
-            note_request(folder, request.replace(left=_token_of(read_state(folder), trustee)))
-            raise
+        return offer_link(
+            message, lambda step: step(folder), partial(super()._offer, folder, message, message_id)
+        )
 
     def _problems(self, folder: Path) -> Iterator[Problem]:
         if not self.host.has(folder):  # the callback has deleted it
@@ -123,31 +89,7 @@ class TrusteeJob(NotifyJob):
         lacking = {one.id for one in people.values() if one.role != "station" and not one.has_token}
         if not lacking or (people[STATION].role == "station" and people[STATION].has_token):
             return  # the committee's laptop posts for any trustee
-        status, accounts = read_status(snapshot), read_accounts(folder)
-        if not status.abandoned and (awaited := [one for one in status.awaited if one in lacking]):
-            cause = Phrase(
-                "Send a link, made with issue_token, to: {trustees}.",
-                trustees=Joined(", ", map(accounts.host_id_of, awaited)),
-            )
-            names = Joined(", ", (people[one].name for one in awaited))
-            text = Phrase("The vote is waiting for somebody who has no link: {people}.", people=names)
-            yield Problem("no-link", text, "RMT-19", cause)
-
-
-def _token_of(state: StoredState, trustee: str) -> str:
-    """Return the digest of a trustee's last token, even if a new name has voided it; "" if there is none."""
-    return next((token.digest.hex() for token in state.tokens if token.participant == trustee), "")
-
-
-def _link_key(person: Participant, accounts: TrusteeAccounts, *, voided: str) -> str:
-    """Return a key that is new whenever a change of the vote voids a link."""
-    removals = sum(one.id == person.id for one in accounts.removed)
-    occasion = hashlib.sha256(ascii([person.name, voided, removals]).encode()).hexdigest()[:16]
-    return f"link {person.id} {occasion}"
-
-
-def _link_message(key: str, person: Participant) -> Message:
-    return Message(key, "link", _LINK, "trustees", (person.id,), is_event=True)
+        yield from missing_links(read_status(snapshot), read_accounts(folder))
 
 
 def _removals(accounts: TrusteeAccounts, *, is_server_held: bool) -> Iterator[Message]:

@@ -11,6 +11,7 @@ from __future__ import annotations
 import math
 from collections.abc import Callable, Iterable, Iterator
 from contextlib import suppress
+from functools import partial
 from pathlib import Path
 from typing import TypeVar
 
@@ -25,11 +26,11 @@ from evote.web._hosting.jobs.job import BusyError, Job, JobRun
 from evote.web._hosting.notifications import (
     Message,
     alert_messages,
-    is_explained,
     problem_messages,
     result_messages,
     trustee_messages,
 )
+from evote.web._hosting.outbox import Outbox
 from evote.web._hosting.problems import Problem
 
 _Item = TypeVar("_Item")
@@ -48,8 +49,7 @@ class NotifyJob(Job):
     def __init__(self, host: Host) -> None:
         super().__init__(host)
         self._deliveries: dict[Path, Deliveries] = {}
-        self._failed_at: dict[str, float] = {}
-        self._explained: dict[str, float] = {}  # by id: until when a failure is no news
+        self._outbox = Outbox(host.clock)
 
     def first_look(self, folder: Path) -> None:
         """Note what has already happened to a vote from an earlier release, so that nothing old is announced."""
@@ -101,47 +101,13 @@ class NotifyJob(Job):
         self._deliver(run, deliveries, messages)
         return until
 
-    def _is_recovering(self, message_id: str, now: float) -> bool:
-        """Tell whether the cause of a failure has only just ended, so that its job may not have run again yet."""
-        if self._explained.get(message_id) == math.inf:
-            self._explained[message_id] = now + 2 * job_runner.RETRY_SECONDS
-        return now < self._explained.get(message_id, -math.inf)
-
     def _offer(self, folder: Path, message: Message, message_id: str) -> bool:
         return self.host.deliver(folder, message, message_id)
 
     def _deliver(self, run: JobRun, deliveries: Deliveries, messages: list[Message]) -> None:
         """Offer every new message, and only then raise the first exception."""
-        errors: list[Exception] = []
-        is_waiting = False
-        # Causes come before the failures that they explain, and what was told before what is new.
-        messages = sorted(
-            {message.key: message for message in messages}.values(),
-            key=lambda one: (bool(one.cause), not deliveries.is_told(one)),
-        )
-        for index, message in enumerate(messages):
-            if deliveries.is_told(message):
-                continue
-            now, message_id = self.host.clock(), deliveries.id_of(message)
-            if message.cause and any(is_explained(message, one) for one in messages[:index]):
-                self._explained[message_id] = math.inf
-            elif self._is_recovering(message_id, now) or (
-                run.in_background
-                and 0 <= now - self._failed_at.get(message_id, -math.inf) < job_runner.RETRY_SECONDS
-            ):
-                is_waiting = True
-            else:
-                try:
-                    if self._offer(run.folder, message, message_id):
-                        deliveries.note(message, now)
-                    self._failed_at.pop(message_id, None)
-                except Exception as error:  # noqa: BLE001 - a failing message delays no other
-                    self._failed_at[message_id] = self.host.clock()
-                    errors.append(error)
-        deliveries.save()
-        if errors:
-            raise errors[0]
-        if is_waiting:
+        offer = partial(self._offer, run.folder)
+        if not self._outbox.deliver(deliveries, messages, offer, in_background=run.in_background):
             raise BusyError
 
 
