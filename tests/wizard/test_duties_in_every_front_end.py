@@ -18,12 +18,12 @@ import time_machine
 
 from evote import KeyPolicy
 from evote._folder.acts_awaiting_signatures import ActsFolder
-from evote.office.remote import server_key
 from evote.office.remote.snapshot import RemoteDuty
 from evote.office.trustee import duties
 from evote.office.trustee.decisions import add_decisions
 from evote.office.trustee.memory import TrusteeMemory
 from evote.office.trustee.proposal import Proposal
+from evote.office.trustee.server_answer import WAIVED_NEEDS
 from evote.office.trustee.share_usage import FileShareUsageLog
 from evote.record.amendments import Amendment, SuspendChange
 from evote.record.signed_acts import Opening
@@ -296,6 +296,6 @@ def test_server_held_key_makes_every_check_and_waives_only_what_it_declares(monk
     cast_signed(hosted.run_until("voting"), issuer, "1", "2")
     hosted.at(hosted.office.election.timetable.grace_ends)
     assert hosted.stage == "ended"
-    assert server_key.WAIVED_NEEDS == ("fingerprints", "voting-codes", "nobody-decrypted", "paper-sheets")
+    assert WAIVED_NEEDS == ("fingerprints", "voting-codes", "nobody-decrypted", "paper-sheets")
     names = ("seal", "open", "close", "decrypt", "minutes")
-    assert made >= {(name, check, frozenset(server_key.WAIVED_NEEDS)) for name in names for check in checks}
+    assert made >= {(name, check, frozenset(WAIVED_NEEDS)) for name in names for check in checks}

@@ -22,7 +22,7 @@ from evote._folder.spare_copies import copy_step_files
 from evote.errors import REFUSALS, EvoteError, StateError, VerificationError, concerning
 from evote.record import paths
 from evote.record.log_entry import Entry, Kind, LogPhase
-from evote.record.operations_audit_log import MINUTE, ChainHead, Event, Operation
+from evote.record.operations_audit_log import ChainHead, Event, Operation
 from evote.storage.file_location_type import Location
 from evote.storage.files import (
     entries_of,
@@ -165,16 +165,7 @@ class Journal:
                     events=end.number,
                     check="EVT-2",
                 )
-            event = Event.make(
-                version=4 if operation == "abandoned" else 1,
-                number=end.number + 1,
-                previous=end.digest,
-                time=max(int(now) // MINUTE * MINUTE, end.time),
-                actor=actor,
-                operation=operation,
-                reason=reason,
-                detail=detail,
-            )
+            event = end.next_event(operation, actor=actor, now=now, reason=reason, detail=detail)
             write_durably(self.folder / f"{event.number}.json", event.to_bytes(), mode=0o600)
             return event
 

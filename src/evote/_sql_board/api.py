@@ -19,6 +19,7 @@ from evote._sql_board.table import ROWS, SqlTable, no_board_error
 from evote._sql_board.used_keys import claim_key
 from evote.board.api import Board, identity_of, verify_secret
 from evote.board.copying import checked_rows
+from evote.board.features import verify_key_has_holder
 from evote.board.sealing import verify_can_propose
 from evote.board.steps import Awaited, Pass, run_pass
 from evote.board.tables import LOCK, STATE, State
@@ -163,6 +164,7 @@ def _first_rows(
     secret: SealedElection, public: Mapping[str, bytes] | None, private: Mapping[str, bytes] | None
 ) -> tuple[dict[str, bytes], dict[str, bytes]]:
     verify_secret(secret)
+    verify_key_has_holder(secret.election.manifest, private or {})
     if public is None and private is None:
         verify_can_propose(secret)
         return {}, {STATE: State.make(secret=identity_of(secret)).to_bytes()}

@@ -7,8 +7,9 @@ Spec: BBD-6, EXC-1 to EXC-3
 from __future__ import annotations
 
 from collections.abc import Mapping
+from typing import TypeVar
 
-from evote.board.context import Context, act_name
+from evote.board.context import Context, amendment_name
 from evote.board.count import awaits_shares, read_sums
 from evote.board.remarks import decision_rows
 from evote.board.tables import State
@@ -17,14 +18,21 @@ from evote.protocol.record_building.count import share_files
 from evote.protocol.sum_verification import needs_opening
 from evote.protocol.tally import verify_shares
 from evote.record.remarks import MAX_DECISIONS_BYTES, decisions_name, publishable_remarks
-from evote.record.signatures import ActSignature
+from evote.record.signatures import ActSignature, SignedAct
 from evote.record.tally import DecryptionShare
+
+Act = TypeVar("Act", bound=SignedAct)
 
 
 def receive_answer(board: Context, state: State, answer: Mapping[str, bytes]) -> None:
     """Store the untrusted files of one or more trustees, all or none."""
     files = {name: data for name, data in answer.items() if not name.startswith(("record/", "acts/"))}
-    if state.pending:
+    name = amendment_name(state)
+    if any(row.endswith(f"/sign-{name}.json") for row in files) and (act := board.pending_amendment(state)):
+        signed = _with_signatures(board, act, name, files)
+        if signed != act and not board.has_quorum(act):  # as for the other acts
+            board.propose_amendment(state, signed)
+    elif state.pending:
         _receive_signatures(board, state, files)
     elif state.stage == "decrypt":
         _receive_shares(board, state, files)
@@ -50,15 +58,19 @@ def misfiled_error(trustee: str) -> VerificationError:
     return VerificationError("The file is not the one that its name says.", check="EXC-2", subject=trustee)
 
 
-def _receive_signatures(board: Context, state: State, files: Mapping[str, bytes]) -> None:
-    name = f"sign-{act_name(state)}.json"
-    act = board.pending(state)
+def _with_signatures(board: Context, act: Act, name: str, files: Mapping[str, bytes]) -> Act:
     signed = act
-    for trustee in _senders(board, files, [name]):
-        signature = ActSignature.from_bytes(files[f"inbox/{trustee}/{name}"])
+    for trustee in _senders(board, files, [f"sign-{name}.json"]):
+        signature = ActSignature.from_bytes(files[f"inbox/{trustee}/sign-{name}.json"])
         if signature.trustee != trustee:
             raise misfiled_error(trustee)
         signed = signed.with_signatures(signature.verify(board.secret.election.keys, act))
+    return signed
+
+
+def _receive_signatures(board: Context, state: State, files: Mapping[str, bytes]) -> None:
+    act = board.pending(state)
+    signed = _with_signatures(board, act, state.stage, files)
     # After a quorum the act must not change: a step that failed to commit may have signed a checkpoint over it.
     # Over the minutes it signs none until the remarks are closed.
     is_fixed = state.remarks_closed if state.stage == "minutes" else board.has_quorum(act)

@@ -12,12 +12,12 @@ from hashlib import sha256
 from types import MappingProxyType
 from typing import Literal, cast
 
+from evote.board.amendments import propose_extension
 from evote.board.answers import receive_answer
 from evote.board.casting import cast_ballot, find_receipt, mark_name
 from evote.board.context import Context
 from evote.board.count import open_ties
-from evote.board.extension import propose_extension
-from evote.board.features import verify_board_can_hold
+from evote.board.features import verify_board_can_hold, verify_key_has_holder
 from evote.board.gaps import answer_gap
 from evote.board.grace import connect_voter
 from evote.board.last_signatures import end_log
@@ -70,6 +70,7 @@ class Board:
                 "SqlBoard.create(secret, url, public=…, private=…) copies the tables of a vote that has begun.",
                 check="BBD-2",
             )
+        verify_key_has_holder(secret.election.manifest, private)
         self._attach(secret, public, private, InMemory())
 
     def _attach(
@@ -240,7 +241,7 @@ class Board:
 
         Returns:
             "trustees" to sign or decrypt; "opening" until the opening time; "voters" until the closing time;
-            "gap" for `continue_vote`; "lots" for `drawings`; or "ended".
+            "gap" for `continue_vote`; "lots" for `drawings`; or "ended", also after a cancellation.
 
         Raises:
             StateError: The closing time came before the opening (ACT-2), the remarks come too early or too late

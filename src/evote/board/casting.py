@@ -28,7 +28,7 @@ from evote.protocol.casting_rules import (
 from evote.protocol.record_building.log import publication_slot
 from evote.record.ballot import Ballot, Slot
 from evote.record.ballot_reference import Receipt, make_receipt
-from evote.record.sealed_election_data import PublicElection
+from evote.record.sealed_election_data import PublicElection, verify_not_cancelled
 
 VOTED: Final = "voted/"
 WAITING: Final = "waiting/"
@@ -73,6 +73,7 @@ def find_receipt(board: Context, data: bytes) -> Receipt:
     if found and found.is_same:
         board.tables.confirm()  # the cast that wrote these rows may still be waiting for a standby
         return make_receipt(election, board.secret.service_keys.reference, ballot, found.due)
+    verify_not_cancelled(election)
     if board.tables.state().stage in ("closed", "decrypt", "minutes", "ended"):
         raise StateError("The vote is closed; look the ballot up in the published record.", check="BOX-6")
     raise StateError("This ballot is not in the box.", check="BOX-6")
@@ -88,6 +89,7 @@ def _square_of(election: PublicElection, ballot: Ballot) -> bytes:
 
 def _verify_open(board: Context, state: State, voter: str, now: int) -> None:
     election = board.election_at(state) if state.election else board.secret.election
+    verify_not_cancelled(election)
     hours = election.timetable
     if state.frozen >= hours.grace_ends:
         raise NotOpen("The vote is closed.", check="BOX-8")

@@ -48,7 +48,7 @@ class Context:
 
     @property
     def election(self) -> PublicElection:
-        """The election under its signed seal, with the extensions in force; raises `NotOpen` before that seal."""
+        """The election under its signed seal, with the amendments in force; raises `NotOpen` before that seal."""
         return self.election_at(self.tables.state())
 
     @property
@@ -88,20 +88,22 @@ class Context:
         return election
 
     def pending(self, state: State) -> SignedAct:
-        """Return the act that awaits signatures in this state."""
-        return ACTS.get(state.stage, Amendment).from_bytes(self._pending_bytes(state))
-
-    def pending_extension(self, state: State) -> Amendment:
-        """Return that act during the vote."""
-        return Amendment.from_bytes(self._pending_bytes(state))
+        """Return the act of a stage that awaits signatures."""
+        return ACTS[state.stage].from_bytes(self._proposed(state.stage, state.pending))
 
     def pending_minutes(self, state: State) -> MinutesAct:
         """Return that act after the count."""
-        return MinutesAct.from_bytes(self._pending_bytes(state))
+        return MinutesAct.from_bytes(self._proposed(state.stage, state.pending))
 
-    def _pending_bytes(self, state: State) -> bytes:
-        data = self.tables.public.get(act_path(act_name(state)), b"")
-        if sha256(data).digest() != state.pending:
+    def pending_amendment(self, state: State) -> Amendment | None:
+        """Return the amendment that awaits signatures, if any."""
+        if state.amending is None:
+            return None
+        return Amendment.from_bytes(self._proposed(amendment_name(state), state.amending))
+
+    def _proposed(self, name: str, digest: bytes) -> bytes:
+        data = self.tables.public.get(act_path(name), b"")
+        if sha256(data).digest() != digest:
             raise different_ages()
         return data
 
@@ -113,16 +115,20 @@ class Context:
         self, state: State, stage: Stage, act: SignedAct, public: Rows = NO_ROWS, private: Rows = NO_ROWS
     ) -> None:
         """Store an act for the trustees to sign, in place of any earlier one, together with other rows."""
-        rows = {**public, act_path(act_name(state.replace(stage=stage))): act.to_bytes()}
+        rows = {**public, act_path(stage): act.to_bytes()}
         quorum_at = state.quorum_at if act.signatures else None  # changed minutes get the whole wait again
         self.tables.commit(state, rows, private, stage=stage, pending=act.digest(), quorum_at=quorum_at)
 
+    def propose_amendment(self, state: State, act: Amendment, private: Rows = NO_ROWS) -> None:
+        """Store an amendment likewise."""
+        rows = {act_path(amendment_name(state)): act.to_bytes()}
+        # `amendments` is written already, so that a worker of 0.5.0 stops instead of closing at the old time.
+        self.tables.commit(state, rows, private, amending=act.digest(), amendments=act.number - 1)
 
-def act_name(state: State) -> str:
-    """Return the name of the act that awaits signatures. During the vote, that can only be an extension."""
-    if state.stage == "vote":
-        return f"amend-{(state.amendments or 0) + 1}"
-    return state.stage
+
+def amendment_name(state: State) -> str:
+    """Return the name under which the next amendment is proposed."""
+    return f"amend-{(state.amendments or 0) + 1}"
 
 
 def act_path(name: str) -> str:

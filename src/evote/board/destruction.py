@@ -9,8 +9,10 @@ from __future__ import annotations
 from typing import Final
 
 from evote.board.context import Context
-from evote.board.tables import State
+from evote.board.stored_shares import share_row
+from evote.board.tables import INBOX, State
 from evote.errors import StateError, VerificationError
+from evote.record import paths
 from evote.record.key_share import ShareDestruction, verify_statement
 from evote.record.signed_acts import MinutesAct
 
@@ -18,8 +20,9 @@ DESTROYED: Final = "destroyed.json"
 
 
 def receive_destruction(board: Context, state: State, trustee: str, data: bytes) -> None:
-    """Verify and store a trustee's untrusted statement. They may make it once they have signed the minutes."""
-    if state.stage not in ("minutes", "ended"):
+    """Verify and store a trustee's untrusted statement. It erases their stored share file."""
+    is_abandoned = paths.event_path(1) in board.tables.record
+    if not (state.stage == "minutes" or state.is_over or is_abandoned):
         raise StateError("The minutes are not proposed yet.", check="KEY-12")
     election = board.election_at(state)
     statement = ShareDestruction.from_bytes(data)
@@ -29,7 +32,7 @@ def receive_destruction(board: Context, state: State, trustee: str, data: bytes)
     if not has_destroyed(
         board, trustee
     ):  # by a commit, so that remarks which come meanwhile are judged again
-        board.tables.commit(state, private={_row(trustee): data})
+        board.tables.commit(state, private={_row(trustee): data, share_row(trustee): None})
 
 
 def has_destroyed(board: Context, trustee: str) -> bool:
@@ -37,10 +40,15 @@ def has_destroyed(board: Context, trustee: str) -> bool:
     return _row(trustee) in board.tables.private
 
 
+def destroyed_shares(board: Context) -> set[str]:
+    """Return the ids of all who have."""
+    return {row.split("/")[1] for row in board.tables.private.names(INBOX) if row.endswith(f"/{DESTROYED}")}
+
+
 def verify_can_be_signed_again(board: Context, act: MinutesAct, author: str = "") -> None:
     """Refuse to void a signature that cannot be made again, if a quorum would then be lacking, or need the author."""
     keys = board.secret.election.keys
-    destroyed = {trustee.id for trustee in keys.trustees if has_destroyed(board, trustee.id)}
+    destroyed = destroyed_shares(board)
     others = [trustee.id for trustee in keys.trustees if trustee.id not in (*destroyed, author)]
     if not destroyed.isdisjoint(act.signers) and keys.still_needed(others):
         raise StateError(
@@ -51,4 +59,4 @@ def verify_can_be_signed_again(board: Context, act: MinutesAct, author: str = ""
 
 
 def _row(trustee: str) -> str:
-    return f"inbox/{trustee}/{DESTROYED}"
+    return f"{INBOX}{trustee}/{DESTROYED}"

@@ -6,6 +6,9 @@ Spec: BBD-7
 
 from __future__ import annotations
 
+from collections.abc import Container
+
+from evote.board.tables import STATE
 from evote.errors import ParameterError
 from evote.manifest.model import Election
 from evote.phrases import Joined, Phrase
@@ -18,12 +21,26 @@ def verify_board_can_hold(election: Election) -> None:
         (election.witnesses, Phrase("witnesses of the log")),
         (election.issuer, Phrase("voting codes")),
         (election.proxy_limit, Phrase("proxies")),
-        (election.policy.is_server_held, Phrase("a server-held key")),
         (election.early_closing, Phrase("an early closing")),
     )
-    if used := [name for is_used, name in features if is_used]:
+    used = tuple(name for is_used, name in features if is_used)
+    if election.early_closing and len(used) == 1:
         raise ParameterError(
-            "Board holds no election with {features}; use Elections or Office.",
-            features=Joined(", ", tuple(used)),
+            "A vote in a database cannot have an early closing. Remove it, or keep this vote in a folder.",
+            check="BBD-7",
+        )
+    if used:
+        raise ParameterError(
+            "A vote in a database cannot have {features}. Remove them, or keep this vote in a folder.",
+            features=Joined(", ", used),
+            check="BBD-7",
+        )
+
+
+def verify_key_has_holder(election: Election, private: Container[str]) -> None:
+    """Refuse to begin a board with a server-held key: only `Elections` can put its share into the private table."""
+    if election.policy.is_server_held and STATE not in private:
+        raise ParameterError(
+            "Board and SqlBoard cannot have a server-held key. Name trustees, or use Elections.",
             check="BBD-7",
         )

@@ -31,8 +31,8 @@ def _hours_at_stake(board: Context, state: State) -> Timetable | None:
     """Return the hours of a real vote whose last batch is not frozen. No restore to a later state loses a ballot."""
     if not applies_to(board.secret.election.manifest):
         return None
-    if state.stage in ("new", "seal", "sealed", "open"):
-        return board.secret.election.timetable
+    if not state.is_opened:
+        return (board.election_at(state) if state.amendments else board.secret.election).timetable
     if state.stage == "vote" and state.frozen < (hours := board.election_at(state).timetable).grace_ends:
         return hours
     return None
@@ -88,7 +88,7 @@ def look_for_last_marks(board: Context, state: State, now: int) -> list[str]:
     return [name for name in marks if name not in lost]
 
 
-def answer_gap(board: Context, now: int, *, reason: str, restored: bool) -> None:
+def answer_gap(board: Context, now: int, *, reason: str, restored: bool | None) -> None:
     """Record the organiser's answer, so that the vote goes on."""
     with board.tables.locked() as state:
         note, gap = _read_note(board), present_gap(board, state, now)
@@ -104,3 +104,14 @@ def answer_lines(board: Context, language: str = "") -> list[str]:
     manifest = board.secret.election.manifest
     note = _read_note(board) if applies_to(manifest) else None
     return [one.remark(language or manifest.languages[0]) for one in note.answers] if note else []
+
+
+def last_loss(board: Context) -> str:
+    """Return a name for the last time at which ballots may have been lost, or "". Its answer does not change it."""
+    note = _read_note(board) if applies_to(board.secret.election.manifest) else None
+    if note is None:
+        return ""
+    starts = [answer.since for answer in note.answers if answer.restored]
+    if note.lost is not None:
+        starts.append(note.lost)
+    return f"{len(starts)}-{starts[-1]}" if starts else ""

@@ -10,11 +10,13 @@ from typing import Final
 
 from evote.board.context import Context
 from evote.board.count import end_record
-from evote.board.destruction import has_destroyed
-from evote.board.links import has_link
+from evote.board.destruction import destroyed_shares
+from evote.board.links import linked_ids
+from evote.board.server_key import SERVER_SHARE
 from evote.board.tables import State
 from evote.errors import StateError
 from evote.protocol.record_building.acts import MAX_CLOCK_SKEW
+from evote.record.amendments import CANCELLED
 from evote.record.signatures import SignedAct
 
 _LONGEST_WAIT: Final = 24 * 3600
@@ -22,8 +24,8 @@ _LONGEST_WAIT: Final = 24 * 3600
 
 def awaited_signers(board: Context, act: SignedAct) -> list[str]:
     """Return the trustees who have a link, have not signed the minutes, and still could."""
-    others = [trustee.id for trustee in board.secret.election.keys.trustees if trustee.id not in act.signers]
-    return [trustee for trustee in others if has_link(board, trustee) and not has_destroyed(board, trustee)]
+    able = linked_ids(board) - destroyed_shares(board) - set(act.signers)
+    return [trustee.id for trustee in board.secret.election.keys.trustees if trustee.id in able]
 
 
 def is_waiting(board: Context, state: State, act: SignedAct, now: int) -> bool:
@@ -44,11 +46,13 @@ def end_log(board: Context, state: State) -> None:
     """Close the remarks, and end the log. Raises `StateError` until a quorum has signed the minutes."""
     if state.stage == "ended":
         return
+    if state.stage == "cancelled":
+        raise StateError(CANCELLED, check="CAN-4")
     if state.stage != "minutes" or not board.has_quorum(act := board.pending(state)):
         raise StateError(
             "The log cannot end yet: a quorum has not signed the minutes as they now stand.", check="RMT-18"
         )
     if not state.remarks_closed:
         # A commit of its own: the next signs a checkpoint over the act, which the database sees even if it fails.
-        state = board.tables.commit(state, remarks_closed=True)
+        state = board.tables.commit(state, private={SERVER_SHARE: None}, remarks_closed=True)
     end_record(board, state, act)

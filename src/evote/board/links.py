@@ -11,7 +11,7 @@ from hashlib import sha256
 from typing import Final
 
 from evote.board.answers import misfiled_error, receive_answer
-from evote.board.context import ACTS, Context, act_name
+from evote.board.context import ACTS, Context, amendment_name
 from evote.board.count import read_sums
 from evote.board.destruction import DESTROYED, receive_destruction
 from evote.board.tables import State
@@ -19,6 +19,7 @@ from evote.errors import EncodingError, ParameterError, StateError, Verification
 from evote.phrases import printable
 from evote.protocol.sum_verification import needs_opening
 from evote.protocol.tally import verify_shares
+from evote.record.amendments import CANCELLED
 from evote.record.signatures import ActSignature
 from evote.record.tally import DecryptionShare
 
@@ -27,7 +28,7 @@ _SIGNATURE: Final = "sign-"
 
 
 def issue_token(board: Context, trustee: str) -> str:
-    """Return a new token, and store its hash in place of the former one's."""
+    """Return a new token for a trustee, in place of their former one."""
     ids = [person.id for person in board.secret.election.keys.trustees]
     if trustee not in ids:
         raise ParameterError(
@@ -36,23 +37,39 @@ def issue_token(board: Context, trustee: str) -> str:
             ids=", ".join(ids),
             check="RMT-19",
         )
+    return replace_token(board, trustee)
+
+
+def token_row(participant: str) -> str:
+    """Return the name of the private row that holds the SHA-256 of a participant's token."""
+    return _TOKEN + participant
+
+
+def replace_token(board: Context, participant: str) -> str:
+    """Return a new token, and store its hash in place of the former one's."""
     token = secrets.token_urlsafe(32)
     with board.tables.locked():
-        board.tables.write(private={_TOKEN + trustee: _hash(token)})
+        board.tables.write(private={token_row(participant): _hash(token)})
     return token
 
 
-def has_link(board: Context, trustee: str) -> bool:
-    """Tell whether a trustee was given a token."""
-    return _TOKEN + trustee in board.tables.private
+def revoke_token(board: Context, participant: str) -> None:
+    """Delete the hash of a participant's token."""
+    with board.tables.locked():
+        board.tables.write(private={token_row(participant): None})
+
+
+def linked_ids(board: Context) -> set[str]:
+    """Return the ids of the participants who have a token."""
+    return {row.removeprefix(_TOKEN) for row in board.tables.private.names(_TOKEN)}
 
 
 def holder_of(board: Context, token: str) -> str:
-    """Return the id of the trustee who has this untrusted token, or ""."""
+    """Return the id of the participant who has this untrusted token, or ""."""
     digest = _hash(token)
-    for trustee in board.secret.election.keys.trustees:
-        if secrets.compare_digest(board.tables.private.get(_TOKEN + trustee.id, b""), digest):
-            return trustee.id
+    for participant in linked_ids(board):
+        if secrets.compare_digest(board.tables.private.get(token_row(participant), b""), digest):
+            return participant
     return ""
 
 
@@ -66,10 +83,15 @@ def receive_file(board: Context, state: State, trustee: str, name: str, data: by
         receive_destruction(board, state, trustee, data)
     elif not name.startswith(_SIGNATURE) or name.removesuffix(".json") in _sum_names(board):
         _receive_share(board, state, trustee, name, data)
-    elif state.pending and name == f"{_SIGNATURE}{act_name(state)}.json":
+    elif name in _awaited_signatures(state):
         receive_answer(board, state, {_row(trustee, name): data})
     else:
         _verify_in_force(board, state, name.removeprefix(_SIGNATURE).removesuffix(".json"), data)
+
+
+def _awaited_signatures(state: State) -> list[str]:
+    acts = ((state.stage, state.pending), (amendment_name(state), state.amending))
+    return [f"{_SIGNATURE}{name}.json" for name, digest in acts if digest]
 
 
 def _sum_names(board: Context) -> set[str]:
@@ -77,12 +99,12 @@ def _sum_names(board: Context) -> set[str]:
 
 
 def _verify_in_force(board: Context, state: State, act: str, signature: bytes) -> None:
-    """Refuse a late signature unless its act is in the record: its signer must not believe in a dropped extension."""
+    """Refuse a late signature unless its act is in the record: its signer must not believe in a dropped amendment."""
     if act in ACTS and f"{act}.json" in board.tables.record:
         return
     election = board.election_at(state)
     for amendment in election.amendments:
-        if act == f"amend-{amendment.number}":  # an extension that was replaced had the same name
+        if act == f"amend-{amendment.number}":  # an amendment that was replaced had the same name
             ActSignature.from_bytes(signature).verify(election.keys, amendment)
             return
     # Not a `StateError`, after which a trustee's tool would send the file again at every visit.
@@ -94,6 +116,8 @@ def _receive_share(board: Context, state: State, trustee: str, name: str, data: 
     unit = name.removesuffix(".json")
     if unit == name or unit not in _sum_names(board):
         raise StateError("Trustees post no file of this name.", check="EXC-2")
+    if state.stage == "cancelled":
+        raise StateError(CANCELLED, check="CAN-4")
     if state.stage in ("minutes", "ended") or trustee in state.decrypted:
         return
     if state.stage != "decrypt":
@@ -105,19 +129,28 @@ def _receive_share(board: Context, state: State, trustee: str, name: str, data: 
         raise misfiled_error(trustee)
     verify_shares(board.election_at(state), sums, [share])
     tables = board.tables
-    with tables.locked():  # so that of two files that come at once, the later one sees the earlier
+    with tables.locked() as current:  # so that of two files that come at once, the later one sees the earlier
+        if current.stage == "cancelled":
+            raise StateError(CANCELLED, check="CAN-4")
+        if current.amending:  # a cancellation that is being logged must see this share (CAN-4)
+            tables.outdate(current)
         tables.write(private={_row(trustee, name): data})
         if not all(row in tables.private for row in reversed(rows)):  # the last one usually comes last
             return
         files = {row: tables.private[row] for row in rows}
     # After a failure here, the trustee is still awaited, and their tool sends the files again.
     try:
-        receive_answer(board, state, files)
+        tables.retrying(lambda latest: _receive_all(board, latest, files))
     except (EncodingError, VerificationError):
         # Each was verified when it came, so the table has damaged an earlier one. That is no verdict on this file.
         rows.remove(_row(trustee, name))
     with tables.locked():
         tables.write(private=dict.fromkeys(rows))
+
+
+def _receive_all(board: Context, state: State, files: dict[str, bytes]) -> None:
+    if state.stage not in ("minutes", "ended"):  # or else the others' shares were enough
+        receive_answer(board, state, files)
 
 
 def _row(trustee: str, name: str) -> str:

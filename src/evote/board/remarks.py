@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The lines that a board collects for its minutes: the committee's decisions, and each trustee's remarks.
+"""The lines that a board collects for its minutes: the committee's decisions, and everybody's remarks.
 
 Spec: BBD-6, BBD-10, MIN-2
 """
@@ -12,30 +12,51 @@ from typing import Final
 from evote.board.context import Context
 from evote.board.destruction import verify_can_be_signed_again
 from evote.board.gaps import answer_lines
+from evote.board.notes import commit_notes, read_notes
 from evote.board.tables import NO_ROWS, Rows, State
 from evote.errors import StateError
 from evote.record import paths
-from evote.record.keys import TrusteeRecord
+from evote.record.amendments import CANCELLED
 from evote.record.remarks import MAX_OWN_REMARKS_CHARACTERS, MAX_REMARKS_CHANGES, publishable_remarks
 from evote.record.signed_acts import MinutesAct
 
 _DECISIONS: Final = "decisions"
+_COMMITTEE: Final = "committee"
+
+
+def _lines_in(board: Context, row: str) -> list[str]:
+    return board.tables.private.get(row, b"").decode().splitlines()
+
+
+def committee_lines(board: Context) -> list[str]:
+    """Return the lines that the station has posted."""
+    return _lines_in(board, _COMMITTEE)
 
 
 def collected_remarks(board: Context) -> str:
     """Return the text that the minutes will have when they are first proposed."""
-    lines = board.tables.private.get(_DECISIONS, b"").decode().splitlines()
-    return "\n".join(dict.fromkeys([*answer_lines(board), *lines]))
+    return _text(board, read_notes(board).remarks, _lines_in(board, _DECISIONS))
+
+
+def _text(board: Context, organiser: str, decisions: list[str]) -> str:
+    return "\n".join(dict.fromkeys([*answer_lines(board), *organiser.splitlines(), *decisions]))
 
 
 def decision_rows(board: Context, lines: Iterable[str]) -> Rows:
     """Return the private row that adds these lines to that text, each once; nothing if it has them all."""
-    known = collected_remarks(board).splitlines()
-    new = [line for line in dict.fromkeys(lines) if line not in known]
-    if not new:
+    known = _lines_in(board, _DECISIONS)
+    decisions = list(dict.fromkeys([*known, *lines]))
+    if decisions == known:
         return NO_ROWS
     # Checked as a whole, or minutes that are too long could never be proposed.
-    return {_DECISIONS: publishable_remarks("\n".join([*known, *new])).encode()}
+    publishable_remarks(_text(board, read_notes(board).remarks, decisions))
+    return {_DECISIONS: publishable_remarks("\n".join(decisions)).encode()}
+
+
+def set_organiser_remarks(board: Context, state: State, labelled: str) -> None:
+    """Replace the organiser's lines, before the minutes are proposed."""
+    publishable_remarks(_text(board, labelled, _lines_in(board, _DECISIONS)))
+    commit_notes(board, state, remarks=labelled)
 
 
 def current_remarks(board: Context, state: State) -> str:
@@ -53,9 +74,14 @@ def lines_of(name: str, remarks: str) -> list[str]:
     return [line.removeprefix(label) for line in remarks.splitlines() if line.startswith(label)]
 
 
-def set_remarks(board: Context, state: State, author: TrusteeRecord, text: str) -> None:
-    """Take all of a trustee's untrusted remarks, and add the new lines to the minutes. No line is ever removed."""
-    known = lines_of(author.name, current_remarks(board, state))
+def set_remarks(board: Context, state: State, author: str, name: str, text: str) -> None:
+    """Take all of a participant's untrusted remarks, and add the new lines to the minutes. No line is ever removed.
+
+    They stand under `name`. Without one, they are the committee's.
+    """
+    if state.stage == "cancelled":
+        raise StateError(CANCELLED, check="CAN-4")
+    known = lines_of(name, current_remarks(board, state)) if name else committee_lines(board)
     given = dict.fromkeys(line.strip() for line in publishable_remarks(text).splitlines())
     if not given.keys() >= set(known):  # or its author would believe that a line is withdrawn
         raise StateError(
@@ -71,11 +97,12 @@ def set_remarks(board: Context, state: State, author: TrusteeRecord, text: str) 
             most=MAX_OWN_REMARKS_CHARACTERS,
             check="MIN-2",
         )
-    labelled = [f"[{author.name}] {line}" for line in new]
+    labelled = [f"[{name}] {line}" for line in new] if name else new
+    rows = NO_ROWS if name else {_COMMITTEE: "\n".join([*known, *new]).encode()}
     if state.stage in ("close", "closed", "decrypt"):
-        board.tables.commit(state, private=decision_rows(board, labelled))
+        board.tables.commit(state, private={**rows, **decision_rows(board, labelled)})
     elif state.stage in ("minutes", "ended"):
-        _add_to_proposed_minutes(board, state, author.id, labelled)
+        _add_to_proposed_minutes(board, state, author, labelled, rows)
     else:
         raise StateError("Remarks are taken once the vote has closed.", check="MIN-2")
 
@@ -85,7 +112,7 @@ def remarks_closed_error() -> StateError:
     return StateError("A quorum has signed the minutes, so no remark can be added.", check="MIN-2")
 
 
-def _add_to_proposed_minutes(board: Context, state: State, author: str, lines: list[str]) -> None:
+def _add_to_proposed_minutes(board: Context, state: State, author: str, lines: list[str], rows: Rows) -> None:
     if state.stage == "ended" or state.remarks_closed:
         raise remarks_closed_error()
     act = board.pending_minutes(state)
@@ -99,4 +126,4 @@ def _add_to_proposed_minutes(board: Context, state: State, author: str, lines: l
         )
     longer = publishable_remarks("\n".join([*act.remarks.splitlines(), *lines]))
     act = act.replace(remarks=longer, signatures=())
-    board.propose(state, "minutes", act, private={counter: b"%d" % (changes + 1)})
+    board.propose(state, "minutes", act, private={**rows, counter: b"%d" % (changes + 1)})

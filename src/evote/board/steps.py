@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The steps of an election on a board, in their order. Each commits once or more, and can be interrupted anywhere.
 
-Spec: BBD-5
+Spec: BBD-5, BBD-17
 """
 
 from __future__ import annotations
@@ -10,29 +10,35 @@ from collections.abc import Callable, Mapping
 from types import MappingProxyType
 from typing import Literal, NamedTuple
 
+from evote.board.amendments import settle_amendment
+from evote.board.answers import receive_answer
 from evote.board.closing import log_closing, propose_closing
-from evote.board.context import ACTS, Context, act_path
+from evote.board.context import ACTS, Context, act_path, amendment_name
 from evote.board.count import (
-    publish_result,
     publish_sums,
     verify_lots_taken,
     verify_not_drawn_otherwise,
 )
 from evote.board.destruction import verify_can_be_signed_again
-from evote.board.extension import settle_extension
+from evote.board.endings import finish_ending
+from evote.board.failures import clear_failure, note_failure
 from evote.board.gaps import note_pass, present_gap
 from evote.board.last_signatures import end_log, is_waiting, start_waiting
 from evote.board.log import log_documents
+from evote.board.notes import commit_notes, read_notes
 from evote.board.publishing import publish_frozen
 from evote.board.remarks import remarks_closed_error
 from evote.board.running import Caller
 from evote.board.sealing import log_seal, propose_seal
+from evote.board.server_key import answer_as_trustee, is_server_held
 from evote.board.tables import State
+from evote.board.ties import follow_count
 from evote.errors import StateError
 from evote.manifest.lot_drawing_model import Drawing
 from evote.protocol.record_building.acts import MAX_CLOCK_SKEW, make_opening, verify_can_open
 from evote.protocol.record_building.log import last_slot
 from evote.record import paths
+from evote.record.amendments import Amendment
 from evote.record.log_entry import Kind
 from evote.record.remarks import publishable_remarks
 from evote.record.signatures import SignedAct
@@ -69,15 +75,59 @@ def run_pass(board: Context, given: Pass) -> Outcome:
                 _verify_remarks_taken(board, state, this.remarks)
         return outcome
 
-    while not (outcome := board.tables.retrying(step)):
-        pass
+    try:
+        while not (outcome := board.tables.retrying(step)):
+            pass
+    except Exception as error:
+        if not (given.drawings or given.remarks):  # then it may be the caller's mistake
+            note_failure(board, error)
+        raise
+    if outcome != "busy":
+        clear_failure(board)
     return outcome
 
 
 def _take_step(board: Context, state: State, this: Pass) -> Outcome | None:
     """Take the step that is due and return None, or return what the election awaits."""
-    if state.stage in ("new", "seal", "sealed", "open"):
-        verify_can_open(board.secret.election, this.now)
+    amendment = board.pending_amendment(state)
+    if amendment and _follow_amendment(board, state, amendment, this.now):
+        return None
+    outcome = _follow_stage(board, state, this)
+    if outcome == "trustees" and is_server_held(board):
+        return _act_as_trustee(board, state, this)
+    return "trustees" if amendment and outcome in ("opening", "voters") else outcome
+
+
+def _follow_amendment(board: Context, state: State, act: Amendment, now: int) -> bool:
+    """Settle an amendment, or have a server-held key sign it; False if it waits. It is quick, and needs no lease."""
+    if settle_amendment(board, state, act, now):
+        return True
+    if not is_server_held(board) or board.has_quorum(act):
+        return False
+    if act.change.what == "hours" and present_gap(board, state, now):
+        return False
+    receive_answer(board, state, answer_as_trustee(board, amendment_name(state), now))
+    return True
+
+
+def _act_as_trustee(board: Context, state: State, this: Pass) -> Outcome | None:
+    """Sign or decrypt with a server-held key. From the closing on, that verifies every ballot."""
+
+    def answer() -> None:
+        # The stage is named like its duty.
+        receive_answer(board, state, answer_as_trustee(board, state.stage, this.now))
+
+    if state.is_opened:
+        return _under_lease(board, state, this, answer)
+    answer()
+    return None
+
+
+def _follow_stage(board: Context, state: State, this: Pass) -> Outcome | None:
+    if not state.is_opened:
+        verify_can_open(board.election_at(state) if state.amendments else board.secret.election, this.now)
+    if _note_time(board, state, this.now):
+        return None
     if state.stage in ACTS:
         return _follow_act(board, state, this.now, this.remarks)
     match state.stage:
@@ -90,10 +140,18 @@ def _take_step(board: Context, state: State, this: Pass) -> Outcome | None:
         case "closed":
             return _under_lease(board, state, this, lambda: publish_sums(board, state))
         case "decrypt":
-            return publish_result(board, state, this.now, this.drawings)
+            return follow_count(board, state, this.now, this.drawings)
         case _:
-            return "ended"
+            return None if finish_ending(board, state, this.now) else "ended"
     return None
+
+
+def _note_time(board: Context, state: State, now: int) -> bool:
+    """Note when an act has taken effect, where a duty depends on it: the act bears only the time of its proposal."""
+    if state.stage == "sealed" and (notes := read_notes(board)).submitted_at and not notes.sealed_at:
+        return commit_notes(board, state, sealed_at=now)
+    has_period = state.stage == "closed" and board.secret.election.manifest.checking_minutes
+    return bool(has_period) and not read_notes(board).closed_at and commit_notes(board, state, closed_at=now)
 
 
 def _under_lease(board: Context, state: State, this: Pass, step: Callable[[], object]) -> Outcome | None:
@@ -109,27 +167,23 @@ def _propose_opening(board: Context, state: State, now: int) -> None:
 
 
 def _follow_vote(board: Context, state: State, this: Pass) -> Outcome | None:
-    """Settle any extension, freeze the batch that is due, publish it, and after the last one propose the closing."""
+    """Freeze the batch that is due, publish it, and after the last one propose the closing."""
     now = this.now
     election = board.election_at(state)
-    has_gap = present_gap(board, state, now) is not None
-    may_have_leapt = has_gap and now >= election.timetable.closes  # a pending extension must then not lapse
-    if state.pending and not may_have_leapt and settle_extension(board, state, now):
-        return None
-    if has_gap:
+    if present_gap(board, state, now):
         return "gap"
     if state.frozen >= election.timetable.grace_ends:
         return _under_lease(
             board, state, this, lambda: propose_closing(board, publish_frozen(board, state), now)
         )
     if state.published < state.frozen:  # a batch is finished before the next one is frozen
-        if not (state.pending and board.has_quorum(board.pending(state))):
+        if not ((amendment := board.pending_amendment(state)) and board.has_quorum(amendment)):
             return _under_lease(board, state, this, lambda: publish_frozen(board, state))
         publish_frozen(board, state)  # a signed extension could lapse while a frozen process held the lease
     elif (due := last_slot(election, now - board.running.freezing_delay(this.caller))) > state.frozen:
         board.tables.commit(state, frozen=due)
     else:
-        return "trustees" if state.pending else "voters"
+        return "voters"
     return None
 
 
@@ -139,7 +193,7 @@ def _follow_act(board: Context, state: State, now: int, remarks: str) -> Awaited
     if not board.has_quorum(act):
         return _revise_act(board, state, act, now, remarks)
     if isinstance(act, Opening):
-        if now < act.time:
+        if now < act.time or read_notes(board).hold:
             return "opening"
         rows = {**log_documents(board, state, {Kind.OPEN: {paths.OPEN: act}}), act_path("open"): None}
         board.tables.commit(state, rows, stage="vote", pending=b"")

@@ -16,8 +16,13 @@ The public table has `record/`, and under `acts/` the act that awaits signatures
     shares/…, lots/…   what the count has received
     time-note          in mode REAL, a `TimeNote`
     decisions          the lines for the minutes
-    token/…            the SHA-256 of a trustee's token
-    inbox/…            the decryption shares of a trustee who is still sending, and statements of destruction
+    committee          those of them that the station has posted
+    notes, failure     a `Notes`, and why the last pass has failed
+    dropped/…          empty; named by an amendment that somebody had signed, and that did not take effect
+    share-file/…       a trustee's encrypted share file
+    server-share       the share of a key that the server holds, until the minutes are fixed or the vote is cancelled
+    token/…            the SHA-256 of a participant's token
+    inbox/…            the decryption shares of a trustee who is still sending, and statements about key shares
     changes/…          how often a trustee's remarks have changed the proposed minutes
 
 Spec: BBD-1, BBD-2
@@ -44,13 +49,14 @@ from evote.board.transactions import (
 )
 from evote.encoding.canonical_document_base import Document
 from evote.encoding.fields import Bytes, Count, Digest, Field, Identifier, Time
-from evote.errors import CouldNotCheck, EncodingError, ParameterError, StateError
+from evote.errors import CouldNotCheck, EncodingError, EvoteError, ParameterError, StateError
 from evote.record.log_tiles import CHECKPOINT
 from evote.record.paths import PROFESSIONS
 
 RECORD: Final = "record/"
 LOCK: Final = "lock"
 STATE: Final = "state"
+INBOX: Final = "inbox/"
 _DOCUMENTS: Final = "documents"
 _LOG: Final = ("tile/", "ballots/")
 _ATTEMPTS: Final = 20
@@ -58,7 +64,9 @@ _ATTEMPTS: Final = 20
 Rows = Mapping[str, bytes | None]
 """Rows to write; None deletes one."""
 NO_ROWS: Final[Rows] = MappingProxyType({})
-Stage = Literal["new", "seal", "sealed", "open", "vote", "close", "closed", "decrypt", "minutes", "ended"]
+Stage = Literal[
+    "new", "seal", "sealed", "open", "vote", "close", "closed", "decrypt", "minutes", "ended", "cancelled"
+]
 """A stage that is named like an act awaits the signatures on that act."""
 T = TypeVar("T")
 
@@ -72,12 +80,13 @@ class State(Document):
         election: The election id, once the seal is signed.
         checkpoint: The log's checkpoint, which the public table must have too.
         documents: The SHA-256 of the row that lists the digests of the record's other files.
-        pending: The SHA-256 of the act that awaits signatures, with those that it has.
+        pending: The SHA-256 of the stage's act while it awaits signatures, with those that it has.
+        amending: That of an amendment, which may await them at the same time.
         frozen: The latest time of publication whose batch takes no more ballots, or 0.
         published: The latest one whose batch is all in the log, or 0.
         after: While a batch is being published, the leaf hash of its last ballot in the log.
         decrypted: The trustees whose decryption shares have come.
-        amendments: How many extensions are in force. It is absent until one is proposed, so that release 0.5.0
+        amendments: How many amendments are in force. It is absent until one is proposed, so that release 0.5.0
             refuses only a vote that it would close too early.
         quorum_at: While minutes that a quorum has signed wait for the other trustees, since when.
         remarks_closed: Whether the minutes take no more remarks or signatures.
@@ -99,6 +108,17 @@ class State(Document):
     amendments: Count | None = None
     quorum_at: Time | None = None
     remarks_closed: Literal[True] | None = None
+    amending: Digest | None = None
+
+    @property
+    def is_opened(self) -> bool:
+        """Whether the vote was opened or cancelled."""
+        return self.stage not in ("new", "seal", "sealed", "open")
+
+    @property
+    def is_over(self) -> bool:
+        """Whether the log has ended, or the vote is cancelled."""
+        return self.stage in ("ended", "cancelled")
 
 
 class _Stale(Exception):
@@ -196,6 +216,8 @@ class Tables:
                 "bytes, and read those at every start.",
                 check="BRD-18",
             )
+        if state.stage == "vote" and state.pending:  # an extension, as release 0.6.0 has stored it
+            return state.replace(pending=b"", amending=state.pending)
         return state
 
     def verify_new(self) -> None:
@@ -266,6 +288,17 @@ class Tables:
                 if self.state() == state:
                     raise
         raise CouldNotCheck("Another process keeps changing this board; try again.", check="BRD-17")
+
+    def reading(self, read: Callable[[State], T]) -> T:
+        """Read rows without ever taking the lock, and again if that fails after the state has changed."""
+        for _ in range(_ATTEMPTS - 1):
+            state = self.state()
+            try:
+                return read(state)
+            except EvoteError:
+                if self.state() == state:
+                    raise
+        return read(self.state())
 
     def documents(self, state: State) -> dict[str, bytes]:
         """Return the record's files but the log and attachments, each checked to be as it was written (ANS-4)."""

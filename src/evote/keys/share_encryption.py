@@ -34,13 +34,18 @@ def encrypt_share(keys: KeyRecord, share: KeyShare, code: str) -> bytes:
         ParameterError: The code has fewer than 8 characters (KEY-9).
         StateError: The share belongs to another key (KEY-8).
     """
+    secret = secret_of_share(keys, share)
+    cost = TOY_COST if keys.public_key.parameters.toy else STANDARD_COST
+    return seal_key_share(keys, share.trustee.id, secret, code, cost).to_bytes()
+
+
+def secret_of_share(keys: KeyRecord, share: KeyShare) -> KeyShareSecret:
+    """Return what a share file encrypts; raise `StateError` if the share belongs to another key (KEY-8)."""
     verify_own_share(keys, share)
-    secret = KeyShareSecret.make(
+    return KeyShareSecret.make(
         key_share=encode_number(share.secret, (keys.share_bits + 7) // 8),
         signing_seed=share.signing_key.seed_bytes(),
     )
-    cost = TOY_COST if keys.public_key.parameters.toy else STANDARD_COST
-    return seal_key_share(keys, share.trustee.id, secret, code, cost).to_bytes()
 
 
 def decrypt_share(keys: KeyRecord, data: bytes, code: str) -> KeyShare:

@@ -61,12 +61,7 @@ def withdraw_act(
             raise StateError("The act {name} is in force and final.", name=name, check="ACT-8", subject=name)
         signed = not folder.collect(name, folder.election_of(name).keys).need
         if signed and not folder.is_withdrawn(name) and _can_be_put_into_force(directory, name, moment):
-            raise StateError(
-                "A lawful quorum has signed the act {name}; put it into force.",
-                name=name,
-                check="ACT-8",
-                subject=name,
-            )
+            raise signed_by_quorum_error(name)
         if name == CLOSE:
             _verify_no_sheets(folder, moment)
         if name == MINUTES:
@@ -87,6 +82,16 @@ def withdraw_act(
         else:  # casts may resume, and a restore must not take the withdrawn closing for the last word
             copy_step_files(private)
     complete_proposed_minutes(directory, actor=actor, now=moment)
+
+
+def signed_by_quorum_error(name: str) -> StateError:
+    """Return the refusal to withdraw an act that can be put into force."""
+    return StateError(
+        "A lawful quorum has signed the act {name}; put it into force.",
+        name=name,
+        check="ACT-8",
+        subject=name,
+    )
 
 
 def _verify_no_sheets(folder: ActsFolder, now: float) -> None:

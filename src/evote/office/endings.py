@@ -79,7 +79,16 @@ def verify_cancellable(
             raise StateError(
                 "The paper count may be known, so the vote can no longer be cancelled.", check="CAN-4"
             )
-    if _can_know_result(directory, election) or (not proposed and _decrypting_trustees(directory, election)):
+    has_begun = _can_know_result(directory, election) or (
+        not proposed and bool(_decrypting_trustees(directory, election))
+    )
+    verify_undecrypted(election, has_begun=has_begun)
+
+
+def verify_undecrypted(election: PublicElection, *, has_begun: bool) -> None:
+    """Refuse to cancel a vote that is cancelled already, or whose decryption has begun."""
+    verify_not_cancelled(election)
+    if has_begun:
         raise StateError("Decryption has begun, so the vote can no longer be cancelled.", check="CAN-4")
 
 
@@ -118,6 +127,11 @@ def stop_box(folder: ElectionFolder) -> None:
 
 def verify_abandonable(directory: Location, election: PublicElection, now: float) -> None:
     """Raise `StateError` unless the closing time has passed, and the vote is neither cancelled nor decrypted."""
+    verify_may_abandon(election, now, is_decrypted=_can_know_result(directory, election))
+
+
+def verify_may_abandon(election: PublicElection, now: float, *, is_decrypted: bool) -> None:
+    """Do the same wherever the vote is kept."""
     verify_not_cancelled(election)
     if now < election.timetable.closes:
         raise StateError("A vote can be declared abandoned only after its closing time.", check="CAN-5")
@@ -125,15 +139,20 @@ def verify_abandonable(directory: Location, election: PublicElection, now: float
         raise StateError(
             "A vote can be declared abandoned only after the end of paper voting.", check="CAN-5"
         )
-    if _can_know_result(directory, election):
+    if is_decrypted:
         raise StateError("The vote is decrypted, so it cannot be declared abandoned.", check="CAN-5")
+
+
+def verify_abandonment_reason(reason: str) -> None:
+    """Raise `ParameterError` for an empty reason."""
+    verify_type("reason", reason, str)
+    if not reason.strip():
+        raise ParameterError("Give a reason; it is published.", check="CAN-5", subject="reason")
 
 
 def abandon_vote(directory: Location, *, reason: str, actor: str, now: float) -> Event:
     """Log that the organiser has given the vote up; see `Office.abandon_vote`. Safe to repeat."""
-    verify_type("reason", reason, str)
-    if not reason.strip():
-        raise ParameterError("Give a reason; it is published.", check="CAN-5", subject="reason")
+    verify_abandonment_reason(reason)
     private, record = private_folder(directory), ElectionFolder(directory).record
     with locks.sequencer_lock(private):
         election, journal = record.election(), Journal(private)

@@ -21,6 +21,8 @@ from evote.office.count.decryption_shares import awaits_spare_share
 
 if TYPE_CHECKING:
     from evote.office.election_facts import ElectionFacts
+    from evote.record.key_share import ShareCheck
+    from evote.record.sealed_election_data import PublicElection
 
 SHARE_CHECK_SECONDS: Final = 2 * 24 * 3600  # before the opening: time to make a new key if a code is lost
 _CLOCK_SKEW_SECONDS: Final = 3600  # a trustee's own clock dates their statement
@@ -254,11 +256,21 @@ def _owes_share_check(facts: ElectionFacts, trustee: str) -> bool:
 
     Nobody is asked who used their share for the drill and the seal within that time.
     """
-    since = facts.election.timetable.opens - SHARE_CHECK_SECONDS
-    if not facts.is_hosted or facts.is_server_held or not facts.state.sealed_at < since <= facts.now:
+    if not facts.is_hosted or facts.is_server_held:
         return False
-    check = facts.share_check(trustee)
-    return check is None or check.election != facts.election.id or check.time < since - _CLOCK_SKEW_SECONDS
+    is_due = is_share_check_due(facts.election, facts.state.sealed_at, facts.now)
+    return is_due and not is_share_checked(facts.election, facts.share_check(trustee))
+
+
+def is_share_check_due(election: PublicElection, sealed_at: int, now: float) -> bool:
+    """Tell whether the time for that check has come, in an election that was sealed before it."""
+    return sealed_at < election.timetable.opens - SHARE_CHECK_SECONDS <= now
+
+
+def is_share_checked(election: PublicElection, check: ShareCheck | None) -> bool:
+    """Tell whether a trustee's last statement is recent enough."""
+    since = election.timetable.opens - SHARE_CHECK_SECONDS
+    return check is not None and check.election == election.id and check.time >= since - _CLOCK_SKEW_SECONDS
 
 
 def _may_destroy(facts: ElectionFacts, trustee: str) -> bool:

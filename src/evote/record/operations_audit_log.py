@@ -96,6 +96,19 @@ class ChainHead:
     digest: bytes = bytes(32)
     time: int = 0
 
+    def next_event(self, operation: Operation, *, actor: str, now: float, reason: str, detail: str) -> Event:
+        """Return the event that follows this head. It is dated to the minute, and never before the previous one."""
+        return Event.make(
+            version=4 if operation == "abandoned" else 1,
+            number=self.number + 1,
+            previous=self.digest,
+            time=max(int(now) // MINUTE * MINUTE, self.time),
+            actor=actor,
+            operation=operation,
+            reason=reason,
+            detail=detail,
+        )
+
     def after(self, event: Event) -> ChainHead:
         """Return the head of the hash-chained log of operations after one more event.
 

@@ -1,11 +1,12 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The checks before and after an organiser's decision in a hosted election.
+"""The checks before and after an organiser's decision in a hosted election, and their errors.
 
 Spec: AMD-1, RMT-21
 """
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from contextlib import suppress
 from typing import Final
 
@@ -13,9 +14,11 @@ from evote._folder.acts_awaiting_signatures import amendment_name
 from evote.encoding.canonical_document_base import Part
 from evote.encoding.fields import Remark, Text
 from evote.errors import EncodingError, EvoteError, ParameterError, StateError
+from evote.manifest.lot_drawing_model import DrawingSubject, tidy_name
+from evote.manifest.timetable import Timetable
 from evote.office.organiser_api import Office
 from evote.office.remote.snapshot import Snapshot
-from evote.phrases import Joined, Translated
+from evote.phrases import Joined, Phrase, Translated
 from evote.record.amendments import Amendment
 from evote.storage.file_location_type import Location
 
@@ -45,10 +48,9 @@ def verify_texts(**texts: object) -> None:
             raise ParameterError(error.phrase, check=error.check, argument=argument) from None
 
 
-def verify_extension(snapshot: Snapshot, closes: int) -> None:
+def verify_extension(hours: Timetable, now: float, closes: int) -> None:
     """Refuse a new closing time that is too late to decide, not later, or probably in a mistyped year."""
-    hours = snapshot.election.timetable
-    if snapshot.now >= hours.closes:
+    if now >= hours.closes:
         raise StateError("The closing time has passed; it can no longer be postponed.", check="AMD-1")
     if closes <= hours.closes:
         raise ParameterError("Choose a time after the present closing.", check="AMD-1", argument="closes")
@@ -65,19 +67,79 @@ def verify_outcome(office: Office[Location], act: Amendment, *, withdraw: bool) 
     if len(snapshot.election.amendments) >= act.number:
         return
     if not snapshot.is_proposed(name):
-        raise StateError("The decision did not take effect in time.", check="RMT-21")
+        raise lapsed_error()
     if not snapshot.is_server_held:
         return
     cause = Joined(" ", [Translated(failure.english, failure.french) for failure in snapshot.state.failures])
     if withdraw:
         with suppress(EvoteError, OSError):  # it is signed, or nothing can be written
             office.withdraw(name)
-    if snapshot.acts.has(name):
-        raise StateError(
-            "The decision is not in force yet, and the server keeps trying. {cause}",
-            cause=cause,
-            check="RMT-21",
+    raise not_in_force_error(cause, is_withdrawn=not snapshot.acts.has(name))
+
+
+def verify_drawn_by_hand(
+    subject: DrawingSubject, order: Sequence[str], witnesses: Sequence[str], remark: str
+) -> tuple[str, ...]:
+    """Check what a form has sent about lots, naming the wrong argument; return the witnesses' names."""
+    if isinstance(order, str) or sorted(order, key=str) != list(subject.items):
+        raise ParameterError(
+            "Give the order in which the lots were drawn, with each of these ids once: {ids}.",
+            ids=", ".join(subject.items),
+            check="LOT-1",
+            argument="order",
         )
-    raise StateError(
-        "The decision could not take effect, and was withdrawn. {cause}", cause=cause, check="RMT-21"
+    # A string is a sequence too, and each of its letters would become a witness.
+    if isinstance(witnesses, str) or not (names := tuple(filter(None, map(tidy_name, witnesses)))):
+        raise ParameterError(
+            "Give a list of those who drew the lots or watched.", check="LOT-5", argument="witnesses"
+        )
+    verify_texts(witnesses=names, remark=remark)
+    return names
+
+
+def lapsed_error() -> StateError:
+    """Return the error for an amendment that was dropped while it was being signed."""
+    return StateError("The decision did not take effect in time.", check="RMT-21")
+
+
+def not_in_force_error(cause: object, *, is_withdrawn: bool) -> StateError:
+    """Return the error for an amendment that a server-held key has failed to put into force."""
+    if is_withdrawn:
+        return StateError(
+            "The decision could not take effect, and was withdrawn. {cause}", cause=cause, check="RMT-21"
+        )
+    return StateError(
+        "The decision is not in force yet, and the server keeps trying. {cause}", cause=cause, check="RMT-21"
     )
+
+
+def nothing_to_amend_error(state: Phrase) -> StateError:
+    """Return the refusal of a decision before the seal, or after the end."""
+    return StateError("The election is {state}; there is nothing to amend.", state=state, check="ACT-7")
+
+
+def another_decision_error() -> StateError:
+    """Return the refusal of a second amendment."""
+    return StateError(
+        "Another decision is waiting for signatures. Wait for it, or withdraw it first.", check="ACT-7"
+    )
+
+
+def no_decision_error() -> StateError:
+    """Return the refusal to withdraw nothing."""
+    return StateError("No decision is waiting for signatures.", check="ACT-8")
+
+
+def already_open_error() -> StateError:
+    """Return the refusal to hold an opened vote."""
+    return StateError("The vote is already open.", check="RMT-15")
+
+
+def no_tie_error(contest: str) -> StateError:
+    """Return the refusal of lots that would decide nothing."""
+    return StateError("No tie in {contest} is waiting for lots.", contest=contest, check="LOT-6")
+
+
+def unknown_participant_error(participant: str) -> ParameterError:
+    """Return the refusal of a token for nobody."""
+    return ParameterError("No trustee is called {trustee!r}.", trustee=participant, check="RMT-19")

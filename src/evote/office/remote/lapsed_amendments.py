@@ -72,9 +72,13 @@ def end_of_lapse_alert(snapshot: Snapshot) -> int:
 
 def describe_lapse(snapshot: Snapshot) -> Phrase | None:
     """Say which amendment has recently lapsed, if any. For an early closing, see `has_closing_lapsed`."""
-    if (lapse := snapshot.state.lapse) and snapshot.now < end_of_lapse_alert(snapshot):
-        return _LAPSES.get(lapse.what, _OTHER_LAPSE)
-    return None
+    lapse = snapshot.state.lapse
+    return describe_recent_lapse(lapse.what, lapse.time, snapshot.now) if lapse else None
+
+
+def describe_recent_lapse(what: str, time: int, now: float) -> Phrase | None:
+    """Word the lapse of an amendment of this kind at this time, while it is an alert."""
+    return _LAPSES.get(what, _OTHER_LAPSE) if now < time + _ALERT_SECONDS else None
 
 
 def has_closing_lapsed(snapshot: Snapshot) -> bool:

@@ -8,11 +8,13 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 from contextlib import contextmanager
-from typing import Literal, LiteralString
+from typing import Final, Literal, LiteralString
 
 from evote.errors import REFUSALS, EvoteError, StateError
 from evote.phrases import Phrase
+from evote.record.key_share import ShareCheck
 
+_MAX_CLOCK_SKEW: Final = 24 * 3600  # seconds
 RefusalKind = Literal["unknown", "forbidden", "absent", "conflict", "replaced", "too-large", "invalid"]
 
 
@@ -56,6 +58,12 @@ def verify_size(data: bytes, limit: int) -> None:
     """Refuse a participant's file or message that is longer than `limit` bytes."""
     if len(data) > limit:
         raise ExchangeRefusal("The file is too long.", kind="too-large", check="ENC-6")
+
+
+def verify_check_not_ahead(check: ShareCheck, now: float) -> None:
+    """Refuse a statement that a share opens if it is dated ahead: it would stand for every later one."""
+    if check.time > now + _MAX_CLOCK_SKEW:
+        raise ExchangeRefusal("This device's clock is ahead; correct it and try again.", check="KEY-10")
 
 
 @contextmanager

@@ -10,7 +10,7 @@ from collections.abc import Sequence
 
 from evote._folder.acts_awaiting_signatures import MINUTES
 from evote.errors import StateError
-from evote.languages import translate
+from evote.languages import Language, translate
 from evote.office.count.remarks_for_minutes import Remarks, propose_with_remarks
 from evote.office.lifecycle import ElectionStage
 from evote.office.organiser_api import Office
@@ -50,10 +50,11 @@ def wanted_remarks(snapshot: Snapshot) -> str | None:
 
 def _noted_lines(snapshot: Snapshot) -> list[str]:
     """Return the lines that are no trustee's. The organiser can replace their own, but not their answers to gaps."""
-    return [*gaps.answer_lines(snapshot), *_organiser_lines(snapshot)]
+    return [*gaps.answer_lines(snapshot), *organiser_lines(snapshot)]
 
 
-def _organiser_lines(snapshot: Snapshot) -> list[str]:
+def organiser_lines(snapshot: Snapshot) -> list[str]:
+    """Return the organiser's lines, with their label."""
     path = organiser_remarks_path(snapshot.directory)
     return (
         read_bounded(path, 4 * MAX_OWN_REMARKS_CHARACTERS).decode(errors="replace").splitlines()
@@ -74,11 +75,19 @@ def changed_organiser_remarks(snapshot: Snapshot, text: str) -> str | None:
 
     Proposed minutes cannot be changed in this way, or the organiser could void the trustees' signatures at will.
     """
-    label = translate(snapshot.plan.languages[0], Phrase("Organiser"))
+    is_late = snapshot.stage.has_reached(ElectionStage.MINUTES)
+    return label_organiser_remarks(
+        text, organiser_lines(snapshot), snapshot.plan.languages[0], is_late=is_late
+    )
+
+
+def label_organiser_remarks(text: str, former: list[str], language: Language, *, is_late: bool) -> str | None:
+    """Do the same wherever the vote is kept, given the `former` lines and whether the minutes are proposed."""
+    label = translate(language, Phrase("Organiser"))
     lines = [f"[{label}] {line}" for line in publishable_remarks(text).splitlines() if line.strip()]
-    if lines == _organiser_lines(snapshot):
+    if lines == former:
         return None
-    if snapshot.stage.has_reached(ElectionStage.MINUTES):
+    if is_late:
         raise StateError("The organiser can no longer add to the minutes.", check="MIN-2")
     _verify_length(labelled := "\n".join(lines))
     return labelled

@@ -6,19 +6,17 @@ Spec: RMT-17, RMT-19
 
 from __future__ import annotations
 
-import json
 import re
 from collections.abc import Callable, Mapping
 from contextlib import AbstractContextManager
-from dataclasses import asdict, dataclass, field
-from hashlib import sha256
+from dataclasses import dataclass, field
 from typing import Any, BinaryIO, Final
 
 from evote._folder.acts_awaiting_signatures import act_of_signature
 from evote._folder.file_closure_markers import FILE_CLOSED, is_destruction_requested
 from evote._folder.trustee_inbox import DESTROYED, inbox_folder, post
-from evote.box.election_phase import Phase, voting_phase
-from evote.languages import Language, translate
+from evote.box.election_phase import Phase
+from evote.languages import Language
 from evote.office.archive.hold import KEEP_SHARES, read_hold
 from evote.office.lifecycle import ElectionStage
 from evote.office.organiser_api import Office
@@ -31,8 +29,16 @@ from evote.office.remote import (
     shared_files,
     stored_shares,
 )
-from evote.office.remote.refusal import ExchangeRefusal, absent, forbidden, judging, verify_size
+from evote.office.remote.refusal import (
+    ExchangeRefusal,
+    absent,
+    forbidden,
+    judging,
+    verify_check_not_ahead,
+    verify_size,
+)
 from evote.office.remote.relay import OPENINGS, FileRelay
+from evote.office.remote.seat_state import describe_seat, describe_vote, with_revision
 from evote.office.remote.snapshot import Participant, Snapshot
 from evote.office.remote.status import read_status
 from evote.office.remote.stored_state import lock_path, read_state, set_state, state_lock
@@ -45,7 +51,6 @@ from evote.storage.file_location_type import Location
 from evote.storage.files import hold_lock, holds, is_file, read_bounded, storing
 
 _ATTEMPT: Final = re.compile(r"[0-9a-f]{16}")
-_MAX_CLOCK_SKEW: Final = 24 * 3600  # seconds
 
 
 def advance_lock(directory: Location) -> AbstractContextManager[None]:
@@ -115,40 +120,17 @@ class Seat:
         stamp = shared_files.files_stamp(self._directory)
         snapshot, you = self._snapshot(), self.participant
         status = read_status(snapshot)
-        shown_remarks = {} if you.role == "observer" else status.remarks
-        alerts = [translate(language, alert.text) for alert in status.alerts]
-        if not snapshot.stage.has_reached(ElectionStage.MINUTES):  # which then repeat them
-            alerts += gaps.answer_lines(snapshot, language)
-        state = {
-            "version": 1,
-            "event": status.event,
-            "mode": status.mode,
+        has_minutes = snapshot.stage.has_reached(ElectionStage.MINUTES)  # which repeat the answers to gaps
+        notes = [] if has_minutes else gaps.answer_lines(snapshot, language)
+        is_running = status.stage in ("scheduled", "voting")
+        state = describe_seat(status, you, snapshot.plan.policy, language, notes) | {
             "zone": self._zone,
-            "you": {"id": you.id, "name": you.name, "role": you.role, "chair": you.chair},
-            "trustees": [
-                {"id": member.id, "name": member.name} for _, member in snapshot.plan.policy.members
-            ],
-            "stage": status.stage,
-            "meeting": status.meeting,
-            "attempt": status.attempt,
-            "duties": [asdict(duty) for duty in status.duties.get(you.id, ())],
-            "awaited": list(status.awaited),
-            "signers": list(status.signers),
-            "hold": status.hold,
-            "alerts": list(dict.fromkeys(alerts)),
-            "stores_shares": status.stores_shares,
             "share_stored": you.role == "trustee" and self._stored_share(snapshot, "") is not None,
-            "remarks": [{"trustee": author, "text": text} for author, text in shown_remarks.items() if text],
-            "remarks_closed": status.remarks_closed,
             "destruction_requested": is_destruction_requested(self._directory),
             "legal_hold": bool(read_hold(self._directory)),
-            "abandoned": status.abandoned,
-            "paper": status.paper,
-            "sheets_fetched": status.sheets_fetched,
-            "vote": _vote_state(snapshot) if status.stage in ("scheduled", "voting") else None,
+            "vote": describe_vote(snapshot.election, snapshot.now) if is_running else None,
         }
-        revision = sha256(json.dumps([state, stamp]).encode()).hexdigest()[:32]
-        return state | {"revision": revision, "time": int(snapshot.now)}
+        return with_revision(state, stamp, snapshot.now)
 
     # Files
 
@@ -212,9 +194,8 @@ class Seat:
             snapshot.acts.election_of(act)
         with judging():
             new = validator.verify_file(trustee, name, data)
-        if isinstance(new, ShareCheck) and new.time > snapshot.now + _MAX_CLOCK_SKEW:
-            # It would stand for every later check.
-            raise ExchangeRefusal("This device's clock is ahead; correct it and try again.", check="KEY-10")
+        if isinstance(new, ShareCheck):
+            verify_check_not_ahead(new, snapshot.now)
         old = validator.read_valid(self._directory, trustee, name)
         if old is None or validator.should_replace(new, old, validator.read_contributions(self._directory)):
             post(self._directory, trustee, name, new)
@@ -236,7 +217,7 @@ class Seat:
         """Return this trustee's stored share file, for the election's key or the one with this hexadecimal digest."""
         self._require_role("trustee")
         if (path := self._stored_share(self._snapshot(), keys)) is None:
-            raise ExchangeRefusal("The server has no share file of yours.", kind="absent", check="RMT-7")
+            raise stored_shares.none_stored()
         return read_bounded(path, KeyShareFile.max_bytes)
 
     def _stored_share(self, snapshot: Snapshot, keys: str) -> Location | None:
@@ -252,20 +233,14 @@ class Seat:
     def store_share(self, data: bytes) -> None:
         """Store this trustee's encrypted share file (KEY-9). Once its key is the election's, it cannot be replaced."""
         self._require_role("trustee")
-        verify_size(data, KeyShareFile.max_bytes)
-        with judging():
-            file = KeyShareFile.from_bytes(data)
+        file = stored_shares.parse_own_share(data, self.participant.id)
         trustee, keys = file.header.trustee, file.header.keys.hex()
-        if trustee != self.participant.id:
-            raise forbidden()
         with state_lock(self._directory):
             snapshot, path = self._snapshot(), stored_shares.share_path(self._directory, trustee, keys)
             if holds(path, data):
                 return
             if not snapshot.state.stores_shares or snapshot.has_destroyed(trustee):
-                raise ExchangeRefusal(
-                    "The server does not keep this share file.", kind="conflict", check="RMT-7"
-                )
+                raise stored_shares.not_kept()
             sealed = snapshot.election.keys if snapshot.record.has(paths.SEAL) else None
             kept = {record.digest().hex() for record in (snapshot.dealt_keys, sealed) if record}
             is_proven = snapshot.meeting == "online" and snapshot.relay.has_signed_for_key(
@@ -273,11 +248,9 @@ class Seat:
             )
             # Otherwise a stolen token, or a late request from an earlier attempt, could destroy the share.
             if is_proven or (keys in kept and is_file(path)):
-                raise ExchangeRefusal(
-                    "Another share file of yours is stored.", kind="conflict", check="RMT-7"
-                )
+                raise stored_shares.another_stored()
             if keys not in kept and snapshot.meeting != "online":
-                raise ExchangeRefusal("The key share belongs to another election.", check="KEY-8")
+                raise stored_shares.of_another_key()
             stored_shares.store_share(self._directory, file)
             stored_shares.erase_shares(self._directory, trustee, keep={*kept, keys})
 
@@ -350,14 +323,3 @@ class Seat:
             if dict(enumerate(snapshot.seats, 1)).get(sender) != self.participant.id:
                 raise forbidden()
             relay.post(round_name, sender, message, is_open=snapshot.meeting == "online")
-
-
-def _vote_state(snapshot: Snapshot) -> dict[str, int | bool]:
-    """Return the closing hours in force and what the vote is doing, so that a trustee knows when to come back."""
-    terms = snapshot.election.in_force
-    return {
-        "closes": terms.timetable.closes,
-        "grace_ends": terms.timetable.grace_ends,
-        "finishing": voting_phase(terms.timetable, snapshot.now) == Phase.GRACE,
-        "suspended": bool(terms.suspended),
-    }

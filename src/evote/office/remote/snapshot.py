@@ -6,11 +6,13 @@ Spec: RMT-17, RMT-18
 
 from __future__ import annotations
 
+from collections.abc import Callable, Sequence
 from dataclasses import dataclass
 from functools import cached_property
 from typing import Final, Literal
 
 from evote._folder.acts_awaiting_signatures import MINUTES
+from evote.manifest.trustee_threshold_policy import KeyPolicy
 from evote.office.election_facts import ElectionFacts
 from evote.office.lifecycle import ElectionStage, awaits_sheets, stage_of, trustee_duties
 from evote.office.remote.relay import FileRelay
@@ -52,6 +54,23 @@ class RemoteDuty:
     act: str = ""
 
 
+def list_participants(
+    policy: KeyPolicy, observers: Sequence[str], has_token: Callable[[str, str], bool]
+) -> dict[str, Participant]:
+    """Return the trustees in the policy's order, the observers, and the station. `has_token` takes an id and a name."""
+    trustees = () if policy.is_server_held else policy.members
+    people: list[tuple[str, str, Literal["trustee", "observer", "station"]]] = [
+        *((member.id, member.name, "trustee") for _, member in trustees),
+        *((f"observer-{number}", name, "observer") for number, name in enumerate(observers, 1)),
+        (STATION, "", "station"),
+    ]
+    found: dict[str, Participant] = {}
+    for person, name, role in people:  # a trustee whose id is "station" stays a trustee
+        is_chair = role == "trustee" and not found
+        found.setdefault(person, Participant(person, name, role, is_chair, has_token(person, name)))
+    return found
+
+
 class Snapshot(ElectionFacts):
     """The facts of an election that an `Exchange` runs, with its stage and its participants."""
 
@@ -72,21 +91,10 @@ class Snapshot(ElectionFacts):
     @cached_property
     def participants(self) -> dict[str, Participant]:
         """The trustees in the policy's order, the observers, and the station, by id."""
-        trustees = () if self.is_server_held else self.plan.policy.members
-        people: list[tuple[str, str, Literal["trustee", "observer", "station"]]] = [
-            *((member.id, member.name, "trustee") for _, member in trustees),
-            *(
-                (f"observer-{number}", name, "observer")
-                for number, name in enumerate(self.state.observers, 1)
-            ),
-            (STATION, "", "station"),
-        ]
         tokens = {(token.participant, token.name) for token in self.state.tokens}
-        found: dict[str, Participant] = {}
-        for person, name, role in people:  # a trustee whose id is "station" stays a trustee
-            is_chair = role == "trustee" and not found
-            found.setdefault(person, Participant(person, name, role, is_chair, (person, name) in tokens))
-        return found
+        return list_participants(
+            self.plan.policy, self.state.observers, lambda person, name: (person, name) in tokens
+        )
 
     @property
     def seats(self) -> list[str]:

@@ -67,6 +67,7 @@ _AFTER_DATA_LOSS: Final = {
         "The server's database has lost data without which this vote cannot continue. It can only be read."
     ),
 }
+LATE: Final = Phrase("The opening time has passed, and the vote is not open.")
 STEP_FAILED: Final = Phrase(
     "The server could not take the next step. It keeps trying; the organiser can see why."
 )
@@ -213,10 +214,10 @@ def read_status(snapshot: Snapshot) -> ExchangeStatus:
         alerts=tuple(_alerts(snapshot)),
         can_close_early=snapshot.stage is ElectionStage.VOTING and _can_close_early(snapshot),
         can_cancel=may_end
-        and _passes(lambda: endings.verify_cancellable(snapshot.directory, snapshot.election, snapshot.now)),
+        and passes(lambda: endings.verify_cancellable(snapshot.directory, snapshot.election, snapshot.now)),
         can_abandon=may_abandon
         and not abandonment
-        and _passes(lambda: endings.verify_abandonable(snapshot.directory, snapshot.election, snapshot.now)),
+        and passes(lambda: endings.verify_abandonable(snapshot.directory, snapshot.election, snapshot.now)),
         abandoned=abandonment.reason if abandonment else "",
         checking_until=_checking_until(snapshot) if snapshot.stage is ElectionStage.DECRYPTION else 0,
         restriction=snapshot.restriction,
@@ -236,7 +237,8 @@ def _paper_state(snapshot: Snapshot) -> str:
     return "" if snapshot.lacks_paper_count else "counted"
 
 
-def _passes(verify: Callable[[], None]) -> bool:
+def passes(verify: Callable[[], None]) -> bool:
+    """Tell whether a check raises no `StateError`."""
     try:
         verify()
     except StateError:
@@ -277,7 +279,7 @@ def _alerts(snapshot: Snapshot) -> Iterator[Alert]:
     if lapse := describe_lapse(snapshot):
         yield Alert("lapsed", lapse, "RMT-15")
     if _is_late(snapshot):
-        yield Alert("late", Phrase("The opening time has passed, and the vote is not open."), "RMT-15")
+        yield Alert("late", LATE, "RMT-15")
     if snapshot.meeting == "online":
         invitation, draft = snapshot.relay.invitation, snapshot.draft
         if (invitation.mode, invitation.parameters, invitation.policy) != (

@@ -43,6 +43,7 @@ from evote.office.remote.stored_shares import erase_shares, stored_keys
 from evote.office.remote.stored_state import set_state, state_lock
 from evote.office.remote.used_keys import UsedKeys
 from evote.office.trustee.preparation import prepare_duty
+from evote.office.trustee.server_answer import WAIVED_NEEDS
 from evote.office.trustee.task import meet_need
 from evote.record import paths
 from evote.record.amendments import Amendment
@@ -376,4 +377,4 @@ class Steps:
         name = duty.act or duty.step
         with self._unless_lapsed():
             task = prepare_duty(office.folder, name, trustee.file, workers=office.workers, clock=office.clock)
-            trustee.perform(reduce(meet_need, server_key.WAIVED_NEEDS, task), common_machine=True)
+            trustee.perform(reduce(meet_need, WAIVED_NEEDS, task), common_machine=True)

@@ -8,10 +8,41 @@ from __future__ import annotations
 
 from collections.abc import Collection
 
+from evote.office.remote.refusal import ExchangeRefusal, forbidden, judging, verify_size
 from evote.office.remote.stored_state import exchange_folder, make_private_folder
 from evote.record.key_share import KeyShareFile
 from evote.storage.file_location_type import Location
 from evote.storage.files import entries_of, file_info, overwrite, remove_file, write_durably
+
+
+def parse_own_share(data: bytes, trustee: str) -> KeyShareFile:
+    """Read an untrusted share file that a trustee wants stored; refuse it if it is another's."""
+    verify_size(data, KeyShareFile.max_bytes)
+    with judging():
+        file = KeyShareFile.from_bytes(data)
+    if file.header.trustee != trustee:
+        raise forbidden()
+    return file
+
+
+def none_stored() -> ExchangeRefusal:
+    """Return the refusal of a request for a share file that the server lacks."""
+    return ExchangeRefusal("The server has no share file of yours.", kind="absent", check="RMT-7")
+
+
+def not_kept() -> ExchangeRefusal:
+    """Return the refusal of a share file where none is stored, or after its destruction."""
+    return ExchangeRefusal("The server does not keep this share file.", kind="conflict", check="RMT-7")
+
+
+def another_stored() -> ExchangeRefusal:
+    """Return the refusal to replace a share file of the election's key."""
+    return ExchangeRefusal("Another share file of yours is stored.", kind="conflict", check="RMT-7")
+
+
+def of_another_key() -> ExchangeRefusal:
+    """Return the refusal of a share file that is not for the election's key."""
+    return ExchangeRefusal("The key share belongs to another election.", check="KEY-8")
 
 
 def shares_folder(directory: Location, trustee: str) -> Location:

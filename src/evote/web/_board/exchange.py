@@ -7,37 +7,48 @@ Spec: BBD-10, RMT-17, RMT-27
 from __future__ import annotations
 
 from evote.board.api import Board, context_of
+from evote.board.context import Context
 from evote.board.links import holder_of
+from evote.board.notes import read_notes
+from evote.languages import zone_by_name
+from evote.manifest.regime import is_own_copy_advised
 from evote.office.remote.refusal import unknown_link
 from evote.web._board.clock import clock_of
 from evote.web._board.files import BoardFiles
 from evote.web._board.seat import BoardSeat
+from evote.web._board.status import participants_of
+
+
+def uses_own_copy(board: Context) -> bool:
+    """Tell whether a link shows only how to save and check the page: as chosen, or else as the mode advises."""
+    chosen = read_notes(board).own_copy
+    return is_own_copy_advised(board.secret.election.manifest) if chosen is None else chosen
 
 
 class BoardExchange:
-    """The `ServedExchange` of a board."""
+    """The `ServedExchange` of a board. Trustees read times in `zone`, or else in their own."""
 
-    def __init__(self, board: Board) -> None:
+    def __init__(self, board: Board, zone: str = "") -> None:
         self._board = board
         self._context = context_of(board)
         self._clock = clock_of(board)
+        self._zone = zone and zone_by_name(zone).key
         self._files = BoardFiles(self._context)
 
     def uses_own_copy(self) -> bool:
-        """Tell whether the link shows only how to save and check the page, as it does in a real election."""
-        return self._context.secret.election.manifest.mode == "REAL"
+        """Tell whether the link shows only how to save and check the page."""
+        return uses_own_copy(self._context)
 
     def identify(self, token: str) -> str:
-        """Return the id of the trustee who has this untrusted token, or raise `ExchangeRefusal`."""
-        if trustee := holder_of(self._context, token):
-            return trustee
+        """Return the id of the participant who has this untrusted token, or raise `ExchangeRefusal`."""
+        if participant := holder_of(self._context, token):
+            return participant
         raise unknown_link()
 
     def seat(self, participant: str) -> BoardSeat:
-        """Return the access of a trustee who is authenticated."""
-        for trustee in self._context.secret.election.keys.trustees:
-            if trustee.id == participant:
-                return BoardSeat(trustee, self._board, self._clock, self._files)
+        """Return the access of a participant who is authenticated."""
+        if person := participants_of(self._context).get(participant):
+            return BoardSeat(person, self._board, self._clock, self._files, self._zone)
         raise unknown_link()
 
     def advance(self) -> None:

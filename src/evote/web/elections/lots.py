@@ -10,12 +10,12 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 
 from evote._folder.manifest_draft_file import is_frozen
-from evote.errors import ParameterError, StateError, about_argument
-from evote.manifest.lot_drawing_model import Drawing, DrawingSubject, tidy_name
+from evote.errors import about_argument
+from evote.manifest.lot_drawing_model import Drawing, DrawingSubject
 from evote.manifest.model import Election
 from evote.office.lifecycle import ElectionStage
 from evote.office.organiser_api import Office
-from evote.office.remote.decisions import verify_texts
+from evote.office.remote.decisions import no_tie_error, verify_drawn_by_hand
 from evote.office.remote.seat import advance_lock
 from evote.office.remote.snapshot import Snapshot
 from evote.storage.file_location_type import Location
@@ -67,19 +67,6 @@ def draw_by_hand(
         with about_argument("contest"):
             name = snapshot.plan.question(contest)[0]
         if is_frozen(office.folder) and all(tie.id != name for tie in open_ties(snapshot)):
-            raise StateError("No tie in {contest} is waiting for lots.", contest=name, check="LOT-6")
-        ids = list(office.drawing(name).subject.items)
-        if isinstance(order, str) or sorted(order, key=str) != ids:
-            raise ParameterError(
-                "Give the order in which the lots were drawn, with each of these ids once: {ids}.",
-                ids=", ".join(ids),
-                check="LOT-1",
-                argument="order",
-            )
-        # A string is a sequence too, and each of its letters would become a witness.
-        if isinstance(witnesses, str) or not (names := tuple(filter(None, map(tidy_name, witnesses)))):
-            raise ParameterError(
-                "Give a list of those who drew the lots or watched.", check="LOT-5", argument="witnesses"
-            )
-        verify_texts(witnesses=names, remark=remark)
+            raise no_tie_error(name)
+        names = verify_drawn_by_hand(office.drawing(name).subject, order, witnesses, remark)
         return office.draw_by_hand(name, order, witnesses=names, remark=remark)

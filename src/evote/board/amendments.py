@@ -1,0 +1,148 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Extending or cancelling a board's vote, by an amendment that a quorum signs. The vote goes on meanwhile.
+
+Spec: BBD-9, AMD-1, AMD-4, ACT-7, CAN-4, RMT-24
+"""
+
+from __future__ import annotations
+
+from typing import Final
+
+from evote.board.context import Context, act_path, amendment_name
+from evote.board.count import read_sums
+from evote.board.endings import can_know_result, log_cancellation
+from evote.board.gaps import present_gap
+from evote.board.log import log_documents
+from evote.board.notes import notes_row
+from evote.board.remarks import decision_rows
+from evote.board.tables import NO_ROWS, Rows, State
+from evote.errors import ParameterError, StateError, proposing
+from evote.manifest.timetable import Timetable
+from evote.protocol.record_building.acts import MAX_CLOCK_SKEW
+from evote.protocol.sum_verification import needs_opening
+from evote.record import paths
+from evote.record.amendments import Amendment, CancelChange, HoursChange
+from evote.record.log_entry import Kind
+
+_YEAR: Final = 366 * 24 * 3600
+_DROPPED: Final = "dropped/"
+# Trustees' tools look for exactly these lines in the minutes. The core reads no catalogue, so a test compares them.
+_UNRECORDED: Final = {
+    "en": "{name} signed amendment {number} ({change}), which is not in this record (rule RMT-24, act {digest}).",
+    "fr": (
+        "{name} a signé l’acte modificatif {number} ({change}), qui ne figure pas dans ce dossier "
+        "(règle RMT-24, acte {digest})."
+    ),
+}
+_CHANGES: Final = {
+    ("en", "hours"): "new hours",
+    ("fr", "hours"): "nouveaux horaires",
+    ("en", "cancel"): "a cancellation",
+    ("fr", "cancel"): "annulation",
+}
+
+
+def later_hours(hours: Timetable, closes: int) -> HoursChange:
+    """Return the change to a later closing, after which the grace period keeps its length."""
+    return HoursChange.make(closes=closes, grace_ends=closes + hours.grace_ends - hours.closes)
+
+
+def propose_extension(board: Context, state: State, closes: int, now: int, reason: str) -> Amendment | None:
+    """Propose a later closing, in place of any that lacks a quorum. Return None if one must first be put into force."""
+    if state.stage != "vote" or max(now, state.frozen) >= board.election_at(state).timetable.closes:
+        raise StateError(
+            "Only an open vote can be extended, and only before its closing time.", check="AMD-1"
+        )
+    hours = board.election_at(state).timetable
+    if closes - hours.closes > _YEAR:  # a board has no early closing to undo it
+        raise ParameterError("The vote would last more than a year. Check the year.", argument="closes")
+    if (waiting := board.pending_amendment(state)) and board.has_quorum(waiting):
+        return None
+    return propose_amendment(board, state, later_hours(hours, closes), now, reason)
+
+
+def propose_amendment(
+    board: Context, state: State, change: HoursChange | CancelChange, now: int, reason: str
+) -> Amendment:
+    """Propose an amendment in place of any other. The same one keeps its signatures, so that a retry voids none."""
+    election = board.election_at(state)
+    act = Amendment.make(
+        version=4 if change.what == "cancel" else 1,
+        election=election.id,
+        number=len(election.amendments) + 1,
+        time=now,
+        reason=reason,
+        change=change,
+        signatures=(),
+    )
+    waiting = board.pending_amendment(state)
+    if waiting and (waiting.change, waiting.reason) == (change, reason) and not _is_ahead(waiting, now):
+        return waiting
+    # The minutes may say that a dropped act is not in the record, so none comes back within its second.
+    while _dropped_name(act) in board.tables.private:
+        act = act.replace(time=act.time + 1)
+    with proposing():
+        election.verify_proposed(act)
+    board.propose_amendment(state, act, _dropped_rows(board, waiting) if waiting else NO_ROWS)
+    return act
+
+
+def drop_amendment(board: Context, state: State, act: Amendment, private: Rows = NO_ROWS) -> None:
+    """Take back the amendment that awaits signatures."""
+    cleared = {act_path(amendment_name(state)): None}
+    board.tables.commit(state, cleared, {**private, **_dropped_rows(board, act)}, amending=None)
+
+
+def settle_amendment(board: Context, state: State, act: Amendment, now: int) -> bool:
+    """Put the pending amendment into force, drop it if it is too late, or correct its date; False if it waits."""
+    if _is_too_late(board, state, act, now):
+        if act.change.what == "hours" and present_gap(board, state, now):  # the clock may have leapt
+            return False
+        drop_amendment(board, state, act, notes_row(board, lapsed=act.change.what, lapsed_at=now))
+    elif not board.has_quorum(act):
+        if not _is_ahead(act, now):
+            return False
+        board.propose_amendment(state, act.replace(time=now, signatures=()), _dropped_rows(board, act))
+    elif act.change.what == "cancel":
+        log_cancellation(board, state, act)
+    elif state.published == state.frozen:  # no entry may split a batch
+        rows = log_documents(board, state, {Kind.AMEND: {paths.amendment_path(act.number): act}})
+        cleared = {act_path(amendment_name(state)): None}
+        board.tables.commit(state, {**rows, **cleared}, amending=None, amendments=act.number)
+    else:
+        return False
+    return True
+
+
+def _is_too_late(board: Context, state: State, act: Amendment, now: int) -> bool:
+    if act.change.what == "hours":  # voters have been told that the vote is over
+        return max(now, state.frozen) >= board.election_at(state).timetable.closes
+    if can_know_result(board, state):
+        return True
+    # With too few ballots for any sum, the minutes come next.
+    return state.stage == "decrypt" and not any(map(needs_opening, read_sums(board, state).values()))
+
+
+def _is_ahead(act: Amendment, now: int) -> bool:
+    """Tell whether a clock that ran ahead has dated an act, so that no trustee would sign it (ACT-12)."""
+    return act.time > now + MAX_CLOCK_SKEW
+
+
+def _dropped_name(act: Amendment) -> str:
+    return _DROPPED + act.signed_bytes().hex()
+
+
+def _dropped_rows(board: Context, act: Amendment) -> Rows:
+    """Return the rows that tell the minutes who signed a dropped act. Without them, they would refuse to sign those."""
+    election = board.secret.election
+    language = election.manifest.languages[0]
+    lines = [
+        _UNRECORDED[language].format(
+            name=election.keys.trustee(signer)[1].name,
+            number=act.number,
+            change=_CHANGES[language, act.change.what],
+            digest=act.signed_bytes().hex()[:16],
+        )
+        for signer in act.signers
+    ]
+    return {**decision_rows(board, lines), _dropped_name(act): b""} if lines else NO_ROWS

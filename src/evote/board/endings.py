@@ -1,0 +1,91 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Ending a board's vote without a result: a cancellation, and the organiser's declaration that it is abandoned.
+
+Spec: BBD-16, CAN-2, CAN-4, CAN-5
+"""
+
+from __future__ import annotations
+
+from typing import Final
+
+from evote.board.casting import WAITING
+from evote.board.context import Context, act_path, amendment_name
+from evote.board.copies import deleted_rows
+from evote.board.grace import deleted_connections
+from evote.board.log import log_documents
+from evote.board.notes import notes_row, read_notes
+from evote.board.publishing import publish_frozen
+from evote.board.server_key import SERVER_SHARE
+from evote.board.tables import INBOX, State
+from evote.record import paths
+from evote.record.amendments import Amendment
+from evote.record.log_entry import Kind
+from evote.record.operations_audit_log import Event
+
+_ABANDONMENT: Final = paths.event_path(1)  # a board logs no other event
+
+
+def _partial_decryptions(board: Context) -> list[str]:
+    """Return the rows of trustees who have sent some of their decryption shares."""
+    files = {f"{name}.json" for name in board.secret.election.sum_names}
+    return [row for row in board.tables.private.names(INBOX) if row.split("/", 2)[2] in files]
+
+
+def decrypting_trustees(board: Context, state: State) -> set[str]:
+    """Return the ids of the trustees from whom any decryption share has come."""
+    partial = _partial_decryptions(board) if state.stage == "decrypt" else []
+    return {*state.decrypted, *(row.split("/")[1] for row in partial)}
+
+
+def can_know_result(board: Context, state: State) -> bool:
+    """Tell whether the count is published, or a quorum's decryption shares have arrived."""
+    if state.stage != "decrypt":
+        return state.stage in ("minutes", "ended")
+    return not board.secret.election.keys.still_needed(decrypting_trustees(board, state))
+
+
+def log_cancellation(board: Context, state: State, act: Amendment) -> None:
+    """Log a signed cancellation, and drop the other proposals. It reads no ballot: their loss may be its reason."""
+    rows = log_documents(board, state, {Kind.AMEND: {paths.amendment_path(act.number): act}})
+    cleared = dict.fromkeys(map(act_path, ("open", "close", amendment_name(state))))
+    board.tables.commit(
+        state,
+        {**rows, **cleared},
+        {SERVER_SHARE: None},
+        stage="cancelled",
+        pending=b"",
+        amending=None,
+        amendments=act.number,
+    )
+
+
+def finish_ending(board: Context, state: State, now: int) -> bool:
+    """Note when the vote has ended, and delete a cancelled one's ballots and shares; False if that is done.
+
+    It is a commit of its own, since casts add rows until the cancellation is committed.
+    """
+    if read_notes(board).ended_at:
+        return False
+    rows = dict(notes_row(board, ended_at=now))
+    if state.stage == "cancelled":
+        private = board.tables.private
+        rows.update(dict.fromkeys([*private.names(WAITING), *private.names("shares/")]))
+        rows.update(dict.fromkeys(_partial_decryptions(board)))
+        rows.update({**deleted_rows(board), **deleted_connections(board)})
+    board.tables.commit(state, private=rows)
+    return True
+
+
+def log_abandonment(board: Context, state: State, event: Event) -> None:
+    """Log the organiser's declaration."""
+    if state.stage == "vote":  # no entry may split a batch
+        state = publish_frozen(board, state)
+    board.tables.commit(state, log_documents(board, state, {Kind.EVENT: {_ABANDONMENT: event}}))
+
+
+def read_abandonment(board: Context, state: State) -> Event | None:
+    """Return the organiser's declaration, unless the vote has since been cancelled or decrypted."""
+    data = board.tables.record.get(_ABANDONMENT)
+    if data is None or state.stage == "cancelled" or can_know_result(board, state):
+        return None
+    return Event.from_bytes(data)

@@ -1,0 +1,41 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""A key that the server holds: its only share is a private row, encrypted under a key from the board's secret.
+
+Spec: BBD-17, RMT-21
+"""
+
+from __future__ import annotations
+
+from typing import Final
+
+from evote.board.context import Context
+from evote.board.tables import Rows, damaged_row
+from evote.crypto.key_wrapping import WrappingKey
+from evote.keys.share_encryption import secret_of_share
+from evote.manifest.trustee_threshold_policy import SERVER
+from evote.record.key_share import KeyShare, KeyShareSecret
+
+SERVER_SHARE: Final = "server-share"
+
+
+def is_server_held(board: Context) -> bool:
+    """Tell whether the server is the election's only trustee."""
+    return board.secret.election.manifest.policy.is_server_held
+
+
+def server_share_row(board: Context, share: KeyShare) -> Rows:
+    """Return the private row that holds the server's secret share."""
+    secret = secret_of_share(board.secret.election.keys, share).to_bytes()
+    return {SERVER_SHARE: WrappingKey(board.slot_key.key).encrypt(secret, SERVER_SHARE.encode())}
+
+
+def answer_as_trustee(board: Context, duty: str, now: int) -> dict[str, bytes]:
+    """Verify the public rows as a trustee would, and return the server's answer: to `decrypt`, or to an act's name."""
+    # Here, so that a board with trustees loads none of their tools. They read the rows, and write only to memory.
+    from evote.office.trustee.server_answer import answer_as_server
+
+    row = board.tables.private.get(SERVER_SHARE, b"")
+    if (secret := WrappingKey(board.slot_key.key).decrypt(row, SERVER_SHARE.encode())) is None:
+        raise damaged_row(SERVER_SHARE)
+    share = KeyShare.of(board.secret.election.keys, SERVER, KeyShareSecret.from_bytes(secret))
+    return answer_as_server(board.tables.public, duty, share, now)

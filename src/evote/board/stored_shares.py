@@ -1,0 +1,38 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The trustees' encrypted share files that a board keeps for them, and their statements that a share still opens.
+
+Spec: BBD-16, RMT-7, KEY-10
+"""
+
+from __future__ import annotations
+
+from typing import Final
+
+from evote.board.context import Context
+from evote.board.tables import INBOX, State
+from evote.errors import VerificationError
+from evote.record.key_share import ShareCheck, verify_statement
+
+CHECKED: Final = "checked.json"
+
+
+def share_row(trustee: str) -> str:
+    """Return the name of the private row that holds a trustee's share file."""
+    return f"share-file/{trustee}"
+
+
+def last_check(board: Context, trustee: str) -> ShareCheck | None:
+    """Return a trustee's last statement that their share opens, if any."""
+    data = board.tables.private.get(f"{INBOX}{trustee}/{CHECKED}")
+    return None if data is None else ShareCheck.from_bytes(data)
+
+
+def receive_check(board: Context, state: State, trustee: str, check: ShareCheck) -> None:
+    """Verify such an untrusted statement, and store it unless a later one has come."""
+    election = board.election_at(state)
+    if check.trustee != trustee:
+        raise VerificationError("The file is not the one that its name says.", check="EXC-2", subject=trustee)
+    verify_statement(election.keys, election.id, check, check="KEY-10")
+    with board.tables.locked():
+        if (last := last_check(board, trustee)) is None or last.time < check.time:
+            board.tables.write(private={f"{INBOX}{trustee}/{CHECKED}": check.to_bytes()})

@@ -1,0 +1,303 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""What the organiser reads of a board, and decides on it. `Exchange` documents the members that it has too.
+
+Spec: BBD-16, BBD-17, RMT-15, CAN-4, CAN-5
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Sequence
+from contextlib import suppress
+from datetime import datetime
+from hashlib import sha256
+
+from evote._folder.operations_journal import election_detail
+from evote.board import amendments, links
+from evote.board.api import Board, context_of
+from evote.board.endings import log_abandonment, read_abandonment
+from evote.board.gaps import answer_gap, last_loss, present_gap
+from evote.board.last_signatures import end_log
+from evote.board.notes import commit_notes, read_notes
+from evote.board.remarks import set_organiser_remarks
+from evote.board.server_key import is_server_held
+from evote.board.steps import Pass, run_pass
+from evote.board.tables import State
+from evote.board.ties import keep_drawing, noted_ties
+from evote.encoding.times import posix_seconds
+from evote.errors import EvoteError, ParameterError, about_argument
+from evote.languages import zone_by_name
+from evote.manifest import PaperVoting
+from evote.manifest.lot_drawing_model import Drawing, DrawingSubject, drawn_by_hand
+from evote.office.act_withdrawal import signed_by_quorum_error
+from evote.office.endings import verify_abandonment_reason
+from evote.office.remote import decisions, remarks
+from evote.office.remote.status import ExchangeStatus
+from evote.phrases import Phrase
+from evote.protocol.gaps import Gap, unanswered_gap_error
+from evote.protocol.paper_count import NO_PAPER
+from evote.record.amendments import Amendment, CancelChange, HoursChange
+from evote.record.operations_audit_log import ChainHead, Event
+from evote.record.sealed_election_data import verify_not_cancelled
+from evote.web._board import status
+from evote.web._board.clock import board_time
+from evote.web._board.exchange import uses_own_copy
+
+_MakeChange = Callable[[State, int], HoursChange | CancelChange]
+
+
+class BoardOrganiser:
+    """The organiser's side of a board. It keeps nothing in memory, so any process may make one.
+
+    Attributes:
+        zone: The IANA name of the time zone in which the election's times are shown, or "".
+    """
+
+    def __init__(self, board: Board, zone: str) -> None:
+        self._board = board
+        self._context = context_of(board)
+        self._tables = self._context.tables
+        self.zone = zone and zone_by_name(zone).key
+
+    def _now(self) -> int:
+        return board_time(self._context)
+
+    # Reading. None of these waits for the lock.
+
+    def status(self) -> ExchangeStatus:
+        """Return where the election stands."""
+        return self._tables.reading(
+            lambda state: status.BoardFacts(self._context, state, self._now()).status()
+        )
+
+    def uses_own_copy(self) -> bool:
+        """Tell whether the trustees use their own copy of the page (RMT-27)."""
+        return uses_own_copy(self._context)
+
+    def is_opening_held(self) -> bool:
+        """Tell whether the organiser holds the opening."""
+        return read_notes(self._context).hold
+
+    def open_ties(self) -> tuple[DrawingSubject, ...]:
+        """Return the ties that the count waits for."""
+        return noted_ties(self._context, self._tables.state())
+
+    def abandonment(self) -> str:
+        """Return the reason for which the vote is abandoned; "" if it is not, or was counted or cancelled since."""
+        event = read_abandonment(self._context, self._tables.state())
+        return event.reason if event else ""
+
+    def occasion(self) -> str:
+        """Return a name that changes with the acts to sign, but not with their signatures; "" if there is none."""
+        acts = self._tables.reading(lambda state: status.proposed_acts(self._context, state))
+        signed = b"".join(act.signed_bytes() for act in acts.values())
+        return sha256(signed).hexdigest()[:16] if acts else ""
+
+    def gap(self) -> Gap | None:
+        """Return the gap that awaits `continue_vote`, if any."""
+        return self._tables.reading(lambda state: present_gap(self._context, state, self._now()))
+
+    def last_loss(self) -> str:
+        """Return a name for the last loss of which voters must be told, or "". Answering its gap does not change it."""
+        return last_loss(self._context)
+
+    def ended_at(self) -> int:
+        """Return when the minutes, a cancellation or an abandonment ended the vote (ARC-6); 0 before."""
+        state = self._tables.state()
+        if not state.is_over:
+            event = read_abandonment(self._context, state)
+            return event.time if event else 0
+        if not read_notes(self._context).ended_at:  # no pass has followed the end yet
+            self._take_due_steps()
+        return read_notes(self._context).ended_at
+
+    # Participants
+
+    def issue_token(self, participant: str) -> str:
+        """Return a new secret token for a trustee, an observer or the station, and revoke their former one."""
+        if participant not in status.participants_of(self._context):
+            raise decisions.unknown_participant_error(participant)
+        return links.replace_token(self._context, participant)
+
+    def revoke_token(self, participant: str) -> None:
+        """Make a participant's token useless, if they have one."""
+        if participant in status.participants_of(self._context):
+            links.revoke_token(self._context, participant)
+
+    # Decisions
+
+    def hold(self, held: bool = True) -> None:
+        """Keep the vote from opening, or let it open. Raises `StateError` to hold an opened vote."""
+
+        def step(state: State) -> None:
+            if held and state.is_opened:
+                raise decisions.already_open_error()
+            commit_notes(self._context, state, hold=bool(held))
+
+        self._tables.retrying(step)
+
+    def set_remarks(self, text: str) -> None:
+        """Replace the organiser's remarks for the minutes. Raises `StateError` for a change once those are proposed."""
+        language = self._context.secret.election.manifest.languages[0]
+
+        def step(state: State) -> None:
+            former = read_notes(self._context).remarks.splitlines()
+            is_late = state.stage == "minutes" or state.is_over
+            if (new := remarks.label_organiser_remarks(text, former, language, is_late=is_late)) is not None:
+                set_organiser_remarks(self._context, state, new)
+
+        self._tables.retrying(step)
+
+    def extend_vote(
+        self, closes: datetime | int, *, reason: str, paper: PaperVoting | None = None
+    ) -> Amendment:
+        """Postpone the closing. If the server holds the key, the new time is in force when this returns."""
+        decisions.verify_texts(reason=reason)
+        seconds = posix_seconds("closes", closes)
+        if paper is not None:
+            raise ParameterError(NO_PAPER, check="PAP-1", argument="paper")
+
+        def extend(state: State, now: int) -> HoursChange:
+            election = self._context.election_at(state)
+            decisions.verify_extension(election.timetable, max(now, state.frozen), seconds)
+            verify_not_cancelled(election)
+            if present_gap(self._context, state, now):
+                raise unanswered_gap_error()
+            return amendments.later_hours(election.timetable, seconds)
+
+        return self._amend(extend, reason, at_once=True)
+
+    def cancel_vote(self, *, reason: str) -> Amendment:
+        """Propose to cancel the vote, also during a gap. If the server holds the key, it takes effect or raises."""
+        decisions.verify_texts(reason=reason)
+
+        def cancel(state: State, _now: int) -> CancelChange:
+            if state.stage == "ended":
+                raise decisions.nothing_to_amend_error(Phrase("ended"))
+            status.verify_cancellable(self._context, state)
+            return CancelChange.make()
+
+        return self._amend(cancel, reason, at_once=False)
+
+    def _amend(self, make: _MakeChange, reason: str, *, at_once: bool) -> Amendment:
+        """Propose and advance. With `at_once`, an act that a server-held key fails to sign is withdrawn."""
+        board = self._context
+
+        def propose(state: State) -> Amendment:
+            _verify_sealed(state)
+            change = make(state, now := self._now())
+            waiting = board.pending_amendment(state)
+            is_kept = waiting and (waiting.signatures or waiting.change.what != change.what)
+            if waiting and is_kept and (waiting.change, waiting.reason) != (change, reason):
+                raise decisions.another_decision_error()
+            return amendments.propose_amendment(board, state, change, now, reason)
+
+        act = self._tables.retrying(propose)
+        self._verify_outcome(act, self._take_due_steps(), withdraw=at_once)
+        return act
+
+    def _verify_outcome(self, act: Amendment, cause: Phrase | str, *, withdraw: bool) -> None:
+        """Raise `StateError` unless an amendment is in force, or waits for trustees."""
+        board = self._context
+
+        def is_in(acts: Sequence[Amendment | None]) -> bool:
+            return any(other and other.signed_bytes() == act.signed_bytes() for other in acts)
+
+        def step(state: State) -> EvoteError | None:
+            if is_in(board.election_at(state).amendments):
+                return None
+            waiting = board.pending_amendment(state)
+            if not (waiting and is_in([waiting])):
+                return decisions.lapsed_error()
+            if not is_server_held(board):
+                return None
+            if is_withdrawn := withdraw and not board.has_quorum(waiting):
+                amendments.drop_amendment(board, state, waiting)
+            return decisions.not_in_force_error(cause, is_withdrawn=is_withdrawn)
+
+        if error := self._tables.retrying(step):
+            raise error
+
+    def withdraw_decision(self) -> None:
+        """Take back the amendment that is waiting. Raises `StateError` if there is none, or a quorum has signed it."""
+
+        def step(state: State) -> None:
+            if (waiting := self._context.pending_amendment(state)) is None:
+                raise decisions.no_decision_error()
+            if self._context.has_quorum(waiting):
+                raise signed_by_quorum_error(next(iter(status.proposed_acts(self._context, state))))
+            amendments.drop_amendment(self._context, state, waiting)
+
+        self._tables.retrying(step)
+
+    def abandon_vote(self, *, reason: str) -> Event:
+        """Declare a vote abandoned that no quorum can count or cancel (CAN-5). Safe to repeat."""
+        verify_abandonment_reason(reason)
+        board = self._context
+        self._take_due_steps()  # the event's date would make a ballot that is due read "missing"
+
+        def step(state: State) -> Event:
+            _verify_sealed(state)
+            status.verify_abandonable(board, state, now := self._now())
+            if event := read_abandonment(board, state):
+                return event
+            detail = election_detail(state.election)
+            event = ChainHead().next_event("abandoned", actor="server", now=now, reason=reason, detail=detail)
+            log_abandonment(board, state, event)
+            return event
+
+        return self._tables.retrying(step)
+
+    def continue_vote(self, *, reason: str = "", restored: bool | None = None) -> None:
+        """Answer a gap, and take every step that is then due."""
+        answer_gap(self._context, self._now(), reason=reason, restored=restored)
+        self._advance()
+
+    def end_log(self) -> None:
+        """End the log in the chair's place. Raises `StateError` until a quorum has signed the minutes (RMT-18)."""
+        self._tables.retrying(lambda state: end_log(self._context, state))
+        self._take_due_steps()
+
+    def draw_by_hand(
+        self, name: str, order: Sequence[str], *, witnesses: Sequence[str], remark: str = ""
+    ) -> Drawing:
+        """Record the lots that were drawn by hand for one of `open_ties`, and go on with the count."""
+        tie = self._tie(self._tables.state(), name)
+        names = decisions.verify_drawn_by_hand(tie, order, witnesses, remark)
+        return self.record_drawing(drawn_by_hand(tie, order, names, remark))
+
+    def record_drawing(self, drawing: Drawing) -> Drawing:
+        """Verify and record finished lots of any method, such as commit and reveal, and go on with the count."""
+        self._tables.retrying(
+            lambda state: keep_drawing(
+                self._context, state, self._tie(state, drawing.subject.contest), drawing
+            )
+        )
+        self._advance()
+        return drawing
+
+    def _tie(self, state: State, contest: str) -> DrawingSubject:
+        with about_argument("contest"):
+            name = self._context.secret.election.manifest.question(contest)[0]
+        for tie in noted_ties(self._context, state):
+            if tie.contest == name:
+                return tie
+        raise decisions.no_tie_error(name)
+
+    # A decision stands even if the next step fails: that is an alert in `status`, and the step is tried again.
+
+    def _take_due_steps(self) -> Phrase | str:
+        """Take the steps that need no waiting for another process; return why one has failed, or ""."""
+        try:
+            run_pass(self._context, Pass(self._now(), "request"))
+        except EvoteError as error:
+            return error.phrase
+        return ""
+
+    def _advance(self) -> None:
+        with suppress(EvoteError):
+            self._board.advance(self._now())
+
+
+def _verify_sealed(state: State) -> None:
+    if not state.election:
+        raise decisions.nothing_to_amend_error(Phrase("not sealed yet"))
