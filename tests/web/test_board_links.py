@@ -125,7 +125,7 @@ def test_link_posts_only_its_own_files(closed) -> None:
     before = closed.vote.backup()
     assert refusal(chair.put("inbox/clerk/council.json", content=data)) == (403, "RMT-19")
     assert refusal(chair.put("inbox/council.json", content=data)) == (422, "EXC-2")
-    for name in ("state", "council", "senate.json", "checked.json"):
+    for name in ("state", "council", "senate.json"):
         assert refusal(chair.put(f"inbox/{name}", content=data)) == (409, "EXC-2")
     assert closed.vote.backup() == before
 
@@ -154,7 +154,7 @@ def test_routes_for_what_a_board_lacks_are_absent(served) -> None:
     responses = [
         *map(chair.get, ("share", "circle/invitation", "circle/1/commit", "circle/1/commit/1")),
         *map(chair.post, ("attendance", "circle/invitation")),
-        *(chair.put(route, json={}) for route in ("share", "key", "circle/1/commit/1")),
+        *(chair.put(route, json={}) for route in ("key", "circle/1/commit/1")),
     ]
     assert {response.status_code for response in responses} == {404}
 

@@ -63,6 +63,9 @@ def _verify_whole(board: Context) -> None:
         board.election_at(state)
     if state.pending:
         board.pending(state)
+    board.pending_amendment(state)
+    if state.stage == "cancelled":  # its waiting ballots are deleted
+        return
     marks = len(board.tables.private.names(VOTED))
     if ballots_in_box(board, state) != marks or (state.stage in WITH_COPIES and count_seen(board) != marks):
         raise different_ages()

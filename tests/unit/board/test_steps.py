@@ -251,7 +251,7 @@ OUTSIDE = {
 @pytest.mark.parametrize("feature", OUTSIDE)
 def test_board_refuses_what_only_the_office_holds(feature) -> None:
     secret = OUTSIDE[feature]()
-    with pytest.raises(ParameterError, match=f"with {feature}; use Elections or Office") as caught:
+    with pytest.raises(ParameterError, match=rf"cannot have {feature}\. ") as caught:
         Board(secret, public={}, private={})
     assert caught.value.check == "BBD-7"
 
