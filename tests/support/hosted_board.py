@@ -55,7 +55,7 @@ class HostedBoard(HostedElection):
 
     def __init__(self, hosted: HostedElection, machine: TimeMachineFixture, url: str = "") -> None:
         self.__dict__.update(hosted.__dict__)
-        self.clock, self.over_http, self.url = _MachineClock(machine, hosted.clock.now), True, url
+        self.clock, self.over_http, self._database = _MachineClock(machine, hosted.clock.now), True, url
         self.secret = hosted.office.propose_secret()
         public, private = first_rows(hosted.exchange, self.secret, HostKey.of())
         self._tables = {"public": public, "private": private}
@@ -65,7 +65,7 @@ class HostedBoard(HostedElection):
         self.app = create_trustee_app(self.board)
 
     def reopened(self) -> Board:
-        return SqlBoard(self.secret, self.url) if self.url else Board(self.secret, **self._tables)
+        return SqlBoard(self.secret, self._database) if self._database else Board(self.secret, **self._tables)
 
     @property
     def organiser(self) -> BoardOrganiser:

@@ -81,7 +81,7 @@ def test_links_shares_and_choices_outlast_the_handover(hand_over, tmp_path) -> N
     assert vote.organiser.ended_at() == 0
     vote.clock.now = LATER
     vote.run_until("ended").verified(tmp_path / "record")
-    assert minutes_remarks(vote) == ["[Organiser] A second thought.", "[Alice Martin] Mine."]
+    assert minutes_remarks(vote) == ["[Organisateur] A second thought.", "[Alice Martin] Mine."]
     assert vote.organiser.ended_at() == LATER
 
     vote.play("alice", steps=["destroy"])
@@ -394,6 +394,20 @@ def test_one_call_ends_a_server_held_vote_after_an_outage(hand_over, as_if_real,
         [],
     )
     vote.verified(tmp_path / "record")
+
+
+def test_extension_that_a_gap_has_overtaken_can_give_way_to_a_cancellation(hand_over, as_if_real) -> None:
+    vote = hand_over().run_until("voting")
+    vote.organiser.extend_vote(LATER, reason="Outage")
+    with pytest.MonkeyPatch.context() as patch:
+        patch.setattr("evote.board.steps.settle_amendment", lambda *_: False)
+        vote.play("alice", "bruno")
+    assert refused(vote.organiser.withdraw_decision) == "ACT-8"
+    assert vote.at(CLOSES) == "gap"
+    vote.organiser.withdraw_decision()
+    vote.organiser.cancel_vote(reason="A backup")
+    vote.play("alice", "bruno")
+    assert vote.stage == "cancelled"
 
 
 def test_loss_keeps_its_name_when_it_is_answered(hand_over, as_if_real) -> None:

@@ -95,7 +95,7 @@ def drop_amendment(board: Context, state: State, act: Amendment, private: Rows =
 
 def settle_amendment(board: Context, state: State, act: Amendment, now: int) -> bool:
     """Put the pending amendment into force, drop it if it is too late, or correct its date; False if it waits."""
-    if _is_too_late(board, state, act, now):
+    if is_too_late(board, state, act, now):
         if act.change.what == "hours" and present_gap(board, state, now):  # the clock may have leapt
             return False
         drop_amendment(board, state, act, notes_row(board, lapsed=act.change.what, lapsed_at=now))
@@ -114,7 +114,8 @@ def settle_amendment(board: Context, state: State, act: Amendment, now: int) -> 
     return True
 
 
-def _is_too_late(board: Context, state: State, act: Amendment, now: int) -> bool:
+def is_too_late(board: Context, state: State, act: Amendment, now: int) -> bool:
+    """Tell whether the vote has advanced too far for an amendment to take effect."""
     if act.change.what == "hours":  # voters have been told that the vote is over
         return max(now, state.frozen) >= board.election_at(state).timetable.closes
     if can_know_result(board, state):

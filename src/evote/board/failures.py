@@ -28,6 +28,8 @@ def note_failure(board: Context, error: Exception) -> None:
     """Store why a pass has failed, if an organiser reads this board's status and the tables still answer."""
     # The text of an unforeseen error may hold anything, so only its type is kept.
     failure = (error.check, str(error)) if isinstance(error, EvoteError) else ("", type(error).__name__)
+    if failure[0] == "BBD-11":  # the database does not answer, and the caller would wait for it twice
+        return
     with suppress(EvoteError):
         if read_notes(board).submitted_at and read_failure(board) != failure:
             with board.tables.locked():

@@ -14,6 +14,7 @@ from hashlib import sha256
 from evote._folder.operations_journal import election_detail
 from evote.board import amendments, links
 from evote.board.api import Board, context_of
+from evote.board.context import amendment_name
 from evote.board.endings import log_abandonment, read_abandonment
 from evote.board.gaps import answer_gap, last_loss, present_gap
 from evote.board.last_signatures import end_log
@@ -223,8 +224,9 @@ class BoardOrganiser:
         def step(state: State) -> None:
             if (waiting := self._context.pending_amendment(state)) is None:
                 raise decisions.no_decision_error()
-            if self._context.has_quorum(waiting):
-                raise signed_by_quorum_error(next(iter(status.proposed_acts(self._context, state))))
+            is_too_late = amendments.is_too_late(self._context, state, waiting, self._now())
+            if self._context.has_quorum(waiting) and not is_too_late:
+                raise signed_by_quorum_error(amendment_name(state))
             amendments.drop_amendment(self._context, state, waiting)
 
         self._tables.retrying(step)
@@ -291,6 +293,8 @@ class BoardOrganiser:
             run_pass(self._context, Pass(self._now(), "request"))
         except EvoteError as error:
             return error.phrase
+        except Exception as error:  # noqa: BLE001 - an extension must be withdrawn, whatever has stopped it
+            return Phrase("The server had an unexpected error ({kind}).", kind=type(error).__name__)
         return ""
 
     def _advance(self) -> None:
