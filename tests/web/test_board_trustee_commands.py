@@ -18,7 +18,7 @@ from evote.crypto.password_encryption import TOY_COST
 from evote.keys.share_encryption import seal_key_share
 from evote.manifest import drawn_by_hand
 from support import simulator
-from support.board_election import CLOSES, OPENS, BoardElection, make_draft
+from support.board_election import CLOSES, OPENS, BoardElection, make_draft, with_manifesto
 from support.remote_in_process import answering_with
 from support.served_board import ServedBoard, serve_board  # noqa: F401 - a fixture
 
@@ -278,3 +278,13 @@ def test_partial_receipt_of_a_dropped_ballot_is_reported_before_the_share_is_sen
     assert "Receipts whose ballot is in this box: 0 of 1." in said
     assert said.index("Not a whole receipt of this election: 1.") < said.index("Share of Chair")
     assert "chair" in served.state()["awaited"]
+
+
+def test_trustees_fetch_a_manifesto_from_the_seal_on(serve_board, tmp_path) -> None:
+    data = b"Vote Blue. " * 200_000
+    served = serve_board(BoardElection(with_manifesto(data), attachments={"blue.txt": data}))
+    machines = [Machine(trustee, served, tmp_path) for trustee in ("chair", "clerk")]
+    for machine in 2 * machines:  # the seal, and the opening
+        machine.do(Machine.sign)
+    assert served.state()["stage"] == "voting"
+    assert (machines[0].copy / "record/professions/blue.txt").read_bytes() == data

@@ -9,11 +9,13 @@ import pytest
 from fastapi import FastAPI
 from fastapi.middleware.cors import CORSMiddleware
 
-from evote import Choice, ParameterError, PublicElection, Slot, encrypt_ballot
+from evote import Choice, Contest, ParameterError, PublicElection, Slot, encrypt_ballot
+from evote.manifest.candidate_checks import without_candidates
 from evote.record.attendance import AttendanceNote
 from evote.web import create_app
+from evote.web._board.box import BoardBox
 from support.asgi import AsgiTransport
-from support.board_election import CLOSES, OPENS, BoardElection, make_draft
+from support.board_election import CLOSES, COUNCIL, OPENS, BoardElection, make_draft
 from support.forgery import refused
 from support.served_board import ServedBoard, refusal, serve_board  # noqa: F401 - a fixture
 
@@ -93,6 +95,14 @@ def test_turnout_is_the_committees_until_the_closing(served) -> None:
     served.set_time(CLOSES)
     (contest,) = served.visitor().get("turnout").json()["contests"]
     assert (contest["registered"], contest["voted"]) == (3, 2)
+
+
+def test_contest_without_candidates_is_named_apart_from_the_status(serve_board) -> None:
+    empty = without_candidates(Contest.of_lists("Empty", {"Red": ["Cy"], "Pink": ["Di"]}, seats=1))
+    box = BoardBox(serve_board(BoardElection.opened(make_draft(COUNCIL, empty))).board)
+    assert box.status("voter-a") == {"council": "not voted"}
+    assert box.without_candidates("voter-a") == ("empty",)
+    assert box.without_candidates("stranger") == ()
 
 
 def test_every_route_answers_before_the_seal_without_a_failure(serve_board, caplog) -> None:

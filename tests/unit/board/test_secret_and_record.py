@@ -5,6 +5,7 @@ from __future__ import annotations
 
 import json
 import pickle
+import tracemalloc
 from dataclasses import replace
 from datetime import UTC, datetime
 
@@ -126,3 +127,16 @@ def test_lookup_reads_a_live_record_again_if_a_publication_comes_between(at) -> 
 def test_secret_of_a_large_roll_is_read_back() -> None:
     data = propose(make_draft(), [str(number) for number in range(1100)]).to_secret_bytes()
     assert len(SealedElection.from_secret_bytes(data).slots) == 1100
+
+
+def test_opened_secret_holds_little_for_each_line_of_the_roll() -> None:
+    voters = 5000
+    data = propose(make_draft(), [f"voter-{number}" for number in range(voters)]).to_secret_bytes()
+    SealedElection.from_secret_bytes(data)  # builds the parsers
+    tracemalloc.start()
+    try:
+        secret = SealedElection.from_secret_bytes(data)
+        secret.slot("voter-1", "council")
+        assert tracemalloc.get_traced_memory()[0] < 400 * voters
+    finally:
+        tracemalloc.stop()

@@ -12,9 +12,8 @@ from evote._folder.file_closure_markers import provisional_result_time, record_p
 from evote._folder.file_repair import damaged_file_error
 from evote._folder.record_folder import ElectionFolder
 from evote.documents.record_reader import read_contest_result
-from evote.documents.render import lay_out_documents, render
-from evote.errors import CouldNotCheck, StateError, VerificationError
-from evote.notices import notice
+from evote.documents.render import lay_out_documents, notice_missing_pdf, typeset
+from evote.errors import CouldNotCheck, VerificationError
 from evote.office.organiser_api import Office
 from evote.phrases import Phrase
 from evote.storage.file_location_type import Location
@@ -81,7 +80,7 @@ def publish(election: Path, progress: Progress = no_progress) -> bool:
     for name, layout in layouts.items():
         write_durably(election / _LAYOUTS / f"{name}.json", json.dumps(layout).encode(), mode=0o600)
     if failure := typeset_missing_minutes(election):
-        notice("The results are published without the minutes as PDF. {reason}", reason=failure)
+        notice_missing_pdf(failure)
     Office(election).pack_record(results_folder(election) / "record.tar")
     return True
 
@@ -90,12 +89,10 @@ def typeset_missing_minutes(election: Path) -> Phrase | None:
     """Write each PDF that `publish` has laid out, and return why that failed, if it did."""
     for path in paths_in(election / _LAYOUTS, "minutes-*.json", leftovers=True):
         try:
-            files = render(json.loads(read_bounded(path, _MAX_BYTES)), "pdf", path.stem)
-        except StateError:  # typst is not installed
-            files = []
+            files = typeset(json.loads(read_bounded(path, _MAX_BYTES)), path.stem)
         except CouldNotCheck as error:
             return error.phrase
-        for name, data in files:
+        for name, data in files.items():
             write_durably(results_folder(election) / name, data)
         remove_file(path)
     return None
