@@ -161,7 +161,8 @@ def test_no_download_holds_a_manifesto_whole(url) -> None:
             with opener() as file:
                 assert sum(map(len, iter(partial(file.read, 1 << 16), b""))) >= len(manifesto)
         assert files.listing()[ROW] == (len(manifesto), tag)
-        verify.verify_record(record_of(public).path, election=vote.board.election.id)
+        for record in (record_of(public).path, vote.board.record):
+            verify.verify_record(record, election=vote.board.election.id)
         assert tracemalloc.get_traced_memory()[1] < 10 * MIB
     finally:
         tracemalloc.stop()

@@ -9,15 +9,21 @@ from collections.abc import Callable
 import pytest
 
 from evote import Board, KeyPolicy, SqlBoard, tally
+from evote._folder.packed_record import open_if_packed
 from evote.board.api import context_of
 from evote.board.tables import STATE
+from evote.box import Phase
 from evote.errors import CouldNotCheck, EncodingError, NotOpen, ParameterError, StateError
 from evote.office.remote.host_key import HostKey
 from evote.office.remote.snapshot import RemoteDuty
 from evote.record.key_share import KeyShareSecret
 from evote.record.signed_acts import MinutesAct
+from evote.storage import read_files
+from evote.web._board.box import BoardBox
 from evote.web._board.exchange import BoardExchange
 from evote.web._board.handover import first_rows
+from evote.web._board.record_box import RecordBox
+from evote.web._board.results import open_archive
 from support.gaps import as_if_real  # noqa: F401 - a fixture
 from support.hosted import CLOSES, GRACE_ENDS, OPENS, START, HostedElection, hosted_draft
 from support.hosted_board import HostedBoard, prepared
@@ -235,6 +241,17 @@ def test_quorum_cancels_at_any_stage_before_the_decryption(hand_over, stage, tmp
     assert caught.value.check == "CAN-4"
     assert refused(vote.organiser.cancel_vote, reason="Again") == "CAN-4"
     assert vote.play("chloe", steps=["destroy"])
+
+
+def test_cancelled_vote_is_served_with_or_without_its_secret(hand_over, tmp_path) -> None:
+    vote = hand_over().run_until("voting")
+    vote.organiser.cancel_vote(reason="Wrong roll")
+    vote.play("alice", "bruno")
+    assert BoardBox(vote.board).phase == RecordBox(vote.board.public).phase == Phase.CANCELLED
+    assert RecordBox(vote.board.public).public.cancellation
+    with open_archive(vote.board.public) as archive:
+        (tmp_path / "record.tar").write_bytes(archive.read())
+    assert read_files(open_if_packed(tmp_path / "record.tar")) == dict(vote.board.record.items())
 
 
 def test_cancellation_needs_a_seal_and_no_decryption(hand_over) -> None:

@@ -8,14 +8,23 @@ from __future__ import annotations
 
 import os
 from collections.abc import Mapping
+from contextlib import suppress
 from errno import ENOENT
 from io import BytesIO
-from typing import BinaryIO
+from typing import BinaryIO, Protocol, runtime_checkable
 
 from evote.errors import verify_type
 from evote.phrases import printable
 from evote.storage.interface import FileInfo
 from evote.storage.memory import MemoryStorage
+
+
+@runtime_checkable
+class _Streamed(Protocol):
+    """A board's views, whose files need not be fetched whole."""
+
+    def open(self, name: str) -> BinaryIO: ...
+    def sizes(self, prefix: str) -> dict[str, int]: ...
 
 
 class MappingStorage(MemoryStorage):
@@ -39,12 +48,20 @@ class MappingStorage(MemoryStorage):
     def read(self, name: str) -> BinaryIO:
         """Open a file for reading."""
         found = super().read(name)
-        return BytesIO(self._fetch(name)) if name in self._unwritten else found
+        if name not in self._unwritten:
+            return found
+        if isinstance(self._files, _Streamed):
+            with suppress(KeyError):  # `_fetch` then says that it is gone
+                return self._files.open(name)
+        return BytesIO(self._fetch(name))
 
     def stat(self, name: str, *, follow_links: bool = True) -> FileInfo:
         """Return the kind and size of a file or folder."""
         found = super().stat(name, follow_links=follow_links)
-        return FileInfo("file", len(self._fetch(name))) if name in self._unwritten else found
+        if name not in self._unwritten:
+            return found
+        sizes = self._files.sizes(name) if isinstance(self._files, _Streamed) else {}
+        return FileInfo("file", sizes[name] if name in sizes else len(self._fetch(name)))
 
     def write(self, name: str, data: bytes, *, mode: int = 0o644) -> None:
         """Create or replace a file, in memory."""
