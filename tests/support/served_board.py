@@ -12,7 +12,7 @@ from time_machine import TimeMachineFixture
 
 from evote import TrusteeDevice
 from evote.web import create_app, create_trustee_app
-from evote.web._board import clock
+from evote.web._board import background_passes
 from support.asgi import AsgiTransport
 from support.board_election import OPENS, BoardElection
 from support.waiting import DEADLINE
@@ -85,9 +85,9 @@ def serve_board(
     monkeypatch: pytest.MonkeyPatch, time_machine: TimeMachineFixture
 ) -> Callable[..., ServedBoard]:
     """Return a maker of `ServedBoard`. Every request starts a pass and awaits it, so nothing depends on timing."""
-    monkeypatch.setattr(clock, "_MAX_PAUSE_SECONDS", 0)
+    monkeypatch.setattr(background_passes, "_MAX_PAUSE_SECONDS", 0)
     monkeypatch.setattr("evote.board.running.ARRIVAL_SECONDS", 0)
-    monkeypatch.setattr(clock, "_WAIT_SECONDS", DEADLINE)
+    monkeypatch.setattr(background_passes, "_WAIT_SECONDS", DEADLINE)
     monkeypatch.setattr("evote.web.route_dependencies._RETRY_SECONDS", 0)
 
     def serve(vote: BoardElection, now: int = OPENS) -> ServedBoard:

@@ -12,7 +12,7 @@ from unittest.mock import Mock, patch
 
 import pytest
 
-from evote.web._board import clock
+from evote.web._board import background_passes, clock
 from support.board_election import CLOSES, OPENS, BoardElection
 from support.served_board import ServedBoard, serve_board  # noqa: F401 - a fixture
 from support.waiting import DEADLINE
@@ -85,8 +85,8 @@ def test_extension_is_in_force_before_its_last_signature_is_acknowledged(served)
 
 
 def test_reads_start_no_pass_during_the_pause_but_a_post_does(served, monkeypatch) -> None:
-    monkeypatch.setattr(clock, "_PAUSE_SECONDS", float("inf"))
-    monkeypatch.setattr(clock, "_MAX_PAUSE_SECONDS", float("inf"))
+    monkeypatch.setattr(background_passes, "_PAUSE_SECONDS", float("inf"))
+    monkeypatch.setattr(background_passes, "_MAX_PAUSE_SECONDS", float("inf"))
     served.set_time(CLOSES)
     monkeypatch.setattr(clock, "serve_pass", Mock(wraps=clock.serve_pass))
     served.visitor().get("election")
