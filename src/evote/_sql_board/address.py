@@ -83,6 +83,19 @@ def find_pool(address: str, *, create: bool) -> Pool:
         raise _not_an_address() from None
 
 
+def checked_address(address: str) -> sa.URL:
+    """Refuse what `find_pool` would, as far as that touches neither a file nor a server."""
+    try:
+        url = _parse(address)
+    except (sa.exc.ArgumentError, ValueError) as error:
+        raise (error if isinstance(error, EvoteError) else _not_an_address()) from None
+    if url.get_backend_name() == "sqlite":
+        _verify_names_file(url)
+    else:
+        find_pool(address, create=False)
+    return url
+
+
 def _parse(address: str) -> sa.URL:
     scheme, _, rest = address.strip().partition("://")
     user, _, from_password = rest.partition(":")
@@ -103,10 +116,14 @@ def _parse(address: str) -> sa.URL:
     return url
 
 
-def _find_file(url: sa.URL, *, create: bool) -> Path:
+def _verify_names_file(url: sa.URL) -> None:
     if not url.database or url.database == ":memory:" or url.query or url.host:
         raise _refusal("SQLite needs a file, and no options, as in sqlite:////srv/votes.db.")
-    path = Path(url.database).absolute()  # the program may change its working directory
+
+
+def _find_file(url: sa.URL, *, create: bool) -> Path:
+    _verify_names_file(url)
+    path = Path(url.database or "").absolute()  # the program may change its working directory
     try:
         if create and not is_file(path):
             create_file(path, b"", mode=0o600)

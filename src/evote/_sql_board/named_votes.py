@@ -135,7 +135,7 @@ class VoteRows:
     def delete(self) -> None:
         """Delete every row, and free the name; the caller holds the lock."""
         for table in (self.plain, self.public, self.results, self.private):
-            table.clear()
+            table.delete_all(table.names(""))
         del vote_list(self.database)[self.name]
 
     # The vote key
@@ -155,11 +155,25 @@ class VoteRows:
                 self.current_entry()
                 raise damaged_row(row)
             if site_key is not self._site_keys[0]:
-                with suppress(StorageError), self.locked():  # which refuses after an erasure
-                    self._store_key(WrappingKey(secret))
+                with suppress(StorageError):  # the scheduler tries again
+                    self._add_newest_key(WrappingKey(secret))
             return WrappingKey(secret)
         self.current_entry()
         raise CouldNotCheck(NO_KEY, check="BBD-21")
+
+    def has_site_key(self) -> bool:
+        """Tell whether the vote key is stored under any key that this site has."""
+        return not set(self.key_ids()).isdisjoint(key.id for key in self._site_keys)
+
+    def renew_key(self) -> None:
+        """Store the vote key under the newest site key, unless it is. The older rows stay, for workers that lag."""
+        key = self.key
+        if self._site_keys[0].id not in self.key_ids():
+            self._add_newest_key(key)
+
+    def _add_newest_key(self, key: WrappingKey) -> None:
+        with self.locked():  # which refuses after an erasure
+            self._store_key(key)
 
     def _store_key(self, key: WrappingKey) -> None:
         newest = self._site_keys[0]

@@ -10,7 +10,7 @@ from collections.abc import Iterable
 from typing import Final
 
 from evote.board.context import Context
-from evote.board.tables import State, damaged_row
+from evote.board.tables import Rows, State, damaged_row
 from evote.errors import EncodingError
 from evote.manifest.timetable import Timetable
 from evote.protocol.casting_rules import floor_to_minute
@@ -25,6 +25,11 @@ def _read_note(board: Context) -> TimeNote | None:
         return None if data is None else TimeNote.from_bytes(data)
     except EncodingError:
         raise damaged_row(_NOTE) from None
+
+
+def note_row(note: TimeNote) -> Rows:
+    """Return the private row that holds a note."""
+    return {_NOTE: note.to_bytes()}
 
 
 def _hours_at_stake(board: Context, state: State) -> Timetable | None:
@@ -115,3 +120,12 @@ def last_loss(board: Context) -> str:
     if note.lost is not None:
         starts.append(note.lost)
     return f"{len(starts)}-{starts[-1]}" if starts else ""
+
+
+def skip_to(board: Context, now: int) -> None:
+    """Move the note without an answer, since the time is simulated."""
+    with board.tables.locked():
+        if note := _read_note(board):
+            board.tables.write(
+                private={_NOTE: note.replace(time=max(now, note.time), noticed=None).to_bytes()}
+            )

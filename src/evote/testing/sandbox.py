@@ -1,4 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
+# ruff: noqa: SLF001 - `Elections` offers no public way to redirect it
 """`Sandbox`: a host's own `Elections`, with a temporary folder and a clock that a test moves."""
 
 from __future__ import annotations
@@ -13,12 +14,16 @@ from datetime import datetime
 from functools import partial
 from pathlib import Path
 from tempfile import TemporaryDirectory
-from typing import Final, Self
+from typing import Final, Self, cast
+from urllib.parse import quote
 from uuid import UUID
 
 from evote._folder.time_note import skip_to
+from evote._internal.clock import system_clock
 from evote.ballot.choice import Choice
 from evote.ballot.encrypt import encrypt_ballot
+from evote.board import gaps
+from evote.board.api import context_of
 from evote.encoding.times import posix_seconds
 from evote.errors import EvoteError, ParameterError, StateError, verify_type
 from evote.manifest import Draft
@@ -28,8 +33,15 @@ from evote.storage.files import make_folder
 from evote.testing.simulated_trustees import SimulatedTrustees
 from evote.web._hosting.backup.folders import real_path
 from evote.web.elections.api import Elections
+from evote.web.elections.database.on_board import OnBoard
+from evote.web.elections.database.preparation import Preparation
+from evote.web.elections.database.stage import Stage
+from evote.web.elections.database.votes import DatabaseVotes
 from evote.web.elections.folder_votes import FolderVotes
 from evote.web.elections.settings import Settings
+from evote.web.elections.site_settings import SiteSettings
+from evote.web.elections.votes import Votes
+from evote.web.served_interfaces import ServedBox
 
 log = logging.getLogger("evote.web")
 _STATE_HOME: Final = "EVOTE_STATE_HOME"
@@ -37,7 +49,7 @@ _MAX_TURNS: Final = 30  # three times what a whole vote takes
 
 
 class Sandbox:
-    """Gives your site's own `Elections` an empty folder and a stopped clock, for the length of a `with` block.
+    """Gives your site's own `Elections` an empty folder or database, and a stopped clock, within a `with` block.
 
     Under pytest, yield it from a fixture. In a `TestCase`, call `self.enterContext(Sandbox(votes))` in `setUp`.
     The mounted pages and your callbacks work as usual. Votes use SQLite, backups and the spare are temporary too, and
@@ -57,63 +69,77 @@ class Sandbox:
     def __init__(self, votes: Elections, *, quick_keys: bool = True) -> None:
         verify_type("votes", votes, Elections)
         self._votes, self._quick_keys = votes, quick_keys
-        self._inside: Settings | None = None
+        self._inside: Votes | None = None
         self._exits: list[ExitStack] = []
         self._now = 0.0
 
     def __enter__(self) -> Self:
-        outside = self._votes._votes  # noqa: SLF001 - `Elections` offers no public way to redirect it
-        former, outside = outside, outside.settings
-        self._now = outside.clock()
+        outside = self._votes._votes
+        self._now = (
+            (outside.given_clock or system_clock)()
+            if isinstance(outside, DatabaseVotes)
+            else outside.settings.clock()
+        )
         with ExitStack() as stack:
-            root = real_path(stack.enter_context(TemporaryDirectory(prefix="evote-sandbox-")))
-            for name in ("votes", "backups", "spare"):
-                make_folder(root / name, mode=0o700)
-            self._inside = replace(
-                outside,
-                folder=root / "votes",
-                clock=lambda: self._now,
-                key=HostKey.of(secrets.token_hex(32)),
-                is_trial=True,
-                databases=None,
-                backup_to=outside.backup_to and root / "backups",
-                backup_key=outside.backup_key and secrets.token_bytes(len(outside.backup_key)),
-                spare=outside.spare and root / "spare",
-                adapt_draft=partial(self._adapt_draft, outside),
-            )
+            self._root = root = real_path(stack.enter_context(TemporaryDirectory(prefix="evote-sandbox-")))
+            self._inside = self._stand_in(outside, root)
             self._trustees = SimulatedTrustees(root / "trustees")
             stack.enter_context(_state_folder_at(root / "state"))
-            inside = FolderVotes(self._inside)
-            stack.callback(inside.close)
-            stack.callback(self._votes._use, former)
-            self._votes._use(inside)
+            stack.callback(self._inside.close)
+            stack.callback(self._votes._use, outside)
+            self._votes._use(self._inside)
             self._exits.append(stack.pop_all())
         return self
 
     def __exit__(self, *_: object) -> None:
         self._exits.pop().close()
 
-    def _adapt_draft(self, outside: Settings, draft: Draft) -> Draft:
+    def _stand_in(self, outside: Votes, root: Path) -> Votes:
+        """Return empty votes of the same form."""
+        for name in ("votes", "backups", "spare"):
+            make_folder(root / name, mode=0o700)
+        settings = replace(
+            outside.settings,
+            clock=lambda: self._now,
+            key=HostKey.of(secrets.token_hex(32)),
+            is_trial=True,
+            adapt_draft=partial(self._adapt_draft, outside.settings),
+        )
+        if not isinstance(settings, Settings):
+            return DatabaseVotes(f"sqlite:///{quote(str(root / 'votes/votes.db'))}", settings)
+        return FolderVotes(
+            replace(
+                settings,
+                folder=root / "votes",
+                databases=None,
+                backup_to=settings.backup_to and root / "backups",
+                backup_key=settings.backup_key and secrets.token_bytes(len(settings.backup_key)),
+                spare=settings.spare and root / "spare",
+            )
+        )
+
+    def _adapt_draft(self, outside: SiteSettings, draft: Draft) -> Draft:
         if not self._quick_keys or draft.parameters == "toy-512":
             return draft
         outside.weakened_origins.add(draft.origin)  # `Vote.draft` may outlive the block
         return draft.replace(mode="TEST", parameters="toy-512")
 
-    def _entered(self) -> Settings:
-        """Return the temporary settings. Outside the block, a tick or a cast would reach the real votes."""
-        if self._inside is None or self._inside is not self._votes._votes.settings:  # noqa: SLF001 - as above
+    def _entered(self) -> Votes:
+        """Return the temporary votes. Outside the block, a tick or a cast would reach the real votes."""
+        if self._inside is None or self._inside is not self._votes._votes:
             raise StateError("A Sandbox works only inside its with block.")
         return self._inside
 
     @property
     def folder(self) -> Path:
-        """What stands in for the `folder` of `Elections`."""
-        return self._entered().folder
+        """What stands in for the `folder` of `Elections`, or holds the file that stands in for its database."""
+        self._entered()
+        return self._root / "votes"
 
     @property
     def now(self) -> datetime:
         """The time that the votes see. It starts at the present; your own code's `datetime.now` is not changed."""
-        return datetime.fromtimestamp(self._now, self._entered().zone)
+        return datetime.fromtimestamp(self._now, self._entered().settings.zone)
 
     def move_to(self, moment: datetime) -> None:
         """Set the clock to an aware datetime, and do what is due. The clock never goes back."""
@@ -125,8 +151,21 @@ class Sandbox:
         if seconds > self._now:
             self._now = seconds
             for name in self._votes:  # the time in between has not passed without a scheduler
-                skip_to(self._entered().folder_of(name), seconds)
+                self._skip_to(name, seconds)
             self._catch_up()
+
+    def _stage(self, name: str) -> Stage | None:
+        votes = self._entered()
+        return votes.stage(name) if isinstance(votes, DatabaseVotes) else None
+
+    def _skip_to(self, name: str, seconds: int) -> None:
+        stage = self._stage(name)
+        if stage is None:
+            skip_to(self._votes[name].office.folder, seconds)
+        elif isinstance(stage, Preparation):
+            stage.prepare(lambda vote: skip_to(vote.office.folder, seconds))
+        elif isinstance(stage, OnBoard):
+            gaps.skip_to(context_of(stage.board), seconds)
 
     def _catch_up(self) -> None:
         """Let the clock and the trustees take turns, until nothing is due."""
@@ -137,7 +176,14 @@ class Sandbox:
 
     def _play_trustees(self, name: str) -> bool:
         try:
-            return self._trustees.act(self._votes[name])
+            stage = self._stage(name)
+            if stage is None:
+                return self._trustees.act(self._votes[name])
+            if isinstance(stage, Preparation):
+                return stage.prepare(self._trustees.act)
+            return isinstance(stage, OnBoard) and self._trustees.act_on_board(
+                stage.board, stage.status(), self._now
+            )
         except EvoteError as error:  # the vote then waits, as a real one would, and the others go on
             log.warning("The trustees of the vote %s could not act: %s", name, error)
             return False
@@ -158,7 +204,7 @@ class Sandbox:
         vote = self._votes[name]
         if vote.status().awaited:  # perhaps for an extension
             self._catch_up()
-        self._tick_at(vote.office.election.timetable.grace_ends + 1)
+        self._tick_at(self._entered().sealed(name).public.timetable.grace_ends + 1)
         if vote.status().stage not in ("tie", "ended"):
             raise self._stopped(name)
 
@@ -189,8 +235,8 @@ class Sandbox:
             contest: Its id, if the vote has several.
             holder: Who casts it by proxy.
         """
-        self._entered()
-        box, acting = self._votes.box(name), None if holder is None else str(holder)
+        box = cast("ServedBox", self._entered().sealed(name).box)
+        acting = None if holder is None else str(holder)
         contests = [one.id for one in box.public.manifest.contests]
         if contest is None and len(contests) > 1:
             raise ParameterError("contest must be one of these: {known}.", known=", ".join(contests))

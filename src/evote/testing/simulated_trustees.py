@@ -13,15 +13,19 @@ from typing import Final
 
 from evote._folder.file_closure_markers import is_destruction_requested
 from evote._folder.unsealed_key_record_reader import KEYS_FILE
+from evote.board.api import Board, context_of
 from evote.crypto.password_encryption import TOY_COST
 from evote.keys.dealer import deal_keys
-from evote.keys.share_encryption import seal_key_share
+from evote.keys.share_encryption import open_key_share, seal_key_share
+from evote.office.ceremony.share_files import read_share_file
 from evote.office.remote.exchange import Exchange
 from evote.office.remote.snapshot import RemoteDuty, Snapshot
+from evote.office.remote.status import ExchangeStatus
 from evote.office.trustee.api import Trustee
+from evote.office.trustee.device import TrusteeDevice
 from evote.office.trustee.duties import Need
 from evote.office.trustee.preparation import prepare_duty
-from evote.office.trustee.task import facts_of, meet_need, updated
+from evote.office.trustee.task import Task, facts_of, meet_need, updated
 from evote.record.keys import KeyRecord
 from evote.storage.file_location_type import Location
 from evote.storage.files import is_file, write_durably
@@ -67,6 +71,20 @@ class SimulatedTrustees:
             has_acted = True
         return has_acted
 
+    def act_on_board(self, board: Board, status: ExchangeStatus, now: float) -> bool:
+        """Have the first trustee who is awaited sign or decrypt, and tell whether there was one."""
+        keys = context_of(board).secret.election.keys
+        for trustee in status.awaited:
+            is_asked = any(duty.step in ("sign", "decrypt") for duty in status.duties[trustee])
+            if is_asked and is_file(file := self._share_file(keys, trustee)):
+                device = TrusteeDevice(
+                    open_key_share(keys, read_share_file(file), _CODE), file.parent / "memory"
+                )
+                task = device.review(dict(board.public.items()), now)
+                board.receive(device.answer(_agreed(task, now, is_count=status.stage == "decryption")))
+                return True
+        return False
+
     def _share_file(self, keys: KeyRecord, trustee: str) -> Path:
         return self._folder / keys.digest().hex() / trustee / "share.json"
 
@@ -90,7 +108,10 @@ def _perform(trustee: Trustee[Location], duty: RemoteDuty) -> None:
         trustee.destroy(abandoned=True)
     else:
         task = prepare_duty(trustee.folder, duty.act or duty.step, trustee.file, clock=trustee.clock)
-        if duty.step == "decrypt":  # any checking period ends now
-            facts = replace(facts_of(task), deadline=int(trustee.clock()))
-            task = updated(task, (), facts)
-        trustee.perform(reduce(meet_need, _AGREED, task), common_machine=True)
+        trustee.perform(_agreed(task, trustee.clock(), is_count=duty.step == "decrypt"), common_machine=True)
+
+
+def _agreed(task: Task, now: float, *, is_count: bool) -> Task:
+    if is_count:  # any checking period ends now
+        task = updated(task, (), replace(facts_of(task), deadline=int(now)))
+    return reduce(meet_need, _AGREED, task)

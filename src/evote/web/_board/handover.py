@@ -6,8 +6,10 @@ Spec: BBD-16, BBD-17
 
 from __future__ import annotations
 
+from evote._folder.time_note import read_note
 from evote.board.api import identity_of, verify_secret
 from evote.board.context import Context
+from evote.board.gaps import note_row
 from evote.board.links import token_row
 from evote.board.notes import notes_row
 from evote.board.sealing import propose_seal
@@ -43,6 +45,8 @@ def first_rows(
     board = Context(secret, slot_key_of(secret), tables)
     snapshot = Snapshot(exchange.office.folder, exchange.office.clock())
     rows = {**_tokens(snapshot), **_stored_shares(snapshot, secret), **_choices(board, snapshot)}
+    if note := read_note(snapshot.directory):  # a database may have been put back to the preparation
+        rows.update(note_row(note))
     if is_server_held(board):
         share = open_server_share(snapshot.directory, secret.election.keys, host_key)
         rows.update(server_share_row(board, share))

@@ -9,8 +9,8 @@ from __future__ import annotations
 
 import math
 from collections import Counter
-from collections.abc import Iterator
-from contextlib import suppress
+from collections.abc import Callable, Iterable, Iterator
+from contextlib import AbstractContextManager, suppress
 from pathlib import Path
 from typing import Final
 
@@ -22,7 +22,7 @@ from evote.web._hosting.announcements import (
     proxy_changes,
     proxy_parties,
 )
-from evote.web._hosting.deliveries import Deliveries
+from evote.web._hosting.deliveries import Deliveries, StoredDeliveries
 from evote.web._hosting.jobs.job import JobRun
 from evote.web._hosting.jobs.notify import NotifyJob
 from evote.web._hosting.notifications import Message
@@ -60,7 +60,7 @@ class AnnounceJob(NotifyJob):
         if served := self.host.served(folder):  # no database is opened, since every job waits for this
             if served.is_purged:
                 return
-            old.update(map(key_of, announcements(served)))
+            old.update(map(_key_of, announcements(served)))
             old.update(map(_ProxyKeys(served, deliveries).next_key, proxy_parties(served)))
         if not deliveries.load():  # another process may have begun, and taken steps since
             deliveries.begin(dict.fromkeys(old, 0), old)
@@ -71,26 +71,15 @@ class AnnounceJob(NotifyJob):
             return math.inf
         deliveries = self._deliveries.setdefault(run.folder, Deliveries(run.folder, _FILE))
         self._begin(run.folder, deliveries)
-        language = self._settings.language
-        with using_locale(FixedLocale(language, self._settings.zone, language)):
-            messages = [*self._to_everybody(served, deliveries), *self._about_proxies(served, deliveries)]
+        news, roll = announcements(served), lambda: sorted_voter_ids(served.box)
+        messages = announcement_messages(self._settings, run.folder.name, served, news, deliveries, roll)
+        with voters_locale(self._settings):
+            messages += self._about_proxies(served, deliveries)
         if self._has_callback:
             self._deliver(run, deliveries, messages)
         elif keys := {message.key for message in messages}:
             deliveries.begin(dict.fromkeys(keys, 0), keys)
         return math.inf
-
-    def _to_everybody(self, served: ServedElection, deliveries: Deliveries) -> Iterator[Message]:
-        for news in announcements(served):
-            if (key := key_of(news)) not in deliveries.told_keys():
-                yield voter_message(
-                    self._settings,
-                    served.folder.name,
-                    key,
-                    news.kind,
-                    text_of(news, served),
-                    sorted_voter_ids(served.box),
-                )
 
     def _about_proxies(self, served: ServedElection, deliveries: Deliveries) -> Iterator[Message]:
         if served.is_finished:
@@ -107,6 +96,28 @@ class AnnounceJob(NotifyJob):
                 )
 
 
+def voters_locale(settings: SiteSettings) -> AbstractContextManager[object]:
+    """Return the context in which messages to voters are worded."""
+    return using_locale(FixedLocale(settings.language, settings.zone, settings.language))
+
+
+def announcement_messages(
+    settings: SiteSettings,
+    name: str,
+    served: ShownElection,
+    news: Iterable[Announcement],
+    deliveries: StoredDeliveries,
+    roll: Callable[[], tuple[str, ...]],
+) -> list[Message]:
+    """Return a message to the whole roll for each announcement that is not told yet."""
+    untold = [one for one in news if _key_of(one) not in deliveries.told_keys()]
+    with voters_locale(settings):
+        return [
+            voter_message(settings, name, _key_of(one), one.kind, _text_of(one, served), roll())
+            for one in untold
+        ]
+
+
 def voter_message(
     settings: SiteSettings, name: str, key: str, kind: str, text: str, voters: tuple[str, ...]
 ) -> Message:
@@ -115,13 +126,11 @@ def voter_message(
     return Message(key, kind, Translated(text, text), "voters", voters, is_event=True)
 
 
-def key_of(news: Announcement) -> str:
-    """Return the key under which an announcement is delivered."""
+def _key_of(news: Announcement) -> str:
     return f"{news.kind} {news.occasion}" if news.occasion else "no-result"
 
 
-def text_of(news: Announcement, served: ShownElection) -> str:
-    """Word an announcement in the active language."""
+def _text_of(news: Announcement, served: ShownElection) -> str:
     status = vote_status_of(served)
     if status.ending:
         return status.ending.explanation + "\n" + _("If the vote is held again, you will need to vote again.")

@@ -4,6 +4,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
+from datetime import date
 from pathlib import Path
 from typing import Any, Literal, NoReturn
 from wsgiref.types import WSGIApplication
@@ -15,11 +16,12 @@ from evote._internal.clock import Clock, system_clock
 from evote.ballot.receipt_qr_code import base_url
 from evote.box import BallotBox
 from evote.documents.record_reader import ContestResult, read_contest_result
-from evote.errors import ParameterError
+from evote.errors import ParameterError, StateError
 from evote.languages import display_zone, zone_by_name
 from evote.manifest import Draft
 from evote.office.remote.host_key import HostKey
 from evote.office.remote.status import ExchangeStatus
+from evote.storage.folder_or_address import checked_path, is_address
 from evote.web._hosting.backup.key import checked_key
 from evote.web._hosting.installation import load_installation
 from evote.web._hosting.notifications import Notification
@@ -27,6 +29,7 @@ from evote.web._hosting.screens.theme_colour_contrast import DEFAULT
 from evote.web._hosting.trial_hosts import is_localhost
 from evote.web.elections import adapters
 from evote.web.elections.callbacks import synchronous, verify_callback
+from evote.web.elections.database.votes import DatabaseVotes
 from evote.web.elections.database_urls import checked_databases
 from evote.web.elections.folder_votes import FolderVotes
 from evote.web.elections.router import Router
@@ -142,9 +145,18 @@ class Elections:
             is_trial=is_localhost(url),
         )
         load_installation()
+        if isinstance(folder, str) and is_address(folder):
+            of_folder = {
+                "databases": databases,
+                "backup_to": backup_to,
+                "backup_key": backup_key,
+                "spare": spare,
+            }
+            self._use(_in_database(folder, site, of_folder))
+            return
         settings = Settings(
             **vars(site),
-            folder=Path(folder).absolute(),
+            folder=checked_path(folder).absolute(),
             databases=checked_databases(databases),
             backup_to=checked_folder("backup_to", backup_to),
             backup_key=None if backup_to is None and backup_key is None else checked_key(backup_key),
@@ -334,6 +346,16 @@ class Elections:
         """
         return self._votes.check()
 
+    def note_backups_erased(self, *, before: date | str) -> None:
+        """Say that the database's backups from before a day are gone, so that `check` stops reminding of them.
+
+        Args:
+            before: A date, or a text such as `2027-03-01`, in `zone`. It cannot be later than today.
+        """
+        if not isinstance(self._votes, DatabaseVotes):
+            raise StateError("In a folder, close_file erases the backups itself.")
+        self._votes.note_backups_erased(before)
+
     def tick(self) -> None:
         """Do what is due in every vote, one after another in this thread, and return.
 
@@ -349,3 +371,13 @@ class Elections:
         Several processes may call it at once, and any of them may be killed at any moment.
         """
         self._votes.run()
+
+
+def _in_database(address: str, settings: SiteSettings, of_folder: Mapping[str, object]) -> DatabaseVotes:
+    for argument, value in of_folder.items():
+        if value is not None:
+            raise ParameterError(
+                "{argument} is only for votes in a folder. Leave it out, and back up the database itself.",
+                argument=argument,
+            )
+    return DatabaseVotes(address, settings)

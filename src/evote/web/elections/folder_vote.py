@@ -89,6 +89,9 @@ class FolderVote(Vote):
     def yet_to_vote(self) -> list[str]:
         return voter_state.yet_to_vote(self._votes.sealed_votes.get(self._name, read_only=True))
 
+    def export_attendance(self, *, reason: str) -> bytes:
+        return self._votes.box(self._name).export_attendance(actor=self.office.actor, reason=reason)
+
     def close_file(self, *, by: str) -> list[str]:
         votes = self._votes
         return file_closing.close_file(self._settings, votes.clock, votes.sealed_votes, self._name, by)

@@ -27,8 +27,8 @@ from evote.web.elections.announce_job import AnnounceJob
 from evote.web.elections.databases import DatabasesJob, switch_databases
 from evote.web.elections.deletion import DeletionJob, finish_deletion, prepare_deletion
 from evote.web.elections.embedded_election import EmbeddedElection, SealedVotes
+from evote.web.elections.folder_health import FolderHealth
 from evote.web.elections.folder_vote import FolderVote
-from evote.web.elections.health import HealthCheck
 from evote.web.elections.host import EmbeddedHost, run_for_ever
 from evote.web.elections.known_votes import RememberJob
 from evote.web.elections.report_job import ReportJob
@@ -61,7 +61,7 @@ class FolderVotes(Votes):
         ]
         own_jobs += [RememberJob(host, host.known), DeletionJob(host), DatabasesJob(host, settings.databases)]
         self.clock = VoteClock(host, own_jobs)
-        self.health = HealthCheck(settings, self.clock)
+        self.health = FolderHealth(settings, self.clock)
         self._trustee_apps: dict[str, ASGIApp] = {}
 
     def has(self, name: object) -> bool:

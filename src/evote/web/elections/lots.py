@@ -40,19 +40,20 @@ class Tie:
 def open_ties(snapshot: Snapshot) -> tuple[Tie, ...]:
     """Return the ties that the count waits for."""
     tables = snapshot.open_ties if snapshot.stage is ElectionStage.TIE else ()
-    return tuple(_describe(snapshot.election.manifest, table.subject) for table in tables)
+    return tuple(describe_tie(snapshot.election.manifest, table.subject) for table in tables)
 
 
 def lists_to_draw(draft: Election) -> tuple[Tie, ...]:
     """Return the questions whose order on the ballot has yet to be drawn (MAN-14)."""
     return tuple(
-        _describe(draft, question.order_drawing(draft.origin, name))
+        describe_tie(draft, question.order_drawing(draft.origin, name))
         for name, question in draft.questions.items()
         if question.needs_drawing and not question.drawing
     )
 
 
-def _describe(election: Election, subject: DrawingSubject) -> Tie:
+def describe_tie(election: Election, subject: DrawingSubject) -> Tie:
+    """Return a drawing's subject in the terms of a form."""
     contest = election.contest(subject.contest.partition(".")[0])
     titles = dict.fromkeys(filter(None, (contest.title, election.question(subject.contest)[1].title)))
     return Tie(subject.contest, " – ".join(titles), slip_names(election, subject))

@@ -96,14 +96,16 @@ class ReportJob(Job):
         except NotActive:
             raise
         except (EvoteError, OSError):  # the job `advance` fails on it too
-            return replace(self._last_known(folder), alerts=alerts) if alerts else None
+            last = unknown_status(folder.name, self._last_report(folder), self._last_read.get(folder))
+            return replace(last, alerts=alerts) if alerts else None
         self._last_read[folder] = status
         return replace(status, alerts=(*exchange_alerts(status), *alerts))
 
-    def _last_known(self, folder: Path) -> ExchangeStatus:
-        """Return a status with the last reported stage, in which nobody is awaited. All processes agree on those."""
-        status = self._last_read.get(folder) or replace(_UNKNOWN, event=folder.name)
-        with suppress(ValueError, TypeError, LookupError):
-            if (stage := json.loads(self._last_report(folder))[0]) in get_args(ExchangeStage):
-                status = replace(status, stage=stage)
-        return replace(status, act="", awaited=())
+
+def unknown_status(name: str, last_report: bytes, last_read: ExchangeStatus | None = None) -> ExchangeStatus:
+    """Return a status with the last reported stage, in which nobody is awaited. All processes agree on those."""
+    status = last_read or replace(_UNKNOWN, event=name)
+    with suppress(ValueError, TypeError, LookupError):
+        if (stage := json.loads(last_report)[0]) in get_args(ExchangeStage):
+            status = replace(status, stage=stage)
+    return replace(status, act="", awaited=())

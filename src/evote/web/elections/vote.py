@@ -284,6 +284,18 @@ class Vote(Exchange):
         with self._votes.counted(self._name).open_published("results.json") as file:
             return read_results(file, Path(self._name, "published/results.json"))
 
+    def export_attendance(self, *, reason: str) -> bytes:
+        """Return the committee's list of who has voted, as CSV. It is confidential, and the record commits to it.
+
+        Args:
+            reason: Why it is needed. A folder publishes it; with a database, it goes into the server's log.
+
+        Raises:
+            StateError: The vote is open (ATT-11), or its file is closed.
+            TooEarly: It is not sealed yet.
+        """
+        raise not_sealed_error(self._name)
+
     def close_file(self, *, by: str) -> list[str]:
         """Erase the roll and who has voted, also from the backups and from what a restore has set aside.
 

@@ -6,6 +6,7 @@ Spec: CAN-1, CAN-5
 
 from __future__ import annotations
 
+from collections.abc import Callable
 from dataclasses import dataclass
 from pathlib import Path
 from typing import Literal
@@ -23,6 +24,16 @@ class Ending:
     kind: Literal["cancelled", "abandoned"]
     reason: str
     is_server_held: bool = False
+
+    @classmethod
+    def of(cls, public: PublicElection, now: float, read_abandonment: Callable[[], str]) -> Ending | None:
+        """Return how a sealed election ended, if without a result. `read_abandonment` returns a reason, or ""."""
+        is_server_held = public.manifest.policy.is_server_held
+        if cancellation := public.cancellation:
+            return cls("cancelled", cancellation.reason, is_server_held)
+        if now >= public.timetable.closes and (reason := read_abandonment()):
+            return cls("abandoned", reason, is_server_held)
+        return None
 
     @property
     def label(self) -> str:
@@ -51,12 +62,7 @@ class Ending:
 
 def ending_of(folder: Path, public: PublicElection, now: float) -> Ending | None:
     """Return how a sealed election ended, if without a result. While people vote, this reads no file."""
-    is_server_held = public.manifest.policy.is_server_held
-    if cancellation := public.cancellation:
-        return Ending("cancelled", cancellation.reason, is_server_held)
-    if now >= public.timetable.closes and (event := Office(folder).abandonment()):
-        return Ending("abandoned", event.reason, is_server_held)
-    return None
+    return Ending.of(public, now, lambda: event.reason if (event := Office(folder).abandonment()) else "")
 
 
 def early_closing(public: PublicElection) -> Amendment | None:

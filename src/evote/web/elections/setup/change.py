@@ -229,9 +229,7 @@ def _trial_copy(
         trial = Office.create(
             folder, draft, attachments=profession_files(office.folder, draft), clock=office.clock
         )
-    for name in (FIRST_ROUND_FILE, DRAWINGS):
-        _copy(office.folder / name, folder / name)
-    carry_consent(office.folder, folder)
+    carry_decisions(office.folder, folder)
     with collect_notices(alone=True), about_argument("voters"):
         trial.import_roll(roll)
     # Here an id is the host's account, so a corrected name is still the same person's.
@@ -242,6 +240,13 @@ def _trial_copy(
     }
     _update_proxies(trial, {}, proxies)
     return trial
+
+
+def carry_decisions(source: Location, target: Location) -> None:
+    """Give a copy of a draft its first round, its drawings, and the consent to its weights."""
+    for name in (FIRST_ROUND_FILE, DRAWINGS):
+        _copy(source / name, target / name)
+    carry_consent(source, target)
 
 
 def _copy(source: Location, target: Location) -> None:

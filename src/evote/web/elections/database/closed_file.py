@@ -1,0 +1,186 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The last stage of a vote in a database: its key and private rows are erased, and its record and results stay.
+
+Spec: ARC-6, BBD-21
+"""
+
+from __future__ import annotations
+
+import json
+import secrets
+from collections.abc import Callable, Iterator, Mapping
+from functools import cached_property
+from typing import Final, NoReturn
+
+from evote._sql_board.named_votes import Superseded
+from evote.board.api import context_of
+from evote.board.running import Caller
+from evote.board.tables import LOCK, RECORD, State
+from evote.errors import StateError
+from evote.manifest import Manifest
+from evote.office.archive.purge import closure_delays, two_years_after, verify_time_has_come
+from evote.office.remote.refusal import ExchangeRefusal
+from evote.office.remote.status import ExchangeStatus
+from evote.phrases import Phrase
+from evote.record import paths
+from evote.record.signed_acts import Closing
+from evote.web._board.record_box import RecordBox
+from evote.web._hosting.deliveries import StoredDeliveries
+from evote.web._hosting.notifications import RESULT, Message
+from evote.web._hosting.screens.restore_notices import RestoreState
+from evote.web.elections.database.erasures import describe_erasure, note_erasure
+from evote.web.elections.database.on_board import OnBoard, destruction_request
+from evote.web.elections.database.sealed import DatabaseElection, SealedStage
+from evote.web.elections.database.stage import NOTIFIED, REPORTED, Organiser, Stage, T
+from evote.web.elections.file_closing import kept_until, not_ended_error
+from evote.web.served_interfaces import ServedExchange
+
+_SHARE_HOLDERS: Final = "share-holders"
+
+
+def close_file(stage: Stage) -> list[Phrase]:
+    """Ask the trustees to destroy their shares, erase the vote's key if that is due, and say what is left."""
+    if isinstance(stage, ClosedFile):
+        return describe_erasure(stage.votes, stage.rows)
+    if not isinstance(stage, OnBoard):
+        raise not_ended_error()
+    state = context_of(stage.board).tables.state()
+    if not (ended := stage.organiser.ended_at()):
+        raise not_ended_error()
+    settings = stage.votes.settings
+    now = settings.clock()
+    closable_at, purgeable_at = closure_delays(stage.plan, ended, lambda: _retention_end(stage, ended))
+    verify_time_has_come(closable_at, now)
+    if now < purgeable_at:
+        with stage.rows.locked() as entry:
+            stage.rows.write_entry(entry.replace(asks_destruction=True, is_settled=False))
+        return [kept_until(purgeable_at, settings.zone)]
+    _erase(stage, state, now)
+    return describe_erasure(stage.votes, stage.rows)
+
+
+def _retention_end(stage: OnBoard, ended: int) -> int:
+    closing = stage.rows.public.get(RECORD + paths.CLOSE)
+    return two_years_after(Closing.from_bytes(closing).time if closing else ended)
+
+
+def _erase(stage: OnBoard, state: State, now: float) -> None:
+    rows, status = stage.rows, stage.own_status()
+    holders = {one.recipients[0]: one.accounts[0] for one in stage.destruction_requests(status)}
+    with rows.locked() as entry:
+        if context_of(stage.board).tables.state() != state:  # such as the late count of an abandoned vote
+            raise Superseded
+        note_erasure(rows, now)
+        rows.plain.delete_all(set(rows.plain.names("")) - {NOTIFIED, REPORTED})
+        rows.private.delete_all(set(rows.private.names("")) - {LOCK})
+        rows.plain[_SHARE_HOLDERS] = json.dumps(holders).encode()
+        rows.write_entry(entry.replace(stage="closed", abandoned=status.abandoned, is_settled=False))
+
+
+class ClosedFile(SealedStage):
+    """A vote whose file is closed. It needs no key."""
+
+    @cached_property
+    def _served(self) -> _RecordElection:
+        return _RecordElection(self, RecordBox(self.rows.public, self.votes.settings.clock))
+
+    def served(self) -> DatabaseElection:
+        """Return the vote as its record shows it."""
+        return self._served
+
+    @property
+    def plan(self) -> Manifest:
+        """The sealed manifest."""
+        return self._served.manifest
+
+    def organise(self, _step: Callable[[Organiser], T]) -> NoReturn:
+        """Refuse."""
+        raise file_closed_error(self.name)
+
+    def exchange(self, step: Callable[[ServedExchange], T]) -> T:
+        """Tell a trustee what is left to do."""
+        return step(_ClosedExchange(is_real=self.rows.entry.mode == "REAL"))
+
+    def own_status(self) -> ExchangeStatus:
+        """Return how the vote has ended. Nobody is awaited."""
+        manifest, abandoned = self.plan, self.rows.entry.abandoned
+        return ExchangeStatus(
+            stage="cancelled" if self._served.ending else "ended",
+            event=manifest.event,
+            mode=manifest.mode,
+            participants=(),
+            duties={},
+            awaited=(),
+            act="",
+            signers=(),
+            decrypted=(),
+            hold=False,
+            frozen=True,
+            server_held=manifest.policy.is_server_held,
+            has_key=True,
+            meeting="",
+            attempt="",
+            stores_shares=False,
+            remarks={},
+            remarks_closed=True,
+            can_end=False,
+            alerts=(),
+            abandoned=abandoned,
+        )
+
+    def messages(self, _status: ExchangeStatus, _deliveries: StoredDeliveries) -> Iterator[Message]:
+        """Yield the requests to destroy the shares."""
+        if self.is_published:
+            yield RESULT
+        for trustee, account in json.loads(self.rows.plain.get(_SHARE_HOLDERS, b"{}")).items():
+            yield destruction_request(trustee, account)
+
+    @property
+    def is_finished(self) -> bool:
+        """Whether the results are published, or there are none."""
+        return self.is_published or bool(self._served.ending)
+
+    def advance(self, caller: Caller) -> None:
+        """Publish the results, if the file was closed before that."""
+        self._publish_results(caller)
+
+
+def file_closed_error(name: str) -> StateError:
+    """Return the refusal of what needs a vote's private rows."""
+    return StateError("The file of the vote {name} is closed.", name=name, check="ARC-6")
+
+
+class _ClosedExchange:
+    """The tokens are erased, so every link gets the same answer."""
+
+    def __init__(self, *, is_real: bool) -> None:
+        self._is_real = is_real
+
+    def uses_own_copy(self) -> bool:
+        return self._is_real
+
+    def identify(self, _token: str) -> NoReturn:
+        raise ExchangeRefusal(
+            "The file of this vote is closed, and nothing more is asked of you. Destroy your share and your code.",
+            kind="conflict",
+            check="ARC-6",
+        )
+
+    seat = identify
+
+    def advance(self) -> None:
+        pass
+
+
+class _RecordElection(DatabaseElection):
+    is_purged = True
+    is_opening_held = is_held_up = False
+    restore_state: RestoreState = ""
+    names: Mapping[str, str] = {}
+
+    @cached_property
+    def _secret(self) -> bytes:
+        return secrets.token_bytes(32)  # no form is offered any more, so no token need be valid
+
+    def _abandonment(self) -> str:
+        return self._stage.rows.entry.abandoned

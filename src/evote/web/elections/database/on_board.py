@@ -1,0 +1,193 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The second stage of a vote in a database: a board runs it, from the proposal of its seal until its file is closed.
+
+Spec: BBD-20
+"""
+
+from __future__ import annotations
+
+import hmac
+from collections.abc import Callable, Iterator, Mapping
+from functools import cached_property
+from hashlib import sha256
+from threading import Lock
+from typing import TYPE_CHECKING
+
+from evote._internal.clock import system_clock
+from evote._sql_board.api import SqlBoard, open_board
+from evote._sql_board.named_votes import VoteRows
+from evote.board.api import context_of
+from evote.board.links import linked_ids
+from evote.board.running import Caller
+from evote.keys.sealed_election import SealedElection
+from evote.manifest import Manifest
+from evote.office.remote.saved_problems import Problem
+from evote.office.remote.snapshot import STATION, RemoteDuty
+from evote.office.remote.status import ExchangeStatus
+from evote.web._board.box import BoardBox
+from evote.web._board.exchange import BoardExchange
+from evote.web._board.organiser import BoardOrganiser
+from evote.web._hosting.announcements import Announcement
+from evote.web._hosting.deliveries import StoredDeliveries
+from evote.web._hosting.notifications import RESULT, Message, duty_text, gap_key, tie_message
+from evote.web._hosting.page_memo import once_per_page
+from evote.web._hosting.screens.restore_notices import RestoreState
+from evote.web.elections.announce_job import announcement_messages
+from evote.web.elections.database.sealed import DatabaseElection, SealedStage
+from evote.web.elections.database.stage import SECRET, Organiser, T
+from evote.web.elections.link_requests import missing_links
+from evote.web.served_interfaces import ServedExchange
+
+if TYPE_CHECKING:
+    from evote.web.elections.database.votes import DatabaseVotes
+
+
+class OnBoard(SealedStage):
+    """A vote that has its board."""
+
+    def __init__(self, votes: DatabaseVotes, rows: VoteRows) -> None:
+        super().__init__(votes, rows)
+        self._opening = Lock()
+        self._board: SqlBoard | None = None
+        self._served: _BoardElection | None = None
+
+    @property
+    def board(self) -> SqlBoard:
+        """The board. Only one thread opens it, since a large roll takes seconds and much memory."""
+        with self._opening:
+            if self._board is None:
+                secret = SealedElection.from_secret_bytes(self.rows.read(SECRET))
+                self._board = open_board(secret, self.rows.database, self.rows.origin, self.votes.given_clock)
+            return self._board
+
+    @cached_property
+    def organiser(self) -> BoardOrganiser:
+        """What takes the organiser's decisions."""
+        return BoardOrganiser(self.board, self.votes.settings.zone.key)
+
+    @cached_property
+    def _exchange(self) -> BoardExchange:
+        return BoardExchange(self.board, self.votes.settings.zone.key)
+
+    @property
+    def plan(self) -> Manifest:
+        """The manifest."""
+        return context_of(self.board).secret.election.manifest
+
+    def served(self) -> DatabaseElection | None:
+        """Return the vote as it is sealed now. A database that was put back may have another seal, or none."""
+        election = context_of(self.board).tables.state().election
+        if not election:
+            return None
+        if self._served is None or self._served.id != election:
+            self._served = _BoardElection(self)
+        return self._served
+
+    def organise(self, step: Callable[[Organiser], T]) -> T:
+        """Run a step on the board."""
+        return step(self.organiser)
+
+    def exchange(self, step: Callable[[ServedExchange], T]) -> T:
+        """Run a step on the board."""
+        return step(self._exchange)
+
+    def problems(self, status: ExchangeStatus) -> tuple[Problem, ...]:
+        """Add the links that are missing, unless the committee's laptop posts for any trustee."""
+        missing = [*missing_links(status, self.accounts)]
+        if missing and STATION in linked_ids(context_of(self.board)):
+            missing = []
+        return (*super().problems(status), *missing)
+
+    def messages(self, status: ExchangeStatus, deliveries: StoredDeliveries) -> Iterator[Message]:
+        """Yield what the organiser, the trustees and the voters must have been told."""
+        if not status.abandoned:  # or the organiser has given up on what was wrong
+            yield from self._alerts(status)
+            yield from self._duties(status)
+        if self.rows.current_entry().asks_destruction:
+            yield from self.destruction_requests(status)
+        if self.is_published:
+            yield RESULT
+        if served := self.served():
+            news = [Announcement("loss", loss)] if (loss := self.organiser.last_loss()) else []
+            news = [Announcement(served.ending.kind)] if served.ending else news
+            yield from announcement_messages(
+                self.votes.settings, self.name, served, news, deliveries, lambda: tuple(sorted(self.names))
+            )
+
+    def _alerts(self, status: ExchangeStatus) -> Iterator[Message]:
+        for alert in status.alerts:
+            key = f"{alert.kind} {alert.check}"
+            if alert.kind == "gap" and (gap := self.organiser.gap()):
+                key = gap_key(gap, self.votes.settings.clock())
+            yield Message(key, alert.kind, alert.text, cause=alert.detail())
+        if status.ties:  # one drawing may lead to another tie
+            subjects = repr([(tie.contest, tie.items) for tie in self.organiser.open_ties()]).encode()
+            yield tie_message(f"tie {sha256(subjects).hexdigest()[:16]}")
+
+    def _duties(self, status: ExchangeStatus) -> Iterator[Message]:
+        occasion = self.organiser.occasion()
+        for person in status.participants:
+            for duty in status.duties[person.id]:
+                if duty.step != "destroy":  # a share is needed while appeals are open
+                    key = f"duty {person.id} {duty.step} {occasion if duty.act else ''}"
+                    yield Message(key, duty.step, duty_text(duty), "trustees", (person.id,))
+
+    def destruction_requests(self, status: ExchangeStatus) -> Iterator[Message]:
+        """Yield a message for each trustee who has not stated that their share is destroyed."""
+        for person in status.participants:
+            has_share = status.abandoned or status.duties[person.id]
+            if person.role == "trustee" and has_share:
+                yield destruction_request(person.id, self.accounts.host_id_of(person.id))
+
+    @property
+    def is_finished(self) -> bool:
+        """Whether the results are published, or the vote is cancelled."""
+        return self.is_published or context_of(self.board).tables.state().stage == "cancelled"
+
+    def advance(self, caller: Caller) -> None:
+        """Take the board's steps, and after the last one publish the results."""
+        if caller == "request":
+            self._exchange.advance()
+        else:
+            self.board.advance(system_clock())  # which the board replaces with its own time
+        self._publish_results(caller)
+
+
+def destruction_request(trustee: str, account: str) -> Message:
+    """Return the message that a closed file sends to a trustee."""
+    text = duty_text(RemoteDuty("destroy"))
+    return Message(
+        f"closed {trustee}", "destroy", text, "trustees", (trustee,), is_event=True, accounts=(account,)
+    )
+
+
+class _BoardElection(DatabaseElection):
+    is_purged = False
+
+    def __init__(self, stage: OnBoard) -> None:
+        super().__init__(stage, BoardBox(stage.board))
+        self._organiser = stage.organiser
+
+    @cached_property
+    def _secret(self) -> bytes:
+        return hmac.digest(self._stage.rows.key.secret, b"evote.web.Elections", "sha256")
+
+    @property
+    def names(self) -> Mapping[str, str]:
+        return self._stage.names
+
+    def _abandonment(self) -> str:
+        return self._organiser.abandonment()
+
+    @property
+    def is_opening_held(self) -> bool:
+        return self._organiser.is_opening_held()
+
+    @property
+    @once_per_page
+    def restore_state(self) -> RestoreState:
+        return "continued" if self._organiser.last_loss() else ""
+
+    @property
+    def is_held_up(self) -> bool:
+        return self._organiser.gap() is not None

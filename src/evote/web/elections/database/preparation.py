@@ -1,0 +1,224 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The first stage of a vote in a database: an `Exchange` on rows makes and tests the key, and a board takes over.
+
+Spec: BBD-22, RMT-15
+"""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Callable, Iterator, Sequence
+from typing import TYPE_CHECKING, ClassVar, NamedTuple
+
+from evote._sql_board.named_votes import VoteRows
+from evote._sql_board.row_folder import RowFolder, RowFolders, erase_folder
+from evote._sql_board.used_keys import claim_key
+from evote.board.features import verify_board_can_hold
+from evote.board.running import Caller
+from evote.box.shared_box_resources import roll_with_units
+from evote.errors import ParameterError
+from evote.keys.draft_sealing import propose_seal
+from evote.keys.sealed_election import SealedElection, without_attachments
+from evote.manifest import Draft
+from evote.office.ceremony.dealer_key_generation import read_circle
+from evote.office.remote.exchange import Exchange
+from evote.office.remote.host_key import HostKey
+from evote.office.remote.saved_problems import Problem
+from evote.office.remote.snapshot import Snapshot
+from evote.office.remote.status import ExchangeStatus
+from evote.office.setup.validation import read_ceremony
+from evote.record.ballot import Slot
+from evote.record.keys import Drill, KeyRecord
+from evote.record.roll import RegisteredVoter
+from evote.storage.file_location_type import Location, StoragePath
+from evote.web._board.handover import first_rows
+from evote.web._hosting.deliveries import StoredDeliveries
+from evote.web._hosting.notifications import Message, alert_messages, trustee_messages
+from evote.web.elections.database.stage import ROLL, SECRET, Organiser, Stage, T
+from evote.web.elections.link_requests import link_messages, missing_links, offer_link
+from evote.web.elections.meeting_choices import repeat_meeting
+from evote.web.elections.vote import Vote
+from evote.web.served_interfaces import ServedExchange
+
+if TYPE_CHECKING:
+    from evote.web.elections.database.votes import DatabaseVotes
+
+
+class PreparedVote(Vote):
+    """The vote in a `RowFolder`. Only a staged one has a register, which lies in memory."""
+
+    _MAY_SEAL: ClassVar[bool] = False
+
+    def __init__(
+        self, votes: DatabaseVotes, rows: VoteRows, folder: RowFolder, *, is_staged: bool = False
+    ) -> None:
+        settings = votes.settings
+        super().__init__(
+            votes,
+            rows.name,
+            StoragePath(folder),
+            is_staged=is_staged,
+            clock=settings.clock,
+            zone=settings.zone.key,
+            key=HostKey((rows.key,)),
+            verify_host=votes.verify_backups_chosen,
+        )
+
+    def _verify_exists(self) -> None:
+        """Do nothing, since the index has just been read."""
+
+    def open_key_meeting(
+        self,
+        *,
+        on_laptop: bool = False,
+        store_shares: bool | None = None,
+        own_copy: bool | None = None,
+        observers: Sequence[str] = (),
+    ) -> None:
+        """Open a key meeting, as `Exchange` does."""
+        if own_copy is False and self.office.draft.mode == "REAL":
+            raise ParameterError(
+                "In a database, the trustees of a real vote use their own copy of their page. Leave out own_copy.",
+                argument="own_copy",
+                check="RMT-27",
+            )
+        super().open_key_meeting(
+            on_laptop=on_laptop, store_shares=store_shares, own_copy=own_copy, observers=observers
+        )
+
+    def allow_proxies(self, limit: int) -> None:
+        """Refuse any limit but 0."""
+        verify_board_can_hold(self.office.draft.replace(proxy_limit=limit or None))
+
+    def invite_trustees(self) -> None:
+        """Open the key meeting of a vote that has neither one nor a key."""
+        status = self.status()
+        if status.stage == "preparation" and not status.server_held:
+            repeat_meeting(self)
+
+
+class NewBoard(NamedTuple):
+    """All that is stored when a board takes a vote over. It is computed without the lock."""
+
+    keys: KeyRecord
+    secret: bytes
+    public: dict[str, bytes]
+    private: dict[str, bytes]
+
+    @classmethod
+    def of(cls, exchange: Exchange, secret: SealedElection, host_key: HostKey) -> NewBoard:
+        """Propose the seal, and carry over what the trustees have left in the folder."""
+        public, private = first_rows(exchange, secret, host_key)
+        return cls(secret.election.keys, without_attachments(secret).to_secret_bytes(), public, private)
+
+    def store(self, rows: VoteRows) -> None:
+        """Write it all; the caller holds the lock."""
+        claim_key(rows.database, self.keys, rows.origin)
+        rows.write(SECRET, self.secret)
+        for table, new in ((rows.private, self.private), (rows.public, self.public)):
+            for name, data in sorted(new.items()):
+                table.insert(name, data)
+
+
+def roll_bytes(voters: Sequence[RegisteredVoter]) -> bytes:
+    """Return the row that keeps the roll until there is a key to seal it with."""
+    places = [
+        (one.id, [(slot.contest, slot.section, slot.unit, slot.weight) for slot in one.slots])
+        for one in voters
+    ]
+    return json.dumps(places).encode()
+
+
+class Preparation(Stage):
+    """A vote that is submitted, and has no tested key yet."""
+
+    def __init__(self, votes: DatabaseVotes, rows: VoteRows) -> None:
+        super().__init__(votes, rows)
+        self._folders = RowFolders(rows)
+
+    @property
+    def plan(self) -> Draft:
+        """The draft."""
+        return self.draft
+
+    def served(self) -> None:
+        """Return None, since nothing is sealed."""
+
+    def prepare(self, step: Callable[[PreparedVote], T]) -> T:
+        """Run a step on the vote's folder, and commit what it writes."""
+        return self._folders.run(lambda folder: step(PreparedVote(self.votes, self.rows, folder)))
+
+    def organise(self, step: Callable[[Organiser], T]) -> T:
+        """Run a step on the vote's folder."""
+        return self.prepare(step)
+
+    def exchange(self, step: Callable[[ServedExchange], T]) -> T:
+        """Run a step on the vote's folder."""
+        return self.prepare(step)
+
+    def problems(self, status: ExchangeStatus) -> tuple[Problem, ...]:
+        """Add the links that are missing, unless the host is about to be asked for them."""
+        is_asked = status.meeting == "online" and self.votes.settings.notify
+        missing = () if is_asked or status.meeting == "laptop" else missing_links(status, self.accounts)
+        return (*super().problems(status), *missing)
+
+    def messages(self, status: ExchangeStatus, deliveries: StoredDeliveries) -> list[Message]:
+        """Return the requests for links, which trustees need before they are asked to open them, and the rest."""
+
+        def read(vote: PreparedVote) -> Iterator[Message]:
+            folder, now = vote.office.folder, vote.office.clock()
+            if self.votes.settings.notify:
+                yield from link_messages(Snapshot(folder, now), self.accounts, deliveries)
+            yield from alert_messages(folder, status, now)
+            yield from trustee_messages(folder, status, now)
+
+        return self.prepare(lambda vote: list(read(vote)))
+
+    def offer(self, message: Message, deliver: Callable[[], bool]) -> bool:
+        """Deliver a message, and note a request for a link."""
+
+        def in_folder(step: Callable[[Location], None]) -> None:
+            self.prepare(lambda vote: step(vote.office.folder))
+
+        return offer_link(message, in_folder, deliver) if message.kind == "link" else deliver()
+
+    def advance(self, caller: Caller) -> None:
+        """Make and test the key as far as that needs nobody, and then hand the vote over."""
+        self._under_lease("lease", caller, lambda: bool(self.rows.current_entry()), self._take_steps)
+        if caller == "program" and self.rows.entry.mode == "REAL":
+            self.leases.note_scheduler()
+
+    def _take_steps(self) -> tuple[()]:
+        def advance(vote: PreparedVote) -> bool:
+            vote.invite_trustees()
+            vote.advance()
+            return vote.status().stage == "seal"
+
+        if self.prepare(advance):
+            self._folders.run(self._make_board, self._hand_over)
+        return ()
+
+    def _make_board(self, folder: RowFolder) -> NewBoard | None:
+        vote = PreparedVote(self.votes, self.rows, folder)
+        if vote.status().stage != "seal":  # another key meeting has just been opened
+            return None
+        office = vote.office
+        keys = read_ceremony(office.folder, "keys.json", KeyRecord)
+        drill = read_ceremony(office.folder, "drill.json", Drill)
+        voters = [
+            RegisteredVoter(voter, "", tuple(Slot(*place) for place in places))
+            for voter, places in json.loads(self.rows.read(ROLL))
+        ]
+        roll = roll_with_units(voters, office.draft)
+        circle = read_circle(office.folder, keys)
+        secret = propose_seal(office.draft, keys, drill, roll, circle, attachments=office.attachments())
+        return NewBoard.of(vote, secret, HostKey((self.rows.key,)))
+
+    def _hand_over(self, _folder: RowFolder, board: NewBoard | None) -> None:
+        if board is None:
+            return
+        board.store(self.rows)
+        erase_folder(self.rows)
+        del self.rows.plain[ROLL]
+        self.forget_problems()
+        self.rows.write_entry(self.rows.current_entry().replace(stage="board"))

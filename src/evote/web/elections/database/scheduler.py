@@ -1,0 +1,174 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""`tick` and `run` for the votes in a database. Any number of processes may run them; leases spare them the same work.
+
+Spec: BBD-13, BBD-21
+"""
+
+from __future__ import annotations
+
+import logging
+import time
+from collections.abc import Callable
+from contextlib import suppress
+from functools import partial
+from threading import Thread
+from typing import TYPE_CHECKING, NoReturn
+
+from evote._internal.clock import system_clock
+from evote._sql_board.named_votes import Superseded, VoteEntry, vote_list
+from evote._sql_board.table import SqlTable
+from evote.errors import EvoteError
+from evote.office.remote.saved_problems import Problem
+from evote.office.remote.status import STEP_FAILED
+from evote.web._hosting import job_runner
+from evote.web._hosting.heartbeat import Heartbeat
+from evote.web._hosting.host import describe_failure
+from evote.web._hosting.host_key_checks import OLDER_KEYS_UNUSED
+from evote.web.elections.callbacks import job_context
+from evote.web.elections.database.notifier import Notifier
+from evote.web.elections.database.stage import Stage
+
+if TYPE_CHECKING:
+    from evote.web.elections.database.votes import DatabaseVotes
+
+log = logging.getLogger("evote.web")
+
+
+class _RowHeartbeat(Heartbeat):
+    def __init__(self, votes: DatabaseVotes) -> None:
+        super().__init__(None, votes.settings.clock)
+        self._votes = votes
+
+    def _write(self, data: bytes) -> None:
+        if database := self._votes.database():
+            with database.begin(takes_lock=False):  # of two at once, one may fail
+                SqlTable(database, "", "clock")["heartbeat"] = data
+
+    def _read(self) -> bytes:
+        database = self._votes.database()
+        return SqlTable(database, "", "clock").get("heartbeat", b"") if database else b""
+
+
+class Scheduler:
+    """Advances each vote, and has the host told what is new."""
+
+    def __init__(self, votes: DatabaseVotes) -> None:
+        self._votes = votes
+        self.heartbeat = _RowHeartbeat(votes)
+        self._stages: dict[
+            str, Stage
+        ] = {}  # of the unsettled votes; while the database is away, as they last were
+        self._notifiers: dict[str, Notifier] = {}
+        self._failures: dict[str, Problem] = {}
+        self._retry_at: dict[tuple[str, str], float] = {}
+        self._threads: dict[tuple[str, str], Thread] = {}
+        self._has_freed_older_keys = False
+
+    def tick(self) -> None:
+        """Do what is due in every vote, in this thread."""
+        for name in self._look():
+            self._advance(name, in_background=False)
+            self._notify(name, in_background=False)
+
+    def run(self) -> NoReturn:
+        """Start each vote's two jobs again and again, each in a thread of its own."""
+        while True:
+            self.start_due()
+            time.sleep(job_runner.POLL_SECONDS)
+
+    def start_due(self) -> list[Thread]:
+        """Start the jobs that are not running, and return their threads."""
+        self._threads = {key: thread for key, thread in self._threads.items() if thread.is_alive()}
+        jobs: dict[str, Callable[..., None]] = {"advance": self._advance, "notify": self._notify}
+        started = []
+        for name in self._look():
+            for job, work in jobs.items():
+                if (name, job) not in self._threads and time.monotonic() >= self._retry_at.get(
+                    (name, job), 0
+                ):
+                    thread = Thread(target=partial(work, name, in_background=True), daemon=True)
+                    self._threads[name, job] = thread
+                    thread.start()
+                    started.append(thread)
+        return started
+
+    def _look(self) -> list[str]:
+        """Return the names of the votes that may have something to do."""
+        try:
+            self.heartbeat.beat()
+            database = self._votes.database()
+            entries = vote_list(database).rows("") if database else {}
+            self._renew_keys(list(entries))
+            names = [name for name, entry in entries.items() if not _is_settled(entry)]
+        except EvoteError as error:  # the jobs of the known votes will fail too, and say so
+            log.error("The votes could not be listed: %s", error)  # noqa: TRY400
+            return list(self._stages)
+        for gone in self._stages.keys() - names:
+            for kept in (self._stages, self._notifiers, self._failures):
+                kept.pop(gone, None)
+        return names
+
+    def _renew_keys(self, names: list[str]) -> None:
+        """Store every vote's key under the newest site key, and say when the others can go."""
+        if len(self._votes.settings.key.keys) < 2 or self._has_freed_older_keys:
+            return
+        if all([self._has_newest_key(name) for name in names]):  # noqa: C419 - each must be tried
+            self._has_freed_older_keys = True
+            log.warning(OLDER_KEYS_UNUSED)
+
+    def _has_newest_key(self, name: str) -> bool:
+        with suppress(EvoteError):  # `check` names it
+            stage = self._votes.stage(name)
+            if stage and stage.rows.entry.stage != "closed":
+                stage.rows.renew_key()
+            return True
+        return False
+
+    def _advance(self, name: str, *, in_background: bool) -> None:
+        try:
+            with job_context(self._votes.settings, in_background=in_background):
+                if stage := self._votes.stage(name):
+                    self._stages[name] = stage
+                    self._votes.advance(name, "program")
+        except Exception as error:  # noqa: BLE001 - whatever it is, the organiser is told and other votes go on
+            cause = describe_failure(error)
+            log.error("The vote %s could not advance, and will be tried again: %s", name, cause)  # noqa: TRY400
+            self._failures[name] = Problem("failure", STEP_FAILED, cause=cause)
+            self._retry_at[name, "advance"] = time.monotonic() + job_runner.RETRY_SECONDS
+        else:
+            self._failures.pop(name, None)
+
+    def _notify(self, name: str, *, in_background: bool) -> None:
+        stage, now = self._stages.get(name), system_clock()
+        with suppress(EvoteError):  # the organiser must hear of that too
+            stage, now = self._votes.stage(name), self._votes.settings.clock()
+        if stage is None:
+            return
+        self._stages[name] = stage
+        notifier = self._notifiers.get(name)
+        if notifier is None or notifier.vote_id != stage.rows.entry.id:
+            notifier = self._notifiers[name] = Notifier(stage)
+        try:
+            with job_context(self._votes.settings, in_background=in_background):
+                self._notify_and_settle(stage, notifier, now, in_background=in_background)
+        except Superseded:
+            pass
+        except Exception as error:  # noqa: BLE001 - the callback's own was logged, and other votes go on
+            log.error("A message of the vote %s was not sent: %s", name, describe_failure(error))  # noqa: TRY400
+
+    def _notify_and_settle(
+        self, stage: Stage, notifier: Notifier, now: float, *, in_background: bool
+    ) -> None:
+        before = None
+        with suppress(EvoteError):  # it is then not settled
+            before = stage.rows.current_entry() if stage.is_finished else None  # first: that makes news
+        if notifier.run(stage, self._failures.get(stage.name), now, in_background=in_background) and before:
+            with stage.rows.locked() as entry:
+                if entry == before:
+                    stage.rows.write_entry(entry.replace(is_settled=True))
+
+
+def _is_settled(entry: bytes) -> bool:
+    with suppress(EvoteError):  # that vote's own jobs report it
+        return VoteEntry.from_bytes(entry).is_settled
+    return False

@@ -1,0 +1,133 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""What a vote in a database has from its seal on, with or without its secret: its pages, and its results.
+
+Spec: BBD-23
+"""
+
+from __future__ import annotations
+
+from abc import abstractmethod
+from collections.abc import Iterator
+from functools import cached_property
+from typing import BinaryIO, Final
+
+from fastapi import FastAPI
+
+from evote.board.running import Caller
+from evote.board.tables import RECORD
+from evote.box import Phase
+from evote.office.remote.saved_problems import Problem
+from evote.record import paths
+from evote.record.sealed_election_data import PublicElection
+from evote.web._board.box import BoardBox
+from evote.web._board.record_box import RecordBox
+from evote.web._board.results import open_archive, record_of, render_results
+from evote.web._hosting.jobs.advance import UNVERIFIED
+from evote.web._hosting.page_memo import once_per_page
+from evote.web._hosting.screens.endings import Ending
+from evote.web.app import create_board_app
+from evote.web.elections.database.stage import Stage
+from evote.web.elections.mounted_election import MountedElection, signed_in_voter
+
+_ARCHIVE: Final = "record.tar"
+_VERIFY_AGAIN_SECONDS: Final = 600
+
+
+class SealedStage(Stage):
+    """A stage at which the vote has a public table."""
+
+    @property
+    def is_published(self) -> bool:
+        """Whether the record has been verified, and its results stored. They are committed together."""
+        return "results.json" in self.rows.results
+
+    def _publish_results(self, caller: Caller) -> None:
+        self._under_lease("lease/results", caller, self._are_results_due, self._store_results)
+
+    def _are_results_due(self) -> bool:
+        if RECORD + paths.END not in self.rows.public or self.is_published:
+            return False
+        saved = self.saved_problems()
+        return not (saved.found and 0 <= self.votes.settings.clock() - saved.retry_at < _VERIFY_AGAIN_SECONDS)
+
+    def _store_results(self) -> Iterator[Problem]:
+        files = render_results(self.rows.public)
+        if files is None:
+            yield UNVERIFIED
+            return
+        with self.rows.locked():
+            if not self.is_published:
+                for name, data in files.items():
+                    self.rows.results.insert(name, data)
+
+
+class DatabaseElection(MountedElection):
+    """A sealed vote in a database as the screens see it."""
+
+    def __init__(self, stage: SealedStage, box: BoardBox | RecordBox) -> None:
+        settings = stage.votes.settings
+        self._stage = stage
+        self._box = box
+        self.vote_name = stage.name
+        self.path = f"{settings.path}/{stage.name}/"
+        self.clock = once_per_page(settings.clock)
+        self.record = record_of(stage.rows.public)
+        self.id = box.public.id
+        self.name = self.id.hex()[:12]
+
+    @property
+    def box(self) -> BoardBox | RecordBox:
+        """The ballot box."""
+        return self._box
+
+    @cached_property
+    def _api(self) -> FastAPI:
+        address = f"{self._stage.votes.settings.url}/{self.vote_name}"
+        return create_board_app(self._box, authenticate=signed_in_voter, host=address)
+
+    def web_api(self) -> FastAPI:
+        """Return the election's web API."""
+        return self._api
+
+    @property
+    @once_per_page
+    def public(self) -> PublicElection:
+        """The seal, manifest, keys and amendments."""
+        return self._box.public
+
+    @property
+    @once_per_page
+    def phase(self) -> Phase:
+        """The election's phase."""
+        return self._box.phase
+
+    @property
+    @once_per_page
+    def ending(self) -> Ending | None:
+        """How the vote ended, if without a result."""
+        return Ending.of(self.public, self.clock(), self._abandonment)
+
+    @abstractmethod
+    def _abandonment(self) -> str:
+        """Return the reason for which the vote was abandoned, or ""."""
+
+    @property
+    @once_per_page
+    def is_published(self) -> bool:
+        """Whether the results are stored. If they are due, this process starts on them."""
+        if self._stage.is_published:
+            return True
+        if self.phase == Phase.TALLIED:
+            self._stage.advance_soon()
+        return self._stage.is_published
+
+    @property
+    def published_names(self) -> list[str]:
+        """The names of the result files."""
+        stored = self._stage.rows.results.names("")
+        return [*stored, _ARCHIVE] if stored else []
+
+    def open_published(self, name: str) -> BinaryIO:
+        """Open one of `published_names`."""
+        rows = self._stage.rows
+        return open_archive(rows.public) if name == _ARCHIVE else rows.results.open(name)

@@ -1,0 +1,284 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+# ruff: noqa: D102 - `Vote` and `Exchange` document them
+"""A `Vote` in a database. Each member asks the stage that the vote has reached."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Sequence
+from contextlib import suppress
+from datetime import datetime
+from functools import partial
+from typing import TYPE_CHECKING, NoReturn
+from uuid import UUID
+
+from evote.board.api import Board, context_of
+from evote.board.attendance import attendance_list, voted
+from evote.errors import EvoteError, StateError
+from evote.languages import translate
+from evote.manifest import Draft, PaperVoting, Timetable
+from evote.manifest.lot_drawing_model import Drawing
+from evote.office.remote.decisions import nothing_to_amend_error
+from evote.office.remote.status import ExchangeStatus
+from evote.phrases import Phrase
+from evote.record.amendments import Amendment
+from evote.record.operations_audit_log import Event
+from evote.web._board.organiser import BoardOrganiser
+from evote.web.elections import lots, voter_state
+from evote.web.elections.database import closed_file
+from evote.web.elections.database.closed_file import ClosedFile, file_closed_error
+from evote.web.elections.database.on_board import OnBoard
+from evote.web.elections.database.preparation import Preparation, PreparedVote
+from evote.web.elections.database.stage import Organiser, Stage, T, log
+from evote.web.elections.file_closing import verify_author
+from evote.web.elections.lots import Tie
+from evote.web.elections.vote import Vote
+from evote.web.elections.voter_state import VoterState
+from evote.web.elections.votes import needs_folder_error, not_sealed_error
+
+if TYPE_CHECKING:
+    from evote.web.elections.database.votes import DatabaseVotes
+
+
+def _needs_folder(member: str) -> Callable[..., NoReturn]:
+    def refuse(*_arguments: object, **_options: object) -> NoReturn:
+        raise needs_folder_error(member)
+
+    return refuse
+
+
+def _read_marks(board: Board, voter: str) -> dict[str, str]:
+    """Unlike `BoardBox.status`, it does not count as a visit."""
+    secret = context_of(board).secret
+    contests = [one.id for one in secret.election.manifest.contests if (voter, one.id) in secret.slots]
+    return {contest: "voted" if board.has_voted(voter, contest) else "not voted" for contest in contests}
+
+
+class DatabaseVote(Vote):
+    """The vote of a name."""
+
+    _votes: DatabaseVotes
+
+    def __init__(self, votes: DatabaseVotes, name: str) -> None:  # it has no folder to give to `Exchange`
+        self._votes = votes
+        self._name = name
+
+    def _act(self, step: Callable[[Stage], T]) -> T:
+        return self._votes.act(self._name, step)
+
+    def _organise(self, step: Callable[[Organiser], T]) -> T:
+        return self._act(lambda stage: stage.organise(step))
+
+    def _on_board(self, step: Callable[[BoardOrganiser], T]) -> T:
+        def run(organiser: Organiser) -> T:
+            if not isinstance(organiser, BoardOrganiser):
+                raise nothing_to_amend_error(Phrase("not sealed yet"))
+            return step(organiser)
+
+        return self._organise(run)
+
+    def _in_preparation(self, step: Callable[[PreparedVote], T]) -> T:
+        def run(stage: Stage) -> T:
+            if not isinstance(stage, Preparation):
+                raise StateError(
+                    "The key of this vote is made. For another key, delete the vote and create it again.",
+                    check="KEY-8",
+                )
+            return stage.prepare(step)
+
+        return self._act(run)
+
+    @property
+    def office(self) -> NoReturn:
+        raise StateError("A vote in a database has its office only within prepare.")
+
+    def change(self, **_arguments: object) -> NoReturn:
+        raise StateError(
+            "A vote in a database cannot be changed. Before it opens, delete it and create it again."
+        )
+
+    second_round = _needs_folder("second_round")
+    close_early = _needs_folder("close_early")
+    accept_software = _needs_folder("accept_software")
+    enter_paper = _needs_folder("enter_paper")
+    allow_proxies = _needs_folder("allow_proxies")
+    add_proxy = _needs_folder("add_proxy")
+    revoke_proxy = _needs_folder("revoke_proxy")
+    submit = _needs_folder("submit")
+    verify_submission = _needs_folder("verify_submission")
+    unfreeze = _needs_folder("unfreeze")
+    idle_until = _needs_folder("idle_until")
+    seat = _needs_folder("seat")
+
+    # What the vote is
+
+    @property
+    def election_id(self) -> str:
+        if not (served := self._act(lambda stage: stage.served())):
+            raise not_sealed_error(self._name)
+        return served.public.id.hex()
+
+    @property
+    def title(self) -> str:
+        with suppress(EvoteError):  # `check` reports it
+            return self._act(
+                lambda stage: (stage.plan if isinstance(stage, ClosedFile) else stage.draft).title
+            )
+        return self._name
+
+    @property
+    def draft(self) -> Draft:
+        def read(stage: Stage) -> Draft:
+            if isinstance(stage, ClosedFile):
+                raise file_closed_error(self._name)
+            return stage.accounts.attached_to(stage.draft)
+
+        return self._act(read)
+
+    def _hours(self) -> Timetable:
+        return self._act(
+            lambda stage: (served.public if (served := stage.served()) else stage.draft).timetable
+        )
+
+    def status(self) -> ExchangeStatus:
+        return self._act(lambda stage: stage.status())
+
+    def proxies(self) -> dict[str, str]:
+        return {}
+
+    # Steps
+
+    def advance(self, *, wait: bool = True) -> list[str]:
+        self._votes.advance(self._name, "program" if wait else "request")
+        return []
+
+    def retry(self) -> None:
+        self._organise(lambda organiser: None if isinstance(organiser, BoardOrganiser) else organiser.retry())
+
+    # The trustees
+
+    def _participant(self, given: str | int | UUID) -> str:
+        self._organise(lambda _organiser: None)  # which refuses once the accounts are erased
+        return self._act(lambda stage: stage.accounts.participant_of(str(given)))
+
+    def issue_token(self, participant: str | int | UUID) -> str:
+        person = self._participant(participant)
+        return self._organise(lambda organiser: organiser.issue_token(person))
+
+    def revoke_token(self, participant: str | int | UUID) -> None:
+        person = self._participant(participant)
+        self._organise(lambda organiser: organiser.revoke_token(person))
+
+    def identify(self, token: str) -> str:
+        return self._act(lambda stage: stage.exchange(lambda exchange: exchange.identify(token)))
+
+    def uses_own_copy(self) -> bool:
+        return self._act(lambda stage: stage.exchange(lambda exchange: exchange.uses_own_copy()))
+
+    def open_key_meeting(
+        self,
+        *,
+        on_laptop: bool = False,
+        store_shares: bool | None = None,
+        own_copy: bool | None = None,
+        observers: Sequence[str] = (),
+    ) -> None:
+        self._in_preparation(
+            lambda vote: vote.open_key_meeting(
+                on_laptop=on_laptop, store_shares=store_shares, own_copy=own_copy, observers=observers
+            )
+        )
+
+    def cancel_key_meeting(self) -> None:
+        self._in_preparation(lambda vote: vote.cancel_key_meeting())
+
+    # Decisions
+
+    def hold(self, held: bool = True) -> None:
+        self._organise(lambda organiser: organiser.hold(held))
+
+    def is_opening_held(self) -> bool:
+        return self._organise(lambda organiser: organiser.is_opening_held())
+
+    def set_remarks(self, text: str) -> None:
+        self._organise(lambda organiser: organiser.set_remarks(text))
+
+    def continue_vote(self, *, reason: str = "", restored: bool | None = None) -> None:
+        self._organise(lambda organiser: organiser.continue_vote(reason=reason, restored=restored))
+
+    def extend_vote(
+        self, closes: datetime | int, *, reason: str, paper: PaperVoting | None = None
+    ) -> Amendment:
+        return self._on_board(lambda board: board.extend_vote(closes, reason=reason, paper=paper))
+
+    def withdraw_decision(self) -> None:
+        self._organise(lambda organiser: organiser.withdraw_decision())
+
+    def cancel_vote(self, *, reason: str) -> Amendment:
+        return self._on_board(lambda board: board.cancel_vote(reason=reason))
+
+    def abandon_vote(self, *, reason: str) -> Event:
+        return self._on_board(lambda board: board.abandon_vote(reason=reason))
+
+    def end_log(self) -> None:
+        self._organise(lambda organiser: organiser.end_log())
+
+    # Lots
+
+    def open_ties(self) -> tuple[Tie, ...]:
+        def read(stage: Stage) -> tuple[Tie, ...]:
+            subjects = stage.organiser.open_ties() if isinstance(stage, OnBoard) else ()
+            return tuple(lots.describe_tie(stage.plan, subject) for subject in subjects)
+
+        return self._act(read)
+
+    def draw_by_hand(
+        self, contest: str, order: Sequence[str], *, witnesses: Sequence[str], remark: str = ""
+    ) -> Drawing:
+        return self._on_board(
+            lambda board: board.draw_by_hand(contest, order, witnesses=witnesses, remark=remark)
+        )
+
+    # The members
+
+    def _state_of(self, voter: str) -> VoterState:
+        def read(stage: Stage) -> VoterState:
+            if isinstance(stage, ClosedFile):
+                return "unknown"
+            if isinstance(stage, OnBoard) and (served := stage.served()):
+                return voter_state.state_in(served, voter, partial(_read_marks, stage.board))
+            return "not-open" if voter in stage.names else "not-eligible"
+
+        return self._act(read)
+
+    def yet_to_vote(self) -> list[str]:
+        def read(stage: Stage) -> list[str]:
+            if not (isinstance(stage, OnBoard) and (served := stage.served())):
+                return []
+            if not (contests := voter_state.open_contests(served)):
+                return []
+            board = context_of(stage.board)
+            marks = voted(board)
+            uncast = (
+                place for place in board.secret.slots if place[1] in contests and place[::-1] not in marks
+            )
+            return sorted({voter for voter, _ in uncast})
+
+        return self._act(read)
+
+    def export_attendance(self, *, reason: str) -> bytes:
+        def read(stage: Stage) -> bytes:
+            if isinstance(stage, ClosedFile):
+                raise file_closed_error(self._name)
+            if not (isinstance(stage, OnBoard) and stage.served()):
+                raise not_sealed_error(self._name)
+            listed = attendance_list(context_of(stage.board), stage.names)
+            log.warning("The attendance list of the vote %s was exported: %r", self._name, reason)
+            return listed
+
+        return self._act(read)
+
+    def close_file(self, *, by: str) -> list[str]:
+        verify_author(by)
+        left = self._act(closed_file.close_file)
+        self._votes.stage(self._name)  # this process drops its copy of the secret
+        return [translate(self._votes.settings.language, sentence) for sentence in left]

@@ -1,0 +1,259 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The votes of an `Elections` that was given a database's address, and the stage of each that a process holds open.
+
+Spec: BBD-20
+"""
+
+from __future__ import annotations
+
+import time
+from collections.abc import Callable, Mapping
+from contextlib import suppress
+from dataclasses import replace
+from datetime import date
+from typing import Final, NoReturn
+
+from starlette.types import ASGIApp
+
+from evote._internal.clock import Clock, system_clock
+from evote._internal.host_process import notice_fork, reset_after_fork
+from evote._readers.roll.prepared_roll import PreparedRoll
+from evote._sql_board.address import checked_address
+from evote._sql_board.database import Database
+from evote._sql_board.named_votes import Superseded, VoteEntry, VoteRows, read_entry, vote_list
+from evote._sql_board.table import ROWS
+from evote.board.running import Caller
+from evote.board.tables import RECORD
+from evote.errors import StateError, WrongFile
+from evote.manifest import Draft
+from evote.office.archive.purge import APPEAL_DAYS
+from evote.record import paths
+from evote.web._board.results import record_of
+from evote.web.elections.database import creation, erasures
+from evote.web.elections.database.closed_file import ClosedFile
+from evote.web.elections.database.health import DatabaseHealth
+from evote.web.elections.database.on_board import OnBoard
+from evote.web.elections.database.preparation import Preparation
+from evote.web.elections.database.scheduler import Scheduler
+from evote.web.elections.database.stage import Stage, T
+from evote.web.elections.database.trustees import VoteExchange
+from evote.web.elections.database.vote import DatabaseVote
+from evote.web.elections.mounted_election import MountedElection
+from evote.web.elections.site_settings import SiteSettings, is_name
+from evote.web.elections.votes import Prepare, Votes, deleted_error, file_kept_error
+from evote.web.trustee_app import shared_trustee_app
+
+_STAGES: Final[dict[str, type[Stage]]] = {
+    "preparation": Preparation,
+    "board": OnBoard,
+    "closed": ClosedFile,
+}
+_REVIEW_SECONDS: Final = 60
+_IDLE_SECONDS: Final = 600
+
+
+class DatabaseVotes(Votes):
+    """Making it opens nothing, and only `create` and `creation.host_folder` make a file or a table.
+
+    Attributes:
+        address: The database's. It may hold a password.
+        given_clock: The host's own, which replaces the database's.
+    """
+
+    def __init__(self, address: str, settings: SiteSettings) -> None:
+        self._is_sqlite = checked_address(address).get_backend_name() == "sqlite"
+        self.address = address
+        self.given_clock: Clock | None = None if settings.clock is system_clock else settings.clock
+        self.settings = replace(settings, clock=self.given_clock or self._database_time)
+        self._database: Database | None = None
+        self._has_table = False
+        self._trustee_apps: dict[str, ASGIApp] = {}
+        self._next_review = time.monotonic() + _REVIEW_SECONDS
+        self._open: dict[str, Stage] = {}
+        self.scheduler = Scheduler(self)
+        self._health = DatabaseHealth(self)
+        reset_after_fork(self, DatabaseVotes._forget_inherited)
+
+    def _forget_inherited(self) -> object:
+        """A forked child lacks the threads that may hold an inherited stage's locks."""
+        inherited, self._open = self._open, {}
+        return inherited
+
+    def _connect(self) -> Database | None:
+        if self._database is None:
+            with suppress(WrongFile):  # SQLite has no file yet
+                self._database = Database(self.address, create=False)
+        return self._database
+
+    def database(self) -> Database | None:
+        """Return the database, unless no vote was ever created in it."""
+        database = self._connect()
+        self._has_table = self._has_table or bool(database and database.has_table(ROWS))
+        return database if self._has_table else None
+
+    def _database_time(self) -> float:
+        database = None if self._is_sqlite else self._connect()
+        return (database and database.now()) or system_clock()
+
+    def verify_backups_chosen(self) -> None:
+        """Raise `StateError` if a real vote would lie in a file that nobody was asked to back up (BAK-43)."""
+        if self._is_sqlite and self.settings.backups and not self.settings.is_trial:
+            raise StateError(
+                "A lost disk would lose this real vote, since nobody backs up an SQLite file unasked. Use PostgreSQL "
+                "or MariaDB. Or back the file up yourself, and say so with Elections(…, backups=False).",
+                argument="backups",
+                check="BAK-43",
+            )
+
+    # The list
+
+    def has(self, name: object) -> bool:
+        """Tell whether a vote has this name."""
+        return is_name(name) and self.stage(name) is not None
+
+    def names(self) -> list[str]:
+        """Return the names of all votes, sorted."""
+        database = self.database()
+        return vote_list(database).names("") if database else []
+
+    def stage(self, name: str) -> Stage | None:
+        """Return a vote at the stage that the database now has, if there is such a vote. It reads no secret."""
+        notice_fork()
+        self._review_open_stages()
+        database = self.database() if is_name(name) else None
+        entry = read_entry(database, name) if database else None
+        if entry is None:
+            self._open.pop(name, None)
+            return None
+        stage = self._open.get(name)
+        if stage is None or not _is_same(stage.rows.entry, entry):
+            # With a `Database` of its own, in which only this vote's writers queue.
+            rows = VoteRows(Database(self.address, create=False), name, entry, self.settings.key.keys)
+            fresh = _STAGES[entry.stage](self, rows)
+            if stage is not None and self._open.get(name) is stage:
+                self._open.pop(name, None)
+            stage = self._open.setdefault(name, fresh)  # of two threads, one wins
+        stage.last_used = time.monotonic()
+        return stage
+
+    def _review_open_stages(self) -> None:
+        """Drop the secrets of the votes that were erased, and of finished ones that nobody asks about."""
+        if time.monotonic() < self._next_review or not (database := self.database()):
+            return
+        self._next_review = time.monotonic() + _REVIEW_SECONDS
+        for name, stage in self._open.copy().items():
+            entry = read_entry(database, name)
+            is_idle = time.monotonic() - stage.last_used > _IDLE_SECONDS
+            if entry is None or not _is_same(stage.rows.entry, entry) or (entry.is_settled and is_idle):
+                self._open.pop(name, None)
+
+    def act(self, name: str, step: Callable[[Stage], T]) -> T:
+        """Run a step on a vote, and again if the vote reaches its next stage meanwhile."""
+        for _ in _STAGES:
+            with suppress(Superseded):
+                return step(self._existing(name))
+        return step(self._existing(name))
+
+    def _existing(self, name: str) -> Stage:
+        if (stage := self.stage(name)) is None:
+            raise deleted_error(name)
+        return stage
+
+    def advance(self, name: str, caller: Caller) -> None:
+        """Take a vote's due steps, through as many stages as they lead."""
+
+        def step(stage: Stage) -> None:
+            stage.advance(caller)
+            stage.rows.current_entry()
+
+        self.act(name, step)
+
+    def vote(self, name: str) -> DatabaseVote:
+        """Return an existing vote."""
+        return DatabaseVote(self, name)
+
+    def create(
+        self,
+        name: str,
+        draft: Draft,
+        roll: PreparedRoll | None,
+        attachments: Mapping[str, bytes],
+        prepare: Prepare,
+    ) -> None:
+        """Stage a vote in memory, and store it in one transaction."""
+        creation.create_vote(self, name, draft, roll, attachments, prepare)
+
+    def delete(self, name: str) -> None:
+        """Delete all of a vote's rows. The list of used keys and the note of its erasure stay."""
+        if not self.has(name):
+            raise KeyError(name)
+        self.act(name, self._delete)
+        self._open.pop(name, None)
+
+    def _delete(self, stage: Stage) -> None:
+        rows, now = stage.rows, self.settings.clock()
+        with rows.locked() as entry:
+            if entry.mode == "REAL" and entry.stage == "board" and RECORD + paths.OPEN in rows.public:
+                if rows.has_site_key():
+                    raise file_kept_error(rows.name)
+                self._verify_appeals_over(rows, now)
+                erasures.note_erasure(rows, now)
+            rows.delete()
+
+    def _verify_appeals_over(self, rows: VoteRows, now: float) -> None:
+        if now < record_of(rows.public).election().timetable.closes + APPEAL_DAYS * 86_400:
+            raise StateError(
+                "No key of this site opens the vote {name}. It can be deleted from {days} days after its closing "
+                "time; until then, look for its key.",
+                name=rows.name,
+                days=APPEAL_DAYS,
+                check="BBD-21",
+            )
+
+    def note_backups_erased(self, before: date | str) -> None:
+        """Stop reminding of the backups that were made before a day."""
+        if database := self.database():
+            erasures.forget_erasures(self, database, before)
+
+    # Serving
+
+    def served(self, name: str) -> MountedElection | None:
+        """Return a vote as it is sealed now, if it is."""
+        stage = self.stage(name)
+        if isinstance(stage, Preparation):
+            stage.rows.key  # noqa: B018 - a vote that no key opens is not "being prepared"
+        return stage.served() if stage else None
+
+    def trustee_app(self, name: str) -> ASGIApp:
+        """Return an application that follows the vote through its stages."""
+        if name not in self._trustee_apps:
+            self._trustee_apps.setdefault(name, shared_trustee_app(VoteExchange(self, name)))
+        return self._trustee_apps[name]
+
+    def note_waiting(self, name: str) -> None:
+        """Take the step, unless a scheduler does."""
+        if stage := self.stage(name):
+            stage.advance_soon()
+
+    # The clock
+
+    def check(self) -> list[str]:
+        """Return what is wrong now."""
+        return self._health.sentences()
+
+    def tick(self) -> None:
+        """Do what is due."""
+        self.scheduler.tick()
+
+    def run(self) -> NoReturn:
+        """Do what is due, for ever."""
+        self.scheduler.run()
+
+    def close(self) -> None:
+        """Drop every open vote, and with the last the connections."""
+        self._open.clear()
+        self._database, self._has_table = None, False
+
+
+def _is_same(one: VoteEntry, other: VoteEntry) -> bool:
+    return (one.id, one.stage) == (other.id, other.stage)
