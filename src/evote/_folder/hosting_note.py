@@ -20,14 +20,14 @@ class HostingNote(Document):
 
     Attributes:
         url: The address of its voters' page, without a final slash.
-        source: A random mark, which the vote in the database has too.
+        source: A random mark, which the vote in the database has too. It is empty until the first attempt to host.
         is_hosted: Whether a database has had it.
     """
 
     type: Literal["evote/hosting-note"] = "evote/hosting-note"
     version: Literal[1] = 1
     url: str
-    source: Bytes
+    source: Bytes = b""
     is_hosted: bool = False
 
 

@@ -37,6 +37,7 @@ _SECTIONS: Final = {
         "proxies": ("proxies", Phrase("Allow, import or revoke proxies.")),
         "options": ("voting_options", Phrase("Show or set the regime and the voting options.")),
         "ceremony": ("ceremony", Phrase("Guide the committee from the key to the opening.")),
+        "host": ("hosted.host", Phrase("Put the election into your own site's database.")),
         "seal": ("lifecycle", Phrase("Check the set-up and seal the election.")),
         "checker": ("checker", Phrase("Write the page with which voters audit ballots.")),
         "open": ("lifecycle:open_", Phrase("Open the vote.")),

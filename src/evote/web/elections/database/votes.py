@@ -53,7 +53,7 @@ _IDLE_SECONDS: Final = 600
 
 
 class DatabaseVotes(Votes):
-    """Making it opens nothing, and only `create` and `creation.host_folder` make a file or a table.
+    """Making it opens nothing, and only `create` and `hosting.host_folder` make a file or a table.
 
     Attributes:
         address: The database's. It may hold a password.

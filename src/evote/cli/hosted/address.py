@@ -1,0 +1,69 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The URL of a hosted vote as an argument, and the hosted folder that stands for it."""
+
+from __future__ import annotations
+
+from pathlib import Path
+from typing import Any, NamedTuple
+from urllib.parse import urlsplit
+
+import click
+
+from evote._folder.hosting_note import read_hosting_note
+from evote.ballot.receipt_qr_code import base_url
+from evote.cli.terminal.i18n import Misuse
+from evote.cli.terminal.options import FOLDER_PATH
+from evote.errors import ParameterError
+from evote.storage.folder_or_address import is_address
+
+
+class VoteUrl(NamedTuple):
+    """The address of a vote's page: the `url` of its site's `Elections`, and its name."""
+
+    site: str
+    name: str
+
+    def __str__(self) -> str:
+        return f"{self.site}/{self.name}"
+
+    @classmethod
+    def parse(cls, text: str) -> VoteUrl:
+        """Read a typed address. The refusal does not quote it, since it may be a database's, or a trustee's link."""
+        try:
+            url = base_url(text.rstrip("/")) if text.startswith(("https://", "http://")) else ""
+        except ParameterError:
+            url = ""
+        if not urlsplit(url).path:
+            raise Misuse(
+                "Give the address of the vote's page, which ends in its name, as in https://example.org/votes/NAME. "
+                "The database's address belongs in EVOTE_DATABASE."
+            )
+        site, _, name = url.rpartition("/")
+        return cls(site, name)
+
+
+Place = Path | VoteUrl
+
+
+class UrlParameter(click.ParamType[VoteUrl]):
+    """A click parameter type for a vote's URL."""
+
+    name = "URL"
+
+    def convert(self, value: Any, param: click.Parameter | None, ctx: click.Context | None) -> VoteUrl:  # noqa: ARG002
+        """Parse it."""
+        return VoteUrl.parse(str(value))
+
+
+class _PlaceParameter(click.Path):
+    def convert(self, value: Any, param: click.Parameter | None, ctx: click.Context | None) -> Any:
+        return VoteUrl.parse(value) if is_address(value) else FOLDER_PATH.convert(value, param, ctx)
+
+
+place_argument = click.argument("directory", metavar="DIR|URL", type=_PlaceParameter(file_okay=False))
+
+
+def locate(place: Place) -> Place:
+    """Return where an election now is: for a folder that was hosted, its URL."""
+    note = read_hosting_note(place) if isinstance(place, Path) else None
+    return VoteUrl.parse(note.url) if note and note.is_hosted else place

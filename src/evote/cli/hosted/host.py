@@ -1,0 +1,142 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""`evote host`: puts a folder's election into a site's database, and prints the trustees' links.
+
+Spec: BBD-24
+"""
+
+from __future__ import annotations
+
+from pathlib import Path
+from typing import TYPE_CHECKING, Final, LiteralString
+
+import click
+
+from evote._folder.hosting_note import read_hosting_note
+from evote.cli.hosted.address import Place, UrlParameter, VoteUrl, place_argument
+from evote.cli.hosted.site import opened_site, opened_vote
+from evote.cli.terminal.i18n import Refusal, escape_controls, translated, usage_error
+from evote.cli.terminal.options import verify_is_election
+from evote.errors import StateError
+from evote.office.organiser_api import Office
+from evote.phrases import Phrase
+
+if TYPE_CHECKING:
+    from evote.web.elections.vote import Vote
+
+_IDS_SHOWN: Final = 3
+_OUTCOMES: Final = {
+    "created": Phrase("The vote is in the database. Its page is {url}"),
+    "replaced": Phrase(
+        "The vote at {url} was replaced. The links are new: the former ones no longer work, and whatever trustees did "
+        "through them must be done again."
+    ),
+    "restarted": Phrase(
+        "The vote at {url} starts again, with new links. Any ballots that were cast before are lost."
+    ),
+    "sealed": Phrase(
+        "The vote at {url} is sealed, so nothing was changed. To replace a trustee's link, add: --link TRUSTEE"
+    ),
+}
+
+
+@click.command()
+@place_argument
+@click.argument("url", type=UrlParameter(), required=False)
+@click.option("--link", "trustee", metavar="TRUSTEE", help="Only replace this trustee's link.")
+@click.option(
+    "--again", is_flag=True, help="Start again a vote that the database has lost, without its ballots."
+)
+@click.option(
+    "--no-backups",
+    is_flag=True,
+    help="Accept a real vote in an SQLite file, which nobody backs up unless you do.",
+)
+def host(
+    directory: Place, url: VoteUrl | None, trustee: str | None, *, again: bool, no_backups: bool
+) -> None:
+    """Put the election of DIR into the database of your own site, and print each trustee's link.
+
+    URL is the address of the vote's page: the url that the site gives to Elections, then a name of your choice. Leave
+    it out after evote setup --host. Set EVOTE_DATABASE and EVOTE_KEY as on the site. You need evote[web], and the
+    database's driver.
+
+    If the folder has a tested key, the trustees sign the seal through their links. If it has no key, they first make
+    one there. Until the seal is in force, running this again replaces the vote and all links. Afterwards it changes
+    nothing.
+
+    The site's authenticate must return each voter's id on the roll, and not the site's own primary key.
+
+    Example: evote host election https://example.org/votes/doctors
+    """
+    if isinstance(directory, VoteUrl):
+        if url or trustee is None:
+            raise usage_error("Give the election's folder first. Only --link does without it.")
+        url = directory
+    elif url is None:
+        verify_is_election(directory)
+        if not (note := read_hosting_note(directory)):
+            raise usage_error("Add the vote's URL, such as https://example.org/votes/NAME.")
+        url = VoteUrl.parse(note.url)
+    if trustee is not None:
+        if again:
+            raise usage_error("Give either --link or --again.")
+        _replace_link(url, trustee)
+    elif isinstance(directory, Path):
+        host_and_show_links(directory, url, again=again, backups=not no_backups)
+
+
+def host_and_show_links(directory: Path, url: VoteUrl, *, again: bool = False, backups: bool = True) -> None:
+    """Host a folder. Only the links go to standard output, so that a script can mail them."""
+    verify_is_election(directory)
+    office = Office.open(directory)
+    with opened_site(url, backups=backups) as votes:
+        from evote.web.elections.database.hosting import host_folder
+
+        try:
+            outcome = host_folder(votes, url.name, office, again=again)
+        except StateError as error:
+            if error.check != "BAK-43":
+                raise
+            raise Refusal(  # the library's sentence names an argument of `Elections`
+                "A lost disk would lose this real vote, since nobody backs up an SQLite file unasked. Use PostgreSQL "
+                "or MariaDB. Or back the file up yourself, and say so with: evote host {directory} {url} --no-backups",
+                directory=directory,
+                url=url,
+            ) from None
+        vote = votes.vote(url.name)
+        _note(_OUTCOMES[outcome].filled(url=vote.url))
+        if outcome == "sealed":
+            return
+        status = vote.status()
+        for person in status.participants:
+            _print_link(vote, person.id)
+    if not status.server_held:
+        _note(
+            Phrase(
+                "Send each trustee their own link, and to nobody else. With it and their share, they sign the seal."
+            )
+            if status.has_key
+            else Phrase(
+                "Send each trustee their own link, and to nobody else. With it, they make the key together."
+            )
+        )
+    _note(
+        "The site's authenticate must return each voter's id on the roll, such as {ids}. If it returns the site's own "
+        "primary key, voters get other people's ballots.",
+        ids=", ".join(voter.id for voter in office.voters()[:_IDS_SHOWN]),
+    )
+    _note("Keep votes.run() running on the site. Follow the vote with: evote status {url}", url=url)
+
+
+def _replace_link(url: VoteUrl, trustee: str) -> None:
+    with opened_vote(url) as vote:
+        _print_link(vote, trustee)
+    _note("The former link of {trustee} no longer works.", trustee=trustee)
+
+
+def _print_link(vote: Vote, trustee: str) -> None:
+    click.echo(f"{trustee} {vote.url}trustee/#{vote.issue_token(trustee)}")
+
+
+def _note(text: LiteralString | Phrase, **values: object) -> None:
+    click.echo(escape_controls(translated(text, **values)), err=True)

@@ -1,0 +1,69 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Opening a site's votes. Its secrets come from the environment, since other users can read a command's arguments."""
+
+from __future__ import annotations
+
+import os
+from collections.abc import Iterator
+from contextlib import closing, contextmanager
+from importlib.util import find_spec
+from typing import TYPE_CHECKING, Final, cast
+
+from evote.cli.hosted.address import VoteUrl
+from evote.cli.terminal.i18n import Misuse, Unchecked, language_in_use
+from evote.office.remote.host_key import VARIABLE as KEY
+from evote.storage.folder_or_address import is_address
+
+if TYPE_CHECKING:
+    from evote.web.elections.database.vote import DatabaseVote
+    from evote.web.elections.database.votes import DatabaseVotes
+
+DATABASE: Final = "EVOTE_DATABASE"
+
+
+def is_configured() -> bool:
+    """Tell whether the environment names a database and a key."""
+    return bool(os.environ.get(DATABASE) and os.environ.get(KEY))
+
+
+@contextmanager
+def opened_site(url: VoteUrl, *, backups: bool = False) -> Iterator[DatabaseVotes]:
+    """Yield the votes of a URL's site. Nothing is sent to that URL."""
+    address = os.environ.get(DATABASE, "")
+    if not is_address(address):
+        raise Misuse(
+            "Set EVOTE_DATABASE to the address that the site gives to Elections, such as "
+            "postgresql://USER:PASSWORD@HOST/NAME or sqlite:////srv/votes.db."
+        )
+    if not os.environ.get(KEY):
+        raise Misuse(
+            "Set EVOTE_KEY to the key that the site gives to Elections. For a new site, make it with: "
+            "openssl rand -hex 32"
+        )
+    if not (find_spec("fastapi") and find_spec("a2wsgi")):
+        raise Unchecked(
+            "A vote in a database needs the extra evote[web]. Install it, and run the command again."
+        )
+    from evote.web.elections.api import Elections
+    from evote.web.elections.setup.arguments import verify_name
+
+    verify_name(url.name)
+    site = Elections(address, url=url.site, sign_in="/", languages=[language_in_use()], backups=backups)
+    with closing(cast("DatabaseVotes", site._votes)) as votes:  # noqa: SLF001 - hosting a folder is not public
+        yield votes
+
+
+@contextmanager
+def opened_vote(url: VoteUrl) -> Iterator[DatabaseVote]:
+    """Yield the vote of a URL."""
+    with opened_site(url) as votes:
+        if votes.has(url.name):
+            yield votes.vote(url.name)
+        elif names := votes.names():
+            raise Misuse(
+                "The database in EVOTE_DATABASE has no vote called {name}. Its votes are: {names}.",
+                name=url.name,
+                names=", ".join(names),
+            )
+        else:
+            raise Misuse("The database in EVOTE_DATABASE has no votes. Is it the site's?")

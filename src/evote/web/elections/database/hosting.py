@@ -1,0 +1,101 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Storing the election of a commissioner's folder as a vote in a database.
+
+Spec: BBD-24, RMT-22
+"""
+
+from __future__ import annotations
+
+import secrets
+from typing import Literal
+
+from evote._folder.hosting_note import HostingNote, read_hosting_note, write_hosting_note
+from evote._readers.roll.prepared_roll import PreparedRoll
+from evote._sql_board.named_votes import VoteRows
+from evote._sql_board.used_keys import owner_of
+from evote.box.shared_box_resources import roll_with_units
+from evote.errors import StateError
+from evote.office.election_facts import ElectionFacts
+from evote.office.organiser_api import Office
+from evote.office.remote.exchange import Exchange
+from evote.office.setup.hosting import verify_ready_to_host
+from evote.storage.file_location_type import Location
+from evote.web.elections.database import creation
+from evote.web.elections.database.preparation import NewBoard
+from evote.web.elections.database.votes import DatabaseVotes
+from evote.web.elections.setup.arguments import checked_draft
+from evote.web.elections.setup.change import carry_decisions
+from evote.web.elections.votes import name_taken_error
+
+Outcome = Literal["created", "replaced", "restarted", "sealed"]
+"""A vote is `restarted` if the database had lost it. One that is `sealed` was left as it is."""
+
+
+def host_folder(votes: DatabaseVotes, name: str, office: Office[Location], *, again: bool) -> Outcome:
+    """Store a folder's election, in place of the one that it has stored before, unless that one is sealed."""
+    folder, url = office.folder, f"{votes.settings.url}/{name}"
+    note = read_hosting_note(folder) or HostingNote.make(url=url)
+    note = note.replace(source=note.source or secrets.token_bytes(16))
+    hosted = note.replace(url=url, is_hosted=True)
+
+    # 1. The name is free, or this folder's.
+    stage = votes.stage(name)
+    former = stage.rows if stage else None
+    if former and former.entry.source != note.source:
+        raise name_taken_error(name)
+    if former and creation.is_sealed(former):
+        write_hosting_note(folder, hosted)
+        return "sealed"
+
+    # 2. A key has one board: an empty second one would give voters a second receipt.
+    keys = ElectionFacts(folder, office.clock()).dealt_keys
+    database = votes.database()
+    is_listed = bool(keys and database and owner_of(database, keys) == f"vote {name}")
+    is_lost = not former and (note.is_hosted or is_listed)
+    if is_lost and not again:
+        raise StateError(
+            "This election has been hosted before, and this database does not have it under this name. Check "
+            "EVOTE_DATABASE and the URL. To start the vote again, add --again: any ballots are then lost.",
+            check="BBD-24",
+        )
+
+    # 3. Every check of the sealing, or of the submission.
+    verify_ready_to_host(folder, office.clock)
+    rows = creation.new_rows(votes, name, office.draft, "board" if keys else "preparation", note.source)
+    write = _with_tested_key(votes, rows, office) if keys else _without_key(votes, rows, office)
+
+    # 4. The mark comes first, by which a call that is repeated after a crash knows its vote.
+    write_hosting_note(folder, note if note.is_hosted else note.replace(url=url))
+    is_stored = creation.commit_vote(rows, write, former)
+    write_hosting_note(folder, hosted)
+    if not is_stored:
+        return "sealed"
+    if former:
+        return "replaced"
+    return "restarted" if is_lost else "created"
+
+
+def _with_tested_key(votes: DatabaseVotes, rows: VoteRows, office: Office[Location]) -> creation.Write:
+    exchange = Exchange(office.folder, clock=votes.settings.clock, key=votes.settings.key)
+    board = NewBoard.of(exchange, exchange.office.propose_secret(), votes.settings.key)
+    encrypted = creation.description_rows(office.folder, office.draft, office.voters())
+
+    def write() -> None:
+        board.store(rows)
+        for row, data in encrypted.items():
+            rows.write(row, data)
+
+    return write
+
+
+def _without_key(votes: DatabaseVotes, rows: VoteRows, office: Office[Location]) -> creation.Write:
+    draft = checked_draft(votes.settings, office.draft)
+    roll = PreparedRoll(roll_with_units(office.voters(), draft))
+    return creation.stage_vote(
+        votes,
+        rows,
+        draft,
+        roll,
+        office.attachments(),
+        lambda vote: carry_decisions(office.folder, vote.office.folder),
+    )
