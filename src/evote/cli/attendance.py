@@ -15,6 +15,7 @@ from evote.box.shared_box_resources import BoxContext
 from evote.cli.terminal import options
 from evote.cli.terminal.console import format_time, progress_bar, say, say_digest, say_each, say_json
 from evote.cli.terminal.i18n import Misuse, language_chosen, usage_error
+from evote.cli.terminal.options import FOLDER_PATH
 from evote.credentials.files import MAX_FILE_BYTES, VoterKeys, read_notes
 from evote.documents.attendance_list import ONLINE_ONLY
 from evote.errors import REFUSALS, CouldNotCheck, ParameterError, StateError, TooEarly
@@ -188,7 +189,7 @@ def print_(directory: Path, out: Path, reason: str, actor: str) -> None:
     type=options.FILE_PATH,
     help="The committee's own roll file, to compare every voter with.",
 )
-@click.option("--letters", type=click.Path(path_type=Path, file_okay=False), metavar="FOLDER",
+@click.option("--letters", type=FOLDER_PATH, metavar="FOLDER",
               help="With voting codes: the issuer's folder, with keys.csv and notes.csv.")  # fmt: skip
 @click.option("--keys", "keys_file", type=options.FILE_PATH,
               help="The issuer's keys.csv, if it is elsewhere. Never take it from the service.")  # fmt: skip

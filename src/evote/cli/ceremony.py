@@ -19,6 +19,7 @@ from evote.cli.remote.trustee_link import LINK_VARIABLE, connecting, is_link, ve
 from evote.cli.terminal import options
 from evote.cli.terminal.console import say, spinner
 from evote.cli.terminal.i18n import Misuse, Refusal
+from evote.cli.terminal.options import FILE_OR_FOLDER_PATH
 from evote.cli.terminal.prompts import ask_new_code
 from evote.cli.terminal.raw_keyboard_input import is_interactive
 from evote.cli.terminal.secret_input import ask_code, ask_without_echo, read_codes
@@ -129,7 +130,7 @@ medium_option = click.option(
 
 @ceremony.command()
 @options.folder_argument
-@click.option("--absent", multiple=True, type=click.Path(path_type=Path),
+@click.option("--absent", multiple=True, type=FILE_OR_FOLDER_PATH,
               help="The copy in which an absent trustee ran evote ceremony expect. Repeatable.")  # fmt: skip
 @click.option(
     "--observer", multiple=True, metavar="NAME", help="Somebody who takes part without a share. Repeatable."

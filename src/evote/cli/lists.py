@@ -16,7 +16,13 @@ from evote.cli.counting_rules import rules
 from evote.cli.documents import print_lists
 from evote.cli.terminal.console import say, say_digest, say_each
 from evote.cli.terminal.i18n import usage_error
-from evote.cli.terminal.options import FILE_PATH, OrderedGroup, folder_argument, parse_assignments
+from evote.cli.terminal.options import (
+    FILE_PATH,
+    FOLDER_PATH,
+    OrderedGroup,
+    folder_argument,
+    parse_assignments,
+)
 from evote.cli.terminal.prompts import confirm
 from evote.cli.terminal.raw_keyboard_input import is_interactive
 from evote.cli.terminal.table_options import reading_table, table_options
@@ -89,7 +95,7 @@ def lists() -> None:
 )
 @click.option(
     "--professions",
-    type=click.Path(file_okay=False, path_type=Path),
+    type=FOLDER_PATH,
     metavar="FOLDER",
     help="Where the files of the column 'Profession de foi' are; by default beside FILE, or in 'professions' there.",
 )

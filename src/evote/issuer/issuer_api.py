@@ -42,6 +42,7 @@ from evote.storage.files import (
     try_lock,
     write_durably,
 )
+from evote.storage.folder_or_address import checked_path
 from evote.storage.private_folder_permissions import protect
 
 KEYS: Final = "keys.csv"
@@ -104,7 +105,7 @@ class Issuer:
             StateError: Wrong passphrase (KEY-9), another election's issuer (ELG-2), or no issuer or one in use (ELG-3).
         """
         require_posix()
-        verify_folder(folder := Path(folder), may_be_new=create_for is not None)
+        verify_folder(folder := checked_path(folder), may_be_new=create_for is not None)
         with storing(folder):
             make_folder(folder, mode=0o700)
         with try_lock(folder / _LOCK) as is_ours:

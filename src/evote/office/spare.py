@@ -51,6 +51,7 @@ from evote.office.spare_erasure import erase_spare
 from evote.phrases import printable
 from evote.storage.file_location_type import Location
 from evote.storage.files import is_file, is_folder, paths_in, write_durably
+from evote.storage.folder_or_address import checked_path
 from evote.storage.inherit_folder_owner import give_to_owner_of
 
 
@@ -67,7 +68,7 @@ def attach_spare(directory: Location, spare: Path, host_key: HostKey | None = No
         CouldNotCheck: It lacks that code, which the key does not open (RMT-28).
     """
     host_key = HostKey.of(host_key)
-    private, spare = private_folder(directory), Path(os.path.abspath(spare))  # noqa: PTH100 - keeps links
+    private, spare = private_folder(directory), Path(os.path.abspath(checked_path(spare)))  # noqa: PTH100 - keeps links
     if (
         is_handed_over(private)
         or is_voter_data_purged(directory)

@@ -17,6 +17,7 @@ from typing_extensions import TypeVar
 
 from evote.errors import ParameterError, verify_type
 from evote.storage.folder import FolderStorage
+from evote.storage.folder_or_address import checked_path
 from evote.storage.interface import Storage
 from evote.storage.mapping import MappingStorage
 from evote.storage.memory import MemoryStorage
@@ -81,8 +82,11 @@ def as_location(where: RecordSource) -> Location:
     """Convert a string, path, storage or mapping to a `Path` or `StoragePath`.
 
     A dict of file names to contents is copied into memory. Of any other mapping, only the names are read now.
+    An address raises `ParameterError`.
     """
-    if isinstance(where, Path | StoragePath):
+    if isinstance(where, Path):
+        return checked_path(where)
+    if isinstance(where, StoragePath):
         return where
     if type(where) is FolderStorage:
         return where.root
@@ -91,7 +95,7 @@ def as_location(where: RecordSource) -> Location:
     if isinstance(where, Storage):
         return StoragePath(where)
     verify_type("path", where, Path, str, os.PathLike)
-    return Path(where)
+    return checked_path(where)
 
 
 def locate(path: Location) -> tuple[Storage, str]:

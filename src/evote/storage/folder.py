@@ -19,6 +19,7 @@ from pathlib import Path
 from typing import BinaryIO, Final
 
 from evote.storage.file_lock import lock_path
+from evote.storage.folder_or_address import checked_path
 from evote.storage.inherit_folder_owner import create_owned, make_owned_folder, open_owned
 from evote.storage.interface import AcquireLock, FileInfo, FileKind, Storage
 
@@ -37,7 +38,7 @@ class FolderStorage(Storage):
     """
 
     def __init__(self, root: Path | str) -> None:
-        self.root = Path(root)
+        self.root = checked_path(root)
         self._prefix = os.fspath(root)
 
     def __str__(self) -> str:

@@ -20,6 +20,7 @@ from evote.encoding.fields import Field
 from evote.errors import CouldNotCheck, EncodingError, ParameterError, StateError, reason_of
 from evote.phrases import printable
 from evote.storage.folder import FolderStorage, sync_folder
+from evote.storage.folder_or_address import checked_path
 from evote.storage.mirror.lookup_cache import forget_lookups, is_marked
 from evote.storage.server_term import Term, not_active
 
@@ -71,7 +72,7 @@ class SharedFolder:
     root: Path
 
     def __init__(self, root: Path | str) -> None:
-        object.__setattr__(self, "root", Path(os.path.realpath(root)))
+        object.__setattr__(self, "root", Path(os.path.realpath(checked_path(root))))
 
     @classmethod
     def find(cls, path: object) -> SharedFolder | None:

@@ -29,6 +29,7 @@ from evote.errors import CouldNotCheck, ParameterError, verify_type
 from evote.phrases import printable
 from evote.storage.file_location_type import Location, locate
 from evote.storage.files import is_file, read_document, write_durably
+from evote.storage.folder_or_address import checked_path
 from evote.storage.interface import Storage
 from evote.storage.memory import MemoryStorage
 
@@ -76,6 +77,7 @@ def resolve_locations(private: Location, given: StoreLocations) -> StoreLocation
     """
     verify_type("register", given.register, str, sa.Engine)
     verify_type("box", given.box, str, sa.Engine)
+    checked_path(given.spare)
     if shared := shared_locations(private, given):
         return shared
     register, box, spare = given.register, given.box, given.spare

@@ -11,8 +11,9 @@ from __future__ import annotations
 from collections.abc import Callable
 from functools import reduce
 from getpass import getuser
+from os import PathLike
 from pathlib import Path
-from typing import ClassVar
+from typing import Any, ClassVar
 
 import click
 
@@ -25,10 +26,23 @@ from evote.manifest.regime import REGIMES
 from evote.phrases import printable
 from evote.record import paths
 from evote.storage.files import exists
+from evote.storage.folder_or_address import is_address
 
-FILE_PATH = click.Path(dir_okay=False, path_type=Path)
-FOLDER_PATH = click.Path(file_okay=False, path_type=Path)
-FILE_OR_FOLDER_PATH = click.Path(path_type=Path)
+
+class _Path(click.Path):
+    """A path that is no database's address. The commands that may meet a web address have their own answer to it."""
+
+    def convert(
+        self, value: str | PathLike[str], param: click.Parameter | None, ctx: click.Context | None
+    ) -> Any:
+        if is_address(value) and not str(value).lower().startswith(("http:", "https:")):
+            raise Misuse("An address was given where the path of a file or folder is expected.")
+        return super().convert(value, param, ctx)
+
+
+FILE_PATH = _Path(dir_okay=False, path_type=Path)
+FOLDER_PATH = _Path(file_okay=False, path_type=Path)
+FILE_OR_FOLDER_PATH = _Path(path_type=Path)
 Decorator = Callable[[Callable[..., None]], Callable[..., None]]
 
 

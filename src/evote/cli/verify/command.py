@@ -63,7 +63,7 @@ _SHOWN_DIGITS = 24
 )
 @click.option(
     "--since",
-    type=click.Path(path_type=Path),
+    type=FILE_OR_FOLDER_PATH,
     metavar="OLDER",
     help="Verify only what came after an older copy of the record, and that the log only grew.",
 )

@@ -17,6 +17,7 @@ from typing import Final
 
 from evote.errors import CouldNotCheck
 from evote.storage.folder import FolderStorage, sync_folder
+from evote.storage.folder_or_address import checked_path
 from evote.storage.interface import AcquireLock, FileKind
 from evote.storage.mirror.catch_up import catch_up, is_committed
 from evote.storage.mirror.database import Database
@@ -63,7 +64,7 @@ class MirroredStorage(FolderStorage):
     """A shared folder. What the disk would refuse is refused before the commit, since every server must apply it."""
 
     def __init__(self, root: Path | str, database: Database | None = None) -> None:
-        super().__init__(Path(root).resolve())
+        super().__init__(checked_path(root).resolve())
         self._disk, self._database = Disk(self.root), database or Database(self.root)
 
     def close(self) -> None:

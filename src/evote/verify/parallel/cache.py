@@ -45,6 +45,7 @@ from evote.storage.files import (
     write_durably,
 )
 from evote.storage.folder import create_file
+from evote.storage.folder_or_address import checked_path
 from evote.verify.parallel.engine import LogPart, PartResult
 
 _KEY_FILE: Final = "certificate.key"
@@ -182,7 +183,7 @@ class VerificationCache:
     """
 
     def __init__(self, folder: Path | str, software: bytes) -> None:
-        self._folder = Path(folder)
+        self._folder = checked_path(folder)
         self.software = software
 
     @classmethod

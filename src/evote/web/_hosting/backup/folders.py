@@ -10,6 +10,7 @@ from typing import NamedTuple
 
 from evote.errors import ParameterError
 from evote.phrases import Phrase
+from evote.storage.folder_or_address import checked_path
 
 
 class SettingNames(NamedTuple):
@@ -21,7 +22,7 @@ class SettingNames(NamedTuple):
 
 def real_path(path: Path | str) -> Path:
     """Return an absolute path without links."""
-    return Path(os.path.realpath(path))  # `resolve` raises on a loop of links
+    return Path(os.path.realpath(checked_path(path)))  # `resolve` raises on a loop of links
 
 
 def verify_spare_apart(spare: Path, backups: Path | None, votes: Iterable[Path], names: SettingNames) -> None:
