@@ -85,11 +85,28 @@ def test_odd_address_gets_a_sentence(address, secret, tmp_path) -> None:
     assert_plain(caught.value, "hunter2")
 
 
+def test_folder_is_refused_as_a_file_of_sqlite(secret, tmp_path) -> None:
+    with pytest.raises(ParameterError, match="is a folder"):
+        SqlBoard.create(secret, f"sqlite:///{tmp_path}")
+
+
+@resilience
+def test_missing_schema_is_a_wrong_address(postgres, secret) -> None:
+    address = sa.make_url(address_on(postgres, "postgres")).update_query_dict(
+        {"options": "-c search_path=none"}
+    )
+    with pytest.raises(ParameterError, match="no schema"):
+        SqlBoard.create(secret, address.render_as_string(hide_password=False))
+
+
 @pytest.mark.parametrize(
     ("scheme", "options", "named"),
     [
         ("postgresql", "sslmod=require", "sslmod"),
         ("postgresql", "prepare_threshold=0", "prepare_threshold"),
+        ("postgresql", "sslmode=hunter2", "sslmode"),
+        ("postgresql", "connect_timeout=hunter2", "connect_timeout"),
+        ("postgresql", "application_name=a&application_name=b", "application_name"),
         ("postgresql+psycopg2", "", "+psycopg2"),
         ("mysql+mysqldb", "", "+mysqldb"),
         ("mariadb", "autocommit=true", "autocommit"),

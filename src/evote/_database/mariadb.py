@@ -29,12 +29,11 @@ class BadOption(Exception):
 
 
 def connect_arguments(url: sa.URL, *, silent_seconds: float) -> dict[str, Any]:
-    """Return the arguments for PyMySQL that replace an address's options, to all of which it would say "true"."""
-    options = {}
-    for name, values in url.normalized_query.items():
-        if len(values) > 1:
-            raise BadOption(name)
-        options[name] = values[0]
+    """Return the arguments for PyMySQL that replace an address's options, to all of which it would say "true".
+
+    The address has no option twice.
+    """
+    options = {name: value for name, (value,) in url.normalized_query.items()}
     if options.get("charset", _CHARSET) != _CHARSET:
         raise BadOption("charset")
     seconds = options.get("connect_timeout", _CONNECT_SECONDS)

@@ -6,13 +6,15 @@ Spec: BOX-2, BBD-11
 
 from __future__ import annotations
 
-from collections.abc import Iterable
+import re
+from collections.abc import Iterable, Mapping
 from typing import Any, Final
 
 import sqlalchemy as sa
 
 from evote.storage.postgresql_failover import (
     DURABLE_SETTINGS,
+    POSTGRESQL_TIMEOUTS,
     WAL_MARKER,
     complete_options,
     note_answer,
@@ -27,6 +29,15 @@ CONFIRM: Final = (
     f"{WAL_MARKER}, pg_advisory_xact_lock({_CONFIRM_LOCK}) WHERE current_setting('synchronous_standby_names') <> ''"
 )
 """Makes a commit wait until any synchronous standby has all that came before."""
+_VALUES: Final = {
+    "sslmode": "disable|allow|prefer|require|verify-ca|verify-full",
+    "gssencmode": "disable|prefer|require",
+    "channel_binding": "disable|prefer|require",
+    "target_session_attrs": "any|read-write|read-only|primary|standby|prefer-standby",
+    **dict.fromkeys(POSTGRESQL_TIMEOUTS, "-?[0-9]{1,9}"),
+    "connect_timeout": r"-?[0-9]{1,9}(\.[0-9]+)?",  # psycopg reads this one
+}
+"""The values of the usual options. libpq refuses another only when it connects, like a server that is down."""
 _CANCELLED: Final = "evote_cancelled"
 _END_STALLED: Final = sa.text("""
     SELECT pg_terminate_backend(pid) FROM pg_stat_activity
@@ -111,3 +122,17 @@ def unknown_options(names: Iterable[str]) -> list[str]:
 
     known = {option.keyword.decode() for option in psycopg.pq.Conninfo.get_defaults()}
     return sorted(set(names) - known)
+
+
+def wrong_options(options: Mapping[str, object]) -> list[str]:
+    """Return those of the usual options of an address whose value libpq would refuse."""
+    return [
+        name
+        for name, values in _VALUES.items()
+        if name in options and not re.fullmatch(values, str(options[name]))
+    ]
+
+
+def is_without_schema(error: sa.exc.SQLAlchemyError) -> bool:
+    """Tell whether a table could not be made because the search path has no schema that the role may use."""
+    return isinstance(error, sa.exc.DBAPIError) and getattr(error.orig, "sqlstate", "") == "3F000"

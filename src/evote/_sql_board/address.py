@@ -23,7 +23,7 @@ from evote._folder.private_folder import warn_if_remote
 from evote._internal.host_process import notice_fork, reset_after_fork
 from evote.errors import EvoteError, ParameterError, WrongFile, storage_error
 from evote.phrases import printable
-from evote.storage.files import is_file
+from evote.storage.files import is_file, is_folder
 from evote.storage.folder import create_file
 
 # Each deadline outlasts the one before: the next writer survives a frozen one, and hears why a wait has ended.
@@ -109,7 +109,7 @@ def _parse(address: str) -> sa.URL:
         raise _not_an_address()
     if not has_usual_driver(url):
         raise _refusal(
-            "The board needs the driver {driver}; leave {other} out of the address.",
+            "evote needs the driver {driver}; leave {other} out of the address.",
             driver=DRIVERS[url.get_backend_name()],
             other=f"+{url.get_driver_name()}",
         )
@@ -125,6 +125,11 @@ def _find_file(url: sa.URL, *, create: bool) -> Path:
     _verify_names_file(url)
     path = Path(url.database or "").absolute()  # the program may change its working directory
     try:
+        if is_folder(path):
+            raise _refusal(
+                "{name} is a folder. SQLite needs a file, as in sqlite:////srv/votes.db.",
+                name=printable(path),
+            )
         if create and not is_file(path):
             create_file(path, b"", mode=0o600)
         has_file = is_file(path)
@@ -132,7 +137,7 @@ def _find_file(url: sa.URL, *, create: bool) -> Path:
         raise storage_error(error, "{name}: {reason}.", name=printable(path), check="BBD-11") from None
     if not has_file:
         raise WrongFile(
-            "There is no database {name}. Correct its address; only SqlBoard.create makes a board.",
+            "There is no database {name}. Correct its address; the file is made only when an election is created.",
             name=printable(path),
             check="BBD-11",
         )
@@ -151,6 +156,9 @@ def _sqlite_engine(url: sa.URL, size: int) -> sa.Engine:
 
 def _postgresql_engine(url: sa.URL, size: int) -> sa.Engine:
     _refuse_options(postgresql.unknown_options(url.query))
+    _refuse_repeated_options(url, repeatable=("host", "port"))
+    if wrong := postgresql.wrong_options(url.query):
+        raise _refusal("In the database's address, the option {option} has a wrong value.", option=wrong[0])
     # A mere read then leaves no transaction open, which would have no deadline and tie up a pooler's connection.
     engine = make_engine(url, size, isolation_level="AUTOCOMMIT")
     postgresql.configure(engine, silent_seconds=SILENT_SECONDS)
@@ -159,6 +167,7 @@ def _postgresql_engine(url: sa.URL, size: int) -> sa.Engine:
 
 def _mariadb_engine(url: sa.URL, size: int) -> sa.Engine:
     _refuse_options([name for name in url.query if name not in mariadb.OPTIONS])
+    _refuse_repeated_options(url)
     try:
         arguments = mariadb.connect_arguments(url, silent_seconds=SILENT_SECONDS)
     except mariadb.BadOption as error:
@@ -178,9 +187,7 @@ def _log_failed_ping(context: sa.engine.ExceptionContext) -> None:
     # A connection that the server has closed costs no time, and is nothing to report.
     reason = str(context.original_exception)
     if context.is_pre_ping and ("no answer" in reason or "timed out" in reason):
-        logging.getLogger("evote").warning(
-            "A connection to the board's database has gone silent; opening another."
-        )
+        logging.getLogger("evote").warning("A connection to the database has gone silent; opening another.")
 
 
 def _close(engine: sa.Engine) -> None:
@@ -191,9 +198,15 @@ def _close(engine: sa.Engine) -> None:
 def _refuse_options(names: Sequence[str]) -> None:
     if names:
         raise _refusal(
-            "The board does not take the option {option}; check its spelling, or leave it out of the address.",
+            "evote does not take the option {option}; check its spelling, or leave it out of the address.",
             option=printable(names[0]),
         )
+
+
+def _refuse_repeated_options(url: sa.URL, repeatable: Sequence[str] = ()) -> None:
+    for name, values in url.normalized_query.items():
+        if len(values) > 1 and name not in repeatable:
+            raise _refusal("The database's address has the option {option} more than once.", option=name)
 
 
 def _not_an_address() -> ParameterError:

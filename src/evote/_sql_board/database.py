@@ -153,6 +153,13 @@ class Database:
             with sqlite.delaying_forks() if self.is_sqlite else nullcontext():
                 yield
         except sa.exc.SQLAlchemyError as error:
+            if postgresql.is_without_schema(error):
+                raise ParameterError(
+                    "The database has no schema for evote's table. Create the one that `search_path` names, and let "
+                    "this user create tables in it.",
+                    argument="url",
+                    check="BBD-11",
+                ) from None
             raise shortage_error(TABLE, error, "BBD-11") or _failure(_reason(error)) from None
         except StorageError:
             raise
@@ -173,6 +180,4 @@ def _reason(error: sa.exc.SQLAlchemyError) -> str:
 
 
 def _failure(reason: str) -> StorageError:
-    return CouldNotCheck(
-        "The board's database has failed: {reason}.", reason=printable(reason), check="BBD-11"
-    )
+    return CouldNotCheck("The database has failed: {reason}.", reason=printable(reason), check="BBD-11")
