@@ -36,4 +36,5 @@ def after_login(asked: str | None) -> str:
 
 
 def _page(title: str, body: str) -> str:
-    return f'<!doctype html><html lang="en"><title>{title}</title><h1>{title}</h1>{body}</html>'
+    viewport = '<meta name="viewport" content="width=device-width, initial-scale=1">'
+    return f'<!doctype html><html lang="en">{viewport}<title>{title}</title><h1>{title}</h1>{body}</html>'

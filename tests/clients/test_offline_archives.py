@@ -31,7 +31,15 @@ RECORD = {
     "checkpoint": b"",
     LONG: random.Random(1).randbytes(600),
 }
-FAULTS = {"not-an-archive", "damaged", "oversized", "unsupported", "no-record", "several-records"}
+FAULTS = {
+    "not-an-archive",
+    "compressed",
+    "damaged",
+    "oversized",
+    "unsupported",
+    "no-record",
+    "several-records",
+}
 
 
 def below(top: str, files: Mapping[str, bytes] = RECORD) -> dict[str, bytes]:
@@ -104,7 +112,7 @@ def test_damaged_or_oversized_file_is_named_as_such(tmp_path: Path) -> None:
     archives = [
         ("not-an-archive", b""),
         ("not-an-archive", b"<!doctype html><title>Sign in</title>"),
-        ("not-an-archive", gzip.compress(tar)),
+        ("compressed", gzip.compress(tar)),
         ("damaged", tar[:1024]),  # between two entries
         ("damaged", tar[:3500]),
         ("damaged", tar[:1024] + bytes(512) + tar[1536:]),

@@ -35,13 +35,14 @@ def test_key_meeting_goes_on_after_a_reload_at_each_screen(
     def start_again() -> None:
         attempt = hosted.exchange.status().attempt
         bruno.open()
-        bruno.reaches("attempt-ended")
+        bruno.reaches("place-taken")
         assert "Ask Alice Martin to press" in bruno.text()
         assert hosted.exchange.status().attempt == attempt
         alice.tab.page.get_by_text("Has somebody closed their page?").click()
         alice.tab.page.get_by_role("button", name="Start again").click()
         for trustee in committee:
             trustee.reaches("join")
+            assert "is void" in trustee.text()
 
     stages = [
         lambda: [trustee.join() for trustee in committee] and bruno.reaches("number"),
@@ -67,10 +68,11 @@ def test_key_meeting_goes_on_after_a_reload_at_each_screen(
     bruno.press("custody")
     bruno.reads("Waiting for Alice Martin and Chloé Durand")
     bruno.open()  # his signature is posted, so the key survives this
+    bruno.reaches("place-taken")
+    assert "stopped" not in bruno.text()
     for trustee in (alice, chloe):
         trustee.note_code()
         trustee.prove_code()
-    bruno.reaches("attempt-ended")
     bruno.unlock()
     alice.reads("The key is ready")
 
@@ -99,6 +101,7 @@ def test_another_number_ends_the_attempt_and_a_slip_does_not(
 
     alice.press("restart")
     for trustee in committee:
+        trustee.reads("Any activation code from the earlier attempt is void")
         trustee.join()
     chloe.enter_number(first if alice.number() != first else "000 000 000")
     chloe.reaches("attempt-ended")

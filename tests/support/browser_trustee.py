@@ -28,7 +28,7 @@ from playwright.sync_api import Page
 from support.waiting import wait_until
 from support.webdriver import Tell
 
-STOPS = ("refused", "attempt-ended", "different-box", "unsupported")
+STOPS = ("refused", "attempt-ended", "place-taken", "different-box", "unsupported")
 """Screens on which waiting for anything else is in vain."""
 STORED = """return (async () => {
   const done = (request) => new Promise((resolve) => (request.onsuccess = () => resolve(request.result)));

@@ -16,7 +16,7 @@ export const MAX_ENTRIES = 500_000;
 export const MAX_TOTAL_BYTES = 16 * 2 ** 30;
 export const MAX_PATH_BYTES = 1024;
 
-/** @typedef {"not-an-archive" | "damaged" | "oversized" | "unsupported" | "unreadable" | "no-record" | "several-records"} ArchiveFault */
+/** @typedef {"not-an-archive" | "compressed" | "damaged" | "oversized" | "unsupported" | "unreadable" | "no-record" | "several-records"} ArchiveFault */
 
 /** What was chosen gives no record. This is never a verdict on an election. */
 export class ArchiveError extends Error {

@@ -28,11 +28,17 @@ const LEFTOVERS = [
 /** @param {string} name Of one file or folder. */
 export const isLeftover = (name) => LEFTOVERS.some((pattern) => pattern.test(name));
 
+/** The first bytes of gzip, bzip2, xz and Zstandard. */
+const COMPRESSIONS = ["\x1f\x8b", "BZh", "\xfd7zXZ", "\x28\xb5\x2f\xfd"];
+
+/** @param {Uint8Array} start Of a file. */
+const isCompressed = (start) => COMPRESSIONS.some((mark) => String.fromCharCode(...start).startsWith(mark));
+
 /** @param {Blob} file Untrusted. @param {AbortSignal} [signal] @throws {import("./entries.js").ArchiveError} */
 export async function openArchive(file, signal) {
   expect(file.size <= MAX_TOTAL_BYTES, "oversized");
   const start = await readPart(file, 0, Math.min(file.size, 512));
-  expect(isZip(start) || isTar(start), "not-an-archive");
+  expect(isZip(start) || isTar(start), isCompressed(start) ? "compressed" : "not-an-archive");
   return findRecord(isZip(start) ? await listZip(file) : await listTar(file, signal));
 }
 

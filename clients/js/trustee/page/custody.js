@@ -30,6 +30,7 @@ export async function keepShare(visit, signal, meeting, making, offerRestart) {
     t("Write down your activation code"),
     lead(t("Write it on paper, and keep it safe until after the count. Do not read it aloud, and do not share your screen.")),
     element("div", { class: "paper keep" }, shownCode(code)),
+    p(t("If this meeting was started again, only this code counts. Cross out any from an earlier attempt.")),
     ownCopyRule(visit.api, t("Write this beside it, to remember where the code may be typed:")),
     notice("wait", strong(t("Nobody can recover a lost code")), t("If so many are lost that the rest are not enough to count, the vote must be repeated.")),
   );

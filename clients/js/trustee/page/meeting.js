@@ -28,14 +28,9 @@ export async function meet(visit, signal) {
   visit.invitedMode = invitation.mode;
   signal.addEventListener("abort", () => (visit.invitedMode = undefined));
   await visit.refresh();
+  const isRestarted = !["", invitation.name].includes(visit.joined);
   if (visit.joined === invitation.name || (await api.senders(invitation.name, 1)).includes(seat)) {
-    return showEnded(visit, signal, seat, chair, [
-      lead(t("Your place in this attempt is already taken.")),
-      bullets([
-        t("If you closed or reloaded this page, its secret is gone. Unless you had already typed your code, the key must be made again."),
-        t("If you never joined, somebody else has your link. Tell the other trustees, and ask the organiser for new links."),
-      ]),
-    ]);
+    return showPlaceTaken(visit, signal, seat, chair);
   }
 
   const failure = new AbortController();
@@ -44,7 +39,7 @@ export async function meet(visit, signal) {
   const onProgress = progressReporter(live, estimate);
   const meeting = new KeyMeeting(visit.api, invitation, seat, { pool: visit.pool, signal, onProgress });
   const offerRestart = () => seat === 1 && restartOffer(visit, live);
-  await askToJoin(signal, invitation, seat, estimate, isOwnCopy(api));
+  await askToJoin(signal, invitation, seat, estimate, { isOwn: isOwnCopy(api), isRestarted });
   visit.joined = invitation.name;
   try {
     offerRestart();
@@ -125,8 +120,14 @@ function progressReporter(signal, estimate) {
   };
 }
 
-/** @param {AbortSignal} signal @param {Invitation} invitation @param {number} seat @param {Promise<{ seconds: number, slow: boolean }>} estimate @param {boolean} isOwn Whether this page is an own copy. */
-async function askToJoin(signal, invitation, seat, estimate, isOwn) {
+/**
+ * @param {AbortSignal} signal
+ * @param {Invitation} invitation
+ * @param {number} seat
+ * @param {Promise<{ seconds: number, slow: boolean }>} estimate
+ * @param {{ isOwn: boolean, isRestarted: boolean }} page Whether it is an own copy, and whether it was in an earlier attempt.
+ */
+async function askToJoin(signal, invitation, seat, estimate, { isOwn, isRestarted }) {
   const { participants } = invitation;
   const people = participants.map(({ name, trustee }, place) => [
     name,
@@ -139,6 +140,7 @@ async function askToJoin(signal, invitation, seat, estimate, isOwn) {
   show(
     "join",
     t("Make the election's key together"),
+    isRestarted && notice("wait", t("The meeting has started again. Any activation code from the earlier attempt is void: cross it out. You will get a new one.")),
     lead(t("Each trustee gets a share of the key that opens the ballot box. You need a computer, pen and paper, half an hour, and a call on which you recognise the others' voices.")),
     paper(
       isOwn && small(t("The server wrote this invitation, and this page cannot check its names. Go on only if they are those of the people on your call. Never type or send your activation code because they ask for it.")),
@@ -217,11 +219,35 @@ function restartOffer(visit, signal) {
   const press = () => restart(visit).catch((error) => fill(outcome, error.phrase ?? explain(error).text, error.quotation));
   const offer = footnote(details(
     t("Has somebody closed their page?"),
-    p(t("Then this attempt cannot finish. Everybody joins again, and compares a new number.")),
+    p(t("Then this attempt cannot finish. Everybody joins again, compares a new number, and gets a new activation code.")),
     outcome,
     button(t("Start again"), press),
   )); // prettier-ignore
   signal.addEventListener("abort", () => offer.remove());
+}
+
+/**
+ * Somebody has joined with this link. This page cannot tell whether they are still there, or had finished.
+ *
+ * @param {Visit} visit @param {AbortSignal} signal @param {number} seat @param {string} chair
+ */
+async function showPlaceTaken(visit, signal, seat, chair) {
+  visit.joined = visit.state.attempt;
+  show(
+    "place-taken",
+    t("Your place in this meeting is already taken"),
+    bullets([
+      t("If the meeting is still open in another browser or on another computer, go on there."),
+      t("If your activation code was typed and accepted, your part is done. Keep your paper, and wait here for the others."),
+      seat === 1
+        ? t("If you closed or reloaded the page before that, its secret is gone, and you must start again.")
+        : t("If you closed or reloaded the page before that, its secret is gone. Ask {chair} to press “Start again”.", { chair }),
+      t("If you never joined, somebody else has your link. Tell the other trustees, and ask the organiser for new links."),
+    ]),
+  );
+  if (seat === 1) restartOffer(visit, signal);
+  busy(t("Waiting for the others…"));
+  await pause(signal);
 }
 
 /** @param {Visit} visit @param {AbortSignal} signal @param {number} seat @param {string} chair @param {import("./dom.js").Content} why */

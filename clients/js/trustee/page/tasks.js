@@ -118,7 +118,7 @@ async function settle(visit, signal) {
 
 /** @param {Visit} visit @param {AbortSignal} signal */
 function keepAwake(visit, signal) {
-  const losesWork = () => (visit.state.stage === "key" ? visit.joined === visit.state.attempt && shown() !== "attempt-ended" : visit.share && shown() !== "checking");
+  const losesWork = () => (visit.state.stage === "key" ? visit.joined === visit.state.attempt && !["attempt-ended", "place-taken"].includes(shown()) : visit.share && shown() !== "checking");
   addEventListener("beforeunload", (event) => losesWork() && event.preventDefault(), { signal });
   // The browser releases the lock whenever the page is hidden, and may refuse it.
   const request = async () => {

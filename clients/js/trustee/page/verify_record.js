@@ -22,6 +22,7 @@ import { listed, moment, t } from "./words.js";
 /** @type {Record<import("../archive/entries.js").ArchiveFault, Phrase>} */
 const FAULTS = {
   "not-an-archive": t("This is neither a tar file nor a zip file: choose record.tar as you downloaded it, or its unpacked folder."),
+  compressed: t("This file is compressed, as a .tar.gz is: unpack it, and choose the tar file or the folder."),
   damaged: t("This file is damaged or incomplete: download it again."),
   oversized: t("This is too large to be an election's record, or would be once unpacked."),
   unsupported: t("This file has a password, or is packed in a way that this page cannot read: unpack it, and choose the folder."),
