@@ -89,7 +89,7 @@ for (const error of [SUSPENDED, CANCELLED, REVOKED])
   });
 
 test("the last word stands", () => {
-  for (const [before, , now] of STEPS) if (isSettled(before)) assert.deepEqual(said(now), said(before));
+  for (const [before, , now] of STEPS) if (isSettled(before) && view(now).part === view(before).part) assert.deepEqual(said(now), said(before));
 });
 
 test("a time-out before anything was sent ends the wait", () => {
@@ -104,9 +104,9 @@ test("the receipt of another window's ballot is not this one's", () => {
   assert.deepEqual(said(second), ["OtherWindow", "NotRecorded", "FirstReceipt", "VotedBefore", "ByEarlierReceipt"]);
 });
 
-test("a receipt that outlives its session says so", () => {
-  const receipt = after({}, ...CONFIRMED, ["found", { evidence: "receipt" }]);
-  assert.deepEqual([view(receipt).saysSignedOut, view(next(receipt, "signedOut")).saysSignedOut], [false, true]);
+test("no receipt is shown after a sign-out, but a late answer is told", () => {
+  each((state) => !(state.signedOut && view(state).part === "receipt"));
+  assert.deepEqual(said(after({}, ...CONFIRMED, "signedOut", ["found", { evidence: "receipt" }])), ["ByReceipt", "SessionEnded"]);
 });
 
 test("a receipt that is shown again does not read like a refusal", () => {
@@ -139,6 +139,7 @@ async function started(changes = {}, settings = {}) {
     {
       connect: async () => client,
       kept: { any: false, add: (bytes) => stored.push(bytes), forget: () => stored.splice(0) },
+      keptReceipt: { any: false, read() {}, keep() {}, forget() {} },
       credential: { read() {}, keep() {}, forget() {} },
       ...Object.fromEntries(["changed", "hold", "announce", "pause", "reportCopy"].map((name) => [name, nothing])),
     },

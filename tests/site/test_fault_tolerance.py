@@ -96,7 +96,7 @@ def test_lost_receipt_is_recovered_after_session_end_or_closed_tab(
     acknowledged(anna)
     anna.copy_reference()
     anna.page.reload()
-    anna.reads("The attendance list shows that you have voted. Your vote is final")
+    acknowledged(anna)
     assert anna.page.evaluate("Object.keys(localStorage).filter((name) => /[0-9a-f]{64}$/.test(name))") == []
 
 

@@ -193,7 +193,7 @@ def ask_for_proof_of_attendance(person: Person, contest: str) -> None:
     before = person.site.now()
     person.click("Send the proof")
     person.reads("Your proof of voting was sent to")
-    expect(person.page.locator("#receipt .reference")).to_be_visible()  # the page is shown once
+    expect(person.page.locator("#receipt .reference")).to_be_visible()
     mail = person.mail(before, "Your proof of voting")
     assert person.identity["name"] in mail
     assert "evote/attendance/v1\n" in mail

@@ -247,7 +247,9 @@ def test_ballot_rejection_stays_visible_after_automatic_sign_out(served: LocalSi
     stays_to_be_read(anna, "This choice was not recorded.")
 
 
-def test_receipt_survives_sign_out_closed_tab_and_print_dialog(served: LocalSite, browser: Browser) -> None:
+def test_unsaved_receipt_leaves_at_idle_sign_out_and_is_back_after_sign_in(
+    served: LocalSite, browser: Browser
+) -> None:
     hugo = Person(browser.new_context(**LARGE), served, "hugo", "en")
     at_the_recap(hugo, "cd")
     signed_out_while_sending(hugo, arrives=True)
@@ -259,11 +261,21 @@ def test_receipt_survives_sign_out_closed_tab_and_print_dialog(served: LocalSite
     hugo.sign_in()
     hugo.click("Get my receipt")
     hugo.reads("This device has checked the receipt of the ballot that you sent")
-    with hugo.page.expect_response("**/sign-out/"):
-        alone(hugo, 605)
-    hugo.reads("Your session has ended. This page stays open")
-    hugo.page.evaluate("dispatchEvent(new Event('afterprint'))")  # as also when it is cancelled
-    stays_to_be_read(hugo, "Save it to check your vote later")
+    alone(hugo, 605)
+    expect(hugo.page).to_have_url(f"{served.url}/signed-out/?idle")
+    assert hugo.run("return sessionStorage.length") == 0
+    hugo.sign_in()
+    hugo.click("Get my receipt")
+    hugo.reads("Save it to check your vote later")
+
+
+def test_receipt_that_comes_after_the_sign_out_is_not_shown(served: LocalSite, browser: Browser) -> None:
+    hugo = Person(browser.new_context(**LARGE), served, "hugo", "en")
+    at_the_recap(hugo, "cd")
+    signed_out_while_sending(hugo, arrives=True).continue_()
+    hugo.reads("Your ballot is recorded.")
+    expect(hugo.page.locator("#receipt")).to_be_hidden()
+    stays_to_be_read(hugo, "Your session has ended.")
 
 
 CLIENT = """{

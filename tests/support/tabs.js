@@ -27,7 +27,7 @@ for (const name of ["importKey", "encrypt", "decrypt", "verify", "deriveBits", "
   };
 }
 
-const [{ Client }, { Controller }, { Kept, KeptCredential }, { IdleTimer }] = await Promise.all(
+const [{ Client }, { Controller }, { Kept, KeptCredential, KeptReceipt }, { IdleTimer }] = await Promise.all(
   ["client/client", "site/controller", "site/kept", "site/session"].map((name) => import(`${process.argv[2]}/${name}.js`)),
 );
 
@@ -50,12 +50,13 @@ const base64 = (bytes) => Buffer.from(bytes ?? []).toString("base64");
 class Page {
   held = false;
   signedOut = false;
+  showsReceipt = false;
 
   constructor({ tab, settings, ...session }) {
     this.tab = tab;
     const act = (name) => acts.push({ tab, act: name });
     this.timer = new IdleTimer(session, storage, {
-      isHeld: () => this.held,
+      isHeld: () => this.held && !this.showsReceipt,
       warn() {},
       keepAlive: () => act("keep alive"),
       signOut: () => act("sign out"),
@@ -66,9 +67,10 @@ class Page {
     if (!settings) return;
     this.controller = new Controller(settings, {
       kept: new Kept(storage, settings.place, settings.key),
+      keptReceipt: new KeptReceipt(storageIn(storedByTab[tab]), settings.place, settings.key),
       credential: new KeptCredential(storageIn(storedByTab[tab]), settings.credentialKey),
       connect: async () => new Client(settings.api, this.fetch, { voter: settings.voter }),
-      changed() {},
+      changed: () => (this.showsReceipt = this.controller.view.part === "receipt"),
       hold: (held) => (this.held = held),
       announce: () => this.timer.news(),
       pause: (wait) => new Promise((go) => setTimeout(go, wait)),
@@ -88,7 +90,7 @@ class Page {
 
   toJSON() {
     const { view, state, ballot, receipt, commitment, opening } = this.controller ?? {};
-    return { ...view, commitment, opening, signedOut: this.signedOut, stage: state?.stage ?? "", ballot: base64(ballot?.bytes), receipt: base64(receipt?.bytes) };
+    return { ...view, commitment, opening, signedOut: this.signedOut, stage: state?.stage ?? "", ballot: base64(ballot?.bytes), code: ballot?.code, receipt: receipt?.code };
   }
 }
 

@@ -117,7 +117,7 @@ class Tabs:
         self._browser = Stranger(site)
         self._signed_in: dict[str, str] | None = None
         self._late: list[tuple[dict[str, Any], httpx.Request | httpx.Response]] = []
-        self._ballots: list[str] = []
+        self._ballots: dict[str, str] = {}  # by tracking code
         self._audited: set[str] = set()
         self._opened = False
         self._at_sign_out: dict[str, bool] | None = None
@@ -176,7 +176,7 @@ class Tabs:
     # What must be so
 
     def check(self) -> None:
-        in_box = {one: vote_status_checks.holds(self.box, b64decode(one)) for one in self._ballots}
+        in_box = {one: vote_status_checks.holds(self.box, b64decode(one)) for one in self._ballots.values()}
         voted = self._register()[CONTEST]
         assert sum(in_box.values()) == voted
         for tab, page in self.pages.items():
@@ -184,7 +184,8 @@ class Tabs:
             facts = vote_status_checks.Facts(page.sent, own, tuple(in_box.values()), voted, page.voted_before)
             vote_status_checks.check_sentences(page.said, facts)
             if page.view.get("part") == "receipt":
-                assert in_box[page.view["receipt"]]
+                assert in_box[self._ballots[page.view["receipt"]]]
+                assert not page.is_signed_out
             if page.confirmed and not any(asked["tab"] == tab for asked, _ in self._late):
                 vote_status_checks.check_outcome_is_told(page.said)
 
@@ -289,8 +290,8 @@ class Tabs:
         reply = json.loads(self._process.stdout.readline())
         for tab, page in self.pages.items():
             page.view = reply["tabs"][tab]
-            if page.view["ballot"] and page.view["ballot"] not in self._ballots:
-                self._ballots.append(page.view["ballot"])
+            if page.view["ballot"]:
+                self._ballots[page.view["code"]] = page.view["ballot"]
         requests = [
             (asked, self._request(asked)) for asked in reply["requests"]
         ]  # with the cookies of this moment

@@ -220,7 +220,7 @@ def sign_out(request: HttpRequest) -> HttpResponse:
 def _sign_out(request: HttpRequest) -> HttpResponse:
     """End the session here and at the OpenID provider, and have the browser clear the site's data.
 
-    An automatic sign-out after inactivity keeps the stored encrypted ballots that are not acknowledged yet.
+    An automatic sign-out after inactivity keeps the stored encrypted ballots whose receipts are not saved yet.
     """
     voter, logout_url = voter_leaving(request), request.session.get(LOGOUT_URL_KEY)
     reason = next((key for key in SIGN_OUT_REASONS if key in request.POST), "signed-out")

@@ -29,20 +29,23 @@ if (kiosk) {
 const keeps = () => "keep" in body.dataset; // see page.js
 const session = 1000 * body.dataset.session;
 
-// A voter's key does not outlast their session (see kept.js).
-if (!body.dataset.session) sessionStorage.removeItem("evote:credential");
+// A voter's key and the tab's receipts do not outlast their session (see kept.js).
+if (!body.dataset.session)
+  for (const name of Object.keys(sessionStorage)) if (/^evote:(credential$|receipt:)/.test(name)) sessionStorage.removeItem(name);
 
 if (session) stayOrLeave();
 
 /** Sign out once nobody has done anything for a while. Programs, scrolling and reloading are nobody. */
 function stayOrLeave() {
   const button = find("#sign-out");
+  const signedOut = () => dispatchEvent(new Event("signedout")); // see vote.js
   const reloaded = performance.getEntriesByType("navigation")[0]?.type === "reload";
   const timer = new IdleTimer({ who: body.dataset.who, length: session, reloaded, prefix }, kept, {
-    isHeld: keeps,
+    isHeld: () => keeps() && !find("#receipt:not([hidden])"), // a receipt leaves with its voter
     warn: (soon) => find(".leaving")?.toggleAttribute("hidden", !soon),
     keepAlive: () => fetch(sessionPath).catch(() => {}),
     signOut() {
+      signedOut();
       button.name = "idle"; // nobody asked for it: ballots without a receipt stay
       button.click();
     },
@@ -54,9 +57,12 @@ function stayOrLeave() {
     signedOut() { // what cannot be had again stays on the page: not who was there, nor their choice
       body.classList.add("left");
       for (const one of document.querySelectorAll(".named, .chosen > *, [name=page_voter]")) one.remove();
-      dispatchEvent(new Event("signedout"));
+      signedOut();
     },
-    leave: (idle) => location.replace(sessionPath + (kiosk ? "" : idle ? "signed-out/?idle" : "?left")),
+    leave(idle) {
+      signedOut();
+      location.replace(sessionPath + (kiosk ? "" : idle ? "signed-out/?idle" : "?left"));
+    },
   });
   addEventListener("submit", ({ target }) => target.action === button.form.action && timer.asked());
   for (const event of ["pointerdown", "click", "keydown", "wheel", "input"])

@@ -806,7 +806,7 @@ var TRANSITIONS = {
   audited: { again: to("encrypting"), ...undecided },
   sending: {
     found: to("recorded"),
-    copied: ({ signedOut }) => signedOut ? unsent.signedOut() : { stage: "encrypting", confirmed: false, copied: true },
+    copied: ({ signedOut: signedOut2 }) => signedOut2 ? unsent.signedOut() : { stage: "encrypting", confirmed: false, copied: true },
     alreadyVoted: to("recalling"),
     refused: to("refused"),
     failed: to("unknown")
@@ -860,7 +860,8 @@ var WRONG_CODES = { "ELG-1": "CodeMistyped", "ELG-6": "CodeNotYours" };
 var isWrongCode = ({ check }) => check in WRONG_CODES;
 var isSettled = ({ stage }) => Object.keys(TRANSITIONS[stage]).length === 0;
 var isRefused = (error) => error?.name === "Refused";
-var hasKeepsake = ({ stage, evidence, error }) => evidence === "receipt" || stage === "unknown" && isRefused(error);
+var showsReceipt = ({ evidence, signedOut: signedOut2 }) => evidence === "receipt" && !signedOut2;
+var hasKeepsake = (state) => showsReceipt(state) || state.stage === "unknown" && isRefused(state.error);
 function causeOf({ name, kind, check }) {
   const known = [SAME_CAUSE[check] ?? check, kind].find((one) => CAUSES.includes(one));
   return known ?? (name === "Refused" ? "Altered" : name === "ServiceError" ? "Other" : "Device");
@@ -896,8 +897,14 @@ function noticeOf({ stage, confirmed, copied, earlier, waiting, evidence, which,
       return earlier && ["loading", "locked", "unlocking", "choosing"].includes(stage) ? ["bad", "EarlierMissing", "VoteAgain"] : [];
   }
 }
-function partOf({ stage, evidence, needsCode }) {
-  if (evidence === "receipt") return "receipt";
+function noticeWithoutReceipt(state) {
+  const [tone = "good", ...notice] = noticeOf(state);
+  const [, evidence] = headlineOf(state);
+  return [tone, ...notice.filter((name) => name !== "FirstReceipt"), evidence, "SessionEnded"];
+}
+function partOf(state) {
+  const { stage, needsCode } = state;
+  if (showsReceipt(state)) return "receipt";
   if (stage === "loading" && needsCode) return "starting";
   return PARTS[stage] ?? "state";
 }
@@ -907,8 +914,8 @@ function headlineOf({ stage, confirmed, which }) {
 }
 function view(state) {
   const { stage, evidence, error } = state;
-  const [tone = "", ...notice] = noticeOf(state);
-  const receipt = evidence === "receipt";
+  const receipt = showsReceipt(state);
+  const [tone = "", ...notice] = evidence === "receipt" && !receipt ? noticeWithoutReceipt(state) : noticeOf(state);
   const inDoubt = ["sending", "unknown"].includes(stage);
   const voted = ["recalling", "recorded", "recalled", "voted"].includes(stage);
   return {
@@ -927,7 +934,7 @@ function view(state) {
     panel: voted ? "StateVoted" : inDoubt ? "StateUnknown" : stage === "closed" ? "" : "StateStarted",
     offersFile: hasKeepsake(state) && !receipt,
     saysSignedOut: state.signedOut && hasKeepsake(state),
-    /** The page must not be left unasked, nor by the idle time-out. */
+    /** The page must not be left unasked. Unless it shows a receipt, it also stays after a sign-out. */
     held: state.confirmed && !isSettled(state) || hasKeepsake(state) && !state.taken
   };
 }
@@ -954,7 +961,7 @@ var Controller = class {
   place;
   /** The ballot that this page has sent. */
   ballot;
-  /** The receipt that is shown, with its ballot. */
+  /** The receipt that is shown. @type {{ code: string, reference: string, sections: string[], weight: number } | undefined} */
   receipt;
   /** The tracking codes of ballots that were refused as copies. The service may have kept them. */
   refused = [];
@@ -964,6 +971,7 @@ var Controller = class {
    * @param {object} ports
    * @param {() => Promise<import("../client/index.js").Client>} ports.connect Rejects if this device cannot vote.
    * @param {import("./kept.js").Kept} ports.kept
+   * @param {import("./kept.js").KeptReceipt} ports.keptReceipt
    * @param {import("./kept.js").KeptCredential} ports.credential
    * @param {(done: number, of: number) => void} [ports.progress] Of the encryption.
    * @param {() => void} ports.changed Called after every change of state.
@@ -975,7 +983,8 @@ var Controller = class {
   constructor(settings2, ports) {
     this.#settings = settings2;
     this.#ports = ports;
-    this.state = initial({ ...settings2, earlier: ports.kept.any });
+    if (!settings2.voted) ports.keptReceipt.forget();
+    this.state = initial({ ...settings2, earlier: ports.kept.any || ports.keptReceipt.any });
   }
   get view() {
     return view(this.state);
@@ -997,7 +1006,7 @@ var Controller = class {
       const error = { kind: "Unsupported" };
       return this.#on("failed", { error }) || this.#on("notFound", { sought: "unread", error });
     }
-    if (this.state.stage !== "loading") return this.#recall();
+    if (this.state.stage !== "loading") return await this.#showKeptReceipt() || this.#recall();
     const { needsCode, contest } = this.#settings;
     const credential = needsCode && await this.#ports.credential.read();
     if (credential) return this.#unlock(() => this.#client.useCredential(contest, credential));
@@ -1064,7 +1073,7 @@ var Controller = class {
       this.ballot = this.#takePrepared();
       await this.#ports.kept.add(this.ballot.bytes);
       const receipt = await this.#persistently(() => this.#client.cast(this.ballot));
-      this.receipt = { ...this.ballot, ...receipt };
+      await this.#keepReceipt({ ...this.ballot, ...receipt }, "only");
       this.#on("found", { evidence: "receipt" });
     } catch (error) {
       if (error.name !== "ServiceError") this.#on("failed", { error });
@@ -1082,10 +1091,10 @@ var Controller = class {
   taken() {
     if (this.#on("taken")) this.#ports.kept.forget();
   }
-  /** The page is being left. Who had a final answer before them needs no kept ballot. */
+  /** The page is being left. Who had a final answer before them needs no kept ballot, unless its receipt is unsaved. */
   left() {
     const { evidence, sought, error } = this.state;
-    if (evidence || sought && !error) this.#ports.kept.forget();
+    if (evidence === "log" || sought && !error) this.#ports.kept.forget();
   }
   /** Give the client the voter's key, which it checks against the sealed roll (ELG-6). */
   async #unlock(useKey) {
@@ -1138,6 +1147,19 @@ var Controller = class {
       if (isWanted()) this.#on("failed", { error });
     }
   }
+  /** Take a receipt that has been checked, with all that a reloaded page must say about it. */
+  async #keepReceipt({ code, reference, sections, weight }, which) {
+    this.receipt = { code, reference, sections, weight };
+    await this.#ports.keptReceipt.keep({ receipt: this.receipt, refused: this.refused, which });
+  }
+  /** @returns {Promise<boolean>} Whether this tab has shown the voter's receipt before, and does so again. */
+  async #showKeptReceipt() {
+    const shown2 = await this.#ports.keptReceipt.read();
+    if (!shown2) return false;
+    this.receipt = shown2.receipt;
+    this.refused = shown2.refused;
+    return this.#on("found", { evidence: "receipt", which: shown2.which, taken: !this.#ports.kept.any });
+  }
   /** The register has the voter's mark: find out whether one of the ballots that this browser has sent is in the box. */
   async #recall() {
     if (this.state.stage !== "recalling") return;
@@ -1149,7 +1171,7 @@ var Controller = class {
         const { recorded, receipt } = await this.#persistently(() => this.#client.outcome(ballot));
         if (!recorded) continue;
         const which = sent.length === 1 ? "only" : ballot === sent.at(-1) ? "last" : "older";
-        this.receipt = receipt && { ...ballot, ...receipt };
+        if (receipt) await this.#keepReceipt({ ...ballot, ...receipt }, this.state.confirmed ? "older" : which);
         return this.#on("found", { evidence: receipt ? "receipt" : "log", which });
       }
       this.#on("notFound", { sought: sent.length || this.ballot ? "missing" : "unread" });
@@ -1191,6 +1213,7 @@ var Controller = class {
     const isLastWord = isSettled(this.state) && (this.state.stage !== before.stage || event === "taken");
     if (isLastWord || event === "copied") announce();
     if (this.state.signedOut || this.state.evidence && this.#settings.last) this.#ports.credential.forget();
+    if (this.state.signedOut) this.#ports.keptReceipt.forget();
     hold(this.view.held);
     changed();
     return true;
@@ -1264,6 +1287,29 @@ var Kept = class {
   forget() {
     this.#added = [];
     this.#store(this.#sealed.filter((one) => !this.#known.has(one)));
+  }
+};
+var KeptReceipt = class {
+  #kept;
+  /** @param {Storage} storage The tab's. @param {string} place As for the voter's ballots. @param {string} key Likewise. */
+  constructor(storage2, place, key) {
+    this.#kept = new Kept(storage2, `evote:receipt:${place}`, key);
+  }
+  get any() {
+    return this.#kept.any;
+  }
+  /** @returns {Promise<object | undefined>} What `keep` was given. */
+  async read() {
+    const [bytes] = await this.#kept.read();
+    return bytes && JSON.parse(new TextDecoder().decode(bytes));
+  }
+  /** @param {object} shown */
+  async keep(shown2) {
+    this.forget();
+    await this.#kept.add(new TextEncoder().encode(JSON.stringify(shown2)));
+  }
+  forget() {
+    this.#kept.forget();
   }
 };
 var KeptCredential = class {
@@ -1395,12 +1441,37 @@ async function rehearse() {
     await part();
   }
 }
+function erase() {
+  URL.revokeObjectURL(find3(".save")?.href);
+  const section = document.querySelector("#receipt");
+  section.hidden = true;
+  section.replaceChildren();
+  closeChecks();
+}
+var checkAddress = () => `${document.body.dataset.path}proof/`;
+var checks = [];
+function openCheck() {
+  const tab = open(checkAddress(), find3(".reference").textContent);
+  if (!tab) return;
+  checks.push(tab);
+  tab.addEventListener("focus", () => dispatchEvent(new Event("focus")));
+}
+function closeChecks() {
+  for (const tab of checks.splice(0))
+    try {
+      if (tab.location.pathname === checkAddress()) tab.close();
+    } catch {
+    }
+}
+function markTaken() {
+  for (const one of document.querySelectorAll("#receipt .onward")) one.classList.remove("second");
+}
 function offer(done) {
   const onward = [...document.querySelectorAll("#receipt .onward, #sign-out")];
   const labels = onward.map((one) => one.textContent);
   for (const one of document.querySelectorAll("#receipt .onward")) one.classList.add("second");
   const taken = () => {
-    find3(".unsaved").hidden = true;
+    find3(".unsaved")?.toggleAttribute("hidden", true);
     for (const [i, one] of onward.entries()) {
       one.textContent = labels[i];
       one.classList.remove("second");
@@ -1423,9 +1494,10 @@ function offer(done) {
     taken();
   });
   for (const one of document.querySelectorAll(".print")) one.addEventListener("click", () => print());
-  addEventListener("beforeprint", () => find3(".evidence").open = true);
+  addEventListener("beforeprint", () => find3(".evidence")?.toggleAttribute("open", true));
   addEventListener("afterprint", taken);
-  find3(".open").addEventListener("click", () => open(`${document.body.dataset.path}proof/`, find3(".reference").textContent));
+  find3(".open").addEventListener("click", openCheck);
+  addEventListener("pagehide", closeChecks);
   for (const [button, place] of [[".copy", ".reference"], [".copy-code", ".code"]])
     find3(button).addEventListener("click", async ({ target }) => {
       const copied = await copy2(find3(place));
@@ -1459,6 +1531,46 @@ async function sendAttendance(event) {
     status.replaceChildren(text2(".unknown"));
   }
   button.ariaDisabled = null;
+}
+
+// src/evote/web/_hosting/screens/static/signed-in.js
+var MILLISECONDS_BETWEEN_QUESTIONS = 2e4;
+var MILLISECONDS_FOR_AN_ANSWER = 3e3;
+var UNAUTHORIZED = 401;
+var FORBIDDEN = 403;
+var ANOTHER_VOTER = 412;
+async function isSignedOut({ api, voter, holder }) {
+  const headers = { "Evote-Voter": encodeURIComponent(holder ?? voter) };
+  try {
+    const { status, type } = await fetch(`${api}/voter`, { headers, cache: "no-store", redirect: "manual" });
+    return type === "opaqueredirect" || [UNAUTHORIZED, FORBIDDEN, ANOTHER_VOTER].includes(status);
+  } catch {
+    return false;
+  }
+}
+function watchSignIn(settings2, leave2) {
+  const { body } = document;
+  const stop2 = new AbortController();
+  const listen = (event, handle) => addEventListener(event, handle, { capture: true, passive: true, signal: stop2.signal });
+  const end = () => {
+    if (!stop2.signal.aborted) leave2();
+    stop2.abort();
+  };
+  const ask = async () => await isSignedOut(settings2) && end();
+  listen("visibilitychange", async () => {
+    if (document.hidden) return;
+    body.classList.add("asking");
+    await Promise.race([ask(), new Promise((go) => setTimeout(go, MILLISECONDS_FOR_AN_ANSWER))]);
+    body.classList.remove("asking");
+  });
+  listen("focus", ({ target }) => target === window && ask());
+  let used = Date.now();
+  for (const event of ["pointerdown", "keydown", "wheel"]) listen(event, () => used = Date.now());
+  const isAbandoned = () => !body.dataset.who && Date.now() - used > 1e3 * body.dataset.session;
+  const timer = setInterval(() => isAbandoned() ? end() : ask(), MILLISECONDS_BETWEEN_QUESTIONS);
+  stop2.signal.addEventListener("abort", () => clearInterval(timer));
+  listen("signedout", () => stop2.abort());
+  addEventListener("submit", ({ defaultPrevented }) => defaultPrevented || stop2.abort());
 }
 
 // src/evote/web/_hosting/screens/static/voting-code.js
@@ -1507,12 +1619,12 @@ async function calm() {
   if (left > 0) await new Promise((go) => setTimeout(go, left));
 }
 var shown;
-var changingLanguage = false;
 var resumeAtRecap = false;
 var listening = form && listenToChoice();
 var drawing = Promise.allSettled([listening]);
 var controller = new Controller({ ...settings, label: find5("#opened")?.dataset.label }, {
   kept,
+  keptReceipt: new KeptReceipt(storage("sessionStorage"), settings.place, settings.key),
   credential: new KeptCredential(storage("sessionStorage"), settings.credentialKey),
   progress: (done, of) => find5("#progress")?.setAttribute("value", done / of),
   changed: () => drawing = drawing.then(render).catch(console.error),
@@ -1528,8 +1640,8 @@ var controller = new Controller({ ...settings, label: find5("#opened")?.dataset.
   pause: (milliseconds) => new Promise((go) => (setTimeout(go, milliseconds), addEventListener("online", go, { once: true }))),
   reportCopy: () => fetch(`${document.body.dataset.path}copied/`, { method: "POST", headers: { "X-CSRFToken": find5("[name=csrfmiddlewaretoken]").value } })
 });
-addEventListener("signedout", () => controller.signedOut());
-addEventListener("pagehide", () => changingLanguage || controller.left());
+addEventListener("signedout", signedOut);
+addEventListener("pagehide", () => controller.left());
 find5("#evidence a").addEventListener("click", () => controller.taken());
 for (const link of all2("a[hreflang]")) link.addEventListener("click", changeLanguage);
 controller.start();
@@ -1539,6 +1651,15 @@ function storage(name) {
   } catch {
     return void 0;
   }
+}
+function signedOut() {
+  controller.signedOut();
+  if (controller.receipt) erase();
+}
+function leave() {
+  signedOut();
+  find5("main").hidden = true;
+  location.replace(document.body.dataset.path);
 }
 async function listenToChoice() {
   form.addEventListener("submit", async (event) => {
@@ -1580,8 +1701,6 @@ async function changeLanguage(event) {
   if (!["choice", "recap", "opened", "receipt"].includes(part) || controller.state.signedOut) return;
   event.preventDefault();
   if (part === "receipt") {
-    if (!kept.any) await kept.add(controller.receipt.bytes);
-    changingLanguage = true;
     delete document.body.dataset.keep;
   } else {
     draft.forget();
@@ -1604,23 +1723,28 @@ async function render() {
   find5("#named")?.toggleAttribute("hidden", !controller.isOpeningNamed);
   drawCodeField(stage, sentences(view2.codeFault));
   drawNotice(view2);
-  drawRefused(controller.refused);
+  drawRefused(state.signedOut && state.evidence ? [] : controller.refused);
   drawPanel(view2.panel);
   drawActivity(view2.activity);
   find5("#signed-out").hidden = !view2.saysSignedOut;
-  if (stage === shown) return;
+  if (stage === shown && !find5(`#${view2.part}`).hidden) return;
   shown = stage;
   if (view2.offersFile) find5("#evidence a").href = URL.createObjectURL(new Blob([controller.ballot.bytes], { type: "application/json" }));
   find5("#evidence").hidden = !view2.offersFile;
   if (view2.part === "recap") drawRecap(stage, controller.place);
   show(view2.part);
-  if (view2.part === "receipt") order.forget();
-  if (view2.part === "receipt" && kiosk) controller.taken();
+  if (view2.part === "receipt") receiptShown();
   if (stage === "choosing" && resumeAtRecap) {
     resumeAtRecap = false;
     find5("#not-ready").hidden = true;
     review();
   }
+}
+function receiptShown() {
+  order.forget();
+  if (controller.state.taken) markTaken();
+  if (kiosk) controller.taken();
+  watchSignIn(settings, leave);
 }
 var text = (name) => find5(`[data-for="${name}"]`, find5("#texts").content).cloneNode(true);
 var sentences = (names) => names.flatMap((name) => [text(name), " "]);

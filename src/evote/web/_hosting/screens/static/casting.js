@@ -6,7 +6,7 @@
  * @typedef {object} State
  * @property {keyof typeof TRANSITIONS} stage
  * @property {boolean} confirmed The voter has confirmed the ballot that this page shows or has sent.
- * @property {boolean} earlier This browser had sent a ballot before this page was opened.
+ * @property {boolean} earlier This browser had sent a ballot, or this tab had shown a receipt, before this page was opened.
  * @property {boolean} needsCode The ballot opens only with a voting code.
  * @property {boolean} waiting A request has had no answer, and is being repeated.
  * @property {boolean} [copied] A ballot that this page sent was refused, since a copy of it had arrived first.
@@ -114,8 +114,10 @@ export const isWrongCode = ({ check }) => check in WRONG_CODES;
 export const isSettled = ({ stage }) => Object.keys(TRANSITIONS[stage]).length === 0;
 
 const isRefused = (error) => error?.name === "Refused";
-/** Whether the page shows a receipt, or offers the ballot whose answer failed a check. */
-const hasKeepsake = ({ stage, evidence, error }) => evidence === "receipt" || (stage === "unknown" && isRefused(error));
+/** A receipt is shown only while its voter is signed in. @param {State} state */
+const showsReceipt = ({ evidence, signedOut }) => evidence === "receipt" && !signedOut;
+/** Whether the page shows a receipt, or offers the ballot whose answer failed a check. @param {State} state */
+const hasKeepsake = (state) => showsReceipt(state) || (state.stage === "unknown" && isRefused(state.error));
 
 function causeOf({ name, kind, check }) {
   const known = [SAME_CAUSE[check] ?? check, kind].find((one) => CAUSES.includes(one));
@@ -155,9 +157,17 @@ function noticeOf({ stage, confirmed, copied, earlier, waiting, evidence, which,
   }
 }
 
+/** Return the notice that stands for a receipt whose voter is signed out: it only tells the outcome. @param {State} state */
+function noticeWithoutReceipt(state) {
+  const [tone = "good", ...notice] = noticeOf(state);
+  const [, evidence] = headlineOf(state);
+  return [tone, ...notice.filter((name) => name !== "FirstReceipt"), evidence, "SessionEnded"];
+}
+
 /** Return the id of the section that is shown. @param {State} state */
-function partOf({ stage, evidence, needsCode }) {
-  if (evidence === "receipt") return "receipt";
+function partOf(state) {
+  const { stage, needsCode } = state;
+  if (showsReceipt(state)) return "receipt";
   if (stage === "loading" && needsCode) return "starting";
   return PARTS[stage] ?? "state";
 }
@@ -175,8 +185,8 @@ function headlineOf({ stage, confirmed, which }) {
  */
 export function view(state) {
   const { stage, evidence, error } = state;
-  const [tone = "", ...notice] = noticeOf(state);
-  const receipt = evidence === "receipt";
+  const receipt = showsReceipt(state);
+  const [tone = "", ...notice] = evidence === "receipt" && !receipt ? noticeWithoutReceipt(state) : noticeOf(state);
   const inDoubt = ["sending", "unknown"].includes(stage);
   const voted = ["recalling", "recorded", "recalled", "voted"].includes(stage);
   return {
@@ -195,7 +205,7 @@ export function view(state) {
     panel: voted ? "StateVoted" : inDoubt ? "StateUnknown" : stage === "closed" ? "" : "StateStarted",
     offersFile: hasKeepsake(state) && !receipt,
     saysSignedOut: state.signedOut && hasKeepsake(state),
-    /** The page must not be left unasked, nor by the idle time-out. */
+    /** The page must not be left unasked. Unless it shows a receipt, it also stays after a sign-out. */
     held: (state.confirmed && !isSettled(state)) || (hasKeepsake(state) && !state.taken),
   };
 }

@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: GPL-3.0-or-later
 // The controller of a ballot page: it calls the client, and feeds what happens to the state machine. It touches no DOM.
-// A ballot that was sent is kept until the voter has its receipt, so that a later page can ask for it.
+//
+// A receipt's life:
+// 1. A ballot that was sent is kept until the voter has saved its receipt, so that a later page of theirs can ask for it.
+// 2. The tab keeps the receipt that it shows, for a reload.
+// 3. After a sign-out the page shows no receipt, and the tab keeps none.
 
 import { initial, isSettled, isWrongCode, next, view } from "./casting.js";
 
@@ -26,7 +30,7 @@ export class Controller {
   place;
   /** The ballot that this page has sent. */
   ballot;
-  /** The receipt that is shown, with its ballot. */
+  /** The receipt that is shown. @type {{ code: string, reference: string, sections: string[], weight: number } | undefined} */
   receipt;
   /** The tracking codes of ballots that were refused as copies. The service may have kept them. */
   refused = [];
@@ -37,6 +41,7 @@ export class Controller {
    * @param {object} ports
    * @param {() => Promise<import("../client/index.js").Client>} ports.connect Rejects if this device cannot vote.
    * @param {import("./kept.js").Kept} ports.kept
+   * @param {import("./kept.js").KeptReceipt} ports.keptReceipt
    * @param {import("./kept.js").KeptCredential} ports.credential
    * @param {(done: number, of: number) => void} [ports.progress] Of the encryption.
    * @param {() => void} ports.changed Called after every change of state.
@@ -48,7 +53,8 @@ export class Controller {
   constructor(settings, ports) {
     this.#settings = settings;
     this.#ports = ports;
-    this.state = initial({ ...settings, earlier: ports.kept.any });
+    if (!settings.voted) ports.keptReceipt.forget(); // a restore has lost its ballot
+    this.state = initial({ ...settings, earlier: ports.kept.any || ports.keptReceipt.any });
   }
 
   get view() {
@@ -74,7 +80,7 @@ export class Controller {
       const error = { kind: "Unsupported" };
       return this.#on("failed", { error }) || this.#on("notFound", { sought: "unread", error });
     }
-    if (this.state.stage !== "loading") return this.#recall();
+    if (this.state.stage !== "loading") return (await this.#showKeptReceipt()) || this.#recall();
     const { needsCode, contest } = this.#settings;
     const credential = needsCode && (await this.#ports.credential.read());
     if (credential) return this.#unlock(() => this.#client.useCredential(contest, credential));
@@ -150,7 +156,7 @@ export class Controller {
       this.ballot = this.#takePrepared();
       await this.#ports.kept.add(this.ballot.bytes);
       const receipt = await this.#persistently(() => this.#client.cast(this.ballot));
-      this.receipt = { ...this.ballot, ...receipt };
+      await this.#keepReceipt({ ...this.ballot, ...receipt }, "only");
       this.#on("found", { evidence: "receipt" });
     } catch (error) {
       if (error.name !== "ServiceError") this.#on("failed", { error });
@@ -171,10 +177,10 @@ export class Controller {
     if (this.#on("taken")) this.#ports.kept.forget();
   }
 
-  /** The page is being left. Who had a final answer before them needs no kept ballot. */
+  /** The page is being left. Who had a final answer before them needs no kept ballot, unless its receipt is unsaved. */
   left() {
     const { evidence, sought, error } = this.state;
-    if (evidence || (sought && !error)) this.#ports.kept.forget();
+    if (evidence === "log" || (sought && !error)) this.#ports.kept.forget();
   }
 
   /** Give the client the voter's key, which it checks against the sealed roll (ELG-6). */
@@ -232,6 +238,21 @@ export class Controller {
     }
   }
 
+  /** Take a receipt that has been checked, with all that a reloaded page must say about it. */
+  async #keepReceipt({ code, reference, sections, weight }, which) {
+    this.receipt = { code, reference, sections, weight };
+    await this.#ports.keptReceipt.keep({ receipt: this.receipt, refused: this.refused, which });
+  }
+
+  /** @returns {Promise<boolean>} Whether this tab has shown the voter's receipt before, and does so again. */
+  async #showKeptReceipt() {
+    const shown = await this.#ports.keptReceipt.read();
+    if (!shown) return false;
+    this.receipt = shown.receipt;
+    this.refused = shown.refused;
+    return this.#on("found", { evidence: "receipt", which: shown.which, taken: !this.#ports.kept.any });
+  }
+
   /** The register has the voter's mark: find out whether one of the ballots that this browser has sent is in the box. */
   async #recall() {
     if (this.state.stage !== "recalling") return;
@@ -243,7 +264,7 @@ export class Controller {
         const { recorded, receipt } = await this.#persistently(() => this.#client.outcome(ballot));
         if (!recorded) continue;
         const which = sent.length === 1 ? "only" : ballot === sent.at(-1) ? "last" : "older";
-        this.receipt = receipt && { ...ballot, ...receipt };
+        if (receipt) await this.#keepReceipt({ ...ballot, ...receipt }, this.state.confirmed ? "older" : which);
         return this.#on("found", { evidence: receipt ? "receipt" : "log", which });
       }
       this.#on("notFound", { sought: sent.length || this.ballot ? "missing" : "unread" });
@@ -289,6 +310,7 @@ export class Controller {
     const isLastWord = isSettled(this.state) && (this.state.stage !== before.stage || event === "taken");
     if (isLastWord || event === "copied") announce();
     if (this.state.signedOut || (this.state.evidence && this.#settings.last)) this.#ports.credential.forget();
+    if (this.state.signedOut) this.#ports.keptReceipt.forget();
     hold(this.view.held);
     changed();
     return true;

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: GPL-3.0-or-later
-// What a page keeps for a later one: ballots that were sent and have no receipt yet, a choice while the language changes,
-// or the key that a voting code gives.
+// What a page keeps for a later one: ballots that were sent and whose receipt is not saved yet, the receipt that a tab has
+// shown, a choice while the language changes, or the key that a voting code gives.
 // Files of a browser hold for long what was erased. So these lie there under a name that tells nobody whose they are, and
 // sealed: the site gives the key to this voter's page, and no file has it.
 
@@ -83,6 +83,36 @@ export class Kept {
   forget() {
     this.#added = [];
     this.#store(this.#sealed.filter((one) => !this.#known.has(one)));
+  }
+}
+
+/** The receipt that this tab has shown for one ballot page. The service keeps none, and issues none after the closing. */
+export class KeptReceipt {
+  #kept;
+
+  /** @param {Storage} storage The tab's. @param {string} place As for the voter's ballots. @param {string} key Likewise. */
+  constructor(storage, place, key) {
+    this.#kept = new Kept(storage, `evote:receipt:${place}`, key);
+  }
+
+  get any() {
+    return this.#kept.any;
+  }
+
+  /** @returns {Promise<object | undefined>} What `keep` was given. */
+  async read() {
+    const [bytes] = await this.#kept.read();
+    return bytes && JSON.parse(new TextDecoder().decode(bytes));
+  }
+
+  /** @param {object} shown */
+  async keep(shown) {
+    this.forget();
+    await this.#kept.add(new TextEncoder().encode(JSON.stringify(shown)));
+  }
+
+  forget() {
+    this.#kept.forget();
   }
 }
 

@@ -23,7 +23,7 @@ addEventListener("news", () => (news = Date.now()));
 
 for (const time of document.querySelectorAll("time[datetime]")) time.lastChild.data = zoneNote(new Date(time.dateTime));
 
-// Without this the form reloads the page, which a ballot or a receipt would not outlive.
+// Without this the form reloads the page, which a choice would not outlive.
 find(".text-size").addEventListener("click", (event) => {
   const pressed = event.target.closest("button");
   if (!pressed) return;
@@ -36,7 +36,7 @@ find(".text-size").addEventListener("click", (event) => {
 // A choice that was carried over for a ballot page (see vote.js), though the site has answered with another.
 if (!find("#choice")) sessionStorage.removeItem("evote:draft");
 
-// A ballot was sent from this browser, and its receipt never came (see kept.js).
+// A ballot was sent from this browser, and its receipt never came or is not saved (see kept.js).
 for (const one of document.querySelectorAll(".unreceived")) one.hidden = !kept.getItem(one.dataset.place);
 
 // A page that is true until an hour is asked for again then.

@@ -67,6 +67,40 @@ export async function rehearse() {
   }
 }
 
+/** Take the acknowledgement off the page, with the file behind its button and the tabs that check it. */
+export function erase() {
+  URL.revokeObjectURL(find(".save")?.href);
+  const section = document.querySelector("#receipt");
+  section.hidden = true;
+  section.replaceChildren();
+  closeChecks();
+}
+
+const checkAddress = () => `${document.body.dataset.path}proof/`;
+/** The tabs of «Check it now». They know no voter, so they last no longer than this page. @type {Window[]} */
+const checks = [];
+
+function openCheck() {
+  const tab = open(checkAddress(), find(".reference").textContent); // its name: addresses stay in histories
+  if (!tab) return;
+  checks.push(tab);
+  tab.addEventListener("focus", () => dispatchEvent(new Event("focus"))); // see signed-in.js
+}
+
+function closeChecks() {
+  for (const tab of checks.splice(0))
+    try {
+      if (tab.location.pathname === checkAddress()) tab.close();
+    } catch {
+      // it has gone on to another site
+    }
+}
+
+/** Let the way onward be the main action again. */
+export function markTaken() {
+  for (const one of document.querySelectorAll("#receipt .onward")) one.classList.remove("second");
+}
+
 /**
  * Let the voter take the acknowledgement along.
  *
@@ -77,7 +111,7 @@ export function offer(done) {
   const labels = onward.map((one) => one.textContent);
   for (const one of document.querySelectorAll("#receipt .onward")) one.classList.add("second"); // one main action at a time
   const taken = () => {
-    find(".unsaved").hidden = true;
+    find(".unsaved")?.toggleAttribute("hidden", true);
     for (const [i, one] of onward.entries()) {
       one.textContent = labels[i];
       one.classList.remove("second");
@@ -101,9 +135,10 @@ export function offer(done) {
     taken();
   });
   for (const one of document.querySelectorAll(".print")) one.addEventListener("click", () => print());
-  addEventListener("beforeprint", () => (find(".evidence").open = true)); // the reference must be on the paper
+  addEventListener("beforeprint", () => find(".evidence")?.toggleAttribute("open", true)); // the reference must be on the paper
   addEventListener("afterprint", taken);
-  find(".open").addEventListener("click", () => open(`${document.body.dataset.path}proof/`, find(".reference").textContent)); // its name: addresses stay in histories
+  find(".open").addEventListener("click", openCheck);
+  addEventListener("pagehide", closeChecks);
   for (const [button, place] of [[".copy", ".reference"], [".copy-code", ".code"]])
     find(button).addEventListener("click", async ({ target }) => {
       const copied = await copy(find(place));
@@ -124,7 +159,7 @@ async function copy(place) {
   }
 }
 
-/** Ask for the proof of voting without leaving the page, which is shown once; say what the server says of it. */
+/** Ask for the proof of voting without leaving the receipt; say what the server says of it. */
 async function sendAttendance(event) {
   event.preventDefault();
   const form = event.target;

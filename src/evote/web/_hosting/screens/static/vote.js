@@ -6,9 +6,10 @@ import { BackgroundClient } from "../client/index.js";
 import { choiceIn, restoreFields, statesOf } from "./choice.js";
 import { KeptOrder, shuffleNames } from "./choice-shuffle.js";
 import { Controller } from "./controller.js";
-import { Kept, KeptCredential } from "./kept.js";
+import { Kept, KeptCredential, KeptReceipt } from "./kept.js";
 import { auditCode, drawAuditCode, drawRecap } from "./recap.js";
-import { draw, drawQr, offer, rehearse } from "./receipt.js";
+import { draw, drawQr, erase, markTaken, offer, rehearse } from "./receipt.js";
+import { watchSignIn } from "./signed-in.js";
 import { now } from "./time.js";
 import { drawCodeField, listenToCode } from "./voting-code.js";
 
@@ -47,7 +48,6 @@ async function calm() {
 
 /** The stage that the page shows. */
 let shown;
-let changingLanguage = false;
 /** Whether to go on to the recap as soon as the page can: the voter has asked for it, or was there in another language. */
 let resumeAtRecap = false;
 /** The form is never shown before this: the browser would submit it, with the choice in the address. */
@@ -56,6 +56,7 @@ let drawing = Promise.allSettled([listening]);
 
 const controller = new Controller({ ...settings, label: find("#opened")?.dataset.label }, {
   kept,
+  keptReceipt: new KeptReceipt(storage("sessionStorage"), settings.place, settings.key),
   credential: new KeptCredential(storage("sessionStorage"), settings.credentialKey),
   progress: (done, of) => find("#progress")?.setAttribute("value", done / of),
   changed: () => (drawing = drawing.then(render).catch(console.error)),
@@ -72,8 +73,8 @@ const controller = new Controller({ ...settings, label: find("#opened")?.dataset
   reportCopy: () => fetch(`${document.body.dataset.path}copied/`, { method: "POST", headers: { "X-CSRFToken": find("[name=csrfmiddlewaretoken]").value } }),
 });
 
-addEventListener("signedout", () => controller.signedOut());
-addEventListener("pagehide", () => changingLanguage || controller.left());
+addEventListener("signedout", signedOut);
+addEventListener("pagehide", () => controller.left());
 find("#evidence a").addEventListener("click", () => controller.taken());
 for (const link of all("a[hreflang]")) link.addEventListener("click", changeLanguage);
 controller.start();
@@ -85,6 +86,18 @@ function storage(name) {
   } catch {
     return undefined;
   }
+}
+
+function signedOut() {
+  controller.signedOut();
+  if (controller.receipt) erase(); // at once: the next page may be slow to come
+}
+
+/** Take the receipt away from a voter who is signed out, and then the page, which names them. */
+function leave() {
+  signedOut();
+  find("main").hidden = true;
+  location.replace(document.body.dataset.path);
 }
 
 async function listenToChoice() {
@@ -125,15 +138,13 @@ function back() {
   drawing.then(() => (find("input:checked", form) ?? find("input", form)).focus());
 }
 
-/** Carry the choice or the receipt over to the page in the other language. */
+/** Carry the choice over to the page in the other language. A receipt is shown there as after a reload. */
 async function changeLanguage(event) {
   const { href } = event.currentTarget;
   const { part } = controller.view;
   if (!["choice", "recap", "opened", "receipt"].includes(part) || controller.state.signedOut) return;
   event.preventDefault();
   if (part === "receipt") {
-    if (!kept.any) await kept.add(controller.receipt.bytes);
-    changingLanguage = true;
     delete document.body.dataset.keep;
   } else {
     draft.forget();
@@ -157,23 +168,29 @@ async function render() {
   find("#named")?.toggleAttribute("hidden", !controller.isOpeningNamed);
   drawCodeField(stage, sentences(view.codeFault));
   drawNotice(view);
-  drawRefused(controller.refused);
+  drawRefused(state.signedOut && state.evidence ? [] : controller.refused);
   drawPanel(view.panel);
   drawActivity(view.activity);
   find("#signed-out").hidden = !view.saysSignedOut;
-  if (stage === shown) return;
+  if (stage === shown && !find(`#${view.part}`).hidden) return;
   shown = stage;
   if (view.offersFile) find("#evidence a").href = URL.createObjectURL(new Blob([controller.ballot.bytes], { type: "application/json" }));
   find("#evidence").hidden = !view.offersFile;
   if (view.part === "recap") drawRecap(stage, controller.place);
   show(view.part);
-  if (view.part === "receipt") order.forget();
-  if (view.part === "receipt" && kiosk) controller.taken();
+  if (view.part === "receipt") receiptShown();
   if (stage === "choosing" && resumeAtRecap) {
     resumeAtRecap = false;
     find("#not-ready").hidden = true;
     review();
   }
+}
+
+function receiptShown() {
+  order.forget();
+  if (controller.state.taken) markTaken();
+  if (kiosk) controller.taken();
+  watchSignIn(settings, leave);
 }
 
 const text = (name) => find(`[data-for="${name}"]`, find("#texts").content).cloneNode(true);
