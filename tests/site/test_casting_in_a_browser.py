@@ -190,6 +190,7 @@ def test_stored_ballot_choice_is_erased_when_it_cannot_be_restored_after_languag
 def test_receipt_page_reports_outcome_of_proof_of_voting_email(served: LocalSite, browser: Browser) -> None:
     lina = Person(browser.new_context(**LARGE), served, "lina", "en")
     lina.sign_in()
+    lina.page.route("**/v1/voter", lambda route: route.abort())  # or the page would leave with the session
     lina.click("Vote")
     lina.choose("blank")
     lina.confirm()

@@ -84,9 +84,12 @@ def test_lost_receipt_is_recovered_after_session_end_or_closed_tab(
     expect(anna.page.locator("[value=blank]")).to_have_count(0)  # nobody who comes by sees the choice
     anna.page.context.clear_cookies()  # the session ends
     proxy.late.clear()
-    acknowledged(anna)
+    anna.page.wait_for_url(lambda url: "cspm-1/" not in url)  # the receipt is for nobody else
 
     anna.sign_in()
+    anna.click("Get my receipt")
+    acknowledged(anna)
+    anna.copy_reference()
     confirm_without_an_answer(anna, "csn", proxy)
     proxy.late.clear()
     anna.page.close()

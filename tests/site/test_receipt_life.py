@@ -28,7 +28,8 @@ def voted(site: LocalSite, browser: Browser, size: dict[str, Any]) -> tuple[Pers
     anna.sign_in()
     anna.visit(f"/scrutins/{site.place}/{CONTEST}/")
     anna.choose(CHOICES["a"])
-    return anna, anna.confirm()
+    with anna.page.expect_response("**/v1/voter"):
+        return anna, anna.confirm()
 
 
 def reloads(person: Person, reference: str, *, is_saved: bool) -> None:

@@ -121,7 +121,7 @@ def test_recap_audit_and_count_give_the_names_that_were_chosen(
     anna.click("Continue")
     assert axe_faults(page, axe) == []
     anna.confirm()
-    assert anna.run("return sessionStorage.length") == 0
+    assert all(name.startswith("evote:receipt:") for name in anna.run("return Object.keys(sessionStorage)"))
 
     site.count()
     ticked, ranked, _, graded = read_contest_result(

@@ -130,7 +130,7 @@ def test_voting_code_is_typed_once_for_all_ballots_and_proxies(
             anna.reads("Copied")
             anna.click("Go to the next ballot")
     anna.heading("You have finished voting.")
-    assert anna.run("return sessionStorage.length") == 0
+    assert all(name.startswith("evote:receipt:") for name in anna.run("return Object.keys(sessionStorage)"))
 
 
 def spellings(secret: bytes) -> list[bytes]:

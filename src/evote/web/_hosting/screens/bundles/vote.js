@@ -1566,11 +1566,12 @@ function watchSignIn(settings2, leave2) {
   listen("focus", ({ target }) => target === window && ask());
   let used = Date.now();
   for (const event of ["pointerdown", "keydown", "wheel"]) listen(event, () => used = Date.now());
-  const isAbandoned = () => !body.dataset.who && Date.now() - used > 1e3 * body.dataset.session;
+  const isAbandoned = () => !body.dataset.who && Date.now() - used > 1e3 * Number(body.dataset.session);
   const timer = setInterval(() => isAbandoned() ? end() : ask(), MILLISECONDS_BETWEEN_QUESTIONS);
   stop2.signal.addEventListener("abort", () => clearInterval(timer));
   listen("signedout", () => stop2.abort());
   addEventListener("submit", ({ defaultPrevented }) => defaultPrevented || stop2.abort());
+  ask();
 }
 
 // src/evote/web/_hosting/screens/static/voting-code.js

@@ -1,13 +1,19 @@
 // SPDX-License-Identifier: GPL-3.0-or-later
 // Finds out when a page's voter is no longer signed in. A site that embeds the pages tells them nothing, so they ask it.
 
+/** @typedef {{ api: string, voter: string, holder?: string }} Settings */
+
 const MILLISECONDS_BETWEEN_QUESTIONS = 20_000;
 const MILLISECONDS_FOR_AN_ANSWER = 3000;
 const UNAUTHORIZED = 401;
 const FORBIDDEN = 403;
 const ANOTHER_VOTER = 412; // WEB-9
 
-/** Whether the site says that the voter is signed out. Without an answer they are not: the network may be down. */
+/**
+ * Whether the site says that the voter is signed out. Without an answer they are not: the network may be down.
+ *
+ * @param {Settings} settings
+ */
 async function isSignedOut({ api, voter, holder }) {
   const headers = { "Evote-Voter": encodeURIComponent(holder ?? voter) };
   try {
@@ -19,14 +25,15 @@ async function isSignedOut({ api, voter, holder }) {
 }
 
 /**
- * Ask at intervals, and whenever somebody comes back to the page.
+ * Ask at once, since a receipt can come late. Then ask at intervals, and whenever somebody comes back to the page.
  *
- * @param {{ api: string, voter: string, holder?: string }} settings
+ * @param {Settings} settings
  * @param {() => void} leave Called once the voter is signed out.
  */
 export function watchSignIn(settings, leave) {
   const { body } = document;
   const stop = new AbortController();
+  /** @type {(event: string, handle: (event: Event) => unknown) => void} */
   const listen = (event, handle) => addEventListener(event, handle, { capture: true, passive: true, signal: stop.signal });
   const end = () => {
     if (!stop.signal.aborted) leave();
@@ -46,11 +53,12 @@ export function watchSignIn(settings, leave) {
   // Each question may prolong the session. So a page that nobody uses leaves, unless its site signs out by itself.
   let used = Date.now();
   for (const event of ["pointerdown", "keydown", "wheel"]) listen(event, () => (used = Date.now()));
-  const isAbandoned = () => !body.dataset.who && Date.now() - used > 1000 * body.dataset.session;
+  const isAbandoned = () => !body.dataset.who && Date.now() - used > 1000 * Number(body.dataset.session);
   const timer = setInterval(() => (isAbandoned() ? end() : ask()), MILLISECONDS_BETWEEN_QUESTIONS);
   stop.signal.addEventListener("abort", () => clearInterval(timer));
 
   // The voting site's own sign-out leads to a page of its own, and must not be interrupted on its way.
   listen("signedout", () => stop.abort());
   addEventListener("submit", ({ defaultPrevented }) => defaultPrevented || stop.abort());
+  ask();
 }
