@@ -106,19 +106,23 @@ class VoteRows:
         self._site_keys = site_keys
 
     @contextmanager
-    def locked(self) -> Iterator[VoteEntry]:
+    def locked(self, *, at_any_stage: bool = False) -> Iterator[VoteEntry]:
         """Hold the lock that the board uses too, in a transaction, and yield the entry; or raise `Superseded`."""
         with self.database.begin():
             try:
                 self.private[LOCK] = secrets.token_bytes(8)
             except WrongFile:
                 raise Superseded from None
-            yield self.current_entry()
+            yield self.current_entry(at_any_stage=at_any_stage)
 
-    def current_entry(self) -> VoteEntry:
+    def current_entry(self, *, at_any_stage: bool = False) -> VoteEntry:
         """Read the entry again; raise `Superseded` unless it is this vote's, at this stage."""
         entry = read_entry(self.database, self.name)
-        if entry is None or (entry.id, entry.stage) != (self.entry.id, self.entry.stage):
+        if (
+            entry is None
+            or entry.id != self.entry.id
+            or not (at_any_stage or entry.stage == self.entry.stage)
+        ):
             raise Superseded
         return entry
 

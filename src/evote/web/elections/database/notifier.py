@@ -37,7 +37,7 @@ class _RowDeliveries(StoredDeliveries):
         return self.rows.plain.get(NOTIFIED, b"")
 
     def _write(self, data: bytes) -> bool:
-        with self.rows.locked():
+        with self.rows.locked(at_any_stage=True):
             self.rows.plain[NOTIFIED] = data
         return True
 
@@ -147,7 +147,7 @@ class Notifier:
             self._report_failed_at = self._last_time
             return False
         self._last_report, self._is_report_saved = news_of(status), False
-        with suppress(EvoteError), stage.rows.locked():  # it stays in memory
+        with suppress(EvoteError), stage.rows.locked(at_any_stage=True):  # it stays in memory
             stage.rows.plain[REPORTED] = self._last_report
             self._is_report_saved = True
         return True

@@ -64,7 +64,8 @@ class Stage(ABC):
         self.votes = votes
         self.rows = rows
         self.name = rows.name
-        self.leases = Leases(rows.database, rows.private, rows.locked)
+        # At any stage, since the step that leads to the next one must release its lease too.
+        self.leases = Leases(rows.database, rows.private, lambda: rows.locked(at_any_stage=True))
         self.last_used = time.monotonic()
         self._passes = BackgroundPasses()
 
