@@ -51,7 +51,8 @@ def test_failed_request_for_a_link_is_repeated_with_its_id_although_a_token_exis
         if call.args[0].accounts == ("bruno",) and call.args[0].kind == "link"
     )
     host.votes.tick()
-    assert host.told == [failed]
+    assert host.told[0] == failed
+    assert [(one.kind, one.accounts) for one in host.told[1:]] == [("join", ("bruno",))]  # it has waited
 
 
 def test_without_notify_a_missing_link_is_an_alert(host) -> None:
@@ -102,7 +103,7 @@ def test_extension_moves_the_closing_for_every_server(host) -> None:
     host.open().extend_vote(CLOSES + 3600, reason="A power cut.")
     host.at(GRACE_ENDS + 1)
     assert host.another().votes["agm"].closes.timestamp() == CLOSES + 3600
-    host.another().cast("1", "together")
+    assert host.another().votes["agm"].state_of("1") == "can-vote"
 
 
 def test_finished_vote_costs_a_new_scheduler_no_secret(host) -> None:
@@ -154,7 +155,7 @@ def test_organiser_hears_once_that_the_database_is_away(host) -> None:
     with patch.object(Database, "_using", side_effect=away):
         host.votes.tick()
         host.votes.tick()
-        assert host.votes.check() == [str(away)]
+        assert host.votes.check() == ["The database has failed: no answer. [BBD-11]"]
         assert host.browser("1").get("/agm/").status_code == 503
     assert (host.kinds("organiser"), host.reports[-1]) == (["failure"], ("agm", "voting"))
     assert host.told[0].text.startswith("Council election")

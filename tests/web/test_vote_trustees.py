@@ -268,3 +268,9 @@ def test_title_that_was_copied_follows_a_correction(host: Host, vote: Vote, mail
     vote.change(draft=vote.draft.replace(event="Its own name"), reason="A name.")
     vote.change(draft=vote.draft.replace(title="The club"), reason="A title.")
     assert (vote.draft.event, vote.title) == ("Its own name", "The club")
+
+
+def test_trustee_is_asked_to_open_their_link_only_once_it_has_been_sent(vote, mail) -> None:
+    mail.failures = 1
+    (late,) = set(map(str, ACCOUNTS)) - set(mail.take("join"))
+    assert (mail.take("join"), mail.tokens.keys() >= {late}) == ([late], True)

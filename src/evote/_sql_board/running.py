@@ -59,8 +59,8 @@ class SharedRunning(running.Running):
         A wrong clock cancels out of that difference, and no caller can date a ballot back by more than a queue's wait.
         """
         now = self._server_time()
-        if now is None:
-            return given
+        if now is None or not self._is_live:
+            return given if now is None else int(now)
         waited = int(system_clock()) - given
         return int(now) - min(max(waited, 0), running.ARRIVAL_SECONDS)
 

@@ -32,7 +32,7 @@ class Context:
 
     Attributes:
         last_marks: In a real vote, the marks that this process has written last, with the times of their casts.
-        published_copy: The digest of the row `published` and its sorted lines, once it is long.
+        published_copy: Once the row `published` is long: its digest, the step before it was read, and its sorted lines.
     """
 
     def __init__(
@@ -43,7 +43,7 @@ class Context:
         self.tables = tables
         self.running = running or Running()
         self.last_marks: dict[str, int] = {}
-        self.published_copy = (b"", b"")
+        self.published_copy = (b"", -1, b"")
         self._cached: tuple[bytes, PublicElection] | None = None
 
     @property

@@ -100,15 +100,17 @@ def deleted_rows(board: Context) -> Rows:
 def _published_line(board: Context, square: bytes) -> bytes:
     """Return a square's line of the row `published`, or b"". The queries do not depend on the square."""
     private = board.tables.private
-    digest, ordered = board.published_copy
-    if not digest or private.get(_PUBLISHED_DIGEST) != digest:
+    digest, step, ordered = board.published_copy
+    # Also by the step, since a worker of 0.6.0 extends the row and leaves its digest as it was.
+    now = board.tables.state().step if digest else -1
+    if not digest or now != step or private.get(_PUBLISHED_DIGEST) != digest:
         row = private.get(_PUBLISHED, b"")
         if len(row) < _KEPT_FROM:
-            board.published_copy = (b"", b"")
+            board.published_copy = (b"", -1, b"")
             return _line_of(row, square)
-        if (found := sha256(row).digest()) != digest:  # an earlier release has left no row with the digest
+        if (found := sha256(row).digest()) != digest:
             ordered = b"".join(sorted(row[start : start + _LINE] for start in range(0, len(row), _LINE)))
-            board.published_copy = (found, ordered)
+        board.published_copy = (found, now, ordered)
     starts = range(0, len(ordered), _LINE)
     index = bisect_left(starts, square[:_DIGEST], key=lambda start: ordered[start : start + _DIGEST])
     return _line_of(ordered[index * _LINE : (index + 1) * _LINE], square)

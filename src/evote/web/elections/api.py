@@ -57,13 +57,16 @@ class Elections:
     """Votes inside your own site. Each has its pages at `url/NAME/`, and the sign-in stays yours.
 
     Mount it with `wsgi`, `asgi` or `django`, and have one more process call `run`. Making it starts and opens nothing.
-    Any number of threads and processes on one machine may share the folder.
+    Any number of servers may share a database, and need no disk. evote never joins your own transactions.
 
     No callback is awaited: one that returns a coroutine has failed. Under `run`, a `notify` that blocks delays the
     notifications of that vote only.
 
     Args:
-        folder: Where the votes are kept, on a lasting disk; each in `elections/NAME`.
+        folder: Where the votes are kept. Give a database's address, such as `postgresql://user:password@host/name`,
+            `mariadb://…` or `sqlite:////srv/votes.db`, with the options of `SqlBoard`. Or give a folder on one
+            machine's lasting disk, which proxies, voting codes, paper votes, witnesses, an early closing, `Vote.change`
+            and `Vote.second_round` need.
         url: The public address at which it is mounted, such as `https://club.example.org/votes`.
         sign_in: Where a visitor who is not signed in is sent. `{next}` stands for the path to come back to.
         home: The address of the link back to your site.
@@ -81,19 +84,20 @@ class Elections:
             the last reported stage with an alert.
         notify: Called by `tick` and `run` with each `Notification` that your site should pass on to the organiser,
             the trustees or the voters. If it raises, that one is offered again, and the others do not wait.
-        key: The secret under which the folder holds server-held keys; by default `EVOTE_KEY`. A real vote with such
-            a key needs it, except on localhost. Make it with `openssl rand -hex 32`, and keep it out of the folder
-            and its copies. To replace it, give the new one, a comma and the old one, until the log says otherwise.
-        databases: The URLs of the register and the box in PostgreSQL, for new and restored votes; by default each
-            vote has two SQLite files. The clock passes a new password on to the votes that use them.
-        backup_to: An existing folder on another disk, in which the clock keeps encrypted backups of each vote.
+        key: The site's secret; by default `EVOTE_KEY`. Make it with `openssl rand -hex 32`, and keep it out of the
+            votes' backups. **Without it, no vote in a database can go on.** A folder needs it only for a real vote with
+            a server-held key, except on localhost. To replace it, give the new one, a comma and the old one, until the
+            log says otherwise.
+        databases: With a folder, the URLs of the register and the box in PostgreSQL, for new and restored votes; by
+            default each vote has two SQLite files. The clock passes a new password on to the votes that use them.
+        backup_to: With a folder, an existing one on another disk, in which the clock keeps encrypted backups.
         backup_key: Their key, which `backup_to` needs. Make it once with `openssl rand -hex 32`, and keep a copy
             away from this machine.
         spare: An existing folder for the keys that backups must not hold, without which an open vote cannot be
             restored. It must outlive this machine, lie apart from the backups, and never be backed up itself.
-        backups: False accepts that a lost disk loses the votes. Otherwise a real vote needs `backup_to` and `spare`,
-            or a standby, except on localhost.
-        clock: Returns the time in POSIX seconds.
+        backups: False accepts that a lost disk loses the votes. Otherwise, except on localhost, a real vote
+            needs a database server, or a folder with `backup_to` and `spare` or with a standby.
+        clock: For tests: returns the time in POSIX seconds, in place of the machine's or the database's.
 
     Raises:
         ParameterError: An argument is not of the form described.
@@ -197,15 +201,15 @@ class Elections:
             name: 1 to 64 small letters, digits, hyphens and underscores, beginning with a letter or digit.
             draft: As from `real_draft`. Unless the server holds the key, it needs three to nine trustees (DKG-1).
             voters: Names by id, or rows with `voter_id`, `name`, and perhaps `weight` and `contests`. An id is what
-                `authenticate` returns. Nobody can be added once the vote is open. Without `voters` the vote stays a
-                draft, until `Vote.change` gives it some.
+                `authenticate` returns. Nobody can be added once the vote is open. In a folder, a vote without
+                `voters` stays a draft until `Vote.change` gives it some.
             attachments: The manifestos and texts that the draft names, as `Office.attachments` returns them.
             prepare: Called with the vote before it is submitted, to draw lots or allow proxies. The object that it
-                gets is valid only during that call.
+                gets, with its `office`, is valid only during that call.
 
         Raises:
             ParameterError: A value is refused. The error's `argument` names it, and is `closes` for a past closing.
-            StateError: The name is taken, or a real vote lacks `key` or backups.
+            StateError: The name is taken, or the vote lacks `key` or backups.
             CouldNotCheck: The disk or a database has failed.
         """
         votes = (
@@ -232,7 +236,7 @@ class Elections:
         return iter(self._votes.names())
 
     def box(self, name: str) -> BallotBox:
-        """Return a vote's ballot box, to see who has voted or to cast in a test. Neither keep nor close it.
+        """Return a vote's ballot box in a folder, to see who has voted or to cast in a test. Neither keep nor close it.
 
         Raises:
             KeyError: There is no such vote.
@@ -253,10 +257,10 @@ class Elections:
         return {result.contest.id: None if result.is_withheld else result for result in found}
 
     def delete(self, name: str) -> None:
-        """Remove a vote with its folder, its spare, its stores and its backups. Its name is free again.
+        """Remove a vote, and free its name. A real vote that no key opens goes from 15 days after its closing time.
 
-        Stores that it shares with another vote, as a copy of its folder does, are kept. If the vote was restored
-        elsewhere, only its folder here is removed.
+        From a folder, its spare, its stores and its backups go too. Stores that it shares with another vote, as a copy
+        of its folder does, are kept. If the vote was restored elsewhere, only its folder here is removed.
 
         Raises:
             KeyError: There is no such vote.
@@ -271,7 +275,7 @@ class Elections:
     def restore(
         self, name: str, *, file: Path | str | None = None, dry_run: bool = False, accept_loss: bool = False
     ) -> RestoreOutcome | Literal["open"]:
-        """Restore a vote from its newest sound backup, back it up again, and return what became of it.
+        """Restore a folder's vote from its newest sound backup, back it up again, and return what became of it.
 
         Switch the old machine off first. An open vote is `halted` until its `continue_vote` is called, since ballots
         may be lost. If the call is interrupted, repeat it. If the vote was already in place, the repeated call only
@@ -311,8 +315,10 @@ class Elections:
         Args:
             app: It answers every other request.
             authenticate: Given the WSGI environ, returns the signed-in member's id on the roll, or None. It is called
-                for personal pages and requests only. An id must never change or pass to somebody else, so use the
-                account's primary key, and no username or address.
+                for personal pages and requests only. Return it only after the whole sign-in. An id must never
+                change or pass to somebody else. Where your site makes the roll, use the account's primary key. For
+                `evote host`, it is the commissioner's number: with a primary key, user 1234 would get employee 1234's
+                ballot.
         """
         return adapters.wsgi_app(self._route, self._votes.settings.path, app, authenticate)
 
@@ -327,8 +333,8 @@ class Elections:
     def django(self, *, authenticate: Callable[[Any], str | None]) -> Any:
         """Return the votes for Django's URL configuration: `path("votes/", votes.django(…))`.
 
-        Put it before any route that takes everything. The votes are exempt from Django's CSRF and login
-        middleware, and protect themselves.
+        Put it before any route that takes everything. It is a view, so your middleware runs. It is exempt only
+        from Django's CSRF and login checks, and has its own.
 
         Args:
             authenticate: As for `wsgi`, given Django's request.
@@ -340,9 +346,9 @@ class Elections:
     def check(self) -> list[str]:
         """Return a sentence for each thing that is wrong now; none if all is well. Call it from your monitoring.
 
-        It probes each running vote's databases and disk, and adds the votes' alerts, a silent clock and missing
-        backups. Any process may call it, and it waits at most 20 seconds for a database. The sentences are in the
-        first of the `languages` and may name files and servers, so do not publish them.
+        That is a database or disk that fails, a vote that no key opens, the votes' alerts, a silent clock, and backups
+        that are missing or should be gone. Any process may call it, and it waits at most 20 seconds for a database.
+        The sentences are in the first of the `languages` and may name files and servers, so do not publish them.
         """
         return self._votes.check()
 

@@ -12,8 +12,10 @@ from typing import NoReturn
 
 from evote.errors import EvoteError
 from evote.office.remote.exchange import Exchange
+from evote.office.remote.snapshot import Snapshot
 from evote.storage.files import paths_in
 from evote.web._hosting.clock import VoteClock
+from evote.web._hosting.deliveries import Deliveries
 from evote.web._hosting.host import Host
 from evote.web._hosting.job_runner import POLL_SECONDS
 from evote.web._hosting.jobs.advance import HostSteps
@@ -23,6 +25,7 @@ from evote.web.elections.backups import VoteBackups
 from evote.web.elections.callbacks import call_notify, job_context, make_notification
 from evote.web.elections.embedded_election import EmbeddedElection, SealedVotes
 from evote.web.elections.known_votes import KnownVotes
+from evote.web.elections.link_requests import TOLD_FILE, must_wait_for_link
 from evote.web.elections.meeting_choices import repeat_meeting
 from evote.web.elections.recent_visits import SESSION_SECONDS
 from evote.web.elections.settings import Settings
@@ -117,11 +120,17 @@ class EmbeddedHost(Host):
             if message.kind != "deletion" and not self.has(folder):  # the last call has deleted it
                 return False
             title = self.exchange(folder).office.draft.event
+            if message.audience == "trustees" and self._awaits_link(folder, message):
+                return False
         notification = make_notification(
             self.settings, folder.name, title, message, message_id, lambda: read_accounts(folder)
         )
         call_notify(self._notify, notification)
         return True
+
+    def _awaits_link(self, folder: Path, message: Message) -> bool:
+        (told := Deliveries(folder, TOLD_FILE)).load()  # by another job, which may run at the same time
+        return must_wait_for_link(message, Snapshot(folder, self.clock()), read_accounts(folder), told)
 
     def told_earlier(self, folder: Path, events: Sequence[Message]) -> Mapping[str, float]:  # noqa: ARG002
         """Count everything that has happened as told."""

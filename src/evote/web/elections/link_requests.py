@@ -23,6 +23,7 @@ from evote.web._hosting.notifications import Message
 from evote.web._hosting.problems import Problem
 from evote.web.elections.trustee_accounts import TrusteeAccounts
 
+TOLD_FILE: Final = "told-trustees.json"
 _LINK: Final = Phrase(
     "You are invited to make this vote's key, through a personal link. Keep that link, and pass it on to nobody."
 )
@@ -89,6 +90,21 @@ def _link(
     after_revocation = _link_message(_link_key(person, accounts, voided=""), person)
     if not deliveries.is_told(after_revocation):
         deliveries.note(after_revocation, snapshot.now)
+
+
+def must_wait_for_link(
+    message: Message, snapshot: Snapshot, accounts: TrusteeAccounts, deliveries: StoredDeliveries
+) -> bool:
+    """Tell whether a message asks a trustee to open a link that the host has yet to send."""
+    if message.audience != "trustees" or message.kind in ("link", "removed") or snapshot.meeting != "online":
+        return False
+    person = snapshot.participants.get(message.recipients[0])
+    if person is None or person.role != "trustee":
+        return False
+    if (last := read_requests(snapshot.directory).get(person.id)) and last.key not in deliveries.told_keys():
+        return True
+    key = _link_key(person, accounts, voided=_token_of(snapshot.state, person.id))
+    return not (person.has_token or key in deliveries.told_keys())
 
 
 def offer_link(

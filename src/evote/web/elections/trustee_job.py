@@ -23,10 +23,9 @@ from evote.web._hosting.jobs.job import JobRun
 from evote.web._hosting.jobs.notify import NotifyJob, collect
 from evote.web._hosting.notifications import Message
 from evote.web._hosting.problems import Problem
-from evote.web.elections.link_requests import link_messages, missing_links, offer_link
+from evote.web.elections.link_requests import TOLD_FILE, link_messages, missing_links, offer_link
 from evote.web.elections.trustee_accounts import TrusteeAccounts, read_accounts
 
-_FILE: Final = "told-trustees.json"
 _REMOVED: Final = Phrase("You are no longer a trustee of this vote, and your link no longer works.")
 _KEY_ON_SERVER: Final = Phrase("The server now holds the key, so whoever runs it can read every vote.")
 
@@ -48,7 +47,7 @@ class TrusteeJob(NotifyJob):
         """Deliver what is new, and then report the links that are still missing."""
         if not run.is_vote:
             return math.inf
-        deliveries = self._deliveries.setdefault(run.folder, Deliveries(run.folder, _FILE))
+        deliveries = self._deliveries.setdefault(run.folder, Deliveries(run.folder, TOLD_FILE))
         messages: list[Message] = []
         problems: list[Problem] = []
         is_readable = collect(messages, lambda: self._messages(run.folder, deliveries))

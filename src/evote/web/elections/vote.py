@@ -35,6 +35,7 @@ class Vote(Exchange):
     """One vote of `Elections`, with every question and decision about it. Get it from `create` or `votes[name]`.
 
     It remembers nothing and keeps nothing open, so it is always up to date, and any thread may use it.
+    In a database, `office` and the members that need a folder raise `StateError`.
 
     If the server holds the key, `extend_vote`, `close_early`, `cancel_vote`, `continue_vote` and `accept_software` take
     effect or raise. Otherwise the trustees in `status().awaited` are notified, and the organiser hears of a lapse.
@@ -297,7 +298,7 @@ class Vote(Exchange):
         raise not_sealed_error(self._name)
 
     def close_file(self, *, by: str) -> list[str]:
-        """Erase the roll and who has voted, also from the backups and from what a restore has set aside.
+        """Erase the roll and who has voted; in a folder, also from the backups and from what a restore has set aside.
 
         The result and the public record stay. Trustees are asked to destroy their shares. It is safe to repeat.
 
@@ -305,7 +306,8 @@ class Vote(Exchange):
             by: Who has decided it, which is recorded.
 
         Returns:
-            A sentence for each place that may still name voters, such as a folder on a former disk; usually none.
+            A sentence for each place that may still name voters, such as a folder on a former disk. For a real vote in
+            a database, that is its older backups, until they or the site's key are gone.
 
         Raises:
             StateError: The vote has not ended, the 15 days for appeals are not over, or there is a hold.

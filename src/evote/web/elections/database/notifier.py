@@ -115,7 +115,7 @@ class Notifier:
             call_notify(notify, notification)
             return True
 
-        return stage.offer(message, deliver)
+        return stage.offer(message, self._deliveries, deliver)
 
     def _report_of(
         self, stage: Stage, status: ExchangeStatus | None, failure: Problem | None

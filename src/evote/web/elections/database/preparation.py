@@ -35,7 +35,7 @@ from evote.web._board.handover import first_rows
 from evote.web._hosting.deliveries import StoredDeliveries
 from evote.web._hosting.notifications import Message, alert_messages, trustee_messages
 from evote.web.elections.database.stage import ROLL, SECRET, Organiser, Stage, T
-from evote.web.elections.link_requests import link_messages, missing_links, offer_link
+from evote.web.elections.link_requests import link_messages, missing_links, must_wait_for_link, offer_link
 from evote.web.elections.meeting_choices import repeat_meeting
 from evote.web.elections.vote import Vote
 from evote.web.served_interfaces import ServedExchange
@@ -174,13 +174,19 @@ class Preparation(Stage):
 
         return self.prepare(lambda vote: list(read(vote)))
 
-    def offer(self, message: Message, deliver: Callable[[], bool]) -> bool:
+    def offer(self, message: Message, deliveries: StoredDeliveries, deliver: Callable[[], bool]) -> bool:
         """Deliver a message, and note a request for a link."""
 
         def in_folder(step: Callable[[Location], None]) -> None:
             self.prepare(lambda vote: step(vote.office.folder))
 
-        return offer_link(message, in_folder, deliver) if message.kind == "link" else deliver()
+        def must_wait(vote: PreparedVote) -> bool:
+            snapshot = Snapshot(vote.office.folder, vote.office.clock())
+            return must_wait_for_link(message, snapshot, self.accounts, deliveries)
+
+        if message.kind == "link":
+            return offer_link(message, in_folder, deliver)
+        return not (message.audience == "trustees" and self.prepare(must_wait)) and deliver()
 
     def advance(self, caller: Caller) -> None:
         """Make and test the key as far as that needs nobody, and then hand the vote over."""

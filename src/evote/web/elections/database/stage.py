@@ -123,7 +123,7 @@ class Stage(ABC):
     def messages(self, status: ExchangeStatus, deliveries: StoredDeliveries) -> Iterable[Message]:
         """Yield all that anybody must have been told by now, given `own_status`."""
 
-    def offer(self, _message: Message, deliver: Callable[[], bool]) -> bool:
+    def offer(self, _message: Message, _deliveries: StoredDeliveries, deliver: Callable[[], bool]) -> bool:
         """Deliver one of those messages."""
         return deliver()
 
