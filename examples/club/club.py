@@ -10,10 +10,11 @@ ZONE = "America/Chicago"
 SECRETARY = "1"
 TRUSTEES = {"1": "Ada Roy", "2": "Bo Duc", "3": "Cy Lam"}
 
-VOTES_FOLDER = os.environ["VOTES_FOLDER"]
+# A database's address, which needs EVOTE_KEY too. Or a folder, for proxies, `change` or a second round.
+VOTES_PLACE = os.environ.get("EVOTE_DATABASE") or os.environ["VOTES_FOLDER"]
 VOTES_URL = os.environ.get("VOTES_URL", "http://localhost:8000/votes")
 
-# A trial needs none of these.
+# These need a folder: with an address, `Elections` refuses each in a sentence. A trial needs none of them.
 REGISTER_URL = os.environ.get("VOTES_REGISTER_URL")
 DATABASES = (REGISTER_URL, os.environ["VOTES_BOX_URL"]) if REGISTER_URL else None
 BACKUP_TO = os.environ.get("VOTES_BACKUP_TO")

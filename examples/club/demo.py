@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Start the FastAPI site, its clock and two toy votes, in a temporary folder. Ctrl-C ends it."""
+"""Start the FastAPI site, its clock and two toy votes, in a temporary SQLite database. Ctrl-C ends it."""
 
 import os
 import secrets
@@ -7,6 +7,7 @@ import threading
 from argparse import ArgumentParser
 from datetime import UTC, datetime, timedelta
 from tempfile import TemporaryDirectory
+from urllib.parse import quote
 
 import uvicorn
 
@@ -20,7 +21,12 @@ given = parser.parse_args()
 
 with TemporaryDirectory(ignore_cleanup_errors=True) as folder:
     site = f"http://localhost:{given.port}"
-    os.environ.update(VOTES_FOLDER=folder, VOTES_URL=f"{site}/votes", SECRET=secrets.token_hex())
+    os.environ.update(
+        EVOTE_DATABASE=f"sqlite:///{quote(folder)}/votes.db",
+        EVOTE_KEY=secrets.token_hex(32),
+        VOTES_URL=f"{site}/votes",
+        SECRET=secrets.token_hex(),
+    )
     import club
     from fastapi_site import app
     from voting import make_draft, votes

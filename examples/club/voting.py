@@ -24,13 +24,14 @@ def notify(notification: Notification) -> None:
 
 
 votes: Elections = Elections(
-    club.VOTES_FOLDER,
+    club.VOTES_PLACE,
     url=club.VOTES_URL,
     sign_in="/login?next={next}",
     site_name=club.NAME,
     logo="/static/logo.svg",
     zone=club.ZONE,
     notify=notify,
+    # Only for a folder:
     databases=club.DATABASES,
     backup_to=club.BACKUP_TO,
     backup_key=club.BACKUP_KEY,

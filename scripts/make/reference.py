@@ -37,7 +37,7 @@ INTRODUCTION = """# Python reference
 
 Start from [the five packages](#the-five-packages).
 Most programs need only the {count} names of the [main API](#the-main-api);
-the [tutorials](../tutorial/core.md) import no others.
+the [tutorial](../tutorial/python.md) and the examples import no others.
 Then come [the other public names](#other-names-by-module), which the guides need.
 A name that is not on this page may change in any release; `evote.__version__` tells which one is installed."""
 FULL_ENTRIES = """`help()` describes each name. So does the manual that `./scripts/site.sh` builds,

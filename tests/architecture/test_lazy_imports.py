@@ -13,7 +13,7 @@ from pathlib import Path
 
 import pytest
 
-from support.guide_blocks import blocks
+from support.guide_blocks import block
 
 ROOT = Path(__file__).parents[2]
 SOURCE = ROOT / "src"
@@ -46,7 +46,7 @@ def test_readme_program_runs_from_a_copy_without_source_files(tmp_path: Path) ->
     """A PyInstaller bundle holds only compiled modules."""
     for source in SOURCE.rglob("*.py"):
         py_compile.compile(source, tmp_path / source.relative_to(SOURCE).with_suffix(".pyc"), doraise=True)
-    program = blocks(ROOT / "README.md")[0] + "import evote\nprint(evote.__file__)"
+    program = block(ROOT / "README.md", "play_trustees") + "import evote\nprint(evote.__file__)"
     environment = os.environ | {"PYTHONPATH": str(tmp_path)}
     printed = subprocess.check_output([sys.executable, "-P", "-c", program], env=environment, text=True)
     assert "{'council': {'blue': 2, 'green': 1}}" in printed

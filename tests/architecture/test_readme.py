@@ -11,6 +11,7 @@ from pathlib import Path
 
 import pytest
 
+from support.guide_blocks import block
 from support.no_io import without_io
 
 ROOT = Path(__file__).parents[2]
@@ -18,7 +19,7 @@ README = (ROOT / "README.md").read_text(encoding="utf-8")
 
 
 def test_readme_python_example_prints_what_its_comments_say_without_io(capsys) -> None:
-    (program,) = re.findall(r"(?s)```python\n(.*?)```", README)
+    program = block(ROOT / "README.md", "play_trustees")
     with without_io():
         exec(program, {})
     confirmed, votes = capsys.readouterr().out.splitlines()

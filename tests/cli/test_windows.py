@@ -27,7 +27,7 @@ from evote.storage import MemoryStorage
 from evote.storage.file_lock import require_posix
 from evote.storage.folder import FolderStorage
 from support.dkg import bureau_of
-from support.guide_blocks import blocks
+from support.guide_blocks import block
 from support.honest_server import tree
 from support.hosted import CODE
 from support.hosted_stages import with_endings_at
@@ -246,7 +246,7 @@ def test_library_modules_import_on_windows_without_posix_modules(windows: Window
 
 @pytest.mark.exhaustive
 def test_in_memory_examples_run_on_windows(windows: WindowsMachine) -> None:
-    assert windows.python("-c", blocks(EXAMPLES.parent / "README.md")[0])
+    assert windows.python("-c", block(EXAMPLES.parent / "README.md", "play_trustees"))
     assert windows.python(EXAMPLES / "in_memory.py")
 
 

@@ -16,8 +16,8 @@ from evote.encoding.canonical_document_base import canonical_json
 from evote.keys import SealedElection
 from evote.storage import read_files
 from support.board_election import CLOSES, OPENS, BoardElection, make_draft, propose
-from support.board_site import EXAMPLE
 from support.forgery import refused
+from support.guide_blocks import DOCS
 
 
 def test_secret_is_the_same_after_a_restart_and_shows_nothing_of_itself() -> None:
@@ -66,7 +66,7 @@ def test_secret_whose_slots_were_replaced_is_refused() -> None:
 
 
 def test_result_is_read_from_any_finished_record() -> None:
-    record = read_files(EXAMPLE.parent / "record")
+    record = read_files(DOCS.parent / "examples" / "record")
     counts = json.loads(record["results/csn.json"])["counts"]
     assert list(tally.read_result(record).votes["csn"].values()) == counts[1:]
     assert tally.read_outcomes(record)["csn"].to_bytes() == record["seats/csn.json"]
