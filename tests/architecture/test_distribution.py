@@ -62,7 +62,7 @@ def test_installed_package_metadata_and_hints_do_not_assume_a_clone() -> None:
 @pytest.mark.exhaustive
 def test_release_tests_pass_with_lowest_allowed_dependency_versions(tmp_path: Path) -> None:
     subprocess.run(
-        [ROOT / "scripts" / "lowest.sh", "tests/released", "tests/examples/test_embedding_tasks.py"],
+        [ROOT / "scripts" / "lowest.sh", "tests/released", "tests/examples/test_club_in_a_folder.py"],
         env=os.environ | {"VENV": str(tmp_path / "lowest")},
         check=True,
     )

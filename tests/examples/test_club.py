@@ -17,7 +17,7 @@ import django.test
 import pytest
 from django.db import transaction
 
-from evote import Choice, Slot, encrypt_ballot
+from evote import Choice, ParameterError, PublicElection, Slot, encrypt_ballot
 from evote.manifest import Contest
 from evote.testing import Sandbox
 from support.club_example import club_in_django, imported_voting
@@ -31,8 +31,13 @@ COUNCIL = Contest.of_lists("Council", {"Blue": ["Ann"], "Green": ["Ben"]}, seats
 
 
 @pytest.fixture
-def voting(tmp_path: Path) -> Iterator[ModuleType]:
-    with imported_voting(tmp_path) as module:
+def place() -> str:
+    return "address"
+
+
+@pytest.fixture
+def voting(place: str, tmp_path: Path) -> Iterator[ModuleType]:
+    with imported_voting(tmp_path, place) as module:
         yield module
 
 
@@ -74,10 +79,10 @@ def open_vote(voting: ModuleType, sandbox: Sandbox) -> None:
     draft = voting.make_draft("agm", COUNCIL, sandbox.now, sandbox.now + timedelta(hours=1))
     voting.votes.create("agm", draft, voters=voting.club.names_by_id())
     sandbox.open("agm")
-    assert voting.votes["agm"].election_id == voting.votes.box("agm").public.id.hex()
 
 
 @pytest.mark.e2e
+@pytest.mark.parametrize("place", ["address", "folder"])
 @pytest.mark.parametrize("framework", FRAMEWORKS)
 def test_member_signs_in_votes_and_reads_the_result(voting, sandbox, client, capsys) -> None:
     open_vote(voting, sandbox)
@@ -94,7 +99,8 @@ def test_member_signs_in_votes_and_reads_the_result(voting, sandbox, client, cap
     assert logo.status_code == 200
 
     slot = post_json(client, "/votes/agm/v1/slot", b'{"contest":"council"}').text
-    public = voting.votes.box("agm").public
+    files = (client.get(f"/votes/agm/v1/{name}.json").text.encode() for name in ("seal", "manifest", "keys"))
+    public = PublicElection.from_bytes(*files, election=voting.votes["agm"].election_id)
     ballot = encrypt_ballot(public, Slot(**json.loads(slot)), Choice.list("green"))
     assert ballot.code in post_json(client, "/votes/agm/v1/ballot", ballot.to_bytes()).text
     assert "please vote" not in client.get("/").text.lower()
@@ -104,6 +110,14 @@ def test_member_signs_in_votes_and_reads_the_result(voting, sandbox, client, cap
     assert capsys.readouterr().out.count("Results of agm: {") == 1
     assert "Elected: Ben" in re.sub("<.*?>", "", client.get("/votes/agm/results/").text)
     assert client.get("/votes/agm/published/record.tar").status_code == 200
+
+
+def test_setting_that_needs_a_folder_is_refused_on_an_address(tmp_path) -> None:
+    with (
+        pytest.raises(ParameterError, match="backup_to is only for votes in a folder"),
+        imported_voting(tmp_path, "address", VOTES_BACKUP_TO=str(tmp_path)),
+    ):
+        pass
 
 
 @pytest.mark.parametrize("framework", ["django"])
@@ -137,6 +151,7 @@ def test_form_shows_each_error_beside_its_field_and_then_creates_the_vote(voting
     assert "You are not on the roll." in client.get("/").text
 
 
+@pytest.mark.parametrize("place", ["address", "folder"])
 @pytest.mark.parametrize("framework", ["django"])
 def test_hosts_rollback_does_not_undo_a_ballot_and_django_logs_no_vote(
     voting, sandbox, client, caplog

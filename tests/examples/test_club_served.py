@@ -109,7 +109,7 @@ def test_demonstration_takes_ballots_from_python_and_node(python, tmp_path, monk
     assert printed == "pending found\n"
     demo.send_signal(signal.SIGINT)
     assert demo.wait(DEADLINE) == 0
-    assert not list(tmp_path.rglob("seal.json"))
+    assert not list(tmp_path.rglob("votes.db"))
 
 
 class Trustees(HostedElection):

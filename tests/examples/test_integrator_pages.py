@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The blocks of the integrator's pages run as printed: own screens, storages and the Python tutorial.
 
-The embedding guide runs in `test_embedding_guide.py`, the core tutorial in `test_board_example.py`, and the first program of the Python tutorial in `wizard`.
+The embedding guide runs in `test_embedding_guide.py`, the blocks on a board in `test_own_front_end.py`, and the first program of the Python tutorial in `wizard`.
 """
 
 from __future__ import annotations
@@ -55,7 +55,7 @@ def toy_vote(tmp_path, monkeypatch, capsys) -> str:
 
 def test_pages_have_no_python_block_without_a_test() -> None:
     """A new block needs a test in this file."""
-    assert [len(blocks(page)) for page in (SCREENS, STORAGE, TUTORIAL)] == [4, 1, 5]
+    assert [len(blocks(page)) for page in (SCREENS, STORAGE, TUTORIAL)] == [7, 1, 5]
 
 
 @pytest.fixture
@@ -115,7 +115,7 @@ def test_guide_invites_remote_trustees(tmp_path, monkeypatch) -> None:
     Office.create("election", DRAFT).import_roll({"voter_id": n, "name": "Voter"} for n in range(12))
     links: dict[str, str] = {}
     names = {"FastAPI": FastAPI, "send": links.__setitem__}
-    exec(block(SCREENS, "create_trustee_app"), names)
+    exec(block(SCREENS, "create_trustee_app(exchange)"), names)
     exec(block(SCREENS, "open_key_meeting"), names)
     assert links.keys() == {"Chair", "Clerk", "Observer"}
     assert names["exchange"].identify(links["Clerk"].partition("#")[2]) == "clerk"

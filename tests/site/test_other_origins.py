@@ -19,7 +19,6 @@ from evote import Choice, KeyPolicy, encrypt_ballot
 from evote.software import read_trustee_page
 from evote.web import Elections
 from support.browser_trustee import BrowserTrustee, ChromiumTab
-from support.guide_blocks import DOCS, block
 from support.hosted import hosted_draft
 from support.site_browser import LARGE
 from support.web_api import serve
@@ -78,10 +77,14 @@ def test_under_lax_middleware_another_origin_can_only_link(browser: Browser, tmp
         assert box.status("ada") == {"council": "voted"}
 
 
-def test_trustees_own_copy_connects_through_the_guides_middleware(browser: Browser, tmp_path: Path) -> None:
-    host = Starlette()
-    exec(block(DOCS / "how-to" / "real-vote.md", "CORSExceptVotes"), {"app": host})
+def test_trustees_own_copy_connects_beside_the_hosts_middleware(browser: Browser, tmp_path: Path) -> None:
+    """As docs/how-to/embed.md says, only the application of the host's own routes has it."""
+    host, own_routes = Starlette(), Starlette()
+    own_routes.add_middleware(
+        CORSMiddleware, allow_origins=["https://app.example.org"], allow_credentials=True
+    )
     with votes_in(host, tmp_path / "votes") as (votes, url), browser.new_context(**LARGE) as context:
+        host.mount("/", own_routes)
         submit(votes, hosted_draft(opens=int(time.time()) + 3600))
         trustee = BrowserTrustee(ChromiumTab(context.new_page()))
         trustee.link = f"{url}/votes/agm/trustee/#{votes['agm'].issue_token('alice')}"

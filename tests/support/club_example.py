@@ -4,11 +4,11 @@
 from __future__ import annotations
 
 import os
-import re
+import secrets
 import shutil
 import sys
 from collections.abc import Iterator
-from contextlib import contextmanager
+from contextlib import ExitStack, contextmanager
 from importlib import import_module
 from pathlib import Path
 from types import ModuleType
@@ -18,14 +18,13 @@ from django.conf import global_settings
 from django.test import override_settings
 
 from support.django_in_process import configured, site_environment
-from support.guide_blocks import DOCS
 from support.web_api import EXAMPLES
 
 CLUB = EXAMPLES / "club"
 
 
 def copy_of_club(folder: Path, holder: str) -> Path:
-    """Copy the example, and give it a last route that takes everything. For `server`, take the guide's policy."""
+    """Copy the example, and give it a last route that takes everything. For `server`, let it hold the key."""
     club = Path(shutil.copytree(CLUB, folder / "club", ignore=shutil.ignore_patterns("__pycache__")))
     _replace(
         club / "django_site.py",
@@ -33,8 +32,7 @@ def copy_of_club(folder: Path, holder: str) -> Path:
         '\n    path("<path:page>", lambda request, page: HttpResponse("A page")),\n]\n',
     )
     if holder == "server":
-        argument = re.search(r"In `make_draft`, write `(.*?)`", (DOCS / "how-to" / "embed.md").read_text())[1]
-        _replace(club / "voting.py", "policy=KeyPolicy.of(club.TRUSTEES, threshold=2)", argument)
+        _replace(club / "voting.py", "of(club.TRUSTEES, threshold=2)", "server_held(club.NAME)")
     return club
 
 
@@ -43,20 +41,26 @@ def _replace(file: Path, old: str, new: str) -> None:
     file.write_text(file.read_text().replace(old, new))
 
 
+def settings_for(place: str, folder: Path) -> dict[str, str]:
+    """Return the variables that keep the votes at an `address`, or in a `folder`."""
+    if place == "folder":
+        return {"EVOTE_DATABASE": "", "VOTES_FOLDER": str(folder / "votes")}
+    return {"EVOTE_DATABASE": f"sqlite:///{folder}/votes.db", "EVOTE_KEY": secrets.token_hex(32)}
+
+
 @contextmanager
-def imported_voting(folder: Path, club: Path = CLUB, **environment: str) -> Iterator[ModuleType]:
-    """Import `voting.py` over an empty folder; the club's other modules can then be imported too."""
+def imported_voting(folder: Path, place: str, club: Path = CLUB, **environment: str) -> Iterator[ModuleType]:
+    """Import `voting.py`, without any vote; the club's other modules can then be imported too."""
     with (
         patch.object(sys, "path", [str(club), *sys.path]),
-        patch.dict(os.environ, environment, VOTES_FOLDER=str(folder / "votes"), SECRET="for this test alone"),
+        patch.dict(os.environ, environment | settings_for(place, folder), SECRET="for this test alone"),
+        ExitStack() as stack,
     ):
+        for file in CLUB.glob("*.py"):
+            stack.callback(sys.modules.pop, file.stem, None)
         voting = import_module("voting")
-        try:
-            yield voting
-        finally:
-            close_boxes(voting)
-            for file in CLUB.glob("*.py"):
-                sys.modules.pop(file.stem, None)
+        stack.callback(voting.votes._votes.close)
+        yield voting
 
 
 def close_boxes(voting: ModuleType) -> None:

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The board's tutorial as a reader follows it: its files run unchanged, from the voter file to a verified record.
+"""The section "A board in your database" of docs/how-to/own-screens.md, from a folder to a verified record.
 
 Two forked workers serve the site. The chair uses the saved page, and the clerk the commands.
 """
@@ -16,44 +16,49 @@ import time
 from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import suppress
-from datetime import datetime
 from pathlib import Path
-from urllib.parse import quote
 
 import httpx
 import pytest
+import time_machine
 from click.testing import CliRunner
-from playwright.sync_api import Browser, Page, expect
 
-from evote import Choice, PublicElection, Slot, encrypt_ballot, keys
+from evote import (
+    Choice,
+    Contest,
+    Office,
+    PublicElection,
+    Slot,
+    SqlBoard,
+    StateError,
+    encrypt_ballot,
+    keys,
+    tally,
+)
 from evote.cli import main
-from support.board_site import TUTORIAL, console_line, copy_printed_files
+from evote.manifest import Timetable, toy_draft
+from evote.storage import copy_files
+from support import board_election
 from support.browser_trustee import BrowserTrustee, ChromiumTab
-from support.guide_blocks import block
+from support.guide_blocks import DOCS, block
+from support.hosted import OPENS
 from support.ports import listening_socket, reserved_port
 from support.second_verifier import second_report
 from support.site_browser import browser  # noqa: F401 - a fixture
+from support.sql_boards import address_on
 from support.waiting import DEADLINE, wait_until
 
 TRUSTEES = ("chair", "clerk", "observer")
-OPENS, CLOSES = (
-    int(datetime.fromisoformat(one).timestamp()) for one in console_line("describe.py").split()[2:]
-)
+PAGE = DOCS / "how-to" / "own-screens.md"
 DAY = 86400
+CLOSES = OPENS + 7 * DAY
+SIGN_IN = 'voter_of = lambda request: request.cookies.get("member", "")\n'
 # Every Python process of the test reads the time from a file, so that nobody waits for the closing.
 CLOCK = "import pathlib, time\ntime.time = lambda now=pathlib.Path({!r}): float(now.read_text())\n"
 
 
 def share(trustee: str) -> str:
     return f"--share shares/{trustee}.share --code-file {trustee}.code"
-
-
-def shell(command: str) -> str:
-    return subprocess.check_output(command, shell=True, text=True)
-
-
-def python(program: str) -> str:
-    return subprocess.check_output([sys.executable, "-c", program], text=True)
 
 
 def evote(who: str, command: str, *, fails: bool = False) -> str:
@@ -117,41 +122,44 @@ class Site:
         evote(trustee, f"sign copy-{trustee} {share(trustee)} --act {act} {options}")
         self.sync(trustee)
 
-    def ballot_page(self, browser: Browser, voter: str) -> Page:  # noqa: F811
-        page = browser.new_context(locale="en-GB").new_page()
-        page.on("dialog", lambda dialog: dialog.accept())
-        page.goto(self.address)
-        page.get_by_label("Member number").fill(voter)
-        page.get_by_role("button").click()
-        return page
-
 
 @pytest.fixture
 def site(tmp_path, monkeypatch) -> Iterator[Site]:
     site = Site(tmp_path)
     (tmp_path / "sitecustomize.py").write_text(CLOCK.format(str(tmp_path / "now")))
-    copy_printed_files(tmp_path)
+    (tmp_path / "serve.py").write_text(SIGN_IN + block(PAGE, "create_app(board"))
     monkeypatch.chdir(tmp_path)
     monkeypatch.setattr(time, "time", lambda: float(site.now))
     monkeypatch.setenv("PYTHONPATH", str(tmp_path), prepend=os.pathsep)
     monkeypatch.setenv("PATH", str(Path(sys.executable).parent), prepend=os.pathsep)
-    monkeypatch.setenv("VOTES_URL", f"{site.address}/vote")
-    monkeypatch.setenv("VOTES_DATABASE", "sqlite:///votes.db")
+    monkeypatch.setenv("EVOTE_DATABASE", "sqlite:///votes.db")
     with site.listener, site.client:
         yield site
         site.kill()
 
 
+def describe() -> None:
+    """Sixteen members elect the council, and thirteen of them a nurse too."""
+    draft = toy_draft(
+        Contest.of_lists("Council", {"Blue": ["Ann", "Bea"], "Green": ["Cy", "Dan"]}, seats=2),
+        Contest.of_lists("Nurses", {"Day": ["Eve"], "Night": ["Fay"]}, seats=1),
+    ).replace(timetable=Timetable.make(opens=OPENS, closes=CLOSES), languages=["en"])
+    Office.create("election", draft).import_roll(
+        {"voter_id": voter, "contests": "council;nurses" if voter < 14 else "council"}
+        for voter in range(1, 17)
+    )
+
+
 def deal() -> None:
     Path("codes.tsv").write_text("".join(f"{one}\t{Path(f'{one}.code').read_text()}\n" for one in TRUSTEES))
-    evote("office", console_line("ceremony deal") + " --codes codes.tsv")
+    evote("office", "ceremony deal election --out shares --codes codes.tsv")
 
 
 def make_key_without_a_dealer() -> None:
     port = reserved_port()
     for trustee in TRUSTEES:
-        evote("office", console_line("evote export").replace("copy", f"own-{trustee}"))
-    command = f"{console_line('ceremony relay')} --listen 127.0.0.1 --port {port}"
+        evote("office", f"export election own-{trustee}")
+    command = f"evote ceremony relay election --accept-unreviewed --listen 127.0.0.1 --port {port}"
     processes = [subprocess.Popen(command.split(), stdout=subprocess.PIPE, text=True)]
     try:
         assert any(str(port) in line for line in processes[0].stdout)
@@ -168,16 +176,6 @@ def make_key_without_a_dealer() -> None:
     finally:
         for process in processes:
             process.kill()
-
-
-def choose(page: Page, contest: str, name: str) -> None:
-    section = page.locator(f"#contest-{contest}")
-    section.get_by_label(name).check()
-    section.get_by_role("button").click()
-
-
-def reference_on(page: Page, contest: str) -> str:
-    return page.wait_for_selector(f"#contest-{contest} .receipt:visible code").inner_text()
 
 
 def cast_through_a_kill(site: Site, ballots: list[tuple[str, bytes]]) -> list[str]:
@@ -206,31 +204,32 @@ def cast_through_a_kill(site: Site, ballots: list[tuple[str, bytes]]) -> list[st
         pytest.param(deal, "postgresql", marks=pytest.mark.exhaustive, id="postgresql"),
     ],
 )
-def test_tutorial_holds_a_whole_election(make_key, database, request, browser, site, monkeypatch) -> None:  # noqa: F811
+def test_board_holds_a_whole_election(make_key, database, request, browser, site, monkeypatch) -> None:  # noqa: F811
     if database == "postgresql":
-        account = request.getfixturevalue("postgres").fresh_database()
-        account["password"] = quote(account["password"], safe="")
-        monkeypatch.setenv(
-            "VOTES_DATABASE", "postgresql://{user}:{password}@{host}:{port}/{dbname}".format(**account)
-        )
+        monkeypatch.setenv("EVOTE_DATABASE", address_on(request.getfixturevalue("postgres"), "postgresql"))
 
-    # 1 to 4: the key, the board and the service.
-    shell(console_line("describe.py") + " --toy")
+    # The key, the board and the service.
+    describe()
     for trustee in TRUSTEES:
         Path(f"{trustee}.code").write_text(keys.random_code())
     make_key()
     for trustee in TRUSTEES * 2:
         evote(trustee, f"ceremony check election {share(trustee)}")
-    evote("office", console_line("ceremony drill"))
-    shell(console_line("python prepare.py"))
+    evote("office", "ceremony drill election")
+    exec(block(PAGE, "propose_secret"), {})
+    with pytest.raises(FileExistsError):
+        exec(block(PAGE, "propose_secret"), {})
+    assert Path("secret").stat().st_mode & 0o777 == 0o600
+    secret = keys.SealedElection.from_secret_bytes(Path("secret").read_bytes())
+    with pytest.raises(StateError) as refusal:
+        SqlBoard.create(secret, os.environ["EVOTE_DATABASE"])
+    assert refusal.value.check == "BBD-11"
+    board = SqlBoard(secret, os.environ["EVOTE_DATABASE"])
     site.start()
-    site.links = dict(line.split() for line in shell(console_line("python links.py")).splitlines())
-    early = site.ballot_page(browser, "1")
-    expect(early.locator("#status")).to_have_text("The vote is not open yet.")
-    assert "frame-ancestors 'none'" in early.reload().headers["content-security-policy"]
-    early.close()
+    site.links = {one: f"{site.address}/vote/trustees/#{board.issue_token(one)}" for one in TRUSTEES}
+    assert site.client.get(f"{site.address}/vote/client/index.js").status_code == 200
 
-    # 5: the opening.
+    # The opening.
     Path("trustee.html").write_bytes(site.client.get(f"{site.address}/vote/trustees/trustee.html").content)
     chair = BrowserTrustee(ChromiumTab(browser.new_context(locale="en-GB").new_page()))
     chair.code = Path("chair.code").read_text()
@@ -253,40 +252,30 @@ def test_tutorial_holds_a_whole_election(make_key, database, request, browser, s
     wait_until(lambda: site.client.get("/election").json().get("phase") == "open", "the opening")
 
     # The vote.
-    nurse = site.ballot_page(browser, "1")
-    choose(nurse, "nurses", "Night")
-    references = [reference_on(nurse, "nurses")]
-    link = nurse.locator("#contest-nurses a").get_attribute("href")
     files = (site.client.get(f"/{name}.json").content for name in ("seal", "manifest", "keys"))
     election = PublicElection.from_bytes(*files, election=announced)
     ballots = [(str(voter), site.encrypt(election, str(voter), "council", "blue")) for voter in range(1, 11)]
     ballots += [(str(voter), site.encrypt(election, str(voter), "nurses", "day")) for voter in range(2, 11)]
+    ballots.append(("1", site.encrypt(election, "1", "nurses", "night")))
     assert site.post("3", "/ballot", ballots[0][1], **{"Evote-For": "1"}).status_code == 403
     assert site.slot("14", "nurses").status_code == 403
     assert site.slot("", "council").status_code == 401
-    references += cast_through_a_kill(site, ballots)
+    references = cast_through_a_kill(site, ballots)
     assert site.post("2", "/ballot", site.encrypt(election, "2", "council", "green")).status_code == 409
-    unanswered = [f"ballot {announced} council 1", ballots[0][1].decode()]  # as if its receipt had been lost
-    nurse.evaluate("([key, ballot]) => sessionStorage.setItem(key, ballot)", unanswered)
-    nurse.reload()
-    assert reference_on(nurse, "council") == references[1]
-    expect(nurse.locator("#contest-nurses [role=status]")).to_have_text("You have voted.")
 
     # An extension, and a vote after the old closing time by a member of one electorate.
-    python(block(TUTORIAL, "extend_vote"))
+    board.extend_vote(CLOSES + DAY, time.time(), reason="The site was down for a day.")
     call_chair()
     chair.sign_amendment()
     site.sign("clerk", "amend-1")
     chair.leave()
     site.set_clock(CLOSES + 600)
-    late = site.ballot_page(browser, "14")
-    choose(late, "council", "Green")
-    references.append(reference_on(late, "council"))
-    assert late.locator("h2").all_inner_texts() == ["Council"]
+    late = site.post("14", "/ballot", site.encrypt(election, "14", "council", "green"))
+    references.append(late.json()["reference"])
 
-    # 6: the count. Nobody has visited since the closing time, so it is the job that proposes the closing.
+    # The count. Nobody has visited since the closing time, so it is the job that proposes the closing.
     site.set_clock(CLOSES + DAY)
-    assert shell(console_line("flock")) == "trustees\n"
+    assert board.advance(time.time()) == "trustees"
     call_chair()
     fingerprint = chair.fingerprint().replace(" ", "")
     chair.compare([fingerprint, None])
@@ -310,13 +299,24 @@ def test_tutorial_holds_a_whole_election(make_key, database, request, browser, s
     chair.end()  # the minutes would wait for the observer, who has a link
     chair.wait_for("#announcement")
 
-    printed = shell(console_line("python save_record.py"))
-    assert printed == "{'council': {'green': 1, 'blue': 10}, 'nurses': {'day': 9, 'night': 1}}\n"
-    shell(console_line("tarfile"))
-    assert " VERIFIED" in evote("anybody", f"{console_line('evote verify')} --election {announced}")
+    copy_files(board.record, "record")
+    assert tally.read_result(board.record).votes == {
+        "council": {"blue": 10, "green": 1},
+        "nurses": {"day": 9, "night": 1},
+    }
+    pack, verify, minutes = block(PAGE, "tarfile", "console").splitlines()
+    subprocess.run(pack.split(), check=True)
+    assert " VERIFIED" in evote("anybody", f"{verify} --election {announced}")
     assert second_report(Path("record")).findings == []
-    evote("anybody", console_line("evote minutes") + " --html")
+    evote("anybody", f"{minutes} --html")
     assert "It rained." in next(Path("minutes").glob("*.html")).read_text(encoding="utf-8")
-    nurse.clock.set_fixed_time(site.now)
-    nurse.goto(link)
-    expect(nurse.locator("#status")).to_contain_text("in the ballot box that the trustees closed")
+
+
+def test_page_breaks_a_tie() -> None:
+    vote = board_election.BoardElection.opened()
+    vote.cast("voter-a")
+    vote.cast("voter-b", "green")
+    assert vote.ask_trustees(board_election.CLOSES) == "lots"
+    with time_machine.travel(board_election.CLOSES, tick=False):
+        exec(block(PAGE, "board.ties"), {"board": vote.board})
+    vote.finish()

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Every task of the embedding guide, by its own code: once with a server-held key, and once with trustees.
+"""The club's votes in a folder, with all that needs one: once with a server-held key, and once with trustees.
 
 The host is the Django example, with a last route that takes everything. Each step states all the mail that it causes.
 """
@@ -10,7 +10,8 @@ import json
 import re
 import shutil
 from collections.abc import Iterator
-from datetime import datetime, timedelta
+from datetime import UTC, datetime, timedelta
+from fractions import Fraction
 from hashlib import sha256
 from pathlib import Path
 from types import ModuleType
@@ -22,27 +23,35 @@ from django.test import Client
 
 from evote import Choice, Slot, StateError, TooEarly, encrypt_ballot, verify_record
 from evote._folder.time_note import skip_to
+from evote.manifest import Contest, Question, QuestionContest
 from evote.testing.simulated_trustees import SimulatedTrustees
-from evote.web import Notification
+from evote.web import Notification, Vote
 from support.club_example import close_boxes, club_in_django, copy_of_club, imported_voting
 from support.guide_blocks import DOCS, block
 from support.hosted import OPENS
 
 pytestmark = pytest.mark.e2e
-GUIDE, REAL_VOTE = DOCS / "how-to" / "embed.md", DOCS / "how-to" / "real-vote.md"
+GUIDE = DOCS / "how-to" / "embed.md"
 PAST_THE_GRACE = timedelta(minutes=21)
 EVERYBODY = ("1", "2", "3", "4", "5", "6")
 # What the three trustees are told. Each item stands for one notification to each of them.
 MAKING_THE_KEY = ["link", "join", "drill"]
 SEALING = ["sign", "sign"]  # the seal, and the opening
 COUNTING = ["sign", "decrypt"]  # the closing, and the sums
+HOURS = tuple(datetime.fromtimestamp(OPENS, UTC) + timedelta(days=days) for days in (3, 10))
+
+
+def meeting(*candidates: str) -> QuestionContest:
+    return QuestionContest.of_questions(
+        "General meeting", [Question.of_candidates("Board", candidates, seats=1)]
+    )
 
 
 class Reader:
-    """Runs the guide's blocks in one session, as the clock, the members and the trustees do their part."""
+    """Acts for the organiser, as the clock, the members and the trustees do their part."""
 
     def __init__(self, voting: ModuleType, holder: str, folder: Path, clock, capsys) -> None:
-        self.voting, self.votes, self.names = voting, voting.votes, {}
+        self.voting, self.votes, self.names = voting, voting.votes, {"votes": voting.votes}
         self.has_trustees, self._trustees = holder == "trustees", SimulatedTrustees(folder / "trustees")
         self._clock, self._capsys, self._mail = clock, capsys, ""
         self._told: list[Notification] = []
@@ -52,11 +61,16 @@ class Reader:
         self._told.append(notification)
         self.voting.notify(notification)
 
-    def run(self, words: str, page: Path = GUIDE) -> str:
-        """Run the block with these words, and return what it printed."""
+    def run(self, words: str) -> str:
+        """Run the guide's block with these words, and return what it printed."""
         self._mail += self._capsys.readouterr().out
-        exec(block(page, words), self.names)
+        exec(block(GUIDE, words), self.names)
         return self._capsys.readouterr().out
+
+    def create(self, name: str, contest: Contest | QuestionContest, **options) -> Vote:
+        draft = self.voting.make_draft(name, contest, *HOURS)
+        self.names["vote"] = self.votes.create(name, draft, voters=self.voting.club.names_by_id(), **options)
+        return self.names["vote"]
 
     def wait(self, until: datetime | None = None) -> None:
         """Let the clock and the trustees do what is due, now and at a later moment."""
@@ -110,7 +124,7 @@ def holder(request) -> str:
 
 @pytest.fixture
 def reader(request, holder: str, tmp_path, capsys, monkeypatch) -> Iterator[Reader]:
-    """A reader who has set up backups, and created the guide's first vote."""
+    """A reader who has set up backups, and created a first vote."""
     monkeypatch.setattr("os.sync", lambda: None)
     environment = {"VOTES_BACKUP_KEY": sha256(b"a backup key").hexdigest()}
     for name in ("VOTES_BACKUP_TO", "VOTES_SPARE"):
@@ -122,17 +136,17 @@ def reader(request, holder: str, tmp_path, capsys, monkeypatch) -> Iterator[Read
         environment |= {"VOTES_REGISTER_URL": register, "VOTES_BOX_URL": box}
     with (
         time_machine.travel(OPENS + 0.5, tick=False) as clock,
-        imported_voting(tmp_path, copy_of_club(tmp_path, holder), **environment) as voting,
+        imported_voting(tmp_path, "folder", copy_of_club(tmp_path, holder), **environment) as voting,
         club_in_django(tmp_path),
     ):
         make_draft = voting.make_draft
         trial = {"mode": "TEST", "parameters": "toy-512"} if mode == "trial" else {}
-        # These tasks need only a ballot or two. The guide's own tests meet its minimum.
+        # These tasks need only a ballot or two.
         voting.make_draft = lambda name, contest, *hours: make_draft(
             name, contest.replace(accept_small=True), *hours
         ).replace(**trial)
         reader = Reader(voting, holder, tmp_path, clock, capsys)
-        exec(block(GUIDE, 'votes.create("agm"'), reader.names)
+        reader.create("agm", meeting("Anne", "Ben", "Cat"))
         yield reader
 
 
@@ -158,7 +172,8 @@ def test_vote_is_corrected_extended_settled_exported_and_deleted(reader: Reader)
     reader.wait()
     mail = reader.expect(trustees=MAKING_THE_KEY + SEALING)
     first_id, first_closing, key = vote.election_id, vote.closes, vote.office.election.keys
-    reader.run("vote.change(")
+    corrected = reader.voting.make_draft("agm", meeting("Ann", "Ben", "Cat"), vote.opens, vote.closes)
+    vote.change(draft=corrected, voters=reader.voting.club.names_by_id(), reason="A name was misspelt.")
     with pytest.raises(TooEarly):
         _ = vote.election_id
     reader.wait(vote.opens)
@@ -168,13 +183,13 @@ def test_vote_is_corrected_extended_settled_exported_and_deleted(reader: Reader)
     reader.try_links("agm", mail)
 
     reader.cast("agm", "1", board=["ann"])
-    assert re.findall(r"To (\w+): Please vote", reader.run("yet_to_vote")) == list(EVERYBODY[1:])
+    assert vote.yet_to_vote() == list(EVERYBODY[1:])
     assert "Please vote" in reader.browser("2").get("/").text
     pass_username_on("2", "1")
     assert "You have voted." in reader.browser("1").get("/").text
     assert reader.browser("1").get("/votes/agm/v1/voter").json()["contests"] == {"general-meeting": "voted"}
-    assert (reader.run("dry_run", REAL_VOTE), reader.run("votes.check()")) == ("halted\n", "")
-    reader.run("extend_vote")
+    assert (reader.votes.restore("agm", dry_run=True), reader.run("votes.check()")) == ("halted", "")
+    vote.extend_vote(vote.closes + timedelta(days=1), reason="A power cut.")
     reader.wait(first_closing + PAST_THE_GRACE)
     reader.expect(trustees=["sign"])
     reader.cast("agm", "2", board=["ben"])
@@ -185,7 +200,7 @@ def test_vote_is_corrected_extended_settled_exported_and_deleted(reader: Reader)
     reader.wait()
     assert "Results of agm: {" in reader.expect(("result",), trustees=["sign"])
     assert reader.run('meeting["withheld"]') == "Ann 1 False\nBen 1 True\nCat 0 False\n"
-    record = Path(reader.voting.club.VOTES_FOLDER).with_name("record.tar")
+    record = Path(reader.voting.club.VOTES_PLACE).with_name("record.tar")
     record.write_bytes(Client().get("/votes/agm/published/record.tar").getvalue())
     verify_record(record, election=bytes.fromhex(vote.election_id))
 
@@ -198,7 +213,7 @@ def test_vote_is_corrected_extended_settled_exported_and_deleted(reader: Reader)
     reader.wait()
     reader.expect(trustees=["destroy"])
     assert not any(vote.status().duties.values())
-    reader.run("votes.delete(")
+    reader.votes.delete("agm")
     reader.wait()
     reader.expect()
     assert (list(reader.votes), reader.run("votes.check()")) == ([], "")
@@ -213,10 +228,10 @@ def test_open_vote_is_restored_after_the_loss_of_its_folder(reader: Reader) -> N
     reader.wait(vote.opens + timedelta(minutes=11))
     reader.cast("agm", "2", board=["ben"])
     close_boxes(reader.voting)
-    shutil.rmtree(reader.voting.club.VOTES_FOLDER)
+    shutil.rmtree(reader.voting.club.VOTES_PLACE)
 
     assert "agm" in reader.run("votes.check()")
-    reader.run("continue_vote", REAL_VOTE)
+    reader.run("votes.restore(")
     reader.wait()
     reader.expect(*[("halted",)] * reader.has_trustees, ("loss", *EVERYBODY), trustees=["sign"])
     reader.try_links("agm", mail)
@@ -229,9 +244,10 @@ def test_open_vote_is_restored_after_the_loss_of_its_folder(reader: Reader) -> N
 
 @pytest.mark.sample("trustees")
 def test_missed_quorum_leads_to_a_second_round(reader: Reader) -> None:
-    reader.run("votes.delete(")
-    reader.run("quorum=")
-    vote = reader.votes["statutes"]
+    reader.votes.delete("agm")
+    motion = Question.of_motion("New statutes", majority=Fraction(2, 3))
+    special = QuestionContest.of_questions("Special meeting", [motion]).replace(quorum=Fraction(1, 2))
+    vote = reader.create("statutes", special)
     reader.wait(vote.opens)
     reader.cast("statutes", "1", **{"new-statutes": ["yes"]})
     reader.wait(vote.closes + PAST_THE_GRACE)
@@ -240,10 +256,10 @@ def test_missed_quorum_leads_to_a_second_round(reader: Reader) -> None:
     assert (contest["quorum_needed"], contest["quorum_reached"]) == (3, False)
     assert not contest["questions"][0]["motion"]["adopted"]
 
-    reader.run("second_round")
-    second = reader.names["second"]
-    without_quorum = re.search(r"give it the draft `(.*?)`", GUIDE.read_text())[1]
-    second.change(draft=eval(without_quorum, reader.names), reason="No quorum.")
+    next_week = vote.closes + timedelta(days=7)
+    second = vote.second_round("statutes-2", opens=next_week, closes=next_week + timedelta(days=7))
+    without_quorum = second.draft.replace(contests=[second.draft.contests[0].replace(quorum=None)])
+    second.change(draft=without_quorum, reason="No quorum.")
     reader.wait(second.opens - timedelta(days=1))
     reader.wait(second.opens)
     reader.try_links("statutes-2", reader.expect(trustees=[*MAKING_THE_KEY, *SEALING, "check"]))
@@ -255,8 +271,9 @@ def test_missed_quorum_leads_to_a_second_round(reader: Reader) -> None:
 
 @pytest.mark.sample("server")
 def test_lists_and_proxies_and_a_vote_from_the_form(reader: Reader) -> None:
-    reader.run("votes.delete(")
-    reader.run("add_proxy")
+    reader.votes.delete("agm")
+    council = Contest.of_lists("Council", {"Blue": ["Ann", "Ben"], "Green": ["Cat", "Dan"]}, seats=2)
+    reader.create("council", council, prepare=lambda vote: vote.allow_proxies(2)).add_proxy(4, 1)
     reader.wait(reader.votes["council"].opens)
     proxies = [("proxy-recorded", "1"), ("proxy-recorded", "4")]
     reader.expect(*proxies, trustees=MAKING_THE_KEY + SEALING)
@@ -265,7 +282,7 @@ def test_lists_and_proxies_and_a_vote_from_the_form(reader: Reader) -> None:
     reader.wait()
     reader.expect(*[("proxy-revoked", member) for _, member in proxies])
 
-    hours = {name: reader.names[name] + timedelta(days=1) for name in ("opens", "closes")}
+    hours = {"opens": HOURS[0] + timedelta(days=1), "closes": HOURS[1]}
     form = {"name": "board", "title": "Board", "candidates": "Ann\nBen", "seats": 1, **hours}
     assert reader.browser("1").post("/new", form).status_code == 302
     reader.votes.tick()
