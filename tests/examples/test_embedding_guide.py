@@ -107,7 +107,6 @@ def test_guide_and_example_need_nothing_below_a_vote() -> None:
 def django_site(voting, tmp_path) -> Iterator[None]:
     urls = ModuleType("urls")
     urls.urlpatterns = []
-    exec(block(GUIDE, "votes.django("), vars(urls))
     middleware = ["sessions.middleware.SessionMiddleware", "auth.middleware.AuthenticationMiddleware"]
     with (
         configured(site_environment(tmp_path)),
@@ -117,6 +116,7 @@ def django_site(voting, tmp_path) -> Iterator[None]:
             ALLOWED_HOSTS=["*"],
         ),
     ):
+        exec(block(GUIDE, "votes.django("), vars(urls))
         yield
 
 
@@ -178,7 +178,7 @@ def test_hospitals_election_is_hosted_and_verified(voting, tmp_path, capsys) -> 
     assert (verdict.endswith("VERIFIED\n"), vote.election_id in verdict) == (True, True)
 
 
-@pytest.mark.usefixtures("voting")
+@pytest.mark.usefixtures("django_site")
 def test_readmes_program_mounts_the_votes() -> None:
     names = {"os": os, "path": lambda route, view: route, "urlpatterns": []}
     exec(block(ROOT / "README.md", "Elections("), names)
@@ -219,6 +219,12 @@ def test_trustees_get_links_and_a_tie_is_settled(voting, capsys) -> None:
         assert printed.endswith("Ann 3 False\nBen 3 True\nCat 0 False\n")
 
 
+def test_real_vote_between_lists_has_their_drawn_order(voting) -> None:
+    program = re.sub(r"QuestionContest.of_questions\(.*\)", "council", CREATE)
+    exec(block(GUIDE, "def prepare") + program.replace("=members", "=members, prepare=prepare"), {})
+    assert voting.votes["agm"].lists_to_draw() == ()
+
+
 @pytest.mark.e2e
 def test_real_vote_outlasts_a_gap_and_a_new_key_and_is_erased(voting, monkeypatch, capsys, caplog) -> None:
     names: dict = {}
@@ -231,8 +237,6 @@ def test_real_vote_outlasts_a_gap_and_a_new_key_and_is_erased(voting, monkeypatc
 
     with time_machine.travel(OPENS, tick=False) as clock, known_primes("evote-3072"):
         exec(CREATE.replace(TRUSTEES, SERVER_HELD), names)
-        exec(block(GUIDE, "def prepare"), names)
-        voting.votes.delete("council")
         voting.votes.tick()
         clock.move_to(names["vote"].opens)
         voting.votes.tick()
