@@ -77,6 +77,8 @@ def test_attendance_check_accepts_signed_proof_of_voting_and_rejects_altered_one
     assert answer["minute"] % 60 == 0
     file.write_bytes(note.replace(b"\n", b"\r\n"))  # as some programs save what was mailed
     assert succeed("--lang", "en", "attendance", "check", file, "--record", folder / "record") == told
+    file.write_bytes(b"Hello,\n\n" + note + b"\nThe club")  # the whole mail
+    assert succeed("--lang", "en", "attendance", "check", file, "--record", folder / "record") == told
     file.write_bytes(note.replace(b"\nada\n", b"\neve\n"))
     refused("BRD-6", "attendance", "check", file, "--record", folder / "record")
 

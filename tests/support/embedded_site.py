@@ -24,7 +24,7 @@ from starlette.routing import Mount, Route
 from starlette.types import ASGIApp
 
 from evote._folder.record_folder import RecordFolder
-from evote.web import Elections
+from evote.web import Elections, Notification
 from evote.web._hosting.result_publishing import publish
 from support import site_stages
 from support.site_browser import Person
@@ -66,6 +66,7 @@ class EmbeddedSite:
     folder: Path
     clock: time_machine.Traveller
     votes: Elections
+    told: list[Notification]
     static = "/votes/_static"
     is_embedded = True
 
@@ -107,6 +108,7 @@ def embedded_site(folder: Path, url: str, moment: int, **settings: str) -> Itera
     """Make a stage's folder that of `Elections`. Of the site's settings, it takes the languages and the colour."""
     (folder / "elections").mkdir()
     (folder / "election").symlink_to((folder / "election").rename(folder / "elections" / "agm"))
+    told: list[Notification] = []
     votes = Elections(
         folder,
         url=f"{url}/votes",
@@ -114,11 +116,12 @@ def embedded_site(folder: Path, url: str, moment: int, **settings: str) -> Itera
         contact="votes@club.example.org",
         languages=["fr", "en", *filter(None, settings.pop("VOTER_LANGUAGES", "").split(","))],
         zone="Europe/Paris",
+        notify=told.append,
         **({"accent": settings.pop("ACCENT")} if "ACCENT" in settings else {}),
     )
     assert not settings, "only the site has these settings"
     with time_machine.travel(moment, tick=False) as clock:
         try:
-            yield EmbeddedSite(url, folder, clock, votes)
+            yield EmbeddedSite(url, folder, clock, votes, told)
         finally:
             votes._votes.sealed_votes.close("agm")

@@ -86,8 +86,8 @@ def check(file: Path, record: Path, *, as_json: bool) -> None:
     data = read_bounded(file, AttendanceProof.max_bytes)
     folder = options.open_record_argument(record)
     election = folder.election()
-    if data.startswith(ATTENDANCE_NOTE_HEADER.encode()):
-        note = AttendanceNote.from_note(data.replace(b"\r\n", b"\n"), election)  # saved from a mail
+    if signed := _note_in(data):
+        note = AttendanceNote.from_note(signed, election)
         _print_attendance(
             election, note.contest, note.voter, present=True, minute=note.minute, as_json=as_json
         )
@@ -101,6 +101,17 @@ def check(file: Path, record: Path, *, as_json: bool) -> None:
         raise Misuse(early)
     verify_attendance(election, read_closing(folder, election), proof)
     _print_attendance(election, proof.contest, proof.voter, present=proof.present, as_json=as_json)
+
+
+def _note_in(data: bytes) -> bytes:
+    """Return the signed note in a file, which may be the whole text of a mail; or nothing."""
+    text = data.replace(b"\r\n", b"\n")
+    header = f"{ATTENDANCE_NOTE_HEADER}\n".encode()
+    if header not in text:
+        return b""
+    # A note is two paragraphs: its lines, and their signatures.
+    paragraphs = text[text.index(header) :].split(b"\n\n")
+    return b"\n\n".join(paragraphs[:2]).rstrip() + b"\n"
 
 
 def _print_attendance(

@@ -84,6 +84,7 @@ class Elections:
             the last reported stage with an alert.
         notify: Called by `tick` and `run` with each `Notification` that your site should pass on to the organiser,
             the trustees or the voters. If it raises, that one is offered again, and the others do not wait.
+            With it, voters can ask for their proof of voting by email, so give it to the web workers too.
         key: The site's secret; by default `EVOTE_KEY`. Make it with `openssl rand -hex 32`, and keep it out of the
             votes' backups. **Without it, no vote in a database can go on.** A folder needs it only for a real vote with
             a server-held key, except on localhost. To replace it, give the new one, a comma and the old one, until the

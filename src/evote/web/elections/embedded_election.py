@@ -25,6 +25,7 @@ from evote.web._hosting.screens.voter_contests import is_closing_near
 from evote.web._hosting.served_election import ELECTION_FAILURES, ElectionCache, ServedElection
 from evote.web.app import create_app
 from evote.web.elections.mounted_election import MountedElection, signed_in_voter
+from evote.web.elections.proof_queue import ProofFile
 from evote.web.elections.recent_visits import SESSION_SECONDS
 from evote.web.elections.settings import Settings
 
@@ -72,6 +73,11 @@ class EmbeddedElection(ServedElection, MountedElection):
     def names(self) -> Mapping[str, str]:
         """The names on the roll, by id."""
         return voter_names(self.box)
+
+    @property
+    def proof_queue(self) -> ProofFile:
+        """The requests for a proof of voting."""
+        return self._settings.proof_queue(self.vote_name)
 
     def open_published(self, name: str) -> BinaryIO:
         """Open one of `published_names`."""

@@ -80,6 +80,7 @@ def verify_author(by: str) -> None:
 def _erase_copies(settings: Settings, name: str) -> None:
     """Erase what provably belongs to this vote. That comes first, since the purge removes the id which proves it."""
     settings.visits(name).erase()
+    settings.proof_queue(name).erase()
     folder = settings.folder_of(name)
     if not (owner := read_owner(folder / "private")):
         return

@@ -31,6 +31,7 @@ from evote.web.elections.folder_health import FolderHealth
 from evote.web.elections.folder_vote import FolderVote
 from evote.web.elections.host import EmbeddedHost, run_for_ever
 from evote.web.elections.known_votes import RememberJob
+from evote.web.elections.proof_job import ProofJob
 from evote.web.elections.report_job import ReportJob
 from evote.web.elections.restoring.steps import VoteRestore
 from evote.web.elections.settings import Settings
@@ -58,6 +59,7 @@ class FolderVotes(Votes):
         own_jobs += [
             AnnounceJob(host, has_callback=has_callback),
             TrusteeJob(host, has_callback=has_callback),
+            ProofJob(host),
         ]
         own_jobs += [RememberJob(host, host.known), DeletionJob(host), DatabasesJob(host, settings.databases)]
         self.clock = VoteClock(host, own_jobs)
@@ -115,6 +117,7 @@ class FolderVotes(Votes):
             prepare_deletion(self.settings, folder)
             self.sealed_votes.close(name)
             self.settings.visits(name).erase()
+            self.settings.proof_queue(name).erase()
             make_folder(removed.parent, mode=0o700)
             move(folder, removed)  # first, so that no other process opens it again, or finds half a vote
             finish_deletion(self.host, removed)

@@ -13,6 +13,7 @@ from fastapi import FastAPI
 from starlette.requests import Request
 
 from evote.web._hosting.screens.shown_election import ShownElection
+from evote.web.elections.proof_queue import ProofQueue
 
 VOTER: Final = "evote.voter"
 """The key, in a request's ASGI scope, of the signed-in member's id; "" for nobody."""
@@ -22,6 +23,7 @@ _PAGES: Final = {
     "contest-lists": "lists/{}/",
     "profession": "attachments/{}",
     "revoke-proxy": "revoke-proxy",
+    "attendance": "attendance/{}/",
 }
 
 
@@ -45,6 +47,11 @@ class MountedElection(ShownElection):
     @abstractmethod
     def names(self) -> Mapping[str, str]:
         """The names on the roll, by id."""
+
+    @property
+    @abstractmethod
+    def proof_queue(self) -> ProofQueue:
+        """The requests for a proof of voting."""
 
     @abstractmethod
     def web_api(self) -> FastAPI:

@@ -26,6 +26,7 @@ from evote.web._hosting.screens.vote_status import vote_status_of
 from evote.web._hosting.screens.voter_contests import VoterContest, ballots_of
 from evote.web._hosting.security_headers import CSP_HEADER, PUBLISHED_POLICY
 from evote.web.elections.mounted_election import MountedElection
+from evote.web.elections.proof_by_mail import request_proof
 from evote.web.elections.recent_visits import SESSION_SECONDS
 from evote.web.elections.visit import CSRF_FIELD, PAGE_HEADERS, Visit
 from evote.web.file_response import OpenFileResponse
@@ -93,10 +94,21 @@ def _personal_context(visit: Visit, served: MountedElection, ballots: list[Voter
 
 def revoke(visit: Visit, served: MountedElection) -> Response:
     """Revoke the member's proxy, if the form was made for them."""
-    (token, *_rest) = parse_qs(visit.body.decode(errors="replace")).get(CSRF_FIELD, [""])
-    if _is_own_token(visit, token):
+    if _is_own_form(visit):
         served.revoke_proxy(visit.voter)
     return visit.redirect(visit.url("dashboard"))
+
+
+def proof_of_voting(visit: Visit, served: MountedElection, contest: str) -> Response:
+    """Queue the member's own proof of voting for `notify`, if the form was made for them."""
+    if served.is_purged or not visit.settings.notify:
+        return not_found(visit)
+    if visit.request.method == "GET":  # from the answer's own menu, which changes the language
+        query = visit.request.scope["query_string"].decode("latin-1")
+        return visit.redirect(visit.url("dashboard") + (f"?{query}" if query else ""))
+    outcome = request_proof(served, visit.voter, contest) if _is_own_form(visit) else "ended"
+    status = {"queued": 202, "limit": 429, "not-voted": 409, "ended": 403}[outcome]
+    return visit.show("embedded/attendance-outcome.html", _("Proof of voting"), {"outcome": outcome}, status)
 
 
 def copied(visit: Visit, _served: MountedElection) -> Response:
@@ -108,6 +120,11 @@ def copied(visit: Visit, _served: MountedElection) -> Response:
         visit.name,
     )
     return Response(status_code=204, headers=PAGE_HEADERS)
+
+
+def _is_own_form(visit: Visit) -> bool:
+    (token, *_rest) = parse_qs(visit.body.decode(errors="replace")).get(CSRF_FIELD, [""])
+    return _is_own_token(visit, token)
 
 
 def _is_own_token(visit: Visit, token: str) -> bool:

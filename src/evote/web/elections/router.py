@@ -49,6 +49,7 @@ _PAGES: Final = (
     _Page(r"ballot/([\w.-]+)/", pages.ballot, is_personal=True),
     _Page(r"ballot/([\w.-]+)/([0-9a-f]+)/", pages.ballot, is_personal=True),
     _Page("revoke-proxy", pages.revoke, is_personal=True, methods=("POST",)),
+    _Page(r"attendance/([\w.-]+)/", pages.proof_of_voting, is_personal=True, methods=("GET", "POST")),
     _Page("copied/", pages.copied, is_personal=True, methods=("POST",)),
     _Page("lists/([^/]+)/", pages.contest_page),
     _Page("attachments/([^/]+)", pages.attachment),

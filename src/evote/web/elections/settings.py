@@ -18,6 +18,7 @@ from evote.web._hosting.backup.folders import SettingNames, real_path, verify_ap
 from evote.web._hosting.closing import may_close
 from evote.web._hosting.jobs.grace import connect_voters
 from evote.web._hosting.opening import may_open
+from evote.web.elections.proof_queue import ProofFile
 from evote.web.elections.recent_visits import RecentVisits
 from evote.web.elections.site_settings import SiteSettings, is_name
 
@@ -93,6 +94,15 @@ class Settings(SiteSettings):
     def visits(self, name: str) -> RecentVisits:
         """Return a vote's note of visits."""
         return RecentVisits(self.folder / "visits" / name, self.folder / "locks" / f"{name}.visits.lock")
+
+    @property
+    def proofs_folder(self) -> Path:
+        """Where each vote that has requests for a proof of voting has a file."""
+        return self.folder / "proofs"
+
+    def proof_queue(self, name: str) -> ProofFile:
+        """Return a vote's requests for a proof of voting."""
+        return ProofFile(self.proofs_folder / name, self.folder / "locks" / f"{name}.proof-queue.lock")
 
     def lock_path(self, name: str, job: str) -> Path:
         """Return the lock file of a vote's job. It lies outside the vote's folder, which may be deleted meanwhile."""

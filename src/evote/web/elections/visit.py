@@ -24,6 +24,7 @@ from evote.web._hosting.screens.page_locale import FixedLocale
 from evote.web._hosting.screens.page_locale import gettext as _
 from evote.web._hosting.screens.rendering import TEXT_SIZES, render_screen
 from evote.web._hosting.screens.vote_status import vote_status_of
+from evote.web._hosting.screens.voter_contests import VoterContest
 from evote.web._hosting.security_headers import CSP_HEADER, HEADERS, page_policy
 from evote.web.document_response import accepts_gzip
 from evote.web.elections.mounted_election import VOTER, MountedElection
@@ -132,9 +133,16 @@ class Visit:
         link = Markup('<p class="buttons"><a class="button onward" href="{}" data-unsaved="{}">{}</a></p>')
         return link.format(self.settings.home, _("Continue without saving"), _("Go to the home page"))
 
-    def attendance(self, *_ballot: object, **_options: object) -> str:
-        """Return nothing: a proof of voting is sent by email, which is the host's."""
-        return ""
+    def attendance(
+        self, voter_contest: VoterContest, *, folded: bool = False, on_receipt: bool = False
+    ) -> str:
+        """Return the offer of a proof of voting, if `notify` can send it. A proxy's holder gets none for the giver."""
+        if voter_contest.holder or not self.settings.notify:
+            return ""
+        contest = voter_contest.contest
+        action = voter_contest.served.url("attendance", contest.id)
+        context = {"contest": contest, "action": action, "folded": folded, "on_receipt": on_receipt}
+        return render_screen("embedded/attendance.html", self, context)
 
     # Responses
 

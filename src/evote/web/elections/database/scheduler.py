@@ -26,7 +26,9 @@ from evote.web._hosting.host import describe_failure
 from evote.web._hosting.host_key_checks import OLDER_KEYS_UNUSED
 from evote.web.elections.callbacks import job_context
 from evote.web.elections.database.notifier import Notifier
+from evote.web.elections.database.proof_rows import ProofRows
 from evote.web.elections.database.stage import Stage
+from evote.web.elections.proof_by_mail import ProofSender
 
 if TYPE_CHECKING:
     from evote.web.elections.database.votes import DatabaseVotes
@@ -59,6 +61,7 @@ class Scheduler:
             str, Stage
         ] = {}  # of the unsettled votes; while the database is away, as they last were
         self._notifiers: dict[str, Notifier] = {}
+        self._senders: dict[str, ProofSender] = {}
         self._failures: dict[str, Problem] = {}
         self._retry_at: dict[tuple[str, str], float] = {}
         self._threads: dict[tuple[str, str], Thread] = {}
@@ -69,9 +72,10 @@ class Scheduler:
         for name in self._look():
             self._advance(name, in_background=False)
             self._notify(name, in_background=False)
+            self._send_proofs(name, in_background=False)
 
     def run(self) -> NoReturn:
-        """Start each vote's two jobs again and again, each in a thread of its own."""
+        """Start each vote's jobs again and again, each in a thread of its own."""
         while True:
             self.start_due()
             time.sleep(job_runner.POLL_SECONDS)
@@ -79,7 +83,11 @@ class Scheduler:
     def start_due(self) -> list[Thread]:
         """Start the jobs that are not running, and return their threads."""
         self._threads = {key: thread for key, thread in self._threads.items() if thread.is_alive()}
-        jobs: dict[str, Callable[..., None]] = {"advance": self._advance, "notify": self._notify}
+        jobs: dict[str, Callable[..., None]] = {
+            "advance": self._advance,
+            "notify": self._notify,
+            "proofs": self._send_proofs,
+        }
         started = []
         for name in self._look():
             for job, work in jobs.items():
@@ -104,7 +112,7 @@ class Scheduler:
             log.error("The votes could not be listed: %s", error)  # noqa: TRY400
             return list(self._stages)
         for gone in self._stages.keys() - names:
-            for kept in (self._stages, self._notifiers, self._failures):
+            for kept in (self._stages, self._notifiers, self._senders, self._failures):
                 kept.pop(gone, None)
         return names
 
@@ -164,8 +172,23 @@ class Scheduler:
             before = stage.rows.current_entry() if stage.is_finished else None  # first: that makes news
         if notifier.run(stage, self._failures.get(stage.name), now, in_background=in_background) and before:
             with stage.rows.locked() as entry:
-                if entry == before:
+                if entry == before and not ProofRows(stage.rows).read():
                     stage.rows.write_entry(entry.replace(is_settled=True))
+
+    def _send_proofs(self, name: str, *, in_background: bool) -> None:
+        stage, has_entries = self._stages.get(name), False
+        with suppress(EvoteError):  # the other jobs report a database that is away
+            has_entries = bool(stage and ProofRows(stage.rows).read())
+        try:
+            if stage and has_entries and (served := self._votes.served(name)):
+                sender = self._senders.setdefault(name, ProofSender(self._votes.settings))
+                holding = partial(stage.leases.holding, "lease/proofs", "program")
+                with job_context(self._votes.settings, in_background=in_background):
+                    sender.run(served, in_background=in_background, holding=holding)
+        except Superseded:
+            pass
+        except Exception as error:  # noqa: BLE001 - the callback's own was logged, and other votes go on
+            log.error("A proof of voting in the vote %s was not sent: %s", name, describe_failure(error))  # noqa: TRY400
 
 
 def _is_settled(entry: bytes) -> bool:

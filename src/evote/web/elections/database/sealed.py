@@ -26,6 +26,7 @@ from evote.web._hosting.jobs.advance import UNVERIFIED
 from evote.web._hosting.page_memo import once_per_page
 from evote.web._hosting.screens.endings import Ending
 from evote.web.app import create_board_app
+from evote.web.elections.database.proof_rows import ProofRows
 from evote.web.elections.database.stage import Stage
 from evote.web.elections.mounted_election import MountedElection, signed_in_voter
 
@@ -79,6 +80,11 @@ class DatabaseElection(MountedElection):
     def box(self) -> BoardBox | RecordBox:
         """The ballot box."""
         return self._box
+
+    @property
+    def proof_queue(self) -> ProofRows:
+        """The requests for a proof of voting."""
+        return ProofRows(self._stage.rows)
 
     @cached_property
     def _api(self) -> FastAPI:

@@ -1524,9 +1524,9 @@ async function sendAttendance(event) {
   button.ariaDisabled = "true";
   status.replaceChildren(text2(".sending"));
   try {
-    const answer = await fetch(form2.action, { method: "POST", body: new FormData(form2) });
+    const answer = await fetch(form2.action, { method: "POST", body: new URLSearchParams(new FormData(form2)), redirect: "manual" });
     const page = new DOMParser().parseFromString(await answer.text(), "text/html");
-    status.replaceChildren(answer.redirected ? text2(".ended") : page.querySelector("#mailing") ?? text2(".unknown"));
+    status.replaceChildren(answer.type === "opaqueredirect" ? text2(".ended") : page.querySelector("#mailing") ?? text2(".unknown"));
   } catch {
     status.replaceChildren(text2(".unknown"));
   }

@@ -169,9 +169,10 @@ async function sendAttendance(event) {
   button.ariaDisabled = "true";
   status.replaceChildren(text(".sending"));
   try {
-    const answer = await fetch(form.action, { method: "POST", body: new FormData(form) });
+    // A redirect leads to the sign-in, which may be on an origin that this page must not ask.
+    const answer = await fetch(form.action, { method: "POST", body: new URLSearchParams(new FormData(form)), redirect: "manual" });
     const page = new DOMParser().parseFromString(await answer.text(), "text/html");
-    status.replaceChildren(answer.redirected ? text(".ended") : (page.querySelector("#mailing") ?? text(".unknown")));
+    status.replaceChildren(answer.type === "opaqueredirect" ? text(".ended") : (page.querySelector("#mailing") ?? text(".unknown")));
   } catch {
     status.replaceChildren(text(".unknown"));
   }
