@@ -28,9 +28,14 @@ def awaited_signers(board: Context, act: SignedAct) -> list[str]:
     return [trustee.id for trustee in board.secret.election.keys.trustees if trustee.id in able]
 
 
+def end_of_wait(state: State) -> int | None:
+    """Return when the wait ends at the latest, if it has begun."""
+    return None if state.quorum_at is None else state.quorum_at + _LONGEST_WAIT
+
+
 def is_waiting(board: Context, state: State, act: SignedAct, now: int) -> bool:
     """Tell whether minutes that a quorum has signed are still open to the others."""
-    is_over = state.quorum_at is not None and now >= state.quorum_at + _LONGEST_WAIT
+    is_over = (end := end_of_wait(state)) is not None and now >= end
     return not (state.remarks_closed or is_over) and bool(awaited_signers(board, act))
 
 

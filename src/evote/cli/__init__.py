@@ -99,6 +99,12 @@ _OF_TRUSTEES: Final = {
 }
 _OF_PARTICIPANTS: Final = {"draw commit", "draw reveal", "draw accept"}
 """With `--secret` they count as a trustee's commands; without, as an organiser's."""
+_OF_SEALED_FOLDERS: Final = {
+    *("open", "vote", "publish", "integrity", "suspend", "resume", "close", "paper"),
+    *("amend reference-key", "amend close-early", "amend software", "amend apply"),
+    *("tally guided", "tally start", "attendance prove", "attendance print", "archive make"),
+}
+"""The organiser's commands that a hosted folder refuses, since its seal is elsewhere."""
 _CREATING: Final = {"new", "setup", "demo"}
 _PORTABLE: Final = {*_READING, *_OF_TRUSTEES, *_OF_PARTICIPANTS, "paper", "tally guided", "ceremony guided"}
 """The commands that also run on Windows (ANS-8)."""
@@ -129,6 +135,10 @@ def _guard_folders(
     """Check a command's folders, and return the context that says whose databases it may use (RCV-3, RCV-4)."""
     from evote.cli.terminal import shared_folders
 
+    if isinstance(directory := arguments.get("directory"), Path) and name not in _READING | _OF_TRUSTEES:
+        from evote.cli.hosted.address import verify_in_folder
+
+        verify_in_folder(directory, name.removesuffix(" guided"), needs_seal=name in _OF_SEALED_FOLDERS)
     for value in arguments.values():
         if isinstance(value, Path):
             shared_folders.verify_not_on_standby(value)

@@ -11,6 +11,8 @@ import click
 from evote._folder.acts_awaiting_signatures import OPEN, SEAL, ActsFolder, amendment_number
 from evote._folder.record_folder import ElectionFolder
 from evote.cli.duty_options import CredentialOptions, SigningOptions, credential_options, signing_options
+from evote.cli.hosted import decisions
+from evote.cli.hosted.address import Place, VoteUrl, locate, place_argument
 from evote.cli.key_share import unlock_share
 from evote.cli.terminal import options
 from evote.cli.terminal.console import say, spinner, verify_not_a_record
@@ -147,19 +149,26 @@ def _verify_writable(folder: Path) -> None:
 
 
 @click.command()
-@options.folder_argument
+@place_argument
 @click.argument("name", metavar="ACT")
 @click.option("--reason", default="", help="Reason; published in the log of operations.")
 @options.actor_option
-def withdraw(directory: Path, name: str, reason: str, actor: str) -> None:
+def withdraw(directory: Place, name: str, reason: str, actor: str) -> None:
     """Withdraw an act awaiting signatures, along with any it already has.
 
     ACT is seal, open, amend-1, close, paper-1 or minutes; evote status lists the pending ones. An act that a lawful
     quorum has signed cannot be withdrawn. After a closing is withdrawn, the vote continues.
 
+    Of a vote in a database, only an amendment or a cancellation can be withdrawn.
+
     Example: evote withdraw election close --reason "The server clock was wrong"
     """
-    Office(directory, actor).withdraw(name, reason=reason)
+    directory = locate(directory)
+    if isinstance(directory, VoteUrl):
+        decisions.refuse_options({"--reason": reason})
+        decisions.withdraw(directory, name)
+    else:
+        Office(directory, actor).withdraw(name, reason=reason)
     if name == SEAL:
         say("The seal is withdrawn. Its signatures count again only if the very same seal is proposed.")
     else:

@@ -10,9 +10,11 @@ import click
 
 from evote._folder.acts_awaiting_signatures import ActsFolder, amendment_name
 from evote._folder.record_folder import ElectionFolder
+from evote.cli.hosted import decisions
+from evote.cli.hosted.address import Place, UrlGroup, VoteUrl, locate, place_argument
 from evote.cli.terminal.console import say
 from evote.cli.terminal.i18n import translated, usage_error
-from evote.cli.terminal.options import OrderedGroup, actor_option, combined, folder_argument, signed_option
+from evote.cli.terminal.options import actor_option, combined, folder_argument, signed_option
 from evote.cli.terminal.paper_voting import say_paper_hours
 from evote.cli.terminal.raw_keyboard_input import is_interactive
 from evote.documents.signed_act_text import describe_act, local_and_utc_time, name_contests
@@ -78,9 +80,16 @@ def with_paper_hours(paper: PaperVoting, opens: int | None, ends: int | None) ->
     return paper.replace(opens=ends, ends=ends)
 
 
-@click.group(cls=OrderedGroup)
+class _AmendGroup(UrlGroup):
+    DEFAULT = "hours"
+
+
+@click.group(cls=_AmendGroup)
 def amend() -> None:
-    """Amendments to a sealed election, signed by the committee."""
+    """Amendments to a sealed election, signed by the committee.
+
+    A vote in a database has hours and continue. Give its URL in place of DIR; evote amend URL is short for hours.
+    """
 
 
 def _say_proposed(directory: Path, act: Amendment) -> None:
@@ -111,17 +120,32 @@ def reference_key(directory: Path, cause: Cause, reason: str) -> None:
 
 
 @amend.command(name="continue", short_help="Continue a vote that a restore has halted.")
-@folder_argument
-def continue_(directory: Path) -> None:
+@place_argument
+@click.option("--reason", default="", help="For a vote in a database: what happened (will be published).")
+@click.option(
+    "--restored/--not-restored",
+    default=None,
+    help="For a vote in a database: whether earlier data was put back. Voters are then told of possible losses.",
+)
+def continue_(directory: Place, reason: str, *, restored: bool | None) -> None:
     """Propose the act that lifts the halt after a restore. Its reason says which ballots are lost.
+
+    For a vote in a database, answer the alert that the server has lost track of it. That needs both options, and no
+    trustee. If a result was ever published, cancel instead.
 
     Example: evote amend continue election
     """
+    directory = locate(directory)
+    if isinstance(directory, VoteUrl):
+        decisions.answer_gap(directory, reason, restored=restored)
+        return
+    if reason or restored is not None:
+        raise usage_error("--reason and --restored are only for a vote in a database.")
     _say_proposed(directory, Office(directory).continue_vote())
 
 
 @amend.command(short_help="Postpone the closing.")
-@folder_argument
+@place_argument
 @click.option(
     "--closes", required=True, type=TimeParameter(), help="New closing time, later than the one in force."
 )
@@ -133,7 +157,7 @@ def continue_(directory: Path) -> None:
 @paper_hours_options
 @reason_option
 def hours(
-    directory: Path,
+    directory: Place,
     closes: int,
     grace_ends: int | None,
     paper_opens: int | None,
@@ -144,6 +168,13 @@ def hours(
 
     Example: evote amend hours election --closes "2024-06-18 18:00+02:00" --reason "No network from 10 to 11"
     """
+    directory = locate(directory)
+    if isinstance(directory, VoteUrl):
+        decisions.refuse_options(
+            {"--grace-ends": grace_ends, "--paper-opens": paper_opens, "--paper-ends": paper_ends}
+        )
+        decisions.extend(directory, closes, reason)
+        return
     office, paper = Office(directory), None
     if paper_opens is not None or paper_ends is not None:
         if (former := office.election.in_force.paper) is None:
@@ -204,9 +235,9 @@ def resume(directory: Path, contests: tuple[str, ...], reason: str) -> None:
 
 
 @click.command()
-@folder_argument
+@place_argument
 @reason_option
-def cancel(directory: Path, reason: str) -> None:
+def cancel(directory: Place, reason: str) -> None:
     """Propose an act that cancels the vote for good.
 
     It needs neither the databases nor the slot key. Trustees sign it, and evote amend apply puts it into force.
@@ -215,16 +246,22 @@ def cancel(directory: Path, reason: str) -> None:
     others whether they have decrypted, and add --nobody-decrypted. Afterwards, publish the record and archive the
     election.
 
+    For a vote in a database, give its URL. Trustees sign through their links, and the site does the rest.
+
     Example: evote cancel election --reason "A list was left off the ballot"
     """
+    directory = locate(directory)
+    if isinstance(directory, VoteUrl):
+        decisions.cancel(directory, reason)
+        return
     _say_proposed(directory, Office(directory).cancel_vote(reason=reason))
 
 
 @click.command()
-@folder_argument
+@place_argument
 @reason_option
 @actor_option
-def abandon(directory: Path, reason: str, actor: str) -> None:
+def abandon(directory: Place, reason: str, actor: str) -> None:
     """Declare a vote abandoned that no quorum can count or cancel, after its closing time.
 
     This is published as your word alone. It erases nothing, and trustees who find their codes can still count.
@@ -234,6 +271,10 @@ def abandon(directory: Path, reason: str, actor: str) -> None:
 
     Example: evote abandon election --reason "Two of the three trustees have lost their codes"
     """
+    directory = locate(directory)
+    if isinstance(directory, VoteUrl):
+        decisions.abandon(directory, reason)
+        return
     show_lines([ABANDONED.filled(reason=Office(directory, actor).abandon_vote(reason=reason).reason)])
 
 

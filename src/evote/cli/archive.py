@@ -11,6 +11,8 @@ from pathlib import Path
 import click
 
 from evote._folder.record_folder import ElectionFolder
+from evote.cli.hosted import decisions
+from evote.cli.hosted.address import Place, PlaceParameter, VoteUrl, locate
 from evote.cli.terminal import options
 from evote.cli.terminal.console import format_time, progress_bar, say, say_digest, say_json
 from evote.cli.terminal.i18n import format_error, usage_error
@@ -167,7 +169,7 @@ def open_roll(bundle: Path, out: Path, code_file: Path | None) -> None:
 
 
 @click.command()
-@click.argument("folder", metavar="DIR|BUNDLE", type=options.FILE_OR_FOLDER_PATH)
+@click.argument("folder", metavar="DIR|BUNDLE|URL", type=PlaceParameter())
 @click.option("--done", "item", metavar="ITEM", help="Record that this item was destroyed by hand.")
 @click.option("--delete", "deleting", is_flag=True, help="Delete the items here that are due, and log it.")
 @click.option("--hold", metavar="REASON", help="Put everything on hold: the election is contested.")
@@ -181,11 +183,18 @@ def open_roll(bundle: Path, out: Path, code_file: Path | None) -> None:
     type=options.FOLDER_PATH,
     help="Also search here for this election's ballots: web folders, archive media, backups. Can be repeated.",
 )
+@click.option(
+    "--backups-erased-before",
+    "erased_before",
+    metavar="DAY",
+    help="For a database: note that all its backups from before this day, such as 2027-03-01, are erased.",
+)
 @click.option("--yes", is_flag=True, help="Delete without asking.")
 @options.actor_option
 @options.json_option
 def purge(
-    folder: Path,
+    folder: Place,
+    erased_before: str | None,
     item: str | None,
     hold: str | None,
     remark: str,
@@ -202,8 +211,20 @@ def purge(
     Lists of candidates, seats and minutes are kept. Nothing is ever deleted without --delete, and then only what is in
     the folder, and this user's certificates. Anything stored elsewhere is listed, with who must destroy it.
 
+    For a vote in a database, --delete closes its file, from 15 days after its end: it erases the roll and who has
+    voted, unless the law keeps them for longer, and asks the trustees to destroy their shares. With the site's key,
+    older backups still reveal what was erased, so erase them too.
+
     Example: evote purge election --look /srv/www --look /media/archive
     """
+    folder = locate(folder)
+    if isinstance(folder, VoteUrl):
+        decisions.refuse_options({"--done": item, "--hold": hold is not None, "--release": release,
+                                  "--remark": remark, "--look": places, "--json": as_json})  # fmt: skip
+        decisions.purge(folder, actor, erased_before, deleting=deleting, sure=yes)
+        return
+    if erased_before is not None:
+        raise usage_error("--backups-erased-before is only for a vote in a database.")
     if sum((bool(item), deleting, hold is not None, release)) > 1:
         raise usage_error("Use one of --done, --delete, --hold and --release.")
     if item:

@@ -12,6 +12,8 @@ from evote._internal.translatable_count_phrases import voters_in_words
 from evote._readers.roll.reading import MAX_ROLL_BYTES
 from evote.box.attendance_and_turnout import export_attendance, prove_attendance
 from evote.box.shared_box_resources import BoxContext
+from evote.cli.hosted.address import Place, VoteUrl, locate, place_argument
+from evote.cli.hosted.site import opened_vote
 from evote.cli.terminal import options
 from evote.cli.terminal.console import format_time, progress_bar, say, say_digest, say_each, say_json
 from evote.cli.terminal.i18n import Misuse, language_chosen, usage_error
@@ -143,23 +145,30 @@ def _print_attendance(
 
 
 @attendance.command(short_help="Write the committee's attendance list; secret.")
-@options.folder_argument
+@place_argument
 @click.option("--out", required=True, type=options.FILE_PATH, help="File to write.")
 @click.option("--reason", required=True, help="Why the list is exported; published in the log of operations.")
 @options.actor_option
-def export(directory: Path, out: Path, reason: str, actor: str) -> None:
+def export(directory: Place, out: Path, reason: str, actor: str) -> None:
     """Write the committee's attendance list: the whole roll, who voted and when, and what opens every mark.
 
-    Before the vote opens it holds only the roll; while the vote is open it is not available.
+    Before the vote opens it holds only the roll; while the vote is open it is not available. For a vote in a
+    database, the reason is not published.
 
     Example: evote attendance export election --out attendance.csv --reason "check of the closing"
     """
-    with BoxContext.open(directory) as context:
-        data = export_attendance(context, actor=actor, reason=reason)
-        has_voting_codes = bool(context.manifest.issuer)
+    directory = locate(directory)
+    if isinstance(directory, VoteUrl):
+        with opened_vote(directory) as vote:
+            data, has_voting_codes = vote.export_attendance(reason=reason), False
+    else:
+        with BoxContext.open(directory) as context:
+            data = export_attendance(context, actor=actor, reason=reason)
+            has_voting_codes = bool(context.manifest.issuer)
     write_durably(out, data, mode=0o600)
     say("Wrote {path}, readable only by you.", path=printable(out))
-    say("The log of operations records who exported it and why.")
+    if isinstance(directory, Path):
+        say("The log of operations records who exported it and why.")
     say(
         "This list is SECRET: it shows who voted, who did not, and what opens every mark. "
         "It is for the committee alone."

@@ -10,6 +10,7 @@ from pathlib import Path
 
 import click
 
+from evote._folder.hosting_note import read_hosting_note
 from evote._folder.manifest_draft_file import read_draft
 from evote._folder.record_folder import ElectionFolder
 from evote._folder.unsealed_key_record_reader import is_dealt_anew, read_keys
@@ -400,5 +401,11 @@ def drill(directory: Path, actor: str) -> None:
     with spinner(Phrase("Opening the drill values with every required quorum")):
         Office.open(directory, actor=actor).drill()
     say("The key opens with every required quorum.")
+    if read_hosting_note(directory):
+        say("Next: evote host {directory}", directory=directory)
+        return
     say("Next, to hold the vote in this folder: evote seal {directory}", directory=directory)
-    say("For a Board or SqlBoard, do not seal: have your program call Office.propose_secret on this folder.")
+    say(
+        "To hold it in your own site's database, do not seal, but run: evote host {directory} URL",
+        directory=directory,
+    )

@@ -39,6 +39,7 @@ from evote.office.review.changes_since_seal import changes_since_seal
 from evote.office.review.consequences import describe_list_rules
 from evote.office.review.small_electorates import FEW_RANKING_VOTERS
 from evote.office.setup.election_folder_creation import create_from_rehearsal
+from evote.office.setup.hosting import verify_stays_in_folder
 from evote.office.setup.second_round import create_second_round
 from evote.phrases import Phrase
 from evote.storage.files import write_durably
@@ -189,6 +190,7 @@ def seal(directory: Path, reason: str, actor: str, *, only_check: bool, signed: 
                 say(line)
         show_check_list(items)
         raise SystemExit(0 if items else 1)
+    verify_stays_in_folder(directory)  # before the long review
     office = Office(directory)
     with spinner("Checking the set-up"):
         findings, voters = office.review(), office.voters()

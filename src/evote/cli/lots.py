@@ -3,14 +3,18 @@
 
 from __future__ import annotations
 
+import time
 from pathlib import Path
 
 import click
 
+from evote._folder.manifest_draft_file import read_draft
 from evote._folder.record_folder import ElectionFolder
+from evote.cli.hosted import decisions
+from evote.cli.hosted.address import Place, UrlGroup, VoteUrl, locate, place_argument
 from evote.cli.terminal.console import say, say_digest
 from evote.cli.terminal.i18n import Refusal, language_in_use
-from evote.cli.terminal.options import FILE_PATH, FOLDER_PATH, OrderedGroup, actor_option, folder_argument
+from evote.cli.terminal.options import FILE_PATH, FOLDER_PATH, actor_option, folder_argument
 from evote.cli.terminal.raw_keyboard_input import is_interactive
 from evote.cli.terminal.secret_input import ask_phrase
 from evote.errors import ParameterError, StateError
@@ -48,7 +52,11 @@ phrase_file_option = click.option(
 )
 
 
-@click.group(cls=OrderedGroup)
+class _DrawGroup(UrlGroup):
+    DEFAULT = "by-hand"
+
+
+@click.group(cls=_DrawGroup)
 def draw() -> None:
     """Draw lots in a way anyone can check, for the order of the lists, or a tie at the count.
 
@@ -61,6 +69,9 @@ def draw() -> None:
 
     Each contest gets an order of its own. To get one order for all, give --contest for the contest that has all the
     lists, and add --same-order to finish or by-hand. After drawing for a tie, run evote tally finish again.
+
+    A tie of a vote in a database is drawn by hand. Give its URL in place of DIR; evote draw URL is short for by-hand.
+    evote status URL lists the ties.
     """
 
 
@@ -278,7 +289,7 @@ def void(directory: Path, contests: tuple[str, ...]) -> None:
 
 
 @draw.command(name="by-hand", short_help="Record a drawing from a hat.")
-@folder_argument
+@place_argument
 @click.option("--contest", required=True, metavar="ID", help="The contest.")
 @click.option("--order", required=True, metavar="ID,ID", help="The lists or candidates in the order drawn.")
 @click.option("--witness", "witnesses", multiple=True, metavar="NAME",
@@ -295,7 +306,7 @@ def void(directory: Path, contests: tuple[str, ...]) -> None:
 @same_order_option
 @actor_option
 def by_hand(
-    directory: Path,
+    directory: Place,
     contest: str,
     order: str,
     witnesses: tuple[str, ...],
@@ -310,10 +321,15 @@ def by_hand(
 
     Example: evote draw by-hand election --contest cspm-1 --order list-b,list-a --witness "Anne Lefèvre"
     """
-    (table,) = drawing_tables(directory, (contest,))
     if not witnesses and not reason:
         raise click.MissingParameter(param_type="option", param_hint="'--witness'")
     names = [name.strip() for name in order.split(",")]
+    directory = _place_of_lots(directory)
+    if isinstance(directory, VoteUrl):
+        decisions.refuse_options({"--correct": reason, "--same-order": same_order})
+        decisions.draw_by_hand(directory, contest, names, witnesses, remark, sure=sure)
+        return
+    (table,) = drawing_tables(directory, (contest,))
     if not sure and is_interactive() and not confirm_order(directory, table.subject, names):
         raise Refusal("Nothing was recorded.")
     if reason:
@@ -323,6 +339,14 @@ def by_hand(
     else:
         drawing = table.draw_by_hand(names, witnesses, remark)
     _record_drawings(directory, [drawing], same_order=same_order)
+
+
+def _place_of_lots(place: Place) -> Place:
+    """A hosted folder's lists may be drawn again, for hosting it again. Only from its closing are lots for a tie."""
+    found = locate(place)
+    if isinstance(place, Path) and found != place and time.time() < read_draft(place).timetable.closes:
+        return place
+    return found
 
 
 def _record_drawings(directory: Path, drawings: list[Drawing], *, same_order: bool) -> None:

@@ -12,7 +12,10 @@ import click
 
 from evote._folder.manifest_draft_file import DRAFT_FILE
 from evote._folder.record_folder import ElectionFolder
+from evote.board.features import verify_board_can_hold
 from evote.cli.amend import TimeParameter
+from evote.cli.hosted.address import UrlParameter, VoteUrl
+from evote.cli.hosted.host import advise_hosting_without_key
 from evote.cli.setup_files import SetUpFiles
 from evote.cli.terminal.console import format_time, say
 from evote.cli.terminal.i18n import Refusal, usage_error
@@ -22,6 +25,7 @@ from evote.manifest.ballot_options import PLACEHOLDER_OPTION_ID
 from evote.manifest.validation import verify_election
 from evote.office.organiser_api import Office
 from evote.office.setup import civil_service_drafts as drafts
+from evote.office.setup.hosting import plan_hosting
 from evote.record import paths
 from evote.storage.files import exists
 from evote.wizard.draft_display import show_body_rules, show_consequences
@@ -46,6 +50,8 @@ class _Given:
     ballot_audit: bool | None
     accept_small: bool | None
     accept_rare_weights: bool
+    host: VoteUrl | None
+    no_host: bool
 
     @property
     def is_complete(self) -> bool:
@@ -79,6 +85,12 @@ class _Given:
 @click.option(
     "--accept-rare-weights", is_flag=True, help="Accept that the result can show the votes of rare weights."
 )
+@click.option(
+    "--host",
+    type=UrlParameter(),
+    help="Prepare it for evote host, at this address of your own site, and refuse what a database cannot hold.",
+)
+@click.option("--no-host", is_flag=True, help="Take back --host, and keep the vote in its folder.")
 def setup(directory: Path, **options: Any) -> None:
     """Set up a French civil service election from your files, or change a draft.
 
@@ -93,8 +105,12 @@ def setup(directory: Path, **options: Any) -> None:
         raise usage_error("--professions needs --candidates, whose table names the files.")
     if given.rules and not given.roll:
         raise usage_error("--rules needs --roll, to which the rules apply.")
+    if given.host and given.no_host:
+        raise usage_error("Give either --host or --no-host.")
     is_new = not exists(directory / DRAFT_FILE)
     draft = _first_draft(given) if is_new else _revise(directory, given)
+    if is_new and given.host:
+        verify_board_can_hold(draft)
     say("Opens: {time}", time=format_time(draft.timetable.opens))
     say("Closes: {time}", time=format_time(draft.timetable.closes))
     files = SetUpFiles(directory, draft, is_new=is_new)
@@ -106,6 +122,7 @@ def setup(directory: Path, **options: Any) -> None:
                 "Nothing was created. Correct {files}, and run the same command again.", files=refused
             )
         _create(files, given)
+        _plan_hosting(directory, given)
     office = Office(directory)
     files.save(office)
     if refused:
@@ -126,6 +143,12 @@ def setup(directory: Path, **options: Any) -> None:
     if ElectionFolder(directory).is_sealed:
         say("The election was sealed before: any change needs a new seal.")
     say("Next: evote ceremony {directory}", directory=directory)
+    advise_hosting_without_key(directory)
+
+
+def _plan_hosting(directory: Path, given: _Given) -> None:
+    if given.host or given.no_host:
+        plan_hosting(directory, str(given.host or ""))
 
 
 def _show_commands_for_empty_contests(office: Office[Path]) -> None:
@@ -187,6 +210,7 @@ def _revise(directory: Path, given: _Given) -> Draft:
             "--bureau makes the committee of a civil service election. For this one, edit the trustees in {path}.",
             path=directory / DRAFT_FILE,
         )
+    _plan_hosting(directory, given)
     if given.title:
         draft = drafts.with_title(draft, given.title)
     draft = drafts.with_hours(draft, given.opens, given.closes)

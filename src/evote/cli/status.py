@@ -21,8 +21,11 @@ from evote._folder.restore_marker import RESTRICTIONS, read_restored, restrictio
 from evote._folder.unsealed_key_record_reader import is_dealt_anew, is_key_dealt
 from evote._folder.witness.quorum import count_cosignatures
 from evote.box import BallotBox, Phase, locks
+from evote.cli.hosted.address import Place, VoteUrl, locate, place_argument
+from evote.cli.hosted.host import advise_hosting_without_key
+from evote.cli.hosted.status import show_hosted_folder, show_status
 from evote.cli.terminal.console import format_time, say, say_json, verify_not_a_record
-from evote.cli.terminal.options import folder_argument, json_option
+from evote.cli.terminal.options import json_option
 from evote.cli.terminal.prompts import say_mode, show_command, tell
 from evote.errors import REFUSALS, ParameterError
 from evote.manifest import PaperVoting
@@ -166,13 +169,24 @@ def _shares_in_words(shares: Availability) -> Phrase:
 
 
 @click.command()
-@folder_argument
+@place_argument
 @json_option
-def status(directory: Path, *, as_json: bool) -> None:
+def status(directory: Place, *, as_json: bool) -> None:
     """Show where the election stands, what it is waiting for, and what to type next.
+
+    For a vote in a database, give its URL or its hosted folder, and set EVOTE_DATABASE and EVOTE_KEY as on the site.
 
     Example: evote status election
     """
+    if isinstance(directory, VoteUrl):
+        show_status(directory, as_json=as_json)
+    elif isinstance(url := locate(directory), VoteUrl):
+        show_hosted_folder(directory, url, as_json=as_json)
+    else:
+        _show_folder(directory, as_json=as_json)
+
+
+def _show_folder(directory: Path, *, as_json: bool) -> None:
     verify_not_a_record(directory)
     if not is_file(directory / DRAFT_FILE):
         raise ParameterError(
@@ -203,6 +217,7 @@ def status(directory: Path, *, as_json: bool) -> None:
                 )
         remind_of_handover(left)
         _say_agenda(agenda, state)
+        advise_hosting_without_key(directory)
 
 
 def _state(folder: ElectionFolder[Path], agenda: Agenda) -> dict[str, Any]:

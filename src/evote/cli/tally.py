@@ -15,6 +15,8 @@ from evote._folder.received_copy import is_copy_from_server
 from evote._folder.record_folder import ElectionFolder
 from evote._folder.trustee_inbox import inbox_folder
 from evote.cli.duty_options import BoxOptions, CredentialOptions, box_options, credential_options
+from evote.cli.hosted import decisions
+from evote.cli.hosted.address import Place, VoteUrl, locate, place_argument
 from evote.cli.key_share import unlock_share
 from evote.cli.terminal import options
 from evote.cli.terminal.console import (
@@ -238,14 +240,14 @@ def decrypt(
 
 
 @tally.command()
-@options.folder_argument
+@place_argument
 @options.signed_option
 @click.option("--remarks", default=None, metavar="TEXT", help="Observations and complaints for the minutes.")
 @click.option("--remarks-file", type=options.FILE_PATH, help="Read them from a file.")
 @options.workers_option
 @options.actor_option
 def finish(
-    directory: Path,
+    directory: Place,
     signed: bool,
     remarks: str | None,
     remarks_file: Path | None,
@@ -256,8 +258,16 @@ def finish(
 
     In REAL mode the committee signs the minutes before the log is ended: run evote sign, then rerun this command.
 
+    A vote in a database is counted by its site. Once a quorum has signed its minutes, they wait up to 24 hours for
+    the other trustees; given its URL, this command ends the log without waiting.
+
     Example: evote tally finish election
     """
+    directory = locate(directory)
+    if isinstance(directory, VoteUrl):
+        decisions.refuse_options({"--remarks": remarks, "--remarks-file": remarks_file})
+        decisions.end_log(directory)
+        return
     if remarks is not None and remarks_file is not None:
         raise usage_error("Use --remarks or --remarks-file, not both.")
     if remarks_file is not None:

@@ -9,9 +9,11 @@ from collections.abc import Iterator
 from contextlib import contextmanager, suppress
 from pathlib import Path
 
+from evote._folder.hosting_note import read_hosting_note
 from evote._folder.manifest_draft_file import read_draft
 from evote._folder.record_folder import ElectionFolder
 from evote.box.election_phase import Phase, log_phase
+from evote.cli.hosted.host import offer_hosting
 from evote.cli.terminal.console import format_time, say
 from evote.cli.terminal.i18n import Refusal, translated
 from evote.cli.terminal.prompts import show_command, tell
@@ -39,18 +41,25 @@ def run_ceremony_wizard(directory: Path, actor: str) -> None:
     if not ElectionFolder(directory).is_office:
         _run_trustee_wizard(directory, Phrase("evote ceremony {directory}", directory=directory))
         return
+    note = read_hosting_note(directory)
+    in_folder = (
+        Phrase("evote seal {directory}", directory=directory),
+        Phrase("evote open {directory}", directory=directory),
+    )
     require_terminal(
         Phrase("evote roll import {directory} FILE", directory=directory),
         Phrase("evote ceremony deal {directory} --out SHARES --codes FILE", directory=directory),
         Phrase("evote ceremony check {directory} --share FILE --code-file FILE", directory=directory),
         Phrase("evote ceremony drill {directory}", directory=directory),
-        Phrase("evote seal {directory}", directory=directory),
-        Phrase("evote open {directory}", directory=directory),
+        *([Phrase("evote host {directory}", directory=directory)] if note else in_folder),
     )
     office = Office(directory, actor, signed=True)
     with resumable_session(Phrase("evote ceremony {directory}", directory=directory)):
         run_ceremony(office, current_ui())
-    _say_end_of_ceremony(office)
+    if note:
+        offer_hosting(directory, note)
+    else:
+        _say_end_of_ceremony(office)
 
 
 def run_tally_wizard(directory: Path, actor: str) -> None:

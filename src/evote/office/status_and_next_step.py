@@ -22,6 +22,7 @@ from evote._folder.acts_awaiting_signatures import (
     amendment_number,
     paper_number,
 )
+from evote._folder.hosting_note import read_hosting_note
 from evote._folder.record_folder import fallback_count_folder
 from evote._internal.clock import Clock, system_clock
 from evote.box.election_phase import Phase
@@ -209,6 +210,8 @@ def _command_and_waits(facts: ElectionFacts, stage: ElectionStage) -> tuple[Phra
             waits = [Wait("key", text)]
         case ElectionStage.DRILL if facts.drill_progress.without_shares:
             command, waits = Phrase("evote ceremony check {directory} --share FILE"), [_drill_wait(facts)]
+        case _ if PROJECTIONS[stage].step == "seal" and read_hosting_note(facts.directory):
+            command = Phrase("evote host {directory}")
         case ElectionStage.PAPER if not facts.paper_proposal:
             waits = [Wait("paper", Phrase("the paper count"))]
         case ElectionStage.CLOSING_UNFINISHED:

@@ -71,6 +71,7 @@ def run_ceremony(office: Office, ui: WizardUI) -> None:
     The steps are the roll, the order of the lists, the key, a test decryption, the sealing and the opening.
 
     It resumes at the first unfinished step, and returns once the vote is open, or sealed and not yet due to open.
+    An election that is meant for `evote host` is only taken through the sealing's checklist.
     A step that fails is reported through `ui`, with an offer to try again.
 
     Args:

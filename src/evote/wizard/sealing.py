@@ -9,6 +9,7 @@ from dataclasses import dataclass, field
 from functools import partial
 
 from evote._folder.acts_awaiting_signatures import SEAL, ActsFolder
+from evote._folder.hosting_note import read_hosting_note
 from evote.box.election_phase import Phase
 from evote.documents.signed_act_text import describe_warnings
 from evote.languages import hour_in_words
@@ -73,6 +74,8 @@ class SealingSteps:
 
     def steps(self, draft: Draft, agenda: Agenda) -> tuple[GuidedStep, ...]:
         """Return the guided steps for the final checks, sealing and opening the vote, each marked as done or not."""
+        if read_hosting_note(self.office.folder):  # the trustees will seal and open it through their links
+            return (self._check_list_step(draft, done=self.listed),)
         sealed = "seal" in agenda.done
         due = draft.mode == "TEST" or time.time() >= draft.timetable.opens
         proposed = ActsFolder(self.office.folder).has(SEAL)

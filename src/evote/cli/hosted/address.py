@@ -3,8 +3,9 @@
 
 from __future__ import annotations
 
+import os
 from pathlib import Path
-from typing import Any, NamedTuple
+from typing import Any, ClassVar, NamedTuple
 from urllib.parse import urlsplit
 
 import click
@@ -12,7 +13,7 @@ import click
 from evote._folder.hosting_note import read_hosting_note
 from evote.ballot.receipt_qr_code import base_url
 from evote.cli.terminal.i18n import Misuse
-from evote.cli.terminal.options import FOLDER_PATH
+from evote.cli.terminal.options import OrderedGroup
 from evote.errors import ParameterError
 from evote.storage.folder_or_address import is_address
 
@@ -55,12 +56,40 @@ class UrlParameter(click.ParamType[VoteUrl]):
         return VoteUrl.parse(str(value))
 
 
-class _PlaceParameter(click.Path):
+class PlaceParameter(click.Path):
+    """A click parameter type for a path or a vote's URL."""
+
     def convert(self, value: Any, param: click.Parameter | None, ctx: click.Context | None) -> Any:
-        return VoteUrl.parse(value) if is_address(value) else FOLDER_PATH.convert(value, param, ctx)
+        """Parse it."""
+        return (
+            VoteUrl.parse(value)
+            if is_address(value)
+            else Path(os.fsdecode(super().convert(value, param, ctx)))
+        )
 
 
-place_argument = click.argument("directory", metavar="DIR|URL", type=_PlaceParameter(file_okay=False))
+place_argument = click.argument("directory", metavar="DIR|URL", type=PlaceParameter(file_okay=False))
+
+
+class UrlGroup(OrderedGroup):
+    """A click group that runs its `DEFAULT` subcommand if the first argument is an address."""
+
+    DEFAULT: ClassVar[str]
+
+    def resolve_command(
+        self, ctx: click.Context, args: list[str]
+    ) -> tuple[str | None, click.Command | None, list[str]]:
+        """Resolve a command name, or an address."""
+        return super().resolve_command(ctx, [self.DEFAULT, *args] if args and is_address(args[0]) else args)
+
+
+def verify_in_folder(directory: Path, command: str, *, needs_seal: bool) -> None:
+    """Refuse a hosted vote to a command that only folders have. It may still prepare a hosted folder again."""
+    if is_address(directory) or (needs_seal and locate(directory) != directory):
+        raise Misuse(
+            "evote {command} is only for a vote in a folder. For one in a database, evote status URL says what to do.",
+            command=command,
+        )
 
 
 def locate(place: Place) -> Place:

@@ -11,11 +11,13 @@ from typing import TYPE_CHECKING, Final, LiteralString
 
 import click
 
-from evote._folder.hosting_note import read_hosting_note
+from evote._folder.hosting_note import HostingNote, read_hosting_note
+from evote._folder.unsealed_key_record_reader import is_key_dealt
 from evote.cli.hosted.address import Place, UrlParameter, VoteUrl, place_argument
-from evote.cli.hosted.site import opened_site, opened_vote
+from evote.cli.hosted.site import is_configured, opened_site, opened_vote
 from evote.cli.terminal.i18n import Refusal, escape_controls, translated, usage_error
 from evote.cli.terminal.options import verify_is_election
+from evote.cli.terminal.prompts import confirm, show_command, tell
 from evote.errors import StateError
 from evote.office.organiser_api import Office
 from evote.phrases import Phrase
@@ -90,7 +92,7 @@ def host_and_show_links(directory: Path, url: VoteUrl, *, again: bool = False, b
     verify_is_election(directory)
     office = Office.open(directory)
     with opened_site(url, backups=backups) as votes:
-        from evote.web.elections.database.hosting import host_folder
+        from evote.web.elections.database.hosting import host_folder, is_foreign_key
 
         try:
             outcome = host_folder(votes, url.name, office, again=again)
@@ -107,6 +109,10 @@ def host_and_show_links(directory: Path, url: VoteUrl, *, again: bool = False, b
         _note(_OUTCOMES[outcome].filled(url=vote.url))
         if outcome == "sealed":
             return
+        if is_foreign_key(votes, url.name):
+            _note(
+                "EVOTE_KEY opens no other vote of this database. If it is not the site's, correct it and host again."
+            )
         status = vote.status()
         for person in status.participants:
             _print_link(vote, person.id)
@@ -126,6 +132,27 @@ def host_and_show_links(directory: Path, url: VoteUrl, *, again: bool = False, b
         ids=", ".join(voter.id for voter in office.voters()[:_IDS_SHOWN]),
     )
     _note("Keep votes.run() running on the site. Follow the vote with: evote status {url}", url=url)
+
+
+def offer_hosting(directory: Path, note: HostingNote) -> None:
+    """End the guided ceremony of a folder that is meant for a database."""
+    tell(
+        "Done: the key is tested. The trustees will sign the seal through their links to {url}", url=note.url
+    )
+    if is_configured() and not note.is_hosted:
+        tell("Hosting prints each trustee's secret link, so turn the projector off first.")
+        if confirm(Phrase("Host the election now?")):
+            host_and_show_links(directory, VoteUrl.parse(note.url))
+            return
+    tell("Next, where EVOTE_DATABASE and EVOTE_KEY are set as on the site:")
+    show_command("evote host {directory}", directory=directory)
+
+
+def advise_hosting_without_key(directory: Path) -> None:
+    """Name the other way on, if a folder is meant for a database and has no key yet."""
+    if read_hosting_note(directory) and not is_key_dealt(directory):
+        tell("Or, to have the trustees make the key through their links:")
+        show_command("evote host {directory}", directory=directory)
 
 
 def _replace_link(url: VoteUrl, trustee: str) -> None:

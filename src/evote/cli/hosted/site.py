@@ -66,4 +66,9 @@ def opened_vote(url: VoteUrl) -> Iterator[DatabaseVote]:
                 names=", ".join(names),
             )
         else:
-            raise Misuse("The database in EVOTE_DATABASE has no votes. Is it the site's?")
+            raise no_votes_error()
+
+
+def no_votes_error() -> Misuse:
+    """Return the refusal of what is probably a wrong database."""
+    return Misuse("The database in EVOTE_DATABASE has no votes. Check that it is the site's.")

@@ -10,6 +10,8 @@ from collections.abc import Iterator, Mapping
 from contextlib import contextmanager
 from typing import Final
 
+from evote._folder.hosting_note import read_hosting_note
+from evote._folder.manifest_draft_file import read_draft
 from evote._folder.operations_journal import SERVICE, Journal
 from evote._folder.received_copy import verify_safe_to_use
 from evote._folder.record_folder import ElectionFolder
@@ -24,6 +26,7 @@ from evote._folder.unsealed_key_record_reader import (
     read_keys,
 )
 from evote._internal.clock import Clock, system_clock
+from evote.board.features import verify_board_can_hold
 from evote.crypto.password_encryption import STANDARD_COST, TOY_COST
 from evote.errors import ParameterError, StateError, VerificationError
 from evote.keys.activation_codes import random_code, verify_new_code
@@ -155,6 +158,8 @@ def verify_dealable(directory: Location, *, again: bool) -> None:
 
     Spec: KEY-8
     """
+    if read_hosting_note(directory):  # its draft may have been edited by hand
+        verify_board_can_hold(read_draft(directory))
     if exists(ElectionFolder(directory).record.path / paths.OPEN):
         raise StateError("The vote was opened with this key; a new one could never count it.", check="KEY-8")
     if exists(ceremony_folder(directory) / KEYS_FILE) and not again:

@@ -68,7 +68,7 @@ def submit_draft(office: Office[Location], snapshot: Snapshot, reason: str) -> N
     """Check and freeze the draft, and have it sealed; see `Exchange.submit`."""
     verify_not_opened(snapshot)
     snapshot.state.replace(reason=reason)  # refuses a reason that cannot be published
-    findings = _verify_set_up(office, snapshot.draft)
+    findings = verify_set_up(office, snapshot.draft)
     if not reason and snapshot.is_submitted:  # submitted twice
         reason = snapshot.state.reason
     if not reason and snapshot.record.has(paths.SEAL) and find_difference(snapshot) not in ("", "key"):
@@ -79,6 +79,11 @@ def submit_draft(office: Office[Location], snapshot: Snapshot, reason: str) -> N
     digest, now = snapshot.draft.digest().hex(), int(snapshot.now)
     set_state(office.folder, submission="pending", submitted_at=now, draft=digest, reason=reason, failures=())
     set_frozen(office.folder, frozen=True)
+    report_findings(snapshot, findings)
+
+
+def report_findings(snapshot: Snapshot, findings: list[ReviewFinding]) -> None:
+    """Issue the warnings of the review as notices."""
     for finding in findings:
         if finding.kind == "key-coalition" and _is_made_by_one_machine(snapshot):
             continue  # the caller asked for such a key, and has nothing to correct
@@ -99,11 +104,11 @@ def _is_made_by_one_machine(snapshot: Snapshot) -> bool:
 def verify_with_roll(office: Office[Location], snapshot: Snapshot, roll: Roll) -> None:
     """Check that the draft could be sealed with another roll; see `Exchange.verify_submission`."""
     verify_not_opened(snapshot)
-    _verify_set_up(office, snapshot.draft)
+    verify_set_up(office, snapshot.draft)
     verify_sealable_with(snapshot.draft, roll, software())
 
 
-def _verify_set_up(office: Office[Location], draft: Draft) -> list[ReviewFinding]:
+def verify_set_up(office: Office[Location], draft: Draft) -> list[ReviewFinding]:
     """Raise the first failure of the check list that does not concern the key; return the review's findings."""
     verify_key_holder(draft)
     checks, findings = check_and_review(office.folder, office.clock)

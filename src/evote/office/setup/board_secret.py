@@ -6,14 +6,13 @@ Spec: BBD-8, ACT-1
 
 from __future__ import annotations
 
-from evote._folder.acts_awaiting_signatures import SEAL
 from evote._folder.manifest_draft_file import read_draft
 from evote._internal.clock import Clock
 from evote.board.features import verify_board_can_hold
 from evote.box.shared_box_resources import BoxContext
-from evote.errors import StateError
 from evote.keys.draft_sealing import propose_seal
 from evote.keys.sealed_election import SealedElection
+from evote.office.setup.hosting import verify_unsealed
 from evote.office.setup.sealing import verify_folder_setup
 from evote.office.setup.validation import StoredRoll
 from evote.record import paths
@@ -23,12 +22,7 @@ from evote.storage.file_location_type import Location
 def propose_secret(directory: Location, clock: Clock) -> SealedElection:
     """Make the checks of the sealing, and return a new secret for the folder's draft, roll and key."""
     with BoxContext.open(directory, clock=clock) as context:
-        if context.record.has(paths.SEAL) or context.acts.has(SEAL):  # the key would serve two elections
-            raise StateError(
-                "This election is sealed in its folder, or proposed for that. A board needs a new folder and a new "
-                "key.",
-                check="RMT-22",
-            )
+        verify_unsealed(directory)
         draft = read_draft(directory)
         verify_board_can_hold(draft)
         setup = verify_folder_setup(context)

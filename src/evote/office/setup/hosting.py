@@ -1,25 +1,64 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A folder whose election is meant for a site's database.
+"""A folder whose election is meant for a site's database, and so is never sealed in that folder.
 
 Spec: BBD-24
 """
 
 from __future__ import annotations
 
-from evote._internal.clock import Clock
+from evote._folder.acts_awaiting_signatures import SEAL, ActsFolder
+from evote._folder.hosting_note import HostingNote, read_hosting_note, remove_hosting_note, write_hosting_note
+from evote._folder.manifest_draft_file import read_draft
+from evote._folder.record_folder import ElectionFolder
 from evote.board.features import verify_board_can_hold
 from evote.errors import StateError
-from evote.office.election_facts import ElectionFacts
+from evote.record import paths
 from evote.storage.file_location_type import Location
 
 
-def verify_ready_to_host(directory: Location, clock: Clock) -> None:
-    """Refuse what a database cannot hold, and a key that is not tested: its trustees are still in the room."""
-    facts = ElectionFacts(directory, clock())
-    verify_board_can_hold(facts.draft)
-    if facts.draft_keys and not facts.is_drilled:
+def plan_hosting(directory: Location, url: str) -> None:
+    """Note that an election will be hosted at a URL; for "", that it stays in its folder after all."""
+    note = read_hosting_note(directory)
+    if note and note.source:  # even after a failure, a database may have the key
+        if url != note.url:
+            raise _hosted_error(directory, note)
+    elif url:
+        verify_unsealed(directory)
+        verify_board_can_hold(read_draft(directory))
+        write_hosting_note(directory, HostingNote.make(url=url))
+    else:
+        remove_hosting_note(directory)
+
+
+def verify_unsealed(directory: Location) -> None:
+    """Refuse to give a board a key that would then serve two elections."""
+    if ElectionFolder(directory).record.has(paths.SEAL) or ActsFolder(directory).has(SEAL):
         raise StateError(
-            "This election's key has not been tested yet. Finish its ceremony first: evote ceremony {directory}",
+            "This election is sealed in its folder, or proposed for that. A board needs a new folder and a new "
+            "key.",
+            check="RMT-22",
+        )
+
+
+def verify_stays_in_folder(directory: Location) -> None:
+    """Refuse to seal an election that is meant for a database."""
+    note = read_hosting_note(directory)
+    if note and note.source:
+        raise _hosted_error(directory, note)
+    if note:
+        raise StateError(
+            "This election is meant for {url}, where its trustees will seal it. Run: evote host {directory}. To keep "
+            "it in its folder instead, run: evote setup {directory} --no-host",
+            url=note.url,
             directory=directory,
             check="BBD-24",
         )
+
+
+def _hosted_error(directory: Location, note: HostingNote) -> StateError:
+    return StateError(
+        "This election was handed to {url}, and its key must serve no other vote. See: evote status {directory}",
+        url=note.url,
+        directory=directory,
+        check="BBD-24",
+    )

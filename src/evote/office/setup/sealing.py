@@ -31,6 +31,7 @@ from evote.errors import StateError, StorageError, storage_error
 from evote.manifest import Manifest
 from evote.office.amendments import NEW_KEY_FILE
 from evote.office.ceremony.dealer_key_generation import read_circle, verify_same_trustees
+from evote.office.setup.hosting import verify_stays_in_folder
 from evote.office.setup.validation import (
     StoredRoll,
     build_manifest,
@@ -202,6 +203,7 @@ def seal_election(
     directory = as_location(directory)
     with BoxContext.open(directory, places, clock) as context:
         with locks.all_locks(context.private):
+            verify_stays_in_folder(directory)
             verify_not_opened(context)
             election = _seal(context, reason, actor, signed=signed)
         with suppress(StorageError):  # only a cache: the roll's Merkle trees are also built on demand

@@ -6,6 +6,7 @@ Spec: ELG-4
 
 from __future__ import annotations
 
+from evote._folder.hosting_note import verify_fits_host
 from evote._folder.manifest_draft_file import read_draft, write_draft
 from evote._folder.record_folder import ElectionFolder
 from evote.box.proxies import read_proxies
@@ -71,6 +72,8 @@ def store_roll(context: BoxContext, roll: Roll, salt: bytes, keys: VoterKeys | N
     Otherwise a lost letter would be valid again.
     """
     draft, issuer, notes = read_draft(context.directory), keys.issuer if keys else None, {}
+    if issuer:  # before the register changes
+        verify_fits_host(context.directory, draft.with_issuer(issuer))
     newest = dict(keys.keys) if keys else {}
     for received, signed in received_notes(context.private, issuer).items() if issuer else ():
         if received.holder:

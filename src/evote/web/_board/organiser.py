@@ -17,7 +17,7 @@ from evote.board.api import Board, context_of
 from evote.board.context import amendment_name
 from evote.board.endings import log_abandonment, read_abandonment
 from evote.board.gaps import answer_gap, last_loss, present_gap
-from evote.board.last_signatures import end_log
+from evote.board.last_signatures import end_log, end_of_wait
 from evote.board.notes import commit_notes, read_notes
 from evote.board.remarks import set_organiser_remarks
 from evote.board.server_key import is_server_held
@@ -100,6 +100,11 @@ class BoardOrganiser:
     def last_loss(self) -> str:
         """Return a name for the last loss of which voters must be told, or "". Answering its gap does not change it."""
         return last_loss(self._context)
+
+    def last_signatures_end(self) -> int | None:
+        """Return until when minutes that a quorum has signed wait for the other trustees, if they do."""
+        state = self._tables.state()
+        return end_of_wait(state) if state.stage == "minutes" else None
 
     def ended_at(self) -> int:
         """Return when the minutes, a cancellation or an abandonment ended the vote (ARC-6); 0 before."""

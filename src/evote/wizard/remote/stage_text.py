@@ -24,7 +24,7 @@ from evote.record.operations_audit_log import ABANDONED
 _PAPER_AWAITED: Final = Phrase(
     "Come back with the count sheets once the organiser has entered the paper count."
 )
-_STAGES: Final = {
+STAGE_TEXTS: Final = {
     "preparation": Phrase("The organiser has not opened the key meeting yet."),
     "key": Phrase("The key meeting is open."),
     "drill": Phrase("The key is being tested."),
@@ -48,8 +48,8 @@ def describe_stage(state: RemoteState, copy: Path) -> Iterator[Phrase]:
         yield _PAPER_AWAITED
     elif state.you.role == "station" and state.stage in ("preparation", "key") and state.meeting != "laptop":
         yield _describe_key_elsewhere(state)
-    elif state.stage in _STAGES:
-        yield _STAGES[state.stage]
+    elif state.stage in STAGE_TEXTS:
+        yield STAGE_TEXTS[state.stage]
         if state.stage in ("seal", "closing", "decryption") and not (state.awaited or state.alerts):
             yield Phrase("For now, the server waits for no trustee. Look again in a moment.")
     elif state.stage == "cancelled":

@@ -13,12 +13,14 @@ from evote._folder.hosting_note import HostingNote, read_hosting_note, write_hos
 from evote._readers.roll.prepared_roll import PreparedRoll
 from evote._sql_board.named_votes import VoteRows
 from evote._sql_board.used_keys import owner_of
+from evote.board.features import verify_board_can_hold
 from evote.box.shared_box_resources import roll_with_units
 from evote.errors import StateError
-from evote.office.election_facts import ElectionFacts
 from evote.office.organiser_api import Office
 from evote.office.remote.exchange import Exchange
-from evote.office.setup.hosting import verify_ready_to_host
+from evote.office.remote.snapshot import Snapshot
+from evote.office.remote.submission import report_findings, verify_set_up
+from evote.office.setup.hosting import verify_unsealed
 from evote.storage.file_location_type import Location
 from evote.web.elections.database import creation
 from evote.web.elections.database.preparation import NewBoard
@@ -48,7 +50,8 @@ def host_folder(votes: DatabaseVotes, name: str, office: Office[Location], *, ag
         return "sealed"
 
     # 2. A key has one board: an empty second one would give voters a second receipt.
-    keys = ElectionFacts(folder, office.clock()).dealt_keys
+    facts = Snapshot(folder, office.clock())
+    keys = facts.dealt_keys
     database = votes.database()
     is_listed = bool(keys and database and owner_of(database, keys) == f"vote {name}")
     is_lost = not former and (note.is_hosted or is_listed)
@@ -60,7 +63,7 @@ def host_folder(votes: DatabaseVotes, name: str, office: Office[Location], *, ag
         )
 
     # 3. Every check of the sealing, or of the submission.
-    verify_ready_to_host(folder, office.clock)
+    _verify_ready(office, facts)
     rows = creation.new_rows(votes, name, office.draft, "board" if keys else "preparation", note.source)
     write = _with_tested_key(votes, rows, office) if keys else _without_key(votes, rows, office)
 
@@ -73,6 +76,21 @@ def host_folder(votes: DatabaseVotes, name: str, office: Office[Location], *, ag
     if former:
         return "replaced"
     return "restarted" if is_lost else "created"
+
+
+def _verify_ready(office: Office[Location], facts: Snapshot) -> None:
+    """Check the folder itself, so that a refusal advises a command, and no database is made."""
+    verify_unsealed(office.folder)
+    verify_board_can_hold(facts.draft)
+    findings = verify_set_up(office, facts.draft)
+    if facts.draft_keys and not facts.is_drilled:
+        raise StateError(
+            "This election's key has not been tested yet. Finish its ceremony first: evote ceremony {directory}",
+            directory=office.folder,
+            check="BBD-24",
+        )
+    if facts.dealt_keys:  # otherwise the submission of its copy does so
+        report_findings(facts, findings)
 
 
 def _with_tested_key(votes: DatabaseVotes, rows: VoteRows, office: Office[Location]) -> creation.Write:
@@ -99,3 +117,10 @@ def _without_key(votes: DatabaseVotes, rows: VoteRows, office: Office[Location])
         office.attachments(),
         lambda vote: carry_decisions(office.folder, vote.office.folder),
     )
+
+
+def is_foreign_key(votes: DatabaseVotes, name: str) -> bool:
+    """Tell whether other votes need a key, and this one opens none of them. The site then probably has another."""
+    stages = filter(None, (votes.stage(other) for other in votes.names() if other != name))
+    opened = [stage.rows.has_site_key() for stage in stages if stage.rows.entry.stage != "closed"]
+    return bool(opened) and not any(opened)

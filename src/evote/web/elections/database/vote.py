@@ -142,6 +142,16 @@ class DatabaseVote(Vote):
     def status(self) -> ExchangeStatus:
         return self._act(lambda stage: stage.status())
 
+    def last_signatures_end(self) -> int | None:
+        """Return until when minutes that a quorum has signed wait for the other trustees, if they do."""
+        return self._act(
+            lambda stage: stage.organiser.last_signatures_end() if isinstance(stage, OnBoard) else None
+        )
+
+    def is_file_closed(self) -> bool:
+        """Tell whether `close_file` has erased the roll."""
+        return self._act(lambda stage: isinstance(stage, ClosedFile))
+
     def proxies(self) -> dict[str, str]:
         return {}
 

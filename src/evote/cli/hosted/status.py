@@ -1,0 +1,165 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""`evote status` for a hosted vote: its stage, who is awaited, and each alert with the command that answers it."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from pathlib import Path
+from typing import TYPE_CHECKING, Final
+
+from evote._folder.acts_awaiting_signatures import amendment_number
+from evote.cli.hosted.address import VoteUrl
+from evote.cli.hosted.site import is_configured, opened_vote
+from evote.cli.terminal.console import format_time, say, say_json
+from evote.cli.terminal.i18n import language_in_use
+from evote.cli.terminal.prompts import say_mode, show_command, tell
+from evote.phrases import Phrase
+from evote.record.amendments import CANCELLED
+from evote.record.operations_audit_log import ABANDONED
+from evote.wizard.remote.stage_text import STAGE_TEXTS
+
+if TYPE_CHECKING:
+    from evote.office.remote.status import Alert, ExchangeStatus
+    from evote.web.elections.database.vote import DatabaseVote
+
+CONTINUE: Final = Phrase('evote amend continue {url} --reason "why" --restored|--not-restored')
+_CANCEL: Final = Phrase('evote cancel {url} --reason "why"')
+_BEFORE_THE_SEAL: Final = ("preparation", "key", "drill", "ready", "seal")
+_WITHOUT_DUE_STEP: Final = ("scheduled", "voting", "tie", "ended", "cancelled")
+
+
+def show_hosted_folder(directory: Path, url: VoteUrl, *, as_json: bool) -> None:
+    """Say where a folder's vote is and, if its database is known here, how it stands."""
+    if not as_json:
+        tell("The election of {directory} is hosted at {url}", directory=directory, url=url)
+    if is_configured():
+        show_status(url, as_json=as_json)
+    elif as_json:
+        say_json({"url": str(url)})
+    else:
+        tell(
+            "To see how it stands, set EVOTE_DATABASE and EVOTE_KEY as on the site, and run this command again."
+        )
+
+
+def show_status(url: VoteUrl, *, as_json: bool) -> None:
+    """Print where a vote stands. This takes no step."""
+    with opened_vote(url) as vote:
+        status = vote.status()
+        if as_json:
+            say_json(_as_json(url, vote, status))
+            return
+        say_mode("REAL" if status.mode == "REAL" else "TEST")
+        say("{text}", text=vote.title)
+        if status.stage not in _BEFORE_THE_SEAL:
+            say("Election id: {id}", id=vote.election_id)
+        say_stage(url, vote, status)
+        say_awaited(url, status)
+        for alert in status.alerts:
+            tell("Alert: {what}", what=alert.text)
+            if alert.kind != "no-link" and (
+                detail := alert.detail(language_in_use())
+            ):  # that one names a method
+                tell(Phrase("{text}", text=detail))
+            for command in _remedies(url, status, alert):
+                show_command(command)
+
+
+def _as_json(url: VoteUrl, vote: DatabaseVote, status: ExchangeStatus) -> dict[str, object]:
+    return {
+        "url": str(url),
+        "mode": status.mode,
+        "stage": status.stage,
+        "election": None if status.stage in _BEFORE_THE_SEAL else vote.election_id,
+        "opens": int(vote.opens.timestamp()),
+        "closes": int(vote.closes.timestamp()),
+        "act": status.act,
+        "awaited": status.awaited,
+        "ties": {tie.id: tie.options for tie in vote.open_ties()},
+        "abandoned": status.abandoned,
+        "signatures until": vote.last_signatures_end(),
+        "file closed": vote.is_file_closed(),
+        "alerts": [
+            {
+                "kind": alert.kind,
+                "text": str(alert.text),
+                "detail": alert.detail(),
+                "commands": [str(command) for command in _remedies(url, status, alert)],
+            }
+            for alert in status.alerts
+        ],
+    }
+
+
+def say_stage(url: VoteUrl, vote: DatabaseVote, status: ExchangeStatus) -> None:
+    """Print a vote's stage, and what the organiser can do at it."""
+    if status.abandoned:
+        tell(ABANDONED.filled(reason=status.abandoned))
+    elif status.stage == "voting":
+        tell("The vote is open.")
+    elif status.stage == "cancelled":
+        tell(CANCELLED)
+    elif status.stage in STAGE_TEXTS and not (status.server_held and status.stage == "preparation"):
+        tell(STAGE_TEXTS[status.stage])
+    if status.stage in (*_BEFORE_THE_SEAL, "opening", "scheduled"):
+        tell("The vote opens {time}.", time=format_time(int(vote.opens.timestamp())))
+    if status.stage in (*_BEFORE_THE_SEAL, "opening", "scheduled", "voting"):
+        tell("The vote closes {time}.", time=format_time(int(vote.closes.timestamp())))
+    if status.hold:
+        tell("The organiser is holding back the opening.")
+    for tie in vote.open_ties():
+        _say_tie(url, tie.id, tie.title, dict(tie.options))
+    if status.can_end:
+        _say_last_signatures(url, vote.last_signatures_end())
+    if status.stage == "ended":
+        tell("The site publishes the results and the record at {url}", url=vote.url)
+    if vote.is_file_closed():
+        tell("The roll and who has voted are erased from the database.")
+    elif status.stage in ("ended", "cancelled") or status.abandoned:
+        tell("Once the time for appeals is over, close the file:")
+        show_command("evote purge {url} --delete", url=url)
+
+
+def _say_tie(url: VoteUrl, contest: str, title: str, options: dict[str, str]) -> None:
+    tell("Lots to draw for {contest}:", contest=title)
+    for option, name in options.items():
+        say("{text}", text=f"  {option}  {name}")
+    show_command(
+        "evote draw by-hand {url} --contest {contest} --order ID,ID --witness NAME", url=url, contest=contest
+    )
+
+
+def _say_last_signatures(url: VoteUrl, until: int | None) -> None:
+    if until:
+        tell(
+            "A quorum has signed. The others can still sign or object until {time}.", time=format_time(until)
+        )
+    tell("To end the log without waiting for them:")
+    show_command("evote tally finish {url}", url=url)
+
+
+def say_awaited(url: VoteUrl, status: ExchangeStatus) -> None:
+    """Print the people for whom a vote waits."""
+    if amendment_number(status.act):
+        tell("The decision {act} awaits signatures. To take it back:", act=status.act)
+        show_command("evote withdraw {url} {act}", url=url, act=status.act)
+    awaited = [person for person in status.participants if person.id in status.awaited]
+    if awaited and not status.abandoned:
+        tell("Awaited, through their links:")
+        for person in awaited:
+            say("{text}", text=f"  {person.id}  {person.name}")
+    elif not (status.alerts or status.abandoned or status.stage in _WITHOUT_DUE_STEP):
+        tell("The next step is the site's. If it does not come, check that votes.run() is running.")
+
+
+def _remedies(url: VoteUrl, status: ExchangeStatus, alert: Alert) -> Iterator[Phrase]:
+    if alert.kind == "gap":
+        yield CONTINUE.filled(url=url)
+        if status.can_cancel:
+            yield _CANCEL.filled(url=url)
+    elif alert.kind == "no-link":
+        for person in status.participants:
+            if person.id in status.awaited and not person.has_token:
+                yield Phrase("evote host {url} --link {trustee}", url=url, trustee=person.id)
+    elif alert.kind == "lapsed" and status.stage == "voting":
+        yield Phrase('evote amend hours {url} --closes HOUR --reason "why"', url=url)
