@@ -1,35 +1,209 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""`evote host`, and the folders that are meant for it."""
+"""BBD-24: `evote host`, and the folders that are meant for it."""
 
+# ruff: noqa: F811 - an imported fixture is named as an argument
 from __future__ import annotations
 
+import json
 import secrets
+from pathlib import Path
+from unittest.mock import patch
 
 import pytest
 
-from cli.conftest import TRUSTEES, run
+from evote import Office
+from evote._folder.hosting_note import read_hosting_note
+from evote._folder.unsealed_key_record_reader import is_key_dealt
+from evote.errors import ParameterError, StateError, StorageError
 from evote.web import Elections
+from evote.web.elections.database import creation
+from support.hosted_commands import SITE, URL, refused, site  # noqa: F401 - a fixture
 
-SITE = "https://example.org/votes"
-URL = f"{SITE}/agm"
+from .conftest import TRUSTEES, contents, run, succeed, write_codes
 
-
-@pytest.fixture(autouse=True)
-def votes(tmp_path, monkeypatch) -> Elections:
-    address = f"sqlite:///{tmp_path}/votes.db"
-    monkeypatch.setenv("EVOTE_DATABASE", address)
-    monkeypatch.setenv("EVOTE_KEY", secrets.token_hex(32))
-    return Elections(address, url=SITE, sign_in="/")
+HOSPITAL = Path(__file__).parents[2] / "examples" / "hospital"
+pytestmark = pytest.mark.usefixtures("site")
 
 
 def tokens(printed: str) -> dict[str, str]:
     return dict(line.split(f" {URL}/trustee/#") for line in printed.splitlines())
 
 
-def test_folder_with_tested_key_gets_a_board_and_links(at, votes) -> None:
+def set_up_hospital(folder: Path, *options: str) -> str:
+    return succeed(
+        *("setup", folder, "--no-ballot-audit", "--accept-small", *options),
+        *("--roll", HOSPITAL / "personnel.csv", "--candidates", HOSPITAL / "candidats.csv"),
+        *("--bureau", HOSPITAL / "bureau.csv"),
+        *("--opens", "2047-06-08 09:00+02:00", "--closes", "2047-06-15 17:00+02:00"),
+    )
+
+
+# Hosting
+
+
+def test_folder_with_tested_key_gets_a_board_and_links(at, site) -> None:
     result = run("host", at("ready"), URL)
     links = tokens(result.stdout)
     assert tuple(links) == TRUSTEES, result.output
-    assert [votes["agm"].identify(token) for token in links.values()] == list(TRUSTEES)
-    assert votes["agm"].status().stage == "seal"
+    assert [site.vote.identify(token) for token in links.values()] == list(TRUSTEES)
+    assert site.vote.status().stage == "seal"
     assert "id on the roll, such as ada, bea" in result.stderr
+
+
+def test_second_run_replaces_the_vote_until_it_is_sealed(site) -> None:
+    first = tokens(succeed("host", site.folder(), URL))
+    result = run("host", site.path)
+    assert "The links are new" in result.stderr
+    assert not set(first.values()) & set(tokens(result.stdout).values())
+
+    site.play()
+    election = site.vote.election_id
+    for options in ((), ("--again",)):
+        again = run("host", site.path, URL, *options)
+        assert (again.exit_code, again.stdout) == (0, "")
+        assert "nothing was changed" in again.stderr
+    assert site.vote.election_id == election
+    assert site.vote.identify(tokens(result.stdout)["alice"]) == "alice"
+
+
+def test_link_is_replaced_by_url_or_folder(at, site) -> None:
+    succeed("host", folder := at("ready"), URL)
+    for place in ((URL,), (folder,), (folder, URL + "/")):
+        ((trustee, token),) = tokens(succeed("host", *place, "--link", "roux")).items()
+        assert site.vote.identify(token) == trustee == "roux"
+    assert "No trustee is called 'ru'" in refused("host", URL, "--link", "ru")
+    assert "folder first" in refused("host", URL)
+
+
+def test_lost_vote_needs_again_and_its_key_gets_no_other_name(at, site) -> None:
+    succeed("host", folder := at("ready"), URL)
+    assert "--again" in refused("host", folder, f"{SITE}/other")
+    assert "[RMT-22]" in refused("host", folder, f"{SITE}/other", "--again")
+    assert read_hosting_note(folder).url == URL
+    site.votes.delete("agm")
+    assert "[BBD-24]" in refused("host", folder)
+    assert "ballots that were cast before are lost" in run("host", folder, "--again").stderr
+    assert list(site.votes) == ["agm"]
+
+
+def test_name_of_another_folders_vote_is_refused(at, site) -> None:
+    succeed("host", site.folder(), URL)
+    folder = at("ready")
+    assert "already a vote called agm" in refused("host", folder, URL)
+    succeed("seal", folder)
+
+
+def test_run_that_died_after_its_commit_is_repeated(at, site) -> None:
+    def commit_and_fail(*arguments, commit=creation.commit_vote) -> None:
+        commit(*arguments)
+        raise StorageError("Lost.")
+
+    with patch.object(creation, "commit_vote", commit_and_fail):
+        refused("host", folder := at("ready"), URL)
+    assert "[BBD-24]" in refused("seal", folder)
+    assert "[BBD-24]" in refused("setup", folder, "--no-host")
+    assert tuple(tokens(succeed("host", folder))) == TRUSTEES
+
+
+@pytest.mark.parametrize(
+    ("stage", "said"), [("undrilled", "evote ceremony"), ("sealed", "sealed in its folder")]
+)
+def test_unfit_folder_is_refused_before_anything_is_stored(at, site, stage: str, said: str) -> None:
+    before = contents(folder := at(stage))
+    assert said in refused("host", folder, URL)
+    assert contents(folder) == before
+    assert not site.file.exists()
+
+
+def test_real_vote_on_sqlite_needs_no_backups(site) -> None:
+    Office(site.folder()).revise(site.real_draft())
+    assert f"evote host {site.path} {URL} --no-backups" in refused("host", site.path, URL)
+    assert not site.file.exists()
+    assert len(tokens(succeed("host", site.path, URL, "--no-backups"))) == 3
+
+
+def test_key_that_opens_no_other_vote_is_remarked_on(at, site, monkeypatch) -> None:
+    assert "opens no other" not in run("host", site.folder(), f"{SITE}/first").stderr
+    monkeypatch.setenv("EVOTE_KEY", secrets.token_hex(32))
+    assert "opens no other" in run("host", at("ready"), URL).stderr
+
+
+def test_missing_extra_is_named(at) -> None:
+    with patch("evote.cli.hosted.site.find_spec", return_value=None):
+        assert "evote[web]" in refused("host", at("ready"), URL)
+
+
+# The folder
+
+
+def test_hosted_folder_is_never_sealed(at, monkeypatch) -> None:
+    succeed("host", folder := at("ready"), URL)
+    with pytest.raises(StateError) as caught:
+        Office(folder).seal()
+    assert caught.value.check == "BBD-24"
+    assert "only for a vote in a folder" in refused("open", folder)
+    assert "The seal awaits signatures" in succeed("status", folder)
+    monkeypatch.delenv("EVOTE_DATABASE")
+    assert f"is hosted at {URL}" in succeed("status", folder)
+    assert json.loads(succeed("status", folder, "--json")) == {"url": URL}
+
+
+def test_folder_meant_for_hosting_advises_it_until_that_is_taken_back(at) -> None:
+    succeed("setup", folder := at("ready"), "--host", URL, "--accept-small")
+    assert json.loads(succeed("status", folder, "--json"))["next"] == f"evote host {folder}"
+    assert f"evote host {folder}" in refused("seal", folder)
+    succeed("setup", folder, "--no-host")
+    assert Office(folder).agenda().step == "seal"
+    assert "evote host" not in succeed("status", folder)
+
+
+def test_what_a_database_lacks_is_refused_before_any_key(site, tmp_path) -> None:
+    succeed("proxies", "allow", folder := site.folder(), "--limit", 2)
+    assert "cannot have proxies" in refused("setup", folder, "--host", URL)
+    assert "cannot have proxies" in refused("host", folder, URL)
+    with_proxies = (folder / "manifest.json").read_bytes()
+    succeed("proxies", "allow", folder, "--limit", 0)
+    assert f"evote host {folder}" in succeed("setup", folder, "--host", URL)
+    assert "cannot have proxies" in refused("proxies", "allow", folder, "--limit", 2)
+    assert "cannot have an early closing" in refused("options", folder, "--early-closing")
+
+    (folder / "manifest.json").write_bytes(with_proxies)
+    deal = ("ceremony", "deal", folder, "--out", tmp_path / "shares", "--codes", write_codes(tmp_path / "c"))
+    assert "cannot have proxies" in refused(*deal)
+    assert not is_key_dealt(folder)
+
+
+def test_guided_ceremony_ends_by_hosting(at, site, terminal) -> None:
+    succeed("setup", folder := at("ready"), "--host", URL, "--accept-small")
+    person = terminal(folder.parent, "ceremony", folder.name, environment=site.environment)
+    person.answer("Does the committee agree to seal this? (yes/no)", "yes")
+    person.answer("Host the election now? (yes/no)", "yes")
+    person.see("Follow the vote with")
+    assert site.vote.status().stage == "seal"
+    assert not (folder / "record" / "seal.json").exists()
+
+
+# The hospital's election
+
+
+def test_hospital_is_hosted_from_its_files(site, tmp_path) -> None:
+    set_up_hospital(tmp_path / "e", "--test", "--host", URL)
+    assert len(tokens(succeed("host", tmp_path / "e"))) == 6
+    assert site.vote.status().meeting == "online"
+
+
+@pytest.mark.parametrize("in_database", [True, False])
+def test_create_takes_the_draft_of_setup_with_its_attachments(site, tmp_path, in_database: bool) -> None:
+    set_up_hospital(tmp_path / "e", "--test")
+    office = Office(tmp_path / "e")
+    assert office.draft.attachments
+    votes = site.votes if in_database else Elections(tmp_path / "votes", url=SITE, sign_in="/")
+    voters = [
+        {"voter_id": one.id, "name": one.name, "contests": ";".join(
+            f"{slot.contest}:{slot.section}" for slot in one.slots)}
+        for one in office.voters()
+    ]  # fmt: skip
+    with pytest.raises(ParameterError, match="attachments") as caught:
+        votes.create("agm", office.draft, voters=voters)
+    assert caught.value.argument == "attachments"
+    assert votes.create("agm", office.draft, voters=voters, attachments=office.attachments()).status().frozen

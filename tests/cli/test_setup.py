@@ -431,3 +431,11 @@ def test_time_without_offset_needs_a_zone_on_a_machine_far_from_paris(monkeypatc
             timetable = Office("e").draft.timetable
             assert timetable.opens == JUNE_8_AT_NINE + hours * 3600
             assert timetable.closes == timetable.opens + 7 * 86_400 + 8 * 3600
+
+
+def test_rare_weights_block_until_they_are_accepted() -> None:
+    rows = (f'{number};Voter {number};"CSA; CAP";{7 if number == 1 else 1}' for number in range(1, 21))
+    Path("roll.csv").write_text("\n".join(["Matricule;Nom;Scrutins;weight", *rows]))
+    assert "with --accept-rare-weights" in " ".join(setup(ANSWERED, "yes\n", status=1).output.split())
+    assert "--accept-rare-weights" not in setup("--accept-rare-weights").output
+    assert "--accept-rare-weights" not in setup("--title Other").output

@@ -299,3 +299,13 @@ def test_server_held_key_makes_every_check_and_waives_only_what_it_declares(monk
     assert WAIVED_NEEDS == ("fingerprints", "voting-codes", "nobody-decrypted", "paper-sheets")
     names = ("seal", "open", "close", "decrypt", "minutes")
     assert made >= {(name, check, frozenset(WAIVED_NEEDS)) for name in names for check in checks}
+
+
+def test_unattended_command_signs_a_second_opening_only_with_its_option(at) -> None:
+    hosted = at("sealed")
+    with after_another_opening(hosted) or nullcontext():
+        said = act_through("command", hosted, DUTY_AT["sealed"], Inputs())
+        assert "Nothing was signed. Add --second-opening only if" in said
+        assert not has_acted(hosted)
+        act_through("command", hosted, DUTY_AT["sealed"], Inputs(opens_again=True))
+    assert has_acted(hosted)

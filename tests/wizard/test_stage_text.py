@@ -31,3 +31,14 @@ def test_election_id_is_shown_but_nobody_is_asked_to_compare_it_aloud(hosted_at)
     lines = list(describe_task(task))
     assert task.election.id in lines
     assert not any("aloud" in str(line) for line in lines)
+
+
+def test_stage_that_awaits_nobody_says_so(hosted_at) -> None:  # noqa: F811
+    hosted = hosted_at("seal")
+
+    def said(**changes: object) -> str:
+        state = parse_state(json.dumps(hosted.seat("alice").state() | changes).encode(), str)
+        return " ".join(map(str, describe_stage(state, hosted.folder)))
+
+    assert "waits for no trustee" not in said()
+    assert "For now, the server waits for no trustee." in said(awaited=[])

@@ -132,6 +132,8 @@ def commit_vote(rows: VoteRows, write: Write, former: VoteRows | None = None) ->
     """Store a vote, in place of `former` unless that has been sealed meanwhile."""
     database = rows.database
     create_table(database)
+    if former:  # a transaction belongs to one `Database`
+        former = VoteRows(database, former.name, former.entry, ())
     try:
         with former.locked() if former else database.begin():
             if former and is_sealed(former):

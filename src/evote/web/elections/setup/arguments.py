@@ -7,6 +7,7 @@ from collections.abc import Callable, Iterable, Mapping
 from types import NoneType
 from typing import Any, Final
 
+from evote._folder.record_folder import ElectionFolder
 from evote._readers.roll.columns import ROLL_COLUMNS
 from evote._readers.roll.prepared_roll import PreparedRoll
 from evote._readers.roll.program_rows import ProgramRows
@@ -16,8 +17,11 @@ from evote.errors import REFUSALS, ParameterError, about_argument, verify_type
 from evote.keys.dkg.session_parameters import verify_circle_size
 from evote.manifest import Draft
 from evote.manifest.validation import undrawn, verify_election
+from evote.office.organiser_api import Office
 from evote.office.remote.exchange import Exchange
 from evote.phrases import Phrase
+from evote.storage.file_location_type import Location
+from evote.storage.files import is_file
 from evote.web.elections.callbacks import synchronous
 from evote.web.elections.site_settings import SiteSettings, is_name
 
@@ -93,6 +97,18 @@ def checked_attachments(given: Mapping[str, bytes] | None, draft: Draft) -> dict
         for data in files.values():
             verify_type("attachments", data, bytes)
         return files
+
+
+def verify_attachments_given(staged: Office[Location]) -> None:
+    """Refuse a new vote that lacks a file of its draft, once `prepare` has had its turn."""
+    for attachment in staged.draft.attachments:
+        if not is_file(ElectionFolder(staged.folder).professions / attachment.file):
+            raise ParameterError(
+                "The draft names the file {file}. Give its content in attachments, as Office.attachments returns it.",
+                file=attachment.file,
+                check="REC-4",
+                argument="attachments",
+            )
 
 
 def finish_setup(vote: Exchange, prepare: Callable[..., object] | None, *, submit: bool = True) -> None:
