@@ -248,4 +248,4 @@ def test_run_starts_each_job_in_a_thread_of_its_own(host: Host) -> None:
 
     with patch("evote.web.elections.host.time.sleep", pause), pytest.raises(KeyboardInterrupt):
         host.votes.run()
-    assert {job for _, job in started} == set(host.votes._votes.clock.jobs) - {"deletion"}
+    assert {job for _, job in started} == set(host.votes._votes.clock.jobs) - {"deletion", "proofs"}
