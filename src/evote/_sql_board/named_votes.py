@@ -65,7 +65,7 @@ class Superseded(CouldNotCheck):
     """Another process has moved a vote to its next stage, replaced it or deleted it."""
 
     def __init__(self) -> None:
-        super().__init__("This vote has just changed; try again.", check="BRD-17")
+        super().__init__(Phrase("This vote has just changed; try again."), check="BRD-17")
 
 
 def vote_list(database: Database) -> SqlTable:
