@@ -18,6 +18,7 @@ from evote.errors import ParameterError, StateError, StorageError
 from evote.web import Elections
 from evote.web.elections.database import creation
 from support.hosted_commands import SITE, URL, refused, site  # noqa: F401 - a fixture
+from support.sql_boards import address_on
 
 from .conftest import TRUSTEES, contents, run, succeed, write_codes
 
@@ -126,6 +127,18 @@ def test_key_that_opens_no_other_vote_is_remarked_on(at, site, monkeypatch) -> N
     assert "opens no other" not in run("host", site.folder(), f"{SITE}/first").stderr
     monkeypatch.setenv("EVOTE_KEY", secrets.token_hex(32))
     assert "opens no other" in run("host", at("ready"), URL).stderr
+
+
+@pytest.mark.e2e
+def test_vote_is_hosted_and_replaced_in_postgresql(at, postgres, monkeypatch) -> None:
+    monkeypatch.setenv("EVOTE_DATABASE", address := address_on(postgres, "postgresql"))
+    succeed("host", folder := at("ready"), URL)
+    assert "The links are new" in run("host", folder).stderr
+    assert "The seal awaits signatures" in succeed("status", URL)
+    monkeypatch.setenv("EVOTE_DATABASE", f"{address}_other".replace("@", "hunter2@"))
+    said = refused("status", URL)
+    assert "Could not be checked" in said
+    assert "hunter2" not in said
 
 
 def test_missing_extra_is_named(at) -> None:

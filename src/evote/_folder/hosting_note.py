@@ -9,10 +9,8 @@ from __future__ import annotations
 from typing import Literal
 
 from evote._folder.record_folder import ElectionFolder
-from evote.board.features import verify_board_can_hold
 from evote.encoding.canonical_document_base import Document
 from evote.encoding.fields import Bytes
-from evote.manifest import Draft
 from evote.storage.file_location_type import Location
 from evote.storage.files import is_file, read_document, remove_file, write_durably
 
@@ -50,9 +48,3 @@ def write_hosting_note(directory: Location, note: HostingNote) -> None:
 def remove_hosting_note(directory: Location) -> None:
     """Remove it, if there is one."""
     remove_file(_path(directory))
-
-
-def verify_fits_host(directory: Location, draft: Draft) -> None:
-    """Raise `ParameterError` if a folder is meant for a database that could not hold this draft."""
-    if read_hosting_note(directory):
-        verify_board_can_hold(draft)

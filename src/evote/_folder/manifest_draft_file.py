@@ -11,7 +11,6 @@ import json
 from datetime import datetime
 from typing import Any, Final
 
-from evote._folder.hosting_note import verify_fits_host
 from evote.encoding.recent_documents import parsed_once
 from evote.encoding.text_decoding import decode_text, decode_text_file
 from evote.errors import EncodingError, StateError, WrongFile
@@ -93,7 +92,6 @@ def write_draft(directory: LocationLike, draft: Draft) -> None:
     """
     directory = as_location(directory)
     verify_not_frozen(directory)
-    verify_fits_host(directory, draft)
     _verify_size(draft)
     fields: dict[str, Any] = draft.model_dump(mode="json", exclude_none=True)
     # Reusing the times as they were written keeps an odd offset visible.

@@ -87,6 +87,7 @@ from evote.office.setup.election_folder_creation import (
     import_roll,
     read_voters,
 )
+from evote.office.setup.hosting import verify_fits_host
 from evote.office.setup.issuer_notes import AcceptedNotes, accept_notes
 from evote.office.setup.list_import import ImportedLists, declare_no_candidates, import_lists
 from evote.office.setup.roll_details import read_applied_rules
@@ -268,6 +269,7 @@ class Office(Generic[LocationT_co]):
         if not is_file(self.folder / DRAFT_FILE):
             private_folder(self.folder)  # refuses a mistyped path
         verify_election(draft)
+        verify_fits_host(self.folder, draft)
         with suppress(*REFUSALS):  # a damaged draft is simply replaced
             before = self.draft
             draft = keep_sections(before, draft)

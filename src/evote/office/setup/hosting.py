@@ -12,6 +12,7 @@ from evote._folder.manifest_draft_file import read_draft
 from evote._folder.record_folder import ElectionFolder
 from evote.board.features import verify_board_can_hold
 from evote.errors import StateError
+from evote.manifest import Draft
 from evote.record import paths
 from evote.storage.file_location_type import Location
 
@@ -28,6 +29,12 @@ def plan_hosting(directory: Location, url: str) -> None:
         write_hosting_note(directory, HostingNote.make(url=url))
     else:
         remove_hosting_note(directory)
+
+
+def verify_fits_host(directory: Location, draft: Draft) -> None:
+    """Raise `ParameterError` if a folder is meant for a database that could not hold this draft."""
+    if read_hosting_note(directory):
+        verify_board_can_hold(draft)
 
 
 def verify_unsealed(directory: Location) -> None:

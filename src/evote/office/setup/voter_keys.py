@@ -6,7 +6,6 @@ Spec: ELG-4
 
 from __future__ import annotations
 
-from evote._folder.hosting_note import verify_fits_host
 from evote._folder.manifest_draft_file import read_draft, write_draft
 from evote._folder.record_folder import ElectionFolder
 from evote.box.proxies import read_proxies
@@ -17,6 +16,7 @@ from evote.errors import ParameterError, StateError, verify_type
 from evote.manifest import Draft
 from evote.manifest.validation import issuer_key, verify_election
 from evote.notices import notice
+from evote.office.setup.hosting import verify_fits_host
 from evote.office.setup.issuer_notes import notes_file, received_notes, update_proxies
 from evote.record.issuer_note import stored_note
 from evote.record.roll import Roll, verify_roll_keys
