@@ -17,6 +17,9 @@ from evote.protocol.casting_rules import floor_to_minute
 from evote.protocol.gaps import Gap, TimeNote, applies_to, first_note, nothing_to_continue_error
 
 _NOTE: Final = "time-note"
+_COUNTED: Final = (
+    "counted"  # among the last marks; no row has this name, so it is lost whenever ballots are at stake
+)
 
 
 def _read_note(board: Context) -> TimeNote | None:
@@ -55,6 +58,8 @@ def note_pass(board: Context, now: int) -> None:
     if not applies_to(board.secret.election.manifest):
         return
     with board.tables.locked() as state:
+        if state.stage in ("decrypt", "minutes", "ended"):
+            board.last_marks[_COUNTED] = now
         if (hours := _hours_at_stake(board, state)) is None:
             return
         look_for_last_marks(board, state, now)
