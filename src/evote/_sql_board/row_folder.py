@@ -32,9 +32,6 @@ class RowFolder(MemoryStorage):
     """A folder as of one index. A file is fetched when it is read, and writes wait for `store`.
 
     In the tree that it inherits, each file holds its size and its digest in place of its contents.
-
-    Attributes:
-        failure: Why a file could not be fetched. Whoever has read it may have taken that for a fact about the vote.
     """
 
     def __init__(self, rows: VoteRows, index: bytes = b"{}", cache: dict[str, bytes] | None = None) -> None:
@@ -44,7 +41,15 @@ class RowFolder(MemoryStorage):
         self._root = json.loads(index, object_hook=_with_bytes)
         self._cache = {} if cache is None else cache
         self._written: dict[str, bytes] = {}
-        self.failure: EvoteError | None = None
+        self._failure: EvoteError | None = None
+
+    def run(self, step: Callable[[RowFolder], T]) -> T:
+        """Run a step. If a file could not be fetched, raise why: the step may have taken that for a fact."""
+        try:
+            return step(self)
+        finally:
+            if self._failure:
+                raise self._failure
 
     def write(self, name: str, data: bytes, *, mode: int = 0o644) -> None:
         """Create or replace a file."""
@@ -62,7 +67,7 @@ class RowFolder(MemoryStorage):
         try:
             data = self._rows.read(_FILE + handle)
         except EvoteError as error:
-            self.failure = error
+            self._failure = error
             raise
         if len(data) <= _CACHED_BYTES:
             if len(self._cache) >= _CACHED_FILES:
@@ -131,9 +136,7 @@ class RowFolders:
         for _ in range(_ATTEMPTS):
             folder = RowFolder(self._rows, self._rows.read(_INDEX), self._cache)
             try:
-                result = step(folder)
-                if folder.failure:
-                    raise folder.failure  # as if the step had let it pass
+                result = folder.run(step)
             except Exception:
                 if folder.is_current():
                     raise
