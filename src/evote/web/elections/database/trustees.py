@@ -6,9 +6,10 @@ from __future__ import annotations
 from collections.abc import Callable
 from typing import TYPE_CHECKING, Any, NamedTuple, cast
 
+from evote.office.remote.refusal import unknown_link
 from evote.web.elections.database.preparation import Preparation
 from evote.web.elections.database.stage import Stage, T
-from evote.web.served_interfaces import ServedExchange, ServedSeat
+from evote.web.served_interfaces import ServedSeat
 
 if TYPE_CHECKING:
     from evote.web.elections.database.votes import DatabaseVotes
@@ -21,21 +22,32 @@ class VoteExchange:
         self._votes = votes
         self._name = name
 
-    def call(self, step: Callable[[ServedExchange], T]) -> T:
-        """Run a step on the exchange of the present stage."""
-        return self._votes.act(self._name, lambda stage: stage.exchange(step))
+    def call(self, participant: _Participant, step: Callable[[ServedSeat], T]) -> T:
+        """Run a step on a participant's seat at the present stage, unless another vote has taken the name."""
+
+        def run(stage: Stage) -> T:
+            if stage.rows.entry.id != participant.vote:
+                raise unknown_link()
+            return stage.exchange(lambda exchange: step(exchange.seat(participant.id)))
+
+        return self._votes.act(self._name, run)
 
     def uses_own_copy(self) -> bool:
         """Tell whether the link shows only how to save and check the page."""
-        return self.call(lambda exchange: exchange.uses_own_copy())
+        return self._votes.vote(self._name).uses_own_copy()
 
     def identify(self, token: str) -> str:
-        """Return the id of the participant who has this untrusted token."""
-        return self.call(lambda exchange: exchange.identify(token))
+        """Return, for `seat`, the ids of this vote and of the participant who has this untrusted token."""
 
-    def seat(self, participant: str) -> ServedSeat:
-        """Return the access of a participant who is authenticated."""
-        return cast("ServedSeat", _Seat(self, _Participant(participant)))
+        def run(stage: Stage) -> str:
+            return f"{stage.rows.entry.id.hex()} {stage.exchange(lambda exchange: exchange.identify(token))}"
+
+        return self._votes.act(self._name, run)
+
+    def seat(self, identified: str) -> ServedSeat:
+        """Return the access of a participant whom `identify` has named."""
+        vote, _, participant = identified.partition(" ")
+        return cast("ServedSeat", _Seat(self, _Participant(participant, bytes.fromhex(vote))))
 
     def advance(self) -> None:
         """Take the steps that a post has made due."""
@@ -50,6 +62,7 @@ class VoteExchange:
 
 class _Participant(NamedTuple):
     id: str
+    vote: bytes
 
 
 class _Seat:
@@ -64,7 +77,7 @@ class _Seat:
             if method == "state":
                 self._exchange.note_poll()
             return self._exchange.call(
-                lambda exchange: getattr(exchange.seat(self.participant.id), method)(*arguments, **options)
+                self.participant, lambda seat: getattr(seat, method)(*arguments, **options)
             )
 
         return call
