@@ -45,8 +45,11 @@ class StoredDeliveries(ABC):
         """Return what was last written."""
 
     @abstractmethod
-    def _write(self, data: bytes) -> bool:
-        """Store the deliveries; return False if the vote is gone."""
+    def _write(self) -> bool:
+        """Store `_to_bytes`; return False if the vote is gone."""
+
+    def _to_bytes(self) -> bytes:
+        return json.dumps([self._salt, self._entries], sort_keys=True).encode()
 
     def load(self) -> bool:
         """Take in what other processes have saved, and tell whether `begin` was ever called."""
@@ -70,9 +73,7 @@ class StoredDeliveries(ABC):
     def save(self) -> None:
         """Write what the file lacks, if that is possible."""
         with suppress(EvoteError, OSError):  # they stay in memory
-            if self._unsaved and self._write(
-                json.dumps([self._salt, self._entries], sort_keys=True).encode()
-            ):
+            if self._unsaved and self._write():
                 self._unsaved = {}
 
     def is_told(self, message: Message) -> bool:
@@ -124,8 +125,8 @@ class Deliveries(StoredDeliveries):
     def _read(self) -> bytes:
         return read_bounded(self._file, _MAX_BYTES)
 
-    def _write(self, data: bytes) -> bool:
+    def _write(self) -> bool:
         if not is_folder(self._file.parent):  # a callback may have deleted the vote
             return False
-        write_durably(self._file, data, mode=0o600)
+        write_durably(self._file, self._to_bytes(), mode=0o600)
         return True

@@ -36,9 +36,10 @@ class _RowDeliveries(StoredDeliveries):
     def _read(self) -> bytes:
         return self.rows.plain.get(NOTIFIED, b"")
 
-    def _write(self, data: bytes) -> bool:
+    def _write(self) -> bool:
         with self.rows.locked(at_any_stage=True):
-            self.rows.plain[NOTIFIED] = data
+            self.load()  # whoever forgets an old message holds no lease
+            self.rows.plain[NOTIFIED] = self._to_bytes()
         return True
 
 
@@ -73,11 +74,13 @@ class Notifier:
             self._deliveries.save()
             return status is not None
         with ExitStack() as stack:
-            with suppress(
-                StorageError
-            ):  # then every scheduler tells the organiser, which is better than none
+            try:
                 if not stack.enter_context(stage.leases.holding(_LEASE, "program")):
                     return False
+            except Superseded:
+                raise
+            except StorageError:  # then every scheduler tells the organiser, which is better than none
+                pass
             self._deliveries.load()  # the last holder may have told some
             is_reported = not (report and is_new()) or self._report(
                 stage, report, in_background=in_background
