@@ -42,6 +42,7 @@ class VoteEntry(Document):
     Attributes:
         id: Random, to tell apart the votes that have had one name.
         stage: The key is being made, the vote has its board, or its file is closed.
+        handover: Random. A database that is put back to the preparation gets a second board, with another secret.
         closes: The planned closing time.
         source: For a hosted folder, the random mark in its note.
         is_settled: Whether the scheduler has nothing left to do.
@@ -53,12 +54,17 @@ class VoteEntry(Document):
     version: Literal[1] = 1
     id: Digest
     stage: Literal["preparation", "board", "closed"]
+    handover: Bytes = b""
     mode: Literal["TEST", "REAL"]
     closes: Time
     source: Bytes = b""
     is_settled: bool = False
     asks_destruction: bool = False
     abandoned: str = ""
+
+    def is_same_stage(self, other: VoteEntry) -> bool:
+        """Tell whether what a process has opened under this entry holds under the other."""
+        return (self.id, self.stage, self.handover) == (other.id, other.stage, other.handover)
 
 
 class Superseded(CouldNotCheck):
@@ -88,7 +94,7 @@ class VoteRows:
     """The rows of one vote at one stage. Threads can share it.
 
     Attributes:
-        entry: As it was when the vote was opened. Only `id` and `stage` are sure to be current.
+        entry: As it was when the vote was opened. Only `id`, `stage` and `handover` are sure to be current.
         plain: The part `vote`.
     """
 
@@ -118,10 +124,8 @@ class VoteRows:
     def current_entry(self, *, at_any_stage: bool = False) -> VoteEntry:
         """Read the entry again; raise `Superseded` unless it is this vote's, at this stage."""
         entry = read_entry(self.database, self.name)
-        if (
-            entry is None
-            or entry.id != self.entry.id
-            or not (at_any_stage or entry.stage == self.entry.stage)
+        if entry is None or not (
+            entry.id == self.entry.id if at_any_stage else entry.is_same_stage(self.entry)
         ):
             raise Superseded
         return entry

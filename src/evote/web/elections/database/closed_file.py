@@ -12,7 +12,7 @@ from collections.abc import Callable, Iterator, Mapping
 from functools import cached_property
 from typing import Final, NoReturn
 
-from evote._sql_board.named_votes import Superseded
+from evote._sql_board.named_votes import Superseded, VoteEntry
 from evote.board.api import context_of
 from evote.board.running import Caller
 from evote.board.tables import LOCK, RECORD, State
@@ -139,6 +139,11 @@ class ClosedFile(SealedStage):
     def is_finished(self) -> bool:
         """Whether the results are published, or there are none."""
         return self.is_published or bool(self._served.ending)
+
+    def settle(self, entry: VoteEntry) -> None:
+        """Also erase the trustees' accounts, which were kept in clear for their last message."""
+        del self.rows.plain[_SHARE_HOLDERS]
+        super().settle(entry)
 
     def advance(self, caller: Caller) -> None:
         """Publish the results, if the file was closed before that."""

@@ -18,6 +18,7 @@ from evote._sql_board.api import SqlBoard, open_board
 from evote._sql_board.named_votes import VoteRows
 from evote.board.api import context_of
 from evote.board.links import linked_ids
+from evote.board.notes import read_notes
 from evote.board.running import Caller
 from evote.keys.sealed_election import SealedElection
 from evote.manifest import Manifest
@@ -58,6 +59,7 @@ class OnBoard(SealedStage):
             if self._board is None:
                 secret = SealedElection.from_secret_bytes(self.rows.read(SECRET))
                 self._board = open_board(secret, self.rows.database, self.rows.origin, self.votes.given_clock)
+                context_of(self._board).last_marks = self.last_marks
             return self._board
 
     @cached_property
@@ -141,8 +143,10 @@ class OnBoard(SealedStage):
 
     @property
     def is_finished(self) -> bool:
-        """Whether the results are published, or the vote is cancelled."""
-        return self.is_published or context_of(self.board).tables.state().stage == "cancelled"
+        """Whether the results are published, or the vote is cancelled, and the step after that is taken."""
+        board = context_of(self.board)
+        is_over = self.is_published or board.tables.state().stage == "cancelled"
+        return is_over and bool(read_notes(board).ended_at)
 
     def advance(self, caller: Caller) -> None:
         """Take the board's steps, and after the last one publish the results."""

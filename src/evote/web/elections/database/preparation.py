@@ -7,16 +7,18 @@ Spec: BBD-22, RMT-15
 from __future__ import annotations
 
 import json
+import secrets
 from collections.abc import Callable, Iterator, Sequence
-from typing import TYPE_CHECKING, ClassVar, NamedTuple
+from dataclasses import dataclass
+from typing import TYPE_CHECKING, ClassVar
 
 from evote._sql_board.named_votes import VoteRows
 from evote._sql_board.row_folder import RowFolder, RowFolders, erase_folder
-from evote._sql_board.used_keys import claim_key
+from evote._sql_board.used_keys import claim_key, owner_of
 from evote.board.features import verify_board_can_hold
 from evote.board.running import Caller
 from evote.box.shared_box_resources import roll_with_units
-from evote.errors import ParameterError
+from evote.errors import ParameterError, StateError
 from evote.keys.draft_sealing import propose_seal
 from evote.keys.sealed_election import SealedElection, without_attachments
 from evote.manifest import Draft
@@ -28,7 +30,7 @@ from evote.office.remote.snapshot import Snapshot
 from evote.office.remote.status import ExchangeStatus
 from evote.office.setup.validation import read_ceremony
 from evote.record.ballot import Slot
-from evote.record.keys import Drill, KeyRecord
+from evote.record.keys import KEY_ALREADY_USED, Drill, KeyRecord
 from evote.record.roll import RegisteredVoter
 from evote.storage.file_location_type import Location, StoragePath
 from evote.web._board.handover import first_rows
@@ -97,7 +99,8 @@ class PreparedVote(Vote):
             repeat_meeting(self)
 
 
-class NewBoard(NamedTuple):
+@dataclass(frozen=True, repr=False)  # an error tracker would record the secret
+class NewBoard:
     """All that is stored when a board takes a vote over. It is computed without the lock."""
 
     keys: KeyRecord
@@ -210,6 +213,8 @@ class Preparation(Stage):
             return None
         office = vote.office
         keys = read_ceremony(office.folder, "keys.json", KeyRecord)
+        if owner_of(self.rows.database, keys):  # `claim_key` would accept that of a deleted vote of this name
+            raise StateError(KEY_ALREADY_USED, check="RMT-22")
         drill = read_ceremony(office.folder, "drill.json", Drill)
         voters = [
             RegisteredVoter(voter, "", tuple(Slot(*place) for place in places))
@@ -227,4 +232,6 @@ class Preparation(Stage):
         erase_folder(self.rows)
         del self.rows.plain[ROLL]
         self.forget_problems()
-        self.rows.write_entry(self.rows.current_entry().replace(stage="board"))
+        self.rows.write_entry(
+            self.rows.current_entry().replace(stage="board", handover=secrets.token_bytes(16))
+        )

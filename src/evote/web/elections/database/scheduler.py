@@ -106,8 +106,10 @@ class Scheduler:
             self.heartbeat.beat()
             database = self._votes.database()
             entries = vote_list(database).rows("") if database else {}
-            self._renew_keys(list(entries))
             names = [name for name, entry in entries.items() if not _is_settled(entry)]
+            # Even afterwards, a worker that lags may create a vote under an older key.
+            self._renew_keys(names if self._has_freed_older_keys else list(entries))
+            self._votes.review_open_stages()
         except EvoteError as error:  # the jobs of the known votes will fail too, and say so
             log.error("The votes could not be listed: %s", error)  # noqa: TRY400
             return list(self._stages)
@@ -118,9 +120,10 @@ class Scheduler:
 
     def _renew_keys(self, names: list[str]) -> None:
         """Store every vote's key under the newest site key, and say when the others can go."""
-        if len(self._votes.settings.key.keys) < 2 or self._has_freed_older_keys:
+        if len(self._votes.settings.key.keys) < 2:
             return
-        if all([self._has_newest_key(name) for name in names]):  # noqa: C419 - each must be tried
+        renewed = [self._has_newest_key(name) for name in names]
+        if all(renewed) and not self._has_freed_older_keys:
             self._has_freed_older_keys = True
             log.warning(OLDER_KEYS_UNUSED)
 
@@ -173,7 +176,7 @@ class Scheduler:
         if notifier.run(stage, self._failures.get(stage.name), now, in_background=in_background) and before:
             with stage.rows.locked() as entry:
                 if entry == before and not ProofRows(stage.rows).read():
-                    stage.rows.write_entry(entry.replace(is_settled=True))
+                    stage.settle(entry)
 
     def _send_proofs(self, name: str, *, in_background: bool) -> None:
         stage, has_entries = self._stages.get(name), False

@@ -57,7 +57,7 @@ class SealedStage(Stage):
             yield UNVERIFIED
             return
         with self.rows.locked():
-            if not self.is_published:
+            if self._are_results_due():  # still: another may have stored them, or put the database back
                 for name, data in files.items():
                     self.rows.results.insert(name, data)
 

@@ -17,7 +17,7 @@ from functools import cached_property
 from typing import TYPE_CHECKING, Final, TypeVar
 
 from evote._sql_board.leases import Leases
-from evote._sql_board.named_votes import Superseded, VoteRows
+from evote._sql_board.named_votes import Superseded, VoteEntry, VoteRows
 from evote.board.running import Caller
 from evote.manifest import Draft
 from evote.manifest.model import Election
@@ -58,6 +58,7 @@ class Stage(ABC):
 
     Attributes:
         last_used: By the monotonic clock.
+        last_marks: Those of `Context`. They pass from stage to stage, since a restore may undo the whole board.
     """
 
     def __init__(self, votes: DatabaseVotes, rows: VoteRows) -> None:
@@ -67,6 +68,7 @@ class Stage(ABC):
         # At any stage, since the step that leads to the next one must release its lease too.
         self.leases = Leases(rows.database, rows.private, lambda: rows.locked(at_any_stage=True))
         self.last_used = time.monotonic()
+        self.last_marks: dict[str, int] = {}
         self._passes = BackgroundPasses()
 
     # What the vote is
@@ -131,6 +133,10 @@ class Stage(ABC):
     def is_finished(self) -> bool:
         """Whether no step can become due any more."""
         return False
+
+    def settle(self, entry: VoteEntry) -> None:
+        """Note that a finished vote has told everybody everything; the caller holds the lock."""
+        self.rows.write_entry(entry.replace(is_settled=True))
 
     # Steps
 

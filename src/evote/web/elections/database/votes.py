@@ -27,6 +27,7 @@ from evote.board.tables import RECORD
 from evote.errors import StateError, WrongFile
 from evote.manifest import Draft
 from evote.office.archive.purge import APPEAL_DAYS
+from evote.protocol.gaps import GAP_SECONDS
 from evote.record import paths
 from evote.web._board.results import record_of
 from evote.web.elections.database import creation, erasures
@@ -49,7 +50,7 @@ _STAGES: Final[dict[str, type[Stage]]] = {
     "closed": ClosedFile,
 }
 _REVIEW_SECONDS: Final = 60
-_IDLE_SECONDS: Final = 600
+_IDLE_SECONDS: Final = GAP_SECONDS  # until then, only a process's memory shows a restore (GAP-5)
 
 
 class DatabaseVotes(Votes):
@@ -119,40 +120,46 @@ class DatabaseVotes(Votes):
     def stage(self, name: str) -> Stage | None:
         """Return a vote at the stage that the database now has, if there is such a vote. It reads no secret."""
         notice_fork()
-        self._review_open_stages()
+        self.review_open_stages()
         database = self.database() if is_name(name) else None
-        entry = read_entry(database, name) if database else None
-        if entry is None:
-            self._open.pop(name, None)
-            return None
-        stage = self._open.get(name)
-        if stage is None or not _is_same(stage.rows.entry, entry):
-            # With a `Database` of its own, in which only this vote's writers queue.
-            rows = VoteRows(Database(self.address, create=False), name, entry, self.settings.key.keys)
-            fresh = _STAGES[entry.stage](self, rows)
-            if stage is not None and self._open.get(name) is stage:
-                self._open.pop(name, None)
-            stage = self._open.setdefault(name, fresh)  # of two threads, one wins
-        stage.last_used = time.monotonic()
+        if stage := self._follow(name, read_entry(database, name) if database else None):
+            stage.last_used = time.monotonic()
         return stage
 
-    def _review_open_stages(self) -> None:
-        """Drop the secrets of the votes that were erased, and of finished ones that nobody asks about."""
+    def _follow(self, name: str, entry: VoteEntry | None) -> Stage | None:
+        """Hold open the stage of this entry, in place of any other."""
+        if entry is None:
+            self._open.pop(name, None)
+            self._trustee_apps.pop(name, None)
+            return None
+        former = self._open.get(name)
+        if former and former.rows.entry.is_same_stage(entry):
+            return former
+        # With a `Database` of its own, in which only this vote's writers queue.
+        rows = VoteRows(Database(self.address, create=False), name, entry, self.settings.key.keys)
+        fresh = _STAGES[entry.stage](self, rows)
+        if former and former.rows.entry.id == entry.id:
+            fresh.last_marks = former.last_marks
+        if former and self._open.get(name) is former:
+            self._open.pop(name, None)
+        return self._open.setdefault(name, fresh)  # of two threads, one wins
+
+    def review_open_stages(self) -> None:
+        """Once a minute, drop the secrets of erased votes, and of finished ones that nobody asks about."""
         if time.monotonic() < self._next_review or not (database := self.database()):
             return
         self._next_review = time.monotonic() + _REVIEW_SECONDS
-        for name, stage in self._open.copy().items():
-            entry = read_entry(database, name)
-            is_idle = time.monotonic() - stage.last_used > _IDLE_SECONDS
-            if entry is None or not _is_same(stage.rows.entry, entry) or (entry.is_settled and is_idle):
+        for name in self._open.copy():
+            stage = self._follow(name, entry := read_entry(database, name))
+            if stage and entry and entry.is_settled and time.monotonic() - stage.last_used > _IDLE_SECONDS:
                 self._open.pop(name, None)
 
     def act(self, name: str, step: Callable[[Stage], T]) -> T:
         """Run a step on a vote, and again if the vote reaches its next stage meanwhile."""
         for _ in _STAGES:
             with suppress(Superseded):
-                return step(self._existing(name))
-        return step(self._existing(name))
+                return _run(step, self._existing(name))
+        return _run(step, self._existing(name))
 
     def _existing(self, name: str) -> Stage:
         if (stage := self.stage(name)) is None:
@@ -226,9 +233,8 @@ class DatabaseVotes(Votes):
 
     def trustee_app(self, name: str) -> ASGIApp:
         """Return an application that follows the vote through its stages."""
-        if name not in self._trustee_apps:
-            self._trustee_apps.setdefault(name, shared_trustee_app(VoteExchange(self, name)))
-        return self._trustee_apps[name]
+        apps = self._trustee_apps
+        return apps.get(name) or apps.setdefault(name, shared_trustee_app(VoteExchange(self, name)))
 
     def note_waiting(self, name: str) -> None:
         """Take the step, unless a scheduler does."""
@@ -255,5 +261,9 @@ class DatabaseVotes(Votes):
         self._database, self._has_table = None, False
 
 
-def _is_same(one: VoteEntry, other: VoteEntry) -> bool:
-    return (one.id, one.stage) == (other.id, other.stage)
+def _run(step: Callable[[Stage], T], stage: Stage) -> T:
+    try:
+        return step(stage)
+    except (StateError, WrongFile):
+        stage.rows.current_entry()  # a board reads no entry, and finds only that its rows are gone or another's
+        raise
