@@ -50,8 +50,11 @@ def test_failed_request_for_a_link_is_repeated_with_its_id_although_a_token_exis
         for call in notify.call_args_list
         if call.args[0].accounts == ("bruno",) and call.args[0].kind == "link"
     )
+    assert host.votes.check() == [
+        "agm: A message about this vote could not be sent. The server keeps trying."
+    ]
     host.votes.tick()
-    assert host.told[0] == failed
+    assert (host.told[0], host.votes.check()) == (failed, [])
     assert [(one.kind, one.accounts) for one in host.told[1:]] == [("join", ("bruno",))]  # it has waited
 
 

@@ -55,7 +55,7 @@ def test_address_is_refused_as_a_folder(call: str, kind: type) -> None:
 def test_command_refuses_an_address_as_its_folder(command: str) -> None:
     result = CliRunner().invoke(main, [command, ADDRESS])
     assert result.exit_code == 2
-    assert "An address was given" in result.output
+    assert ("belongs in EVOTE_DATABASE" if command == "status" else "An address was given") in result.output
     assert "hunter2" not in result.output
     assert not list(Path().iterdir())
 

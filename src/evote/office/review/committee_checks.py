@@ -8,6 +8,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
+from evote._folder.hosting_note import read_hosting_note
 from evote.manifest.regime import (
     regime_of,
 )
@@ -37,6 +38,8 @@ def server_key(set_up: SetUp) -> Iterator[Phrase]:
 def no_witnesses(set_up: SetUp) -> Iterator[Phrase]:
     """Find a real election without the witnesses that its regime advises."""
     draft = set_up.draft
+    if read_hosting_note(set_up.directory):  # a database cannot have any
+        return
     if draft.mode == "REAL" and regime_of(draft).advises_witnesses and not draft.witnesses:
         yield Phrase(
             "Witnesses are advised for a civil service election, and it has none. They cosign the public log, to "

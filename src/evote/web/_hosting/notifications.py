@@ -19,7 +19,7 @@ from evote.errors import EvoteError
 from evote.office.archive.hold import read_hold
 from evote.office.count.tie_break_drawing_lookup import tie_subjects
 from evote.office.remote.gaps import present_gap
-from evote.office.remote.saved_problems import JobProblems
+from evote.office.remote.saved_problems import JobProblems, Problem
 from evote.office.remote.snapshot import RemoteDuty, Snapshot
 from evote.office.remote.status import ExchangeStatus
 from evote.phrases import Joined, Phrase
@@ -105,6 +105,9 @@ class Message:
     accounts: tuple[str, ...] = ()
 
 
+UNDELIVERED: Final = Problem(
+    "delivery", Phrase("A message about this vote could not be sent. The server keeps trying.")
+)
 RESULT: Final = Message(
     "result", "result", Phrase("The results and the minutes are published."), is_event=True
 )

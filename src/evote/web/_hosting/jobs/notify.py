@@ -17,13 +17,13 @@ from typing import TypeVar
 
 from evote._folder.file_closure_markers import is_voter_data_purged
 from evote.errors import EvoteError
-from evote.phrases import Phrase
 from evote.storage.server_term import NotActive
 from evote.web._hosting import job_runner
 from evote.web._hosting.deliveries import Deliveries
 from evote.web._hosting.host import Host
 from evote.web._hosting.jobs.job import BusyError, Job, JobRun
 from evote.web._hosting.notifications import (
+    UNDELIVERED,
     Message,
     alert_messages,
     problem_messages,
@@ -31,7 +31,6 @@ from evote.web._hosting.notifications import (
     trustee_messages,
 )
 from evote.web._hosting.outbox import Outbox
-from evote.web._hosting.problems import Problem
 
 _Item = TypeVar("_Item")
 
@@ -42,9 +41,7 @@ class NotifyJob(Job):
     name = "notify"
     writes = False  # its callback may delete the vote
     delivers = retries_at_once = True  # each message has its own delay
-    failure = Problem(
-        "delivery", Phrase("A message about this vote could not be sent. The server keeps trying.")
-    )
+    failure = UNDELIVERED
 
     def __init__(self, host: Host) -> None:
         super().__init__(host)

@@ -50,4 +50,4 @@ def _of_stage(stage: Stage) -> Iterator[Phrase]:
     if not entry.is_settled:
         status = stage.own_status()
         yield from alert_sentences(stage.name, status)
-        yield from map(with_cause, stage.problems(status))
+        yield from map(with_cause, (*stage.problems(status), *stage.failed_deliveries()))

@@ -57,9 +57,8 @@ class Scheduler:
     def __init__(self, votes: DatabaseVotes) -> None:
         self._votes = votes
         self.heartbeat = _RowHeartbeat(votes)
-        self._stages: dict[
-            str, Stage
-        ] = {}  # of the unsettled votes; while the database is away, as they last were
+        # Of the unsettled votes; while the database is away, as they last were.
+        self._stages: dict[str, Stage] = {}
         self._notifiers: dict[str, Notifier] = {}
         self._senders: dict[str, ProofSender] = {}
         self._failures: dict[str, Problem] = {}
@@ -91,9 +90,8 @@ class Scheduler:
         started = []
         for name in self._look():
             for job, work in jobs.items():
-                if (name, job) not in self._threads and time.monotonic() >= self._retry_at.get(
-                    (name, job), 0
-                ):
+                is_due = time.monotonic() >= self._retry_at.get((name, job), 0)
+                if is_due and (name, job) not in self._threads:
                     thread = Thread(target=partial(work, name, in_background=True), daemon=True)
                     self._threads[name, job] = thread
                     thread.start()
@@ -166,6 +164,7 @@ class Scheduler:
             pass
         except Exception as error:  # noqa: BLE001 - the callback's own was logged, and other votes go on
             log.error("A message of the vote %s was not sent: %s", name, describe_failure(error))  # noqa: TRY400
+            stage.note_delivery("notify", has_failed=True)
 
     def _notify_and_settle(
         self, stage: Stage, notifier: Notifier, now: float, *, in_background: bool
@@ -173,7 +172,10 @@ class Scheduler:
         before = None
         with suppress(EvoteError):  # it is then not settled
             before = stage.rows.current_entry() if stage.is_finished else None  # first: that makes news
-        if notifier.run(stage, self._failures.get(stage.name), now, in_background=in_background) and before:
+        if not notifier.run(stage, self._failures.get(stage.name), now, in_background=in_background):
+            return
+        stage.note_delivery("notify", has_failed=False)
+        if before:
             with stage.rows.locked() as entry:
                 if entry == before and not ProofRows(stage.rows).read():
                     stage.settle(entry)
@@ -187,11 +189,14 @@ class Scheduler:
                 sender = self._senders.setdefault(name, ProofSender(self._votes.settings))
                 holding = partial(stage.leases.holding, "lease/proofs", "program")
                 with job_context(self._votes.settings, in_background=in_background):
-                    sender.run(served, in_background=in_background, holding=holding)
+                    if sender.run(served, in_background=in_background, holding=holding):
+                        stage.note_delivery("proofs", has_failed=False)
         except Superseded:
             pass
         except Exception as error:  # noqa: BLE001 - the callback's own was logged, and other votes go on
             log.error("A proof of voting in the vote %s was not sent: %s", name, describe_failure(error))  # noqa: TRY400
+            if stage:
+                stage.note_delivery("proofs", has_failed=True)
 
 
 def _is_settled(entry: bytes) -> bool:

@@ -19,6 +19,7 @@ from typing import TYPE_CHECKING, Final, TypeVar
 from evote._sql_board.leases import Leases
 from evote._sql_board.named_votes import Superseded, VoteEntry, VoteRows
 from evote.board.running import Caller
+from evote.errors import EvoteError
 from evote.manifest import Draft
 from evote.manifest.model import Election
 from evote.office.remote.saved_problems import JobProblems, Problem
@@ -27,7 +28,7 @@ from evote.web._board.background_passes import BackgroundPasses
 from evote.web._board.organiser import BoardOrganiser
 from evote.web._hosting.deliveries import StoredDeliveries
 from evote.web._hosting.host import describe_failure
-from evote.web._hosting.notifications import Message
+from evote.web._hosting.notifications import UNDELIVERED, Message
 from evote.web.elections.callbacks import job_context
 from evote.web.elections.mounted_election import MountedElection
 from evote.web.elections.trustee_accounts import TrusteeAccounts
@@ -50,6 +51,7 @@ ACCOUNTS: Final = "accounts"
 NOTIFIED: Final = "notified"
 REPORTED: Final = "reported"
 _PROBLEMS: Final = "problems"
+_UNDELIVERED: Final = "undelivered/"
 _POLL_SECONDS: Final = 0.5
 
 
@@ -115,7 +117,10 @@ class Stage(ABC):
     def status(self) -> ExchangeStatus:
         """Return where the vote stands."""
         status = self.own_status()
-        return replace(status, alerts=(*status.alerts, *map(alert_of, self.problems(status))))
+        return replace(
+            status,
+            alerts=(*status.alerts, *map(alert_of, (*self.problems(status), *self.failed_deliveries()))),
+        )
 
     def problems(self, _status: ExchangeStatus) -> tuple[Problem, ...]:
         """Return what is wrong, besides the alerts of `own_status`."""
@@ -128,6 +133,20 @@ class Stage(ABC):
     def offer(self, _message: Message, _deliveries: StoredDeliveries, deliver: Callable[[], bool]) -> bool:
         """Deliver one of those messages."""
         return deliver()
+
+    def note_delivery(self, job: str, *, has_failed: bool) -> None:
+        """Let every process see whether `notify` fails. Why is only logged, since it may name a voter."""
+        row = _UNDELIVERED + job
+        with suppress(EvoteError):  # `check` then reports the database
+            if has_failed != (row in self.rows.plain):
+                with self.rows.locked():
+                    del self.rows.plain[row]
+                    if has_failed:
+                        self.rows.plain[row] = b""
+
+    def failed_deliveries(self) -> tuple[Problem, ...]:
+        """Return that problem, of which `notify` and `on_change` are not told."""
+        return (UNDELIVERED,) if self.rows.plain.names(_UNDELIVERED) else ()
 
     @property
     def is_finished(self) -> bool:
