@@ -199,3 +199,12 @@ def test_run_gives_each_vote_its_own_threads(host) -> None:
         for thread in host.votes._votes.scheduler.start_due():
             thread.join()
     assert {("agm", "scheduled"), ("other", "scheduled")} <= set(host.reports)
+
+
+def test_tick_passes_over_a_vote_whose_long_step_another_process_is_taking(host, monkeypatch) -> None:
+    monkeypatch.setattr("evote.web.elections.database.stage._PATIENCE_SECONDS", 0)
+    host.open()
+    host.open("other")
+    with host.another().stage().leases.holding("lease", "program"):
+        host.count()
+    assert [host.votes[name].status().stage for name in host.votes] == ["voting", "ended"]

@@ -56,7 +56,12 @@ def close_file(stage: Stage) -> list[Phrase]:
             stage.rows.write_entry(entry.replace(asks_destruction=True, is_settled=False))
         return [kept_until(purgeable_at, settings.zone)]
     _erase(stage, state, now)
-    return describe_erasure(stage.votes, stage.rows)
+    left = describe_erasure(stage.votes, stage.rows)
+    if left and stage.rows.entry.source:
+        left.insert(
+            0, Phrase("The folder from which this vote was hosted still has its roll. Delete that folder.")
+        )
+    return left
 
 
 def _retention_end(stage: OnBoard, ended: int) -> int:

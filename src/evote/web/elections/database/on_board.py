@@ -20,6 +20,7 @@ from evote.board.api import context_of
 from evote.board.links import linked_ids
 from evote.board.notes import read_notes
 from evote.board.running import Caller
+from evote.board.steps import Pass, run_pass
 from evote.keys.sealed_election import SealedElection
 from evote.manifest import Manifest
 from evote.office.remote.saved_problems import Problem
@@ -35,7 +36,7 @@ from evote.web._hosting.page_memo import once_per_page
 from evote.web._hosting.screens.restore_notices import RestoreState
 from evote.web.elections.announce_job import announcement_messages
 from evote.web.elections.database.sealed import DatabaseElection, SealedStage
-from evote.web.elections.database.stage import SECRET, Organiser, T
+from evote.web.elections.database.stage import SECRET, Organiser, T, try_briefly
 from evote.web.elections.link_requests import missing_links
 from evote.web.served_interfaces import ServedExchange
 
@@ -152,9 +153,13 @@ class OnBoard(SealedStage):
         """Take the board's steps, and after the last one publish the results."""
         if caller == "request":
             self._exchange.advance()
-        else:
-            self.board.advance(system_clock())  # which the board replaces with its own time
+        elif try_briefly(self._run_pass) and self.rows.entry.mode == "REAL":
+            self.leases.note_scheduler()
         self._publish_results(caller)
+
+    def _run_pass(self) -> bool:
+        now = int(system_clock())  # which the board replaces with its own time
+        return run_pass(context_of(self.board), Pass(now, "program")) != "busy"
 
 
 def destruction_request(trustee: str, account: str) -> Message:

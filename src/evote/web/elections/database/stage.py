@@ -53,6 +53,15 @@ REPORTED: Final = "reported"
 _PROBLEMS: Final = "problems"
 _UNDELIVERED: Final = "undelivered/"
 _POLL_SECONDS: Final = 0.5
+_PATIENCE_SECONDS: Final = 5
+
+
+def try_briefly(attempt: Callable[[], bool]) -> bool:
+    """Repeat an attempt while another process's step is in its way, but not for long: other votes wait meanwhile."""
+    deadline = time.monotonic() + _PATIENCE_SECONDS
+    while not (is_done := attempt()) and time.monotonic() < deadline:
+        time.sleep(_POLL_SECONDS)
+    return is_done
 
 
 class Stage(ABC):
@@ -161,7 +170,7 @@ class Stage(ABC):
 
     @abstractmethod
     def advance(self, caller: Caller) -> None:
-        """Take every step that is due. A web worker leaves a step to whoever is taking it; the scheduler waits."""
+        """Take every due step. A web worker leaves one to whoever is taking it; the scheduler waits briefly."""
 
     def advance_soon(self, *, again: bool = False) -> None:
         """Advance in the background, as a web worker, and wait briefly for that."""
@@ -180,13 +189,19 @@ class Stage(ABC):
         self, lease: str, caller: Caller, is_due: Callable[[], bool], step: Callable[[], Iterable[Problem]]
     ) -> None:
         """Take a step in one process at a time, and save what it finds wrong, or why it has failed."""
-        while is_due():
+
+        def try_step() -> bool:
+            if not is_due():
+                return True
             with self.leases.holding(lease, caller, is_due) as is_ours:
                 if is_ours:
                     self._attempt(step)
-            if is_ours or caller == "request":
-                return
-            time.sleep(_POLL_SECONDS)
+            return is_ours
+
+        if caller == "request":
+            try_step()
+        else:
+            try_briefly(try_step)
 
     def _attempt(self, step: Callable[[], Iterable[Problem]]) -> None:
         try:
