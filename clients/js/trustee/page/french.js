@@ -526,6 +526,7 @@ export default {
   "The electronic votes are verified": "Les voix électroniques sont vérifiées",
   "The electronic votes of “{name}” follow from the ballots in this record. The seats and winners follow from the votes.": "Les voix électroniques de « {name} » découlent des bulletins de ce dossier. Les sièges et les élus découlent des voix.",
   "The file is closed without minutes": "Le dossier est clos sans procès-verbal",
+  "The file of this vote is closed, and nothing more is asked of you. Destroy your share and your code.": "Le dossier de ce vote est clos, et plus rien ne vous est demandé. Détruisez votre fragment et votre code.",
   "The file record.tar from the election's results page, or a tar or zip file that holds the record.": "Le fichier record.tar de la page des résultats, ou un fichier tar ou zip qui contient le dossier.",
   "The file that you downloaded when the key was made.": "Le fichier téléchargé lors de la création de la clé.",
   "The files are read on this computer, and sent nowhere.": "Les fichiers sont lus sur cet ordinateur et ne sont envoyés nulle part.",

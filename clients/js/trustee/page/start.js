@@ -48,11 +48,15 @@ export async function start(script) {
     if (link.base === address) await cache.set(`link/${address}`, text);
     const api = new Api(link, { language });
     let deleted = false;
+    let fileClosed = false;
     await inOneTab(link, async (signal) => {
       const visit = new Visit(api, pool);
       await attend(visit, signal);
-      ({ deleted } = visit);
+      ({ deleted, fileClosed } = visit);
     });
+    if (fileClosed) {
+      return show("file-closed", t("Destroy your key share"), lead(t("The file of this vote is closed, and nothing more is asked of you. Destroy your share and your code.")));
+    }
     link = await askForLink(
       deleted
         ? t("The server has no election at this link. The organiser may have deleted it, for instance after a test. If you did not expect that, ask them.")

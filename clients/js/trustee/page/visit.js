@@ -50,6 +50,8 @@ export class Visit extends EventTarget {
   revoked = false;
   /** Whether it did so because it has no such election. */
   deleted = false;
+  /** Whether it did so because it has closed the file, and erased all links (BBD-21). */
+  fileClosed = false;
   /** What the server shows of this trustee's, under a key that this browser has neither made nor opened a share of (RMT-19). @type {Forgotten} */
   #forgotten = "";
   /** Whether there was any when the share was opened. A code restores no memory, so the trustee is still told. */
@@ -97,7 +99,8 @@ export class Visit extends EventTarget {
     } catch (error) {
       contact = error instanceof Unchecked && error.code === "version" ? "later-release" : "silent";
       this.deleted = error instanceof ServiceError && error.status === 404 && !error.passing;
-      this.revoked = this.deleted || (error instanceof ServiceError && error.status === 401);
+      this.fileClosed = error instanceof ServiceError && error.status === 409 && error.check === "ARC-6";
+      this.revoked = this.deleted || this.fileClosed || (error instanceof ServiceError && error.status === 401);
     }
     showFrame(this, this.revoked ? "answered" : contact, this.#forgotten === "key", this.#startedEmpty || this.#forgotten === "act");
     if (this.revoked || this.state?.revision !== before) this.dispatchEvent(new Event("change"));
