@@ -11,6 +11,7 @@ import pytest
 from evote import ParameterError, StateError
 from evote._sql_board.named_votes import Superseded
 from evote.errors import CouldNotCheck
+from evote.web._board.exchange import BoardExchange
 from support.embedded_database import NEW_KEY, OLD_KEY, SERVER_HELD, DatabaseHost, dump, load
 from support.hosted import CLOSES, GRACE_ENDS, START, hosted_draft
 from support.sql_boards import address_on
@@ -186,3 +187,20 @@ def test_closed_test_vote_leaves_nothing_and_tells_a_link_what_to_do(host) -> No
     assert "Destroy your share and your code" in answer.json()["message"]
     assert (vote.status().stage, vote.title, vote.state_of("1")) == ("ended", "Council election", "unknown")
     assert host.votes.results("agm")["council"].questions[0].outcome.votes == (1, 0)
+
+
+def test_request_that_the_closing_of_the_file_overtakes_gets_the_closed_files_answer(
+    host, monkeypatch
+) -> None:
+    vote = host.open()
+    host.cast("1", "together")
+    host.count()
+    identify = BoardExchange.identify
+
+    def overtaken(exchange: BoardExchange, token: str) -> str:
+        vote.close_file(by="Ada")
+        return identify(exchange, token)
+
+    monkeypatch.setattr(BoardExchange, "identify", overtaken)
+    answer = host.browser(authorization="Bearer any").get("/agm/trustee/v1/state")
+    assert "Destroy your share and your code" in answer.json()["message"]

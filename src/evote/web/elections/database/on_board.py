@@ -23,6 +23,7 @@ from evote.board.running import Caller
 from evote.board.steps import Pass, run_pass
 from evote.keys.sealed_election import SealedElection
 from evote.manifest import Manifest
+from evote.office.remote.refusal import ExchangeRefusal
 from evote.office.remote.saved_problems import Problem
 from evote.office.remote.snapshot import STATION, RemoteDuty
 from evote.office.remote.status import ExchangeStatus
@@ -92,7 +93,11 @@ class OnBoard(SealedStage):
 
     def exchange(self, step: Callable[[ServedExchange], T]) -> T:
         """Run a step on the board."""
-        return step(self._exchange)
+        try:
+            return step(self._exchange)
+        except ExchangeRefusal:
+            self.rows.current_entry()  # a link is unknown, too, if the file has just been closed
+            raise
 
     def problems(self, status: ExchangeStatus) -> tuple[Problem, ...]:
         """Add the links that are missing, unless the committee's laptop posts for any trustee."""
