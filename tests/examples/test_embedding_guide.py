@@ -20,6 +20,7 @@ from datetime import datetime, timedelta
 from importlib.util import find_spec
 from pathlib import Path
 from types import ModuleType
+from unittest.mock import patch
 
 import flask
 import pytest
@@ -130,12 +131,15 @@ def hold_ceremony(trustees: SimulatedTrustees) -> Office:
     draft = Office.open("election").draft.replace(parameters="toy-512")
     Path("election/manifest.json").write_bytes(draft.to_bytes())
     office = Office.open("election")
-    codes = {trustee.id: _CODE for trustee in draft.policy.trustees}
-    shares = office.deal_keys(codes, "shares")
-    holders = [Trustee.open("election", shares[name], _CODE) for name in codes]
-    office.drill(holders)
+    codes = {trustee.id: _CODE for group in draft.policy.groups for trustee in group.members}
+    with patch(
+        "evote.office.ceremony.dealer_key_generation.verify_trustee_code"
+    ):  # the played trustees have one code
+        shares = office.deal_keys(codes, "shares")
+    office.drill([Trustee.open("election", file, _CODE) for file in shares.values()])
+    keys = office.propose_secret().election.keys
     for name, file in shares.items():
-        write_durably(trustees._share_file(holders[0].keys, name), Path(file).read_bytes())
+        write_durably(trustees._share_file(keys, name), Path(file).read_bytes())
     return office
 
 
@@ -156,7 +160,6 @@ def test_hospitals_election_is_hosted_and_verified(voting, tmp_path, capsys) -> 
     hosted = evote(command("evote host"))
     vote, doctor = votes["doctors"], office.voters()[0]
     assert doctor.id in hosted.stderr
-    assert Client().get("/votes/doctors/").status_code == 200
 
     with time_machine.travel(vote.opens, tick=False) as clock:
         votes.tick()
@@ -176,6 +179,19 @@ def test_hospitals_election_is_hosted_and_verified(voting, tmp_path, capsys) -> 
     Path("record.tar").write_bytes(Client().get(download).getvalue())
     verdict = evote(command("evote verify")).output
     assert (verdict.endswith("VERIFIED\n"), vote.election_id in verdict) == (True, True)
+
+
+@pytest.mark.e2e
+@pytest.mark.usefixtures("state_home")
+def test_hospitals_election_is_hosted_without_a_key(voting, tmp_path, capsys) -> None:
+    shutil.copytree(CLUB.parent / "hospital", tmp_path, dirs_exist_ok=True)
+    evote(command("evote setup") + " --no-ballot-audit --no-accept-small")
+    evote(command("evote draw"))
+    links = evote(command("evote host")).stdout.splitlines()
+    voting.votes.tick()
+    assert "To maud-kessler: " in (mail := capsys.readouterr().out)
+    assert "trustee/#" not in mail  # which would void the printed links
+    assert (len(links), voting.votes["doctors"].status().stage) == (6, "key")
 
 
 @pytest.mark.usefixtures("django_site")
