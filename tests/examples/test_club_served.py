@@ -106,7 +106,7 @@ def test_demonstration_takes_ballots_from_python_and_node(python, tmp_path, monk
         assert (device.wait(DEADLINE), words in said.read_text()) == (status, True), said.read_text()
     program = block(node.CLIENT / "README.md", "new Client", "js").replace("http://localhost:8000", url)
     printed = node.run("node", "--input-type=module", given=program.replace("ELECTION ID", election))
-    assert printed == "pending found\n"
+    assert printed == "pending unknown\n"
     demo.send_signal(signal.SIGINT)
     assert demo.wait(DEADLINE) == 0
     assert not list(tmp_path.rglob("votes.db"))
