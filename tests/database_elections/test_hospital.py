@@ -97,6 +97,7 @@ def test_the_hospitals_election_outlasts_its_servers_and_waits_a_day_for_absent_
     receipts.append(site.cast("doctors", slow, "liste-tilleul", CONTEST))
     assert (vote.state_of(slow), vote.state_of(late)) == ("voted", "missed")
 
+    site.start("scheduler")  # to which the workers of a real vote leave the count
     site.live_until(closed := hours.grace_ends + 60)
     decrypt(quorum)
     sign(quorum, "minutes")
