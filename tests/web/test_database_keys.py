@@ -51,6 +51,8 @@ def opens(host: DatabaseHost) -> bool:
 def test_key_is_replaced_while_votes_run_and_lagging_workers_go_on(host, caplog) -> None:
     host.open()
     host.create("prepared", hosted_draft())
+    host.another(key=f"{OLD_KEY},{NEW_KEY}").votes.tick()
+    assert "no longer needed" not in caplog.text
     updated = host.another(key=BOTH)
     updated.votes.tick()
     assert "The others are no longer needed" in caplog.text
@@ -73,6 +75,9 @@ def test_vote_that_no_key_opens_answers_503_and_is_named(host, caplog) -> None:
     host.open()
     host.create("prepared", hosted_draft())
     wrong = host.another(key=NEW_KEY)
+    with pytest.raises(StateError, match="scheduler does not have"):
+        wrong.create("other")
+    wrong.votes.tick()
     wrong.create("other")
     wrong.votes.tick()
     for path in ("/agm/", "/agm/v1/election", "/agm/trustee/v1/state", "/prepared/"):

@@ -162,6 +162,7 @@ def test_organiser_hears_once_that_the_database_is_away(host) -> None:
         assert host.browser("1").get("/agm/").status_code == 503
     assert (host.kinds("organiser"), host.reports[-1]) == (["failure"], ("agm", "voting"))
     assert host.told[0].text.startswith("Council election")
+    assert host.told[0].text.endswith("call votes.check().")
     host.votes.tick()
     assert (host.votes.check(), len(host.told)) == ([], 1)
 

@@ -32,7 +32,7 @@ from evote.phrases import Phrase
 
 _KEY: Final = "key/"
 NO_KEY: Final = Phrase(
-    "No key of this site opens the vote. Put the key under which it was created back into EVOTE_KEY, after a comma."
+    "No key of this site opens the vote. Set EVOTE_KEY to the key that last did, or add that key after a comma."
 )
 
 

@@ -87,8 +87,8 @@ class Elections:
             With it, voters can ask for their proof of voting by email, so give it to the web workers too.
         key: The site's secret; by default `EVOTE_KEY`. Make it with `openssl rand -hex 32`, and keep it out of the
             votes' backups. **Without it, no vote in a database can go on.** A folder needs it only for a real vote with
-            a server-held key, except on localhost. To replace it, give the new one, a comma and the old one, until the
-            log says otherwise.
+            a server-held key, except on localhost. To replace it, give every process `OLD,NEW`, then `NEW,OLD`,
+            and once the scheduler has logged that the others are no longer needed, `NEW`.
         databases: With a folder, the URLs of the register and the box in PostgreSQL, for new and restored votes; by
             default each vote has two SQLite files. The clock passes a new password on to the votes that use them.
         backup_to: With a folder, an existing one on another disk, in which the clock keeps encrypted backups.
@@ -347,8 +347,10 @@ class Elections:
     def check(self) -> list[str]:
         """Return a sentence for each thing that is wrong now; none if all is well. Call it from your monitoring.
 
-        That is a database or disk that fails, a vote that no key opens, the votes' alerts, a silent clock, and backups
-        that are missing or should be gone. Any process may call it, and it waits at most 20 seconds for a database.
+        That is a database or disk that fails, a vote that no key opens, the votes' alerts, a `notify` that raises, a
+        scheduler that has been silent for five minutes, and backups that are missing or should be gone. Any process may
+        call it, and it waits at most 20 seconds for a database.
+
         The sentences are in the first of the `languages` and may name files and servers, so do not publish them.
         """
         return self._votes.check()

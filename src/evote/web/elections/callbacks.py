@@ -73,6 +73,8 @@ def make_notification(
 ) -> Notification:
     """Word a message of the vote `name` for the host."""
     text = f"{title}\n\n{translate(settings.language, with_remedy(message.kind, message.text, name))}"
+    if message.kind == "failure":  # the cause may name files and servers, so it stays out of mail
+        text += " " + translate(settings.language, Phrase("To see it, call {call}.", call="votes.check()"))
     accounts = message.accounts or message.recipients
     if message.audience == "trustees" and not message.accounts:
         accounts = tuple(map(read_accounts().host_id_of, message.recipients))

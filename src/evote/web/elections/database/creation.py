@@ -67,6 +67,7 @@ def new_rows(votes: DatabaseVotes, name: str, draft: Draft, stage: str, source: 
             argument="key",
             check="BBD-21",
         )
+    votes.scheduler.heartbeat.verify_scheduler_has_key()
     if draft.mode == "REAL":
         votes.verify_backups_chosen()
     database = Database(votes.address, create=True)

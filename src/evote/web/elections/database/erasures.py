@@ -67,7 +67,8 @@ def _leftover(votes: DatabaseVotes, erasure: _Erasure) -> Iterator[Phrase]:
         yield Phrase(
             "With the site's key, a backup of the database from {day} or earlier still names the voters of {name}, "
             "links them to their encrypted ballots, and reveals their votes if the server held the key. Erase those "
-            "backups, and call note_backups_erased(before={after!r}). Or replace EVOTE_KEY, and destroy the old key.",
+            "backups, and from {after} on call note_backups_erased(before={after!r}). Or replace EVOTE_KEY, and "
+            "destroy the old key.",
             day=day,
             name=erasure.name,
             after=date.fromordinal(day.toordinal() + 1).isoformat(),

@@ -16,15 +16,14 @@ from typing import TYPE_CHECKING, NoReturn
 
 from evote._internal.clock import system_clock
 from evote._sql_board.named_votes import Superseded, VoteEntry, vote_list
-from evote._sql_board.table import SqlTable
 from evote.errors import EvoteError
 from evote.office.remote.saved_problems import Problem
 from evote.office.remote.status import STEP_FAILED
 from evote.web._hosting import job_runner
-from evote.web._hosting.heartbeat import Heartbeat
 from evote.web._hosting.host import describe_failure
 from evote.web._hosting.host_key_checks import OLDER_KEYS_UNUSED
 from evote.web.elections.callbacks import job_context
+from evote.web.elections.database.heartbeat import RowHeartbeat
 from evote.web.elections.database.notifier import Notifier
 from evote.web.elections.database.proof_rows import ProofRows
 from evote.web.elections.database.stage import Stage
@@ -36,27 +35,12 @@ if TYPE_CHECKING:
 log = logging.getLogger("evote.web")
 
 
-class _RowHeartbeat(Heartbeat):
-    def __init__(self, votes: DatabaseVotes) -> None:
-        super().__init__(None, votes.settings.clock)
-        self._votes = votes
-
-    def _write(self, data: bytes) -> None:
-        if database := self._votes.database():
-            with database.begin(takes_lock=False):  # of two at once, one may fail
-                SqlTable(database, "", "clock")["heartbeat"] = data
-
-    def _read(self) -> bytes:
-        database = self._votes.database()
-        return SqlTable(database, "", "clock").get("heartbeat", b"") if database else b""
-
-
 class Scheduler:
     """Advances each vote, and has the host told what is new."""
 
     def __init__(self, votes: DatabaseVotes) -> None:
         self._votes = votes
-        self.heartbeat = _RowHeartbeat(votes)
+        self.heartbeat = RowHeartbeat(votes)
         # Of the unsettled votes; while the database is away, as they last were.
         self._stages: dict[str, Stage] = {}
         self._notifiers: dict[str, Notifier] = {}
@@ -120,18 +104,24 @@ class Scheduler:
         """Store every vote's key under the newest site key, and say when the others can go."""
         if len(self._votes.settings.key.keys) < 2:
             return
-        renewed = [self._has_newest_key(name) for name in names]
-        if all(renewed) and not self._has_freed_older_keys:
+        stored = [self._renew_key(name) for name in names]
+        if None in stored or self._has_freed_older_keys:
+            return
+        # Not while the other keys are only announced, as in OLD,NEW: they are then about to be needed.
+        used = {key for ids in stored for key in ids or ()}
+        if not used or used & {key.id for key in self._votes.settings.key.keys[1:]}:
             self._has_freed_older_keys = True
             log.warning(OLDER_KEYS_UNUSED)
 
-    def _has_newest_key(self, name: str) -> bool:
+    def _renew_key(self, name: str) -> list[str] | None:
+        """Return the ids of the site keys that open a vote; None if the newest may not."""
         with suppress(EvoteError):  # `check` names it
             stage = self._votes.stage(name)
-            if stage and stage.rows.entry.stage != "closed":
-                stage.rows.renew_key()
-            return True
-        return False
+            if stage is None or stage.rows.entry.stage == "closed":
+                return []
+            stage.rows.renew_key()
+            return stage.rows.key_ids()
+        return None
 
     def _advance(self, name: str, *, in_background: bool) -> None:
         try:
