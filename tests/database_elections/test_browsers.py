@@ -83,7 +83,7 @@ def test_a_voter_sees_candidates_seats_hours_and_results_and_keeps_a_receipt(
         manifesto = voter.page.locator("main a[href$='.pdf']").get_attribute("href")
         assert site.get(manifesto.removeprefix("/votes/")).content == MANIFESTO.read_bytes()
 
-    site.live_until(OPENS)
+    site.live_until(OPENS + 60)
     references = []
     for voter in voters:
         voter.visit("/agm/")
@@ -97,7 +97,7 @@ def test_a_voter_sees_candidates_seats_hours_and_results_and_keeps_a_receipt(
         assert voter.reference() == references[-1]
         sees(voter, "Your vote is recorded")
 
-    site.set_time(CLOSES + 1)
+    site.set_time(CLOSES + 60)
     for member, size in (("3", PHONE), ("4", LARGE)):
         gets_no_ballot(signed_in(member, size), f"Voting closed on {DAY} at 17:00")
 
@@ -129,7 +129,7 @@ def test_trustees_go_from_the_key_meeting_to_a_closed_file_and_an_objection_reac
     for trustee in committee:
         trustee.leave()
 
-    site.live_until(OPENS)
+    site.live_until(OPENS + 60)
     for member in "123":
         site.cast("agm", member, "together")
     site.set_time(GRACE_ENDS + 60)

@@ -74,7 +74,7 @@ def test_the_hospitals_election_outlasts_its_servers_and_waits_a_day_for_absent_
     site.set_time(opens - 600)
     sign(quorum, "seal")
     sign(quorum, "open")
-    site.live_until(opens)
+    site.live_until(opens + 60)
 
     links = [
         link["href"] for link in page_of(site.get(f"doctors/lists/{CONTEST}/")).select("a[href$='.pdf']")

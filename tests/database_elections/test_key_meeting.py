@@ -44,7 +44,7 @@ def test_a_key_meeting_on_alternating_servers_leads_to_a_verified_record(site: S
     sign(trustees[:2], "seal")
     assert site.sql("SELECT name FROM evote_board WHERE name = 'index' OR name LIKE 'file/%'") == []
     sign(trustees[1:], "open")
-    site.set_time(opens)
+    site.set_time(opens + 60)
     wait_until(lambda: vote.status().stage == "voting", vote.status)
     for number in range(1, 7):
         site.cast("agm", str(number), "together" if number <= 4 else "renewal")

@@ -59,9 +59,9 @@ def test_a_clock_that_is_a_week_ahead_ends_nothing(site: Site):
     vote = site.open_vote(mode="REAL", opens=(opens := int(time.time()) // 60 * 60))
     ahead, scheduler = (site.start(kind, CLOCK_AHEAD=str(WEEK)) for kind in ("django_wsgi", "scheduler"))
     site.servers = [ahead, site.start("plain_asgi")]
-    site.set_time(opens + 60)
+    site.set_time(opens + 120)
     passed = "SELECT 1 FROM evote_board WHERE name = 'scheduled' AND data = int8send(%s::bigint)"
-    wait_until(lambda: site.sql(passed, [opens + 60]), scheduler.log.read_text)
+    wait_until(lambda: site.sql(passed, [opens + 120]), scheduler.log.read_text)
     for member, server in zip("12", site.servers, strict=True):
         assert site.cast("agm", member, "together", server=server).reference.publish_by < opens + WEEK
     assert (vote.status().stage, vote.status().alerts) == ("voting", ())
@@ -74,7 +74,7 @@ def test_a_clock_that_is_a_week_ahead_ends_nothing(site: Site):
     assert [alert.kind for alert in vote.status().alerts] == ["gap"]
     assert not site.has("record/close.json")
 
-    site.set_time(opens + 120)
+    site.set_time(opens + 180)
     site.votes.tick()
     assert (vote.status().stage, vote.status().alerts) == ("voting", ())
     site.cast("agm", "3", "together")

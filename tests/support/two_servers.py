@@ -168,7 +168,7 @@ class Site:
         return self._stopped_at or time.time()
 
     def set_time(self, now: int) -> None:
-        """Stop the database's clock at a time."""
+        """Stop the database's clock at a time. A ballot is dated back by its wait, so cast none just after a limit."""
         self.sql("UPDATE clock SET stopped_at = to_timestamp(%s)", [now])
         self._stopped_at = now
 
@@ -190,7 +190,7 @@ class Site:
                 voters=roll_of(voters),
                 prepare=draw_lists,
             )
-            self.live_until(opens)
+            self.live_until(opens + 60)
         assert vote.status().stage == "voting"
         return vote
 
