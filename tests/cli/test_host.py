@@ -220,3 +220,11 @@ def test_create_takes_the_draft_of_setup_with_its_attachments(site, tmp_path, in
         votes.create("agm", office.draft, voters=voters)
     assert caught.value.argument == "attachments"
     assert votes.create("agm", office.draft, voters=voters, attachments=office.attachments()).status().frozen
+
+
+def test_undrawn_lists_are_named_with_the_command_that_records_their_lots(site) -> None:
+    draft = site.real_draft()
+    for name, question in draft.questions.items():
+        draft = draft.with_question(name, question.replace(drawing=()))
+    Office(site.folder()).revise(draft)
+    assert f"evote draw by-hand {site.path} --contest council --order " in refused("host", site.path, URL)

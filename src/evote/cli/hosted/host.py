@@ -19,6 +19,8 @@ from evote.cli.terminal.i18n import Refusal, escape_controls, translated, usage_
 from evote.cli.terminal.options import verify_is_election
 from evote.cli.terminal.prompts import confirm, show_command, tell
 from evote.errors import StateError
+from evote.manifest import Draft
+from evote.manifest.validation import undrawn
 from evote.office.organiser_api import Office
 from evote.phrases import Phrase
 
@@ -91,6 +93,7 @@ def host_and_show_links(directory: Path, url: VoteUrl, *, again: bool = False, b
     """Host a folder. Only the links go to standard output, so that a script can mail them."""
     verify_is_election(directory)
     office = Office.open(directory)
+    _verify_lists_drawn(directory, office.draft)
     with opened_site(url, backups=backups) as votes:
         from evote.web.elections.database.hosting import host_folder, is_foreign_key
 
@@ -167,3 +170,19 @@ def _print_link(vote: Vote, trustee: str) -> None:
 
 def _note(text: LiteralString | Phrase, **values: object) -> None:
     click.echo(escape_controls(translated(text, **values)), err=True)
+
+
+def _verify_lists_drawn(directory: Path, draft: Draft) -> None:
+    """Name the command for lots, which nobody has met who skips the ceremony."""
+    if questions := undrawn(draft):
+        contest, question = max(questions.items(), key=lambda named: len(named[1].options))
+        raise StateError(
+            "The order of the lists has not been drawn by lot in: {contests}. Draw it, and record it in that order, "
+            "with --same-order if it holds for all: evote draw by-hand {directory} --contest {contest} --order {ids} "
+            "--witness NAME",
+            contests=", ".join(questions),
+            directory=directory,
+            contest=contest,
+            ids=",".join(option.id for option in question.options),
+            check="MAN-14",
+        )
