@@ -11,7 +11,7 @@ from unittest.mock import patch
 
 import pytest
 
-from evote import Office
+from evote import Contest, Office
 from evote._folder.hosting_note import read_hosting_note
 from evote._folder.unsealed_key_record_reader import is_key_dealt
 from evote.errors import ParameterError, StateError, StorageError
@@ -223,8 +223,6 @@ def test_create_takes_the_draft_of_setup_with_its_attachments(site, tmp_path, in
 
 
 def test_undrawn_lists_are_named_with_the_command_that_records_their_lots(site) -> None:
-    draft = site.real_draft()
-    for name, question in draft.questions.items():
-        draft = draft.with_question(name, question.replace(drawing=()))
-    Office(site.folder()).revise(draft)
+    contest = Contest.of_lists("Council", {"Together": ["First"], "Renewal": ["Third"]}, seats=1)
+    Office(site.folder()).revise(site.real_draft().replace(contests=[contest]))
     assert f"evote draw by-hand {site.path} --contest council --order " in refused("host", site.path, URL)
