@@ -165,6 +165,6 @@ def test_variable_is_the_default_and_is_never_shown(tmp_path: Path, monkeypatch)
     monkeypatch.setenv("EVOTE_KEY", OLD)
     opened(tmp_path / "votes")
     assert [file.name[:5] for file in tmp_path.rglob("code*")] == ["code."]
-    shown = repr(local(tmp_path)._settings)
+    shown = repr(local(tmp_path)._votes.settings)
     assert OLD not in shown
     assert repr(bytes.fromhex(OLD)) not in shown

@@ -134,14 +134,17 @@ def _guard_folders(
 ) -> AbstractContextManager[None]:
     """Check a command's folders, and return the context that says whose databases it may use (RCV-3, RCV-4)."""
     from evote.cli.terminal import shared_folders
+    from evote.storage.folder_or_address import is_address
 
     if isinstance(directory := arguments.get("directory"), Path) and name not in _READING | _OF_TRUSTEES:
         from evote.cli.hosted.address import verify_in_folder
 
         verify_in_folder(directory, name.removesuffix(" guided"), needs_seal=name in _OF_SEALED_FOLDERS)
     for value in arguments.values():
-        if isinstance(value, Path):
+        if isinstance(value, Path) and not is_address(value):  # the command has its own answer to a link
             shared_folders.verify_not_on_standby(value)
+    if is_address(folder):
+        folder = None
     if name in _READING:
         return shared_folders.as_reader()
     if name in _OF_TRUSTEES or (name in _OF_PARTICIPANTS and arguments.get("own")):

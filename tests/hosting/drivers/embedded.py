@@ -59,7 +59,7 @@ class EmbeddedHost(Host):
             yield
 
     def new_clock(self) -> VoteClock:
-        return self._running.enter_context(self._worker(self.home))._clock
+        return self._running.enter_context(self._worker(self.home))._votes.clock
 
     def _notify(self, notification: Notification) -> None:
         is_problem = notification.audience == "organiser" and notification.kind != "result"
