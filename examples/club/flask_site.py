@@ -30,9 +30,9 @@ def login() -> ResponseReturnValue:
 
 
 # The votes
-def voter_of(environ: WSGIEnvironment) -> str | None:
+def voter_of(environ: WSGIEnvironment) -> str:
     with app.request_context(environ):
-        return session.get("member")
+        return str(session.get("member") or "")
 
 
 app.wsgi_app = votes.wsgi(app.wsgi_app, authenticate=voter_of)  # type: ignore[assignment]

@@ -22,7 +22,7 @@ _FRENCH_ELISION: Final = re.compile(r"\b([dD]|qu)e (\{(\w+)\})")
 # The Y of Yves is a vowel, and that of Yann is not. Spelling does not tell whether an H is mute.
 _FRENCH_VOWEL: Final = re.compile(r"[AÀÂÆEÉÈÊIÎOÔŒU]|Y[^\Waeiouéèy]")
 _COLON_AFTER_VALUE: Final = re.compile(r"(\{(\w+)\})\s?:")
-_PATH: Final = re.compile(r"\{(directory|folder|path|record|file)\}")
+_PATH: Final = re.compile(r"\{(directory|folder|path|record|file|url)\}")
 
 
 class Phrase:

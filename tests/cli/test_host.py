@@ -129,6 +129,13 @@ def test_key_that_opens_no_other_vote_is_remarked_on(at, site, monkeypatch) -> N
     assert "opens no other" in run("host", at("ready"), URL).stderr
 
 
+def test_another_key_replaces_no_vote_unasked(at, site, monkeypatch) -> None:
+    succeed("host", folder := at("ready"), URL)
+    monkeypatch.setenv("EVOTE_KEY", secrets.token_hex(32))
+    assert "nothing was replaced" in refused("host", folder, URL)
+    assert "was replaced" in run("host", folder, URL, "--again").stderr
+
+
 @pytest.mark.e2e
 def test_vote_is_hosted_and_replaced_in_postgresql(at, postgres, monkeypatch) -> None:
     monkeypatch.setenv("EVOTE_DATABASE", address := address_on(postgres, "postgresql"))

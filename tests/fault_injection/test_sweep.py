@@ -121,7 +121,8 @@ def test_fault_injection_scenario_covers_every_election_command() -> None:
         inner = group.commands.items() if isinstance(group, click.Group) else ()
         names |= {f"{name} {one}" for one, command in inner if not command.hidden} or {name}
     left = {name for name in names if not any(step.name.startswith(name) for step in STEPS)}
-    serving = {"witness serve", "ceremony relay", "ceremony join", "trustee"}  # they wait for other machines
+    # These wait for other machines.
+    serving = {"witness serve", "ceremony relay", "ceremony join", "trustee", "host"}
     assert left == {"bench", "demo", "selftest", "ceremony codes", *serving}
 
 

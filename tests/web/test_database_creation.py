@@ -68,6 +68,7 @@ def test_vote_with_trustees_is_held_by_servers_in_turn(kind, request, tmp_path) 
 
 def test_site_starts_without_a_database_and_only_create_makes_one(host, tmp_path) -> None:
     assert (list(host.votes), host.browser("1").get("/agm/").status_code) == ([], 404)
+    assert "check its address" in host.votes.check()[0]
     host.votes.tick()
     assert not list(tmp_path.iterdir())
 
@@ -114,7 +115,9 @@ def test_arguments_of_a_folder_are_refused(argument) -> None:
     assert refusal.value.argument == argument
 
 
-@pytest.mark.parametrize("address", ["postgres:/me:hunter2@db/votes", "https://me:hunter2@db/x", "sqlite://"])
+@pytest.mark.parametrize(
+    "address", ["postgres:/me:hunter2@db/votes", "https://me:hunter2@db/x", "sqlite://", ""]
+)
 def test_wrong_address_is_refused_at_once_without_its_password(address, tmp_path, monkeypatch) -> None:
     monkeypatch.chdir(tmp_path)
     with pytest.raises(ParameterError) as refusal:

@@ -198,7 +198,7 @@ def _close(engine: sa.Engine) -> None:
 def _refuse_options(names: Sequence[str]) -> None:
     if names:
         raise _refusal(
-            "evote does not take the option {option}; check its spelling, or leave it out of the address.",
+            "The option {option} is not accepted; check its spelling, or leave it out of the address.",
             option=printable(names[0]),
         )
 

@@ -71,7 +71,7 @@ _PIECE: Final = sa.select(ROWS.c.data).where(
     *_OF_NAME,
     ROWS.c.piece == sa.bindparam("wanted"),
     # Every row has a piece 0, so only the last one's number tells whether it is still the same row.
-    sa.select(ROWS.c.piece).where(*_OF_NAME, ROWS.c.piece == sa.bindparam("last")).correlate(None).exists(),
+    sa.exists(sa.select(ROWS.c.piece).where(*_OF_NAME, ROWS.c.piece == sa.bindparam("last")).correlate(None)),
 )
 _INSERT: Final = sa.insert(ROWS)
 

@@ -30,7 +30,7 @@ def note_failure(board: Context, error: Exception) -> None:
     failure = (error.check, str(error)) if isinstance(error, EvoteError) else ("", type(error).__name__)
     if failure[0] == "BBD-11":  # the database does not answer, and the caller would wait for it twice
         return
-    with suppress(EvoteError):
+    with suppress(EvoteError):  # the caller reports the first error, which this one must not replace
         if read_notes(board).submitted_at and read_failure(board) != failure:
             with board.tables.locked():
                 board.tables.write(private={_FAILURE: " ".join(failure).encode(errors="replace")})

@@ -249,7 +249,6 @@ export default {
   "In a test, you need not wait.": "Pour un test, il est inutile d'attendre.",
   "Invalid: {invalid}. Such a text is cut off, mistyped or not signed by this election. It proves nothing, and does not stop the count.": "Non valables : {invalid}. Un tel texte est tronqué, mal recopié ou n'est pas signé par cette élection. Il ne prouve rien et n'arrête pas le dépouillement.",
   "It breaks the election's rules, so it proves no result.": "Il enfreint les règles de l'élection et ne prouve donc aucun résultat.",
-  "It can begin up to {grace} earlier, if no voter is still connected after the closing.": "Il pourra commencer jusqu'à {grace} plus tôt, si aucun électeur n'est encore connecté après la clôture.",
   "It cannot know what you have seen, signed or sent from elsewhere, so it cannot warn you if the server contradicts that. If you can, use the browser that you used before.": "Il ignore ce que vous avez vu, signé ou envoyé ailleurs, et ne peut donc pas vous avertir si le serveur le contredit. Utilisez si possible le même navigateur qu'auparavant.",
   "It is on the USB stick from the key ceremony. It is not sent anywhere.": "Il est sur la clé USB de la cérémonie. Il n'est envoyé nulle part.",
   "It is said to be the order drawn for another contest, but no drawing here gives it. Named as witnesses: {names}.": "Cet ordre aurait été tiré pour un autre scrutin, mais aucun tirage de cette élection ne le donne. Témoins cités : {names}.",

@@ -5,7 +5,7 @@ import { notice, working } from "./dom.js";
 import { NOT_DUE } from "./problems.js";
 import { report, show, shown } from "./screen.js";
 import { serverWords } from "./server_words.js";
-import { duration, listed, moment, sentences, t } from "./words.js";
+import { listed, moment, sentences, t } from "./words.js";
 
 /** @typedef {import("../api.js").State} State */
 
@@ -57,8 +57,6 @@ function describeStage({ stage, hold, vote, paper, sealed }) {
     sealed?.paper
       ? t("One of you comes back on {ends}, to print the sheets for the paper vote.", hours)
       : t("Come back for the count on {ends}.", hours),
-    !sealed?.paper && vote.grace_ends > vote.closes &&
-      t("It can begin up to {grace} earlier, if no voter is still connected after the closing.", { grace: duration(vote.grace_ends - vote.closes) }),
   ); // prettier-ignore
 }
 

@@ -94,6 +94,8 @@ def host_and_show_links(directory: Path, url: VoteUrl, *, again: bool = False, b
     verify_is_election(directory)
     office = Office.open(directory)
     _verify_lists_drawn(directory, office.draft)
+    if (note := read_hosting_note(directory)) and note.url != str(url):
+        _note("This folder was meant for another address, so check the URL: {url}", url=note.url)
     with opened_site(url, backups=backups) as votes:
         from evote.web.elections.database.hosting import host_folder, is_foreign_key
 
@@ -114,7 +116,8 @@ def host_and_show_links(directory: Path, url: VoteUrl, *, again: bool = False, b
             return
         if is_foreign_key(votes, url.name):
             _note(
-                "EVOTE_KEY opens no other vote of this database. If it is not the site's, correct it and host again."
+                "EVOTE_KEY opens no other vote of this database. If it is not the site's, correct it, and host again "
+                "with --again."
             )
         status = vote.status()
         for person in status.participants:

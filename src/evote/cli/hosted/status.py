@@ -95,6 +95,9 @@ def say_stage(url: VoteUrl, vote: DatabaseVote, status: ExchangeStatus) -> None:
     """Print a vote's stage, and what the organiser can do at it."""
     if status.abandoned:
         tell(ABANDONED.filled(reason=status.abandoned))
+    elif status.stage == "voting" and (ends := vote.grace_end()):
+        tell("The vote is over; only voters who were connected before the closing time may finish.")
+        tell("Come back for the count, which can begin by {time}.", time=format_time(ends))
     elif status.stage == "voting":
         tell("The vote is open.")
     elif status.stage == "cancelled":

@@ -296,14 +296,14 @@ class BoardOrganiser:
         """Take the steps that need no waiting for another process; return why one has failed, or ""."""
         try:
             run_pass(self._context, Pass(self._now(), "request"))
-        except EvoteError as error:
+        except EvoteError as error:  # the caller shows it as the cause, and judges nothing by it
             return error.phrase
         except Exception as error:  # noqa: BLE001 - an extension must be withdrawn, whatever has stopped it
             return Phrase("The server had an unexpected error ({kind}).", kind=type(error).__name__)
         return ""
 
     def _advance(self) -> None:
-        with suppress(EvoteError):
+        with suppress(EvoteError):  # `status` shows the failure, and the scheduler tries again
             self._board.advance(self._now())
 
 

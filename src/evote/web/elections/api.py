@@ -129,6 +129,8 @@ class Elections:
     ) -> None:
         if not (isinstance(url, str) and url.startswith(("https://", "http://"))):
             raise ParameterError("url must be a whole address, such as https://club.example.org/votes.")
+        if not folder:  # as from a variable that is not set
+            raise ParameterError("Give a database's address, or a folder.", argument="folder")
         verify_callback("notify", notify)
         verify_callback("on_change", on_change)
         verify_backups_argument(backups, has_backup_to=backup_to is not None)

@@ -147,7 +147,7 @@ def commit_vote(rows: VoteRows, write: Write, former: VoteRows | None = None) ->
         raise
     except StorageError:
         entry = None
-        with suppress(EvoteError):
+        with suppress(EvoteError):  # the first error is raised below
             entry = read_entry(database, rows.name)
         if entry is None or (former and entry.id == former.entry.id):
             raise

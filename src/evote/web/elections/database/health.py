@@ -29,7 +29,11 @@ class DatabaseHealth(HealthCheck):
         return {name: partial(self._of_vote, name) for name in self._votes.names()}
 
     def _of_host(self) -> Iterator[Phrase]:
-        yield from map(with_cause, self._votes.scheduler.heartbeat.problems())
+        silent = self._votes.scheduler.heartbeat.problems()
+        if silent and not self._votes.database():  # where no scheduler can leave a trace
+            yield Phrase("No vote was ever created in this database. If you expect one, check its address.")
+        else:
+            yield from map(with_cause, silent)
         if notice := restart_notice():
             yield notice
         if database := self._votes.database():

@@ -48,6 +48,12 @@ def host_folder(votes: DatabaseVotes, name: str, office: Office[Location], *, ag
     if former and creation.is_sealed(former):
         write_hosting_note(folder, hosted)
         return "sealed"
+    if former and not (former.has_site_key() or again):
+        raise StateError(
+            "EVOTE_KEY does not open the vote that this folder has hosted, so nothing was replaced. Set it as on the "
+            "site. If it is the first run that had the wrong key, add --again.",
+            check="BBD-21",
+        )
 
     # 2. A key has one board: an empty second one would give voters a second receipt.
     facts = Snapshot(folder, office.clock())

@@ -142,6 +142,11 @@ class DatabaseVote(Vote):
     def status(self) -> ExchangeStatus:
         return self._act(lambda stage: stage.status())
 
+    def grace_end(self) -> int | None:
+        """Return when the grace period ends, if the closing time has passed and the vote is not closed yet."""
+        hours = self._hours()
+        return hours.grace_ends if hours.closes <= self._votes.settings.clock() < hours.grace_ends else None
+
     def last_signatures_end(self) -> int | None:
         """Return until when minutes that a quorum has signed wait for the other trustees, if they do."""
         return self._act(
