@@ -109,7 +109,7 @@ def _parse(address: str) -> sa.URL:
         raise _not_an_address()
     if not has_usual_driver(url):
         raise _refusal(
-            "evote needs the driver {driver}; leave {other} out of the address.",
+            "The driver must be {driver}; leave {other} out of the address.",
             driver=DRIVERS[url.get_backend_name()],
             other=f"+{url.get_driver_name()}",
         )
