@@ -24,6 +24,7 @@ from evote.tables.formats.sheet import Rows, Sheet, Struck, Unreadable
 from evote.tables.header import Column, Header, column_letter, heading_key
 from evote.tables.header_search import TITLE_LINES, find_header
 from evote.tables.line_report import LineReason, LineReport, quoted
+from evote.tables.open_questions import OpenQuestion
 from evote.tables.row_errors import BadLine, Faults
 from evote.tables.skipped_values import SkippedValues
 
@@ -69,6 +70,7 @@ class TableReader:
         keep_lines: Lines to read as people, although they are in doubt.
         no_header: Whether the table has no headings, so that its first line is a person; by default that is inferred.
         skip_values: Pairs of a column, named as in `choices`, and a value. The rows that have one are left out.
+        ignore_other_columns: Answers "none of them" to the question on the columns of numbers that are not read.
         columns: The columns that the import looked for.
         header: The header that was found.
         sheets: The names of a workbook's visible sheets, the one that was read first.
@@ -80,6 +82,7 @@ class TableReader:
         source_lines: In a list of addresses, each person counts as a line. Where that number differs from the line
             of the text, this gives the latter.
         open_choices: What the import leaves a person to settle, each with the college that it concerns, if any.
+        questions: What the import could not tell. Nothing can be sealed until it is made again with the answers.
     """
 
     data: bytes = field(repr=False)
@@ -92,6 +95,7 @@ class TableReader:
     keep_lines: Collection[int] = ()
     no_header: bool = False
     skip_values: Collection[tuple[str | int, str]] = ()
+    ignore_other_columns: bool = False
     columns: Sequence[Column] = field(default=(), init=False)
     header: Header = field(default_factory=lambda: Header(0, (), ()), init=False)
     sheets: list[str] = field(default_factory=list, init=False)
@@ -102,6 +106,7 @@ class TableReader:
     after_gap: set[int] = field(default_factory=set, init=False, repr=False)
     source_lines: dict[int, int] = field(default_factory=dict, init=False, repr=False)
     open_choices: dict[OpenChoice, str] = field(default_factory=dict, init=False, repr=False)
+    questions: list[OpenQuestion] = field(default_factory=list, init=False, repr=False)
 
     def open(
         self,
@@ -118,7 +123,7 @@ class TableReader:
         """
         self.verify_size(faults, limit)
         self.columns, self.hidden_rows, self.lines, self.after_gap = columns, 0, LineReport(), set()
-        self.open_choices = {}
+        self.open_choices, self.questions = {}, []
         choices = self._choices_by_name(faults)
         may_be_list = find is None and any(column.holds == "name" for column in columns)
         find = partial(

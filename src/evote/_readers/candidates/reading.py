@@ -32,6 +32,7 @@ from evote.manifest.validation import verify_election
 from evote.notices import notice
 from evote.phrases import Phrase
 from evote.tables.line_report import LineReason
+from evote.tables.open_questions import OpenQuestion
 from evote.tables.reading import TableReader
 from evote.tables.row_errors import WHOLE_TABLE, BadLine, Faults
 
@@ -49,6 +50,7 @@ class PreparedLists:
         questions: The questions that it gives lists, as they would become, by name.
         kept: For those questions, the lists that stay although the table omits them.
         doubts: As `collect_doubts` gives them.
+        open_questions: What the reading could not tell. `save_lists` keeps them, and they stop the sealing.
     """
 
     before: Draft
@@ -59,6 +61,7 @@ class PreparedLists:
     ages: AgeColumn
     professions: ProfessionFiles | None
     doubts: tuple[Mapping[str, str], ...] = ()
+    open_questions: tuple[OpenQuestion, ...] = ()
 
     @property
     def independents(self) -> dict[str, bool]:
@@ -131,7 +134,8 @@ def read_lists(
     for name, question in prepared.questions.items():
         changed = changed.with_question(name, question)
     verify_election(changed)
-    return replace(prepared, draft=changed, doubts=(*column_doubts, *reading_doubts))
+    doubts = (*column_doubts, *reading_doubts)
+    return replace(prepared, draft=changed, doubts=doubts, open_questions=tuple(reader.questions))
 
 
 def _no_faults() -> Faults:

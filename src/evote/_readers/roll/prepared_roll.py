@@ -16,6 +16,7 @@ from evote.manifest.contests import title_with_college
 from evote.manifest.model import Election
 from evote.phrases import Joined, Phrase
 from evote.record.roll import RegisteredVoter, Roll
+from evote.tables.open_questions import OpenQuestion
 from evote.tables.writing import write_table
 
 _MAX_REASONS_SHOWN: Final = 30
@@ -56,6 +57,7 @@ class PreparedRoll:
         unknown_labels: The questions that keep rows off the roll of a `RollBuilder`.
         doubts: What the review will say of the reading, each as language -> text.
         line_doubts: Those of the `doubts` that describe the `doubtful_lines`.
+        questions: What the reading could not tell. The import keeps them, and they stop the sealing.
     """
 
     roll: Roll
@@ -68,6 +70,7 @@ class PreparedRoll:
     unknown_labels: tuple[UnknownLabel, ...] = ()
     doubts: tuple[Mapping[str, str], ...] = field(default=(), compare=False)
     line_doubts: tuple[Mapping[str, str], ...] = field(default=(), compare=False)
+    questions: tuple[OpenQuestion, ...] = field(default=(), compare=False)
 
     def describe_colleges(self, election: Election) -> Iterator[Phrase]:
         """Say how many electors each college has, empty ones included."""

@@ -181,7 +181,7 @@ def _read_file(
                 first=str(FIRST_VOTER_NUMBER),
             )
         )
-    return prepared
+    return replace(prepared, questions=tuple(reader.questions))
 
 
 def _noting(

@@ -87,7 +87,7 @@ def report_findings(snapshot: Snapshot, findings: list[ReviewFinding]) -> None:
     for finding in findings:
         if finding.kind == "key-coalition" and _is_made_by_one_machine(snapshot):
             continue  # the caller asked for such a key, and has nothing to correct
-        if finding.kind in ("reading", "doubtful-lines"):  # they hold names
+        if finding.kind in ("reading", "doubtful-lines", "open-question"):  # they hold names
             unlogged_notice(finding.text)
         else:
             notice("{remark}", remark=finding.text)

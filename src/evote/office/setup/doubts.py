@@ -24,7 +24,7 @@ from evote.storage.file_location_type import Location
 from evote.storage.files import is_file, read_bounded, remove_file, write_durably
 
 _MAX_BYTES: Final = 64 << 20
-_SOURCES: Final = {
+SOURCES: Final = {
     "roll": Phrase("List of electors"),
     "roll-lines": Phrase("List of electors"),
     "candidates": Phrase("Table of candidates"),
@@ -107,7 +107,7 @@ def describe_doubts(directory: Location, *sources: str) -> Iterator[Phrase]:
     for source in sources:
         for doubt in {each["en"]: each for each in read_doubts(directory, source)}.values():
             yield Phrase(
-                "{source} – {doubt}", source=_SOURCES[source], doubt=Translated(doubt["en"], doubt["fr"])
+                "{source} – {doubt}", source=SOURCES[source], doubt=Translated(doubt["en"], doubt["fr"])
             )
 
 

@@ -36,6 +36,7 @@ from evote.office.setup.candidate_list_editing import profession_files
 from evote.office.setup.candidates_on_roll import ineligibility_warnings
 from evote.office.setup.import_changes import report_roll_changes
 from evote.office.setup.list_details import carry_list_details
+from evote.office.setup.open_questions import save_questions
 from evote.office.setup.roll_details import forget_details, save_details
 from evote.office.setup.sealing import verify_not_opened
 from evote.office.setup.validation import (
@@ -163,12 +164,18 @@ def import_roll(
         context.record_operation("roll-imported", actor=actor, detail=detail)
         before = list(context.register.voters())
         forget_details(directory)
+        if prepared.questions:  # first, so that no interruption leaves the roll without them
+            save_questions(directory, "roll", prepared.questions)
         kept = context.register.roll_salt() if keep_salt else b""
         store_roll(context, roll, kept or secrets.token_bytes(_SALT_BYTES), keys)
+        if not prepared.questions:
+            save_questions(directory, "roll", ())
         save_details(directory, prepared)
     report_roll_changes(before, roll.entries)
     for doubt in doubts:  # they hold names, and the review repeats them
         unlogged_notice(Phrase("{doubt}.", doubt=doubt))
+    for question in prepared.questions:
+        unlogged_notice(question.describe())
     if prepared is not data and (weights := prepared.describe_weights()):
         notice("{remark}", remark=weights)
     return roll

@@ -32,6 +32,7 @@ from evote.manifest import Manifest
 from evote.office.amendments import NEW_KEY_FILE
 from evote.office.ceremony.dealer_key_generation import read_circle, verify_same_trustees
 from evote.office.setup.hosting import verify_stays_in_folder
+from evote.office.setup.open_questions import verify_no_open_question
 from evote.office.setup.validation import (
     StoredRoll,
     build_manifest,
@@ -195,7 +196,7 @@ def seal_election(
     Raises:
         StateError: The vote was opened, a part is missing, the box or attendance list is not empty, or a resealing has
             no reason (ACT-1); or signatures are missing (ACT-8).
-        ParameterError: The manifest breaks a rule (MAN).
+        ParameterError: The manifest breaks a rule (MAN), or an import's question is open (BOX-24).
         VerificationError: The keys or drill are invalid for this manifest (KEY, MOD, DKG-9, DRL).
 
     Spec: ACT-1, ACT-8, BOX-12
@@ -224,7 +225,9 @@ def verify_folder_setup(context: BoxContext) -> VerifiedSetup:
     """Build the manifest to seal, and verify the key, its test decryption, attachments, databases and closing time."""
     directory = context.directory
     clear_software_cache()
-    manifest = build_manifest(StoredRoll(context, read_draft(directory)))
+    draft = read_draft(directory)
+    verify_no_open_question(directory, draft)
+    manifest = build_manifest(StoredRoll(context, draft))
     keys = read_ceremony(directory, "keys.json", KeyRecord)
     drill = read_ceremony(directory, "drill.json", Drill)
     verify_same_trustees(directory, keys, manifest)

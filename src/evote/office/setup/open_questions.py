@@ -1,0 +1,137 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Keeping the questions that imports have left open, and refusing to seal while there is one.
+
+They may hold names, so they are stored in `private/`, where the purge finds them, and are never logged.
+
+Spec: BOX-24
+"""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Set as AbstractSet
+from dataclasses import replace
+from typing import Any, Final, Literal
+
+from evote._folder.record_folder import ElectionFolder
+from evote._readers.doubts import in_all_languages
+from evote.manifest import Draft
+from evote.office.setup.doubts import SOURCES, candidate_names
+from evote.phrases import Phrase, Translated
+from evote.storage.file_location_type import Location
+from evote.storage.files import is_file, read_bounded, remove_file, write_durably
+from evote.tables.open_questions import OpenQuestion, verify_answered
+
+Source = Literal["roll", "candidates", "committee", "proxies"]
+_Person = tuple[str, str]
+"""Somebody whom a table names: the name of their question on the ballot, or "", and their own name or id."""
+_Stored = tuple[OpenQuestion, set[_Person]]
+
+_ALL_SOURCES: Final[tuple[Source, ...]] = ("candidates", "roll", "proxies", "committee")
+_MAX_BYTES: Final = 64 << 20
+_DAMAGED: Final = OpenQuestion(
+    "damaged", Phrase("The questions on its reading are damaged."), Phrase("Import it again.")
+)
+
+
+def save_questions(
+    directory: Location,
+    source: Source,
+    questions: Sequence[OpenQuestion],
+    *,
+    about: Iterable[_Person] = (),
+    present: Iterable[_Person] = (),
+) -> None:
+    """Keep an import's open questions, in place of that source's.
+
+    Where tables add up, `about` names the people of this one, and `present` those whom the election now has. An
+    earlier table's questions stay while one of its people is present and has not been read again.
+    """
+    people, everybody = set(about), set(present)
+    staying = everybody - people
+    stored = [(question, left) for question, own in _read(directory, source) if (left := own & staying)]
+    _write(directory, source, stored + [(question, people & everybody) for question in questions])
+
+
+def read_questions(directory: Location, source: Source, draft: Draft) -> list[OpenQuestion]:
+    """Return a source's open questions. Those on a table whose candidates have all left the draft are settled."""
+    stored = _read(directory, source)
+    if source != "candidates" or not stored:
+        return [question for question, _ in stored]
+    standing = candidate_names(draft)
+    return [question for question, own in stored if not own or any(name in standing for _, name in own)]
+
+
+def titled_questions(directory: Location, draft: Draft, *sources: Source) -> Iterator[OpenQuestion]:
+    """Yield the open questions of these sources, or of all, each after the name of its source."""
+    for source in sources or _ALL_SOURCES:
+        for question in read_questions(directory, source, draft):
+            text = Phrase("{source} – {doubt}", source=SOURCES[source], doubt=question.text)
+            yield replace(question, text=text)
+
+
+def verify_no_open_question(directory: Location, draft: Draft) -> None:
+    """Raise `ParameterError` while an import's question is open (BOX-24)."""
+    verify_answered(titled_questions(directory, draft))
+
+
+def carry_questions(origin: Location, target: Location, *sources: Source) -> None:
+    """Give a folder that takes over another's imports, or those of these sources, the questions on them."""
+    for source in sources or _ALL_SOURCES:
+        _write(target, source, _read(origin, source))
+
+
+def candidates_by_question(draft: Draft) -> set[_Person]:
+    """Return everybody who stands, as `save_questions` takes them."""
+    return {
+        (name, named.name)
+        for name, question in draft.questions.items()
+        for option in question.options
+        for named in option.candidates or (option,)
+    }
+
+
+def _read(directory: Location, source: Source) -> list[_Stored]:
+    """Return each question with the people of its table. A damaged file is a question, since it may have held one."""
+    if not is_file(path := _path(directory, source)):
+        return []
+    data = read_bounded(path, _MAX_BYTES)
+    try:
+        return [_from_json(each) for each in json.loads(data)]
+    except (ValueError, LookupError, TypeError, AttributeError, RecursionError):
+        return [(_DAMAGED, set())]
+
+
+def _write(directory: Location, source: Source, stored: Sequence[_Stored]) -> None:
+    path = _path(directory, source)
+    if stored:
+        write_durably(path, json.dumps([_to_json(*each) for each in stored]).encode(), mode=0o600)
+    elif is_file(path):
+        remove_file(path)
+
+
+def _to_json(question: OpenQuestion, people: AbstractSet[_Person]) -> dict[str, object]:
+    return {
+        "kind": question.kind,
+        "text": in_all_languages(question.text),
+        "how": in_all_languages(question.how),
+        "columns": dict(question.columns),
+        "values": question.values,
+        "about": sorted(people),
+    }
+
+
+def _from_json(stored: dict[str, Any]) -> _Stored:
+    question = OpenQuestion(
+        stored["kind"],
+        Translated(str(stored["text"]["en"]), str(stored["text"]["fr"])),
+        Translated(str(stored["how"]["en"]), str(stored["how"]["fr"])),
+        {name: tuple(map(int, places)) for name, places in stored["columns"].items()},
+        tuple(map(str, stored["values"])),
+    )
+    return question, {(str(group), str(name)) for group, name in stored["about"]}
+
+
+def _path(directory: Location, source: Source) -> Location:
+    return ElectionFolder(directory).private / f"questions-{source}.json"
