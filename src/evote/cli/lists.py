@@ -12,6 +12,7 @@ from evote._readers.candidates.cells import parse_reserved_seats, parse_seats
 from evote._readers.candidates.columns import MAX_LISTS_BYTES
 from evote._readers.candidates.independents import ALONE, TOGETHER
 from evote._readers.candidates.profession_files import ProfessionFiles
+from evote._readers.candidates.reading import read_lists
 from evote.cli.counting_rules import rules
 from evote.cli.documents import print_lists
 from evote.cli.terminal.console import say, say_digest, say_each
@@ -39,6 +40,7 @@ from evote.office.organiser_api import Office
 from evote.office.setup.list_import import Removing
 from evote.phrases import Phrase
 from evote.tables.row_errors import BadLine
+from evote.wizard.table_questions import answer_open_questions
 
 _yes_option = click.option(
     "--yes", "sure", is_flag=True, help="Take candidates off the ballot without asking."
@@ -141,6 +143,10 @@ def import_(
         ) from None
     before = Office(directory).draft
     with reading_table(file, MAX_LISTS_BYTES, **options) as reader:
+        if is_interactive():
+            answer_open_questions(
+                reader, lambda: read_lists(reader, before, seats=numbers, reserved=reserved)
+            )
         found = Office(directory).import_lists(
             reader,
             namesakes=two_people,

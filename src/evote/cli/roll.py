@@ -37,6 +37,7 @@ from evote.office.setup.roll_details import default_rules
 from evote.storage.files import read_bounded, write_durably
 from evote.tables.reading import TableReader
 from evote.wizard.label_questions import LabelQuestions
+from evote.wizard.table_questions import ask_open_questions
 
 _MAX_EXCLUDED_SHOWN: Final = 20
 
@@ -125,6 +126,7 @@ def import_(
     for written in filter(None, (excluded, save, post)):
         say("Wrote {path}", path=written)
     if dry_run:
+        say_each(question.describe() for question in prepared.questions)
         say("Nothing was imported.")
         return
     office = Office(directory, actor)
@@ -142,6 +144,8 @@ def import_(
             "Voters without one: {number:,}. Have their letters made, then import again with --keys.",
             number=len(lacking),
         )
+    elif prepared.questions:
+        say("A question is open, so the election cannot be sealed yet.")
     elif sealed:
         say(
             'The roll now differs from the sealed one. Next: evote seal {directory} --reason "why"',
@@ -156,12 +160,15 @@ def import_(
 def _read(
     reader: TableReader, draft: Draft, labels: LabelQuestions, *, month_first: bool | None
 ) -> PreparedRoll:
-    """Read the table, and again after each round of answers on its unknown labels."""
+    """Read the table, and again after each round of answers on its unknown labels and its open questions."""
     while True:
         try:
             with collect_notices(alone=True) as notices, progress_bar("Reading the table") as progress:
                 reader.progress = progress
-                return read_roll(reader, draft, labels.rules, numbering=True, month_first=month_first)
+                prepared = read_roll(reader, draft, labels.rules, numbering=True, month_first=month_first)
+            if not (labels.asks and ask_open_questions(reader)):
+                return prepared
+            notices.sentences.clear()
         except UnknownLabelsError as error:
             labels.settle(error)
             notices.sentences.clear()  # they may be about people whom the answers exclude

@@ -47,7 +47,12 @@ from evote.tables.reading import TableReader
 from evote.wizard.label_questions import LabelQuestions
 from evote.wizard.prompts import confirm
 from evote.wizard.roll_reading import read_roll_for_draft
-from evote.wizard.table_questions import ask_about_columns, ask_about_lines, ask_about_unread_columns
+from evote.wizard.table_questions import (
+    answer_open_questions,
+    ask_about_columns,
+    ask_about_lines,
+    ask_about_remarks,
+)
 
 
 @dataclass(slots=True)
@@ -124,11 +129,12 @@ class SetUpFiles:
 
         while True:
             if is_interactive():  # scripts that pipe their answers get notices instead
+                answer_open_questions(reader, lambda: read_lists(reader, self.draft))
                 trial = replace(reader)
                 with collect_notices(alone=True), suppress(ParameterError):  # the reading reports both
                     read_lists(trial, self.draft)
                 if not trial.header.missing:
-                    ask_about_unread_columns(reader, trial)
+                    ask_about_remarks(reader, trial)
             try:
                 return read_lists(
                     reader, self.draft, second_round=is_second_round, two_people=two_people, professions=files

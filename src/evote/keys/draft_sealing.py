@@ -84,7 +84,8 @@ def propose_seal(
         attachments: All the files that the draft names, such as manifestos, by file name. A board publishes them.
 
     Raises:
-        ParameterError: The draft or the roll breaks a rule (MAN, WGT, BOX-1), or an attachment is wrong (REC-4).
+        ParameterError: The draft or the roll breaks a rule (MAN, WGT, BOX-1), the roll's reading has left a question
+            open (BOX-24), or an attachment is wrong (REC-4).
         VerificationError: The key is invalid or was dealt for another draft (KEY, MOD), or `circle` is not its (DKG-9).
 
     Spec: ACT-1
@@ -99,6 +100,8 @@ def propose_seal(
         )
     files = {} if attachments is None else _checked_attachments(draft, attachments)
     roll = voters if isinstance(voters, Roll) else Roll.of(draft, voters)
+    for question in roll.open_questions:
+        raise ParameterError("{text}", text=question, check="BOX-24", argument="voters")
     salt = secrets.token_bytes(32)
     verify_roll_keys(draft, roll)
     planned, commitments = commit_to_roll(draft, roll, salt)

@@ -9,7 +9,7 @@ from __future__ import annotations
 import hmac
 from collections import Counter
 from collections.abc import Iterable, Iterator, Mapping
-from dataclasses import dataclass, replace
+from dataclasses import dataclass, field, replace
 from types import MappingProxyType
 from typing import Self
 
@@ -19,6 +19,7 @@ from evote.encoding.base64url import encode_base64url
 from evote.errors import ParameterError
 from evote.manifest.model import Election
 from evote.manifest.roll_commitment import RollCommitment
+from evote.phrases import Phrase
 from evote.record.attendance import (
     MAX_VOTER_ID_LENGTH,
     AttendanceLine,
@@ -51,9 +52,11 @@ class Roll:
 
     Attributes:
         entries: The voters, in any order; each id once.
+        open_questions: What the reading of its table could not tell. It cannot be sealed with any (BOX-24).
     """
 
     entries: tuple[RegisteredVoter, ...]
+    open_questions: tuple[Phrase, ...] = field(default=(), compare=False, repr=False)
 
     @classmethod
     def of(cls, election: Election, voters: Iterable[str] | Mapping[str, int]) -> Self:
@@ -102,7 +105,7 @@ class Roll:
             letter = notes.get(voter.id, "")
             return replace(voter, slots=tuple(replace(slot, key=key, letter=letter) for slot in voter.slots))
 
-        return type(self)(tuple(map(with_key, self.entries)))
+        return replace(self, entries=tuple(map(with_key, self.entries)))
 
     @property
     def voters(self) -> int:

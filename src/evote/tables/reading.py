@@ -142,6 +142,8 @@ class TableReader:
             )
         except Unreadable as error:
             raise faults.error(error.phrase) from None
+        for name in ("weight", "position") if self.ignore_other_columns else ():
+            self.header.doubts.pop(name, None)
         faults.column_names = names_in_file(columns, self.header)
         self.source_lines = sheet.source_lines
         self._note_start()
@@ -153,6 +155,12 @@ class TableReader:
         ):  # as in «Ada Roy <ada@example.org>»
             self._note_missing_names()
         return chain(first, rows)
+
+    def is_answered(self, name: str) -> bool:
+        """Tell whether a person has said which column this is, or that it is none."""
+        also = (heading for column in self.columns if column.name == name for heading in column.also)
+        keys = set(map(heading_key, (name, *also)))
+        return self.ignore_other_columns or not keys.isdisjoint(map(heading_key, self.choices))
 
     def verify_size(self, faults: Faults, limit: int) -> None:
         """Refuse a file of more than `limit` bytes."""

@@ -17,12 +17,12 @@ from evote.office.setup.roll_details import default_rules
 from evote.phrases import Phrase
 from evote.tables.reading import TableReader
 from evote.wizard.label_questions import LabelQuestions
-from evote.wizard.prompts import choose, confirm, tell, tell_each
-from evote.wizard.table_questions import ask_about_columns, ask_about_lines
+from evote.wizard.prompts import choose, tell, tell_each
+from evote.wizard.table_questions import ask_about_columns, ask_about_lines, ask_open_questions
 
 
 def read_roll_asking(office: Office, file: Path) -> PreparedRoll:
-    """Read a roll and show its effect. Ask about whatever is unclear, and before weighting votes."""
+    """Read a roll and show its effect. Ask about whatever is unclear."""
     reader = table_reader(file, MAX_ROLL_BYTES)
     draft = office.draft
     labels = LabelQuestions(default_rules(office.folder, reader, draft), office.folder, asks=True)
@@ -47,7 +47,7 @@ def read_roll_for_draft(reader: TableReader, draft: Draft, labels: LabelQuestion
                 _pass_on(notices)  # so that one correction of the file is enough
                 raise
             continue
-        if ask_about_lines(reader):
+        if ask_about_lines(reader) or (labels.asks and ask_open_questions(reader)):
             continue
         if dates := prepared.describe_dates():
             tell(dates)
@@ -57,12 +57,6 @@ def read_roll_for_draft(reader: TableReader, draft: Draft, labels: LabelQuestion
         tell(reader.describe_columns())
         if weights := prepared.describe_weights():
             tell(weights)
-            heading = reader.header.heading_of("weight")
-            if heading and not confirm(
-                Phrase("Is {heading!r} each elector's number of votes?", heading=heading)
-            ):
-                reader.choices = {**reader.choices, "weight": ""}
-                continue
         tell_each([*prepared.describe_colleges(draft), *prepared.describe_exclusions()])
         _pass_on(notices)
         return prepared

@@ -3,13 +3,17 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
+from contextlib import suppress
 
 from evote._readers.swapped_tables import swap_hint
+from evote.errors import ParameterError
+from evote.notices import collect_notices
 from evote.phrases import Phrase, printable
 from evote.tables.column_names import documented_name
 from evote.tables.header import column_letter
 from evote.tables.line_report import LineReason, NotedLine, group_by_reason, listed
+from evote.tables.open_questions import OpenQuestion
 from evote.tables.reading import TableReader
 from evote.wizard.prompts import choose, confirm, tell
 
@@ -63,17 +67,45 @@ def ask_about_lines(reader: TableReader) -> bool:
     return bool(doubts)
 
 
-def ask_about_unread_columns(reader: TableReader, trial: TableReader) -> None:
-    """Ask about the ranking and the remarks that a `trial` reading of the same candidates left unread."""
-    if places := trial.header.doubts.get("position"):
-        tell("A column that is not read may give the candidates' places on their lists.")
-        _choose_column(
-            trial,
-            "position",
-            {place: trial.list_headings([place]) or column_letter(place) for place in places},
-        )
-        reader.choices = {**reader.choices, "position": trial.choices["position"]}
+def ask_about_remarks(reader: TableReader, trial: TableReader) -> None:
+    """Ask about the remarks that a `trial` reading of the same candidates left unread."""
     _settle_lines(reader, [noted for noted in trial.lines.doubts if noted.reason is LineReason.REMARK])
+
+
+def answer_open_questions(reader: TableReader, read: Callable[[], object]) -> None:
+    """Try a reading that stores nothing, and again after each answer, until it leaves nothing to ask."""
+    while True:
+        with collect_notices(alone=True), suppress(ParameterError):  # the real reading reports both
+            read()
+        if not ask_open_questions(reader):
+            return
+
+
+def ask_open_questions(reader: TableReader) -> bool:
+    """Ask the first question that the last reading left open; return whether there is an answer to try."""
+    for question in reader.questions:
+        if question.kind == "columns":
+            _ask_about_numbers(reader, question)
+            return True
+    return False
+
+
+def _ask_about_numbers(reader: TableReader, question: OpenQuestion) -> None:
+    answers = [(name, place) for name, places in question.columns.items() for place in places]
+    entries = [
+        Phrase(
+            "Read {found} as {column}",
+            found=reader.list_headings([place]) or column_letter(place),
+            column=documented_name(reader.columns, name),
+        )
+        for name, place in answers
+    ]
+    chosen = choose(question.text, [*entries, Phrase("None of them")])
+    if chosen < len(answers):
+        name, place = answers[chosen]
+        reader.choices = {**reader.choices, name: place}
+    else:
+        reader.ignore_other_columns = True
 
 
 def _settle_lines(reader: TableReader, doubts: Sequence[NotedLine]) -> None:

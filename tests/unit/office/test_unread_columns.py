@@ -32,11 +32,18 @@ def read_table(text: str, **choices) -> tuple[TableReader, list[str], str]:
 @pytest.mark.parametrize("cells", ["3|1|2|1|2|3", "4e|1er|2e|1|2|3", "2|1|3|4|5|6"])
 def test_column_that_numbers_the_lists_in_another_order_is_asked_about(cells: str) -> None:
     reader, names, doubts = read(cells)
-    assert (reader.header.doubts, names[0]) == ({"position": [2]}, "Ada Roy")
-    assert "'Autre' numbers the candidates in another order" in doubts
+    assert (reader.questions[0].columns, names[0]) == ({"position": (2,)}, "Ada Roy")
     assert read(cells, choices={"position": "Autre"})[1][0] == "Bo Duc"
     reader, _names, doubts = read(cells, choices={"rang": ""})
-    assert (reader.is_unclear, doubts) == (False, "")
+    assert (reader.is_unclear, reader.questions, doubts) == (False, [], "")
+
+
+@pytest.mark.parametrize(
+    "cells", ["54|31|47|29|62|40", "5|3|4|7|8|6", "3|1|5|2|4|8", "||1|1||", "20|10|30|10|20|30"]
+)
+def test_any_other_column_of_small_numbers_is_asked_about(cells: str) -> None:
+    assert read(cells)[0].questions[0].columns == {"position": (2,)}
+    assert not read(cells, ignore_other_columns=True)[0].questions
 
 
 @pytest.mark.parametrize(
@@ -44,17 +51,18 @@ def test_column_that_numbers_the_lists_in_another_order_is_asked_about(cells: st
     [
         "1|2|3|1|2|3",
         "1|2|3|4|5|6",
-        "54|31|47|29|62|40",
+        "1954|1981|1977|1969|1962|1990",
         "Dr|Dr|Pr|Dr|Dr|Dr",
         "Tête de liste|||Tête de liste||",
-        "5|3|4|7|8|6",
-        "3|1|5|2|4|8",
+        "1|||1||",
+        "1|1|1|1|1|1",
+        "75011|69002|13008|75011|59000|31000",
         "|01 23 45 67 89||||",
     ],
 )
 def test_other_columns_raise_no_doubt(cells: str) -> None:
     reader, _names, doubts = read(cells)
-    assert (reader.is_unclear, doubts) == (False, "")
+    assert (reader.is_unclear, reader.questions, doubts) == (False, [], "")
 
 
 @pytest.mark.parametrize(
@@ -132,7 +140,7 @@ def test_roll_notes_dates_that_only_some_people_have(date: str, none: str, leave
 
 @pytest.mark.parametrize("cells", ["3|1|2|1|2|2", "3|1|2|||"])
 def test_slip_in_one_list_does_not_hide_the_order_of_another(cells: str) -> None:
-    assert read(cells)[0].header.doubts == {"position": [2]}
+    assert read(cells)[0].questions[0].columns == {"position": (2,)}
 
 
 def test_older_malayalam_spelling_gets_the_equal_letter() -> None:

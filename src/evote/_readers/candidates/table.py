@@ -39,7 +39,7 @@ from evote._readers.candidates.roles import verify_no_ignored_roles
 from evote._readers.candidates.size import TOO_MANY, verify_can_be_sealed
 from evote._readers.candidates.targets import PROPOSALS, CandidateTarget, TargetFinder, TooManyContests
 from evote._readers.candidates.typed_files import agenda_rows
-from evote._readers.candidates.unread_columns import doubt_other_order, doubt_unread_values
+from evote._readers.candidates.unread_columns import ask_about_order, doubt_unread_values
 from evote._readers.contest_names import id_from_cell
 from evote._readers.swapped_tables import note_swap
 from evote.manifest.option_names import means_blank_vote, means_none_of_the_above
@@ -196,7 +196,7 @@ def read_all_lines(
         ) from None
     by_line = dict(cells)
     verify_no_ignored_roles(people.header, by_line, known, faults)
-    doubt_other_order(people.header, choices, by_line, known)
+    ask_about_order(reader, by_line, known)
     doubt_unread_values(
         reader, people, by_line, {target: own for target, own in known.items() if target not in of_proposals}
     )

@@ -14,14 +14,14 @@ from math import factorial, prod
 from typing import Final
 
 from evote._readers.candidates.cells import Row, candidate_name, list_label, parse_rank
-from evote._readers.candidates.columns import LIST_COLUMNS
 from evote._readers.candidates.targets import CandidateTarget
 from evote.encoding.text_decoding import plain_words, strip_invisible_marks
 from evote.notices import notice
 from evote.phrases import Phrase
 from evote.tables.cell_shapes import cell_at
-from evote.tables.header import Header, column_letter, heading_key
+from evote.tables.header import Header
 from evote.tables.line_report import LineReason
+from evote.tables.people.number_columns import NumberColumns
 from evote.tables.people.reader import PeopleReader
 from evote.tables.people.unread_values import UnreadColumns
 from evote.tables.reading import TableReader
@@ -48,37 +48,47 @@ _WITHDRAWN: Final = re.compile(
 )
 
 
-def doubt_other_order(header: Header, choices: Mapping[str, object], cells: _Cells, placed: _Placed) -> None:
-    """Ask whether a column gives the positions, if it numbers each list in another order than its lines.
+def ask_about_order(reader: TableReader, cells: _Cells, placed: _Placed) -> None:
+    """Ask whether an unread column of numbers gives the positions, unless it only follows the lines (BOX-24).
 
-    Without such a column, doubt lists that look sorted by name.
-
-    `choices` are the organiser's, and `cells` holds the table's raw rows by line.
+    Without such a column, doubt lists that look sorted by name. `cells` holds the table's raw rows by line.
     """
-    (position,) = (column for column in LIST_COLUMNS if column.name == "position")
-    is_answered = not set(map(heading_key, choices)).isdisjoint(
-        map(heading_key, (position.name, *position.also))
+    header, lists = reader.header, _lines_of_lists(placed)
+    numbers = NumberColumns(header)
+    numbers.add(list(cells.values()))
+    contests = [[line for line, _row in rows] for rows in placed.values()]
+    suspected = []
+    for place, column in numbers.columns.items():
+        follows_lines = column.counts_lines(len(reader.lines.left_out)) or any(
+            _numbers_lines(cells, place, groups) for groups in (lists, contests)
+        )
+        # Places may be given in words, as «deuxième», or for the head of a list alone.
+        has_places = any(_are_positions(_ranks(own)) for own in _cells_of(cells, place, lists))
+        if not follows_lines and (has_places or column.has_varying_numbers()):
+            suspected.append(place)
+    numbers.ask(reader, {"position": suspected})
+    has_order = (
+        suspected or "position" in (*header.positions, *header.doubts) or reader.is_answered("position")
     )
-    if "position" in header.positions or is_answered:
-        return
-    lists = _lines_of_lists(placed)
-    for place in _unread(header):
-        orders = [_ranks([cell_at(cells[line], place) for line in lines]) for lines in lists]
-        everybody = [rank for ranks in orders for rank in ranks]
-        # Each list counts from 1, even if one has a slip; or else the numbers run on through the table.
-        numbered = orders if _are_positions(everybody) else list(filter(_are_positions, orders))
-        if 2 * len(numbered) >= len(lists) and any(ranks != sorted(ranks) for ranks in numbered):
-            header.doubts["position"] = sorted({*header.doubts.get("position", ()), place})
-            notice(
-                "The column {heading!r} numbers the candidates in another order than the lines, but it was not read. "
-                "If it gives their places on the list, choose it as the position.",
-                heading=header.headings[place] or column_letter(place),
-            )
-    if "position" not in header.doubts and _is_sorted_by_name(placed, lists):
+    if not has_order and _is_sorted_by_name(placed, lists):
         notice(
             "The table gives each list in alphabetical order, and a list’s order decides who is elected. If the "
             "table was sorted, add a column “position” with each candidate’s place on their list."
         )
+
+
+def _numbers_lines(cells: _Cells, place: int, groups: Sequence[Sequence[int]]) -> bool:
+    """Tell whether a column counts each group's lines from 1, as far as it is filled in, or is 1 throughout."""
+    columns = [own for own in _cells_of(cells, place, groups) if any(own)]
+    for own in columns:
+        ranks = _ranks(own)
+        if not (_are_positions(ranks) and ranks == sorted(ranks) and all(own[: len(ranks)])):
+            return {cell for own in _cells_of(cells, place, groups) for cell in own} == {"1"}
+    return bool(columns)
+
+
+def _cells_of(cells: _Cells, place: int, groups: Sequence[Sequence[int]]) -> list[list[str]]:
+    return [[cell_at(cells[line], place) for line in lines] for lines in groups]
 
 
 def _is_sorted_by_name(placed: _Placed, lists: Sequence[Sequence[int]]) -> bool:
@@ -113,8 +123,8 @@ def doubt_unread_values(reader: TableReader, people: PeopleReader, cells: _Cells
 
 
 def _gives_only_order(cells: _Cells, place: int, lists: Sequence[Sequence[int]]) -> bool:
-    """Tell whether a column numbers the lists, which `doubt_other_order` judges, or marks the first line of each."""
-    columns = [[cell_at(cells[line], place) for line in lines] for lines in lists]
+    """Tell whether a column numbers the lists, which `ask_about_order` judges, or marks the first line of each."""
+    columns = _cells_of(cells, place, lists)
     marks = {column[0] for column in columns}
     marks_heads = len(marks) == 1 and not any(cell for column in columns for cell in column[1:])
     is_numbered = all(_are_positions(_ranks(column)) for column in columns)

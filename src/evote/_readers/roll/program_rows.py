@@ -19,6 +19,9 @@ from evote.phrases import Joined, Phrase
 from evote.record.attendance import MAX_VOTER_ID_LENGTH
 from evote.tables.cell_text_cleaning import Verbatim, clean_cell, read_id
 from evote.tables.header import Column, Header
+from evote.tables.open_questions import OpenQuestion
+from evote.tables.people.number_columns import NumberColumns
+from evote.tables.people.unread_values import ask_about_roll_numbers
 from evote.tables.reading import TableReader
 from evote.tables.row_errors import BadLine, Faults
 
@@ -117,6 +120,14 @@ class ProgramRows:
         if (voter := self.given_ids[number - 1]).strip():
             return Phrase("voter {voter!r}: {fault}", voter=voter[:MAX_VOTER_ID_LENGTH], fault=fault.phrase)
         return Phrase("row {number}: {fault}", number=number, fault=fault.phrase)
+
+    def questions(self) -> list[OpenQuestion]:
+        """Return the question on the unread keys whose values are numbers, if there is one."""
+        numbers = NumberColumns(self._header)
+        if numbers.columns:
+            numbers.add([list(map(_text, values)) for values in self._values])
+            ask_about_roll_numbers(self.reader, numbers)
+        return self.reader.questions
 
     def note_changed_ids(self) -> None:
         """Issue a notice if some ids are not on the roll as they were given, since voters are looked up by them."""

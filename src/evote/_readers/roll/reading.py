@@ -70,7 +70,8 @@ def read_roll(
     builder = RollBuilder(election, rules, month_first=month_first)
     with collect_doubts() as doubts:
         prepared = _read_table(table, election, builder, numbering=numbering, verbatim=verbatim)
-    return replace(prepared, doubts=tuple(doubts))
+    roll = replace(prepared.roll, open_questions=tuple(each.describe() for each in prepared.questions))
+    return replace(prepared, roll=roll, doubts=tuple(doubts))
 
 
 def _read_table(
@@ -131,7 +132,7 @@ def _read_program_rows(rows: ProgramRows, builder: RollBuilder) -> PreparedRoll:
     prepared = builder.result()
     _verify_result(prepared, faults, rows.reader)
     rows.note_changed_ids()
-    return prepared
+    return replace(prepared, questions=tuple(rows.questions()))
 
 
 def _read_file(
@@ -148,6 +149,8 @@ def _read_file(
     header = reader.header
     builder.headings = {name: header.heading_of(name) for name in header.positions}
     is_numbered = "voter_id" not in header.positions
+    if reader.ignore_other_columns and "voter_id" not in header.twice:
+        header.doubts.pop("voter_id", None)
     header.missing += ["voter_id"] * (is_numbered and (not numbering or "voter_id" in header.doubts))
     header.missing += ["contests"] * builder.lacks_colleges(reader)
     for number, (line, row) in enumerate(

@@ -48,6 +48,8 @@ table_options = combined(
     click.option("--column", "choices", multiple=True, callback=_parse_choices, metavar="NAME=HEADING",
                  help="Read the column with this heading or letter as NAME; NAME=D+E joins two, and NAME= reads none. "
                       "May be repeated."),
+    click.option("--ignore-other-columns", is_flag=True,
+                 help="Confirm that no unread column of numbers gives votes, places on a list or ids."),
     click.option("--sheet", default="", help="The workbook's sheet to read."),
     click.option("--header-line", type=click.IntRange(0, 100), default=0,
                  help="The line of the headings; by default it is searched for."),

@@ -36,7 +36,7 @@ from evote.office.setup.candidate_list_editing import profession_files
 from evote.office.setup.candidates_on_roll import ineligibility_warnings
 from evote.office.setup.import_changes import report_roll_changes
 from evote.office.setup.list_details import carry_list_details
-from evote.office.setup.open_questions import save_questions
+from evote.office.setup.open_questions import carry_questions, save_questions
 from evote.office.setup.roll_details import forget_details, save_details
 from evote.office.setup.sealing import verify_not_opened
 from evote.office.setup.validation import (
@@ -264,6 +264,7 @@ def create_from_rehearsal(directory: Location, rehearsal: Location) -> Draft:
     verify_election(draft)
     create_election_folder(directory, draft, profession_files(rehearsal, draft))
     carry_list_details(rehearsal, directory)
+    carry_questions(rehearsal, directory, "candidates", "committee")
     if is_file(rehearsal / RULES_FILE):
         write_durably(directory / RULES_FILE, read_bounded(rehearsal / RULES_FILE, MAX_RULES_BYTES))
     return draft

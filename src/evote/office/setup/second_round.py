@@ -50,6 +50,7 @@ from evote.office.setup.first_round_winners import (
     follows_first_round,
     standing_again,
 )
+from evote.office.setup.open_questions import read_questions
 from evote.office.setup.roll_details import read_applied_rules, read_sexes
 from evote.office.setup.voter_keys import carry_keys
 from evote.office.setup.weight_consent import carry_consent
@@ -358,4 +359,7 @@ def _remaining_roll(first: Location, draft: Draft) -> PreparedRoll:
     sexes = {key: electors for key, electors in read_sexes(first).items() if key[0] in contests}
     known = read_last_names(ElectionFolder(first).private)
     last_names = {voter.id: known[voter.id] for voter in voters if voter.id in known}
-    return PreparedRoll(Roll(tuple(voters)), (), read_applied_rules(first), sexes, last_names=last_names)
+    questions = tuple(read_questions(first, "roll", draft))
+    return PreparedRoll(
+        Roll(tuple(voters)), (), read_applied_rules(first), sexes, last_names=last_names, questions=questions
+    )

@@ -17,6 +17,7 @@ from evote.phrases import Joined, Phrase
 from evote.tables.cell_shapes import cell_at
 from evote.tables.header import column_letter, heading_words
 from evote.tables.line_report import quoted
+from evote.tables.people.number_columns import NumberColumns
 from evote.tables.reading import TableReader
 from evote.tables.skipped_values import value_key
 
@@ -178,5 +179,28 @@ def counting_unread_values(
     """Yield the rows of `PeopleReader.rows`; then give a notice for each unread column that has few values.
 
     The counts are left in `reader.lines.unread_values`. `also_read` has the indices that the caller reads by itself.
+    The question on the columns of numbers, if there is one, is left in `reader.questions`.
     """
-    yield from UnreadColumns(reader, also_read).watching(rows, KEEPS_NOBODY_FROM_VOTING)
+    numbers = NumberColumns(reader.header, also_read)
+    yield from UnreadColumns(reader, also_read).watching(numbers.watching(rows), KEEPS_NOBODY_FROM_VOTING)
+    ask_about_roll_numbers(reader, numbers)
+
+
+def ask_about_roll_numbers(reader: TableReader, numbers: NumberColumns) -> None:
+    """Ask about a roll's unread columns that may be its weights or, if it has no ids, its ids (BOX-24)."""
+    header, left_out = reader.header, len(reader.lines.left_out)
+    weights = [
+        place
+        for place, column in numbers.columns.items()
+        if column.has_varying_numbers(only_small=place not in header.doubts.get("weight", ()))
+        and not column.labels_lines(left_out)
+    ]
+    # Only its heading tells a few neighbours' postcodes from their ids.
+    ids = [
+        place
+        for place, column in numbers.columns.items()
+        if "voter_id" not in header.positions
+        and not _PERSONAL_HEADING.fullmatch(heading_words(header.headings[place]))
+        and column.may_be_ids(left_out)
+    ]
+    numbers.ask(reader, {"weight": weights, "voter_id": ids})

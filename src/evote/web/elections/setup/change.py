@@ -30,6 +30,7 @@ from evote.office.remote.seat import advance_lock
 from evote.office.remote.snapshot import Snapshot
 from evote.office.setup.candidate_list_editing import profession_files
 from evote.office.setup.first_round_winners import FIRST_ROUND_FILE
+from evote.office.setup.open_questions import carry_questions, read_questions
 from evote.office.setup.weight_consent import carry_consent
 from evote.params import MAX_PROFESSION_BYTES
 from evote.storage.file_location_type import Location
@@ -116,6 +117,7 @@ def changing(
                 carry_consent(folder, office.folder)
                 if voters is not None or after.rights != before.rights:
                     office.import_roll(roll, keep_salt=True)
+                carry_questions(folder, office.folder)  # `prepare` may have answered some
                 _update_proxies(office, before.proxies, after.proxies)
                 _renew_invitation(_snapshot(office))
                 submission.submit_draft(office, _snapshot(office), reason)
@@ -218,7 +220,7 @@ def _present_roll(office: Office[Location], draft: Draft) -> PreparedRoll:
         if {contest.id for contest in draft.contests} != {contest.id for contest in office.draft.contests}:
             raise ParameterError("The contests have changed, so give the voters again.", check="BOX-1")
         roll = roll_with_units(office.voters(), draft)
-    return PreparedRoll(roll)
+    return PreparedRoll(roll, questions=tuple(read_questions(office.folder, "roll", draft)))
 
 
 def _trial_copy(
@@ -243,10 +245,11 @@ def _trial_copy(
 
 
 def carry_decisions(source: Location, target: Location) -> None:
-    """Give a copy of a draft its first round, its drawings, and the consent to its weights."""
+    """Give a copy of a draft its first round, its drawings, the consent to its weights, and its open questions."""
     for name in (FIRST_ROUND_FILE, DRAWINGS):
         _copy(source / name, target / name)
     carry_consent(source, target)
+    carry_questions(source, target)
 
 
 def _copy(source: Location, target: Location) -> None:
