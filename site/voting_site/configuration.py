@@ -135,6 +135,10 @@ def _read_settings(folder: Path) -> dict[str, Any]:
         raise SettingError(
             translated("{filename} cannot be read: {reason}.", filename=error.filename, reason=error.strerror)
         ) from None
+    except UnicodeDecodeError:
+        raise SettingError(
+            translated("The encoding of {path} is unclear: save it as UTF-8.", path=file)
+        ) from None
     except ValueError as error:
         raise SettingError(translated("{path}: {reason}.", path=file, reason=error)) from None
     for name, value in values.items():

@@ -143,7 +143,6 @@ def test_roll_import_rejects_malformed_file_with_cause(at) -> None:
         (f"{head}\n1;Ada;one\nTotal : 1\n".encode(), "line 3: .*a total"),
         (f"{head};Name\n".encode(), "name twice"),
         (f"{head}\n1;Zoé;one\n".encode() + "2;Zoé;one\n".encode("cp1252"), "line 3: not UTF-8"),
-        (f"{head}\n1;Владимир;one\n".encode("cp1251"), "line 2: not UTF-8"),
         (as_xlsx(ROLL, ROLL), "several sheets"),
         (as_xlsx([*ROLL, [10**17, "Ada", "one"]]), "line 5: .*shortened"),
         (as_xlsx(ROLL)[:-40], "damaged"),

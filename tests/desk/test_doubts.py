@@ -11,7 +11,6 @@ from desk.test_simple_vote import MEETING, REVIEW, begin
 from evote import Office
 from evote.cli import main
 from evote.cli.setup_files import SetUpFiles
-from evote.encoding.text_decoding import decode_text
 from evote.errors import ParameterError
 from evote.languages import translate
 from evote.manifest import Contest
@@ -22,7 +21,7 @@ from support.small_election import OPENS
 
 # ruff: noqa: F811 - the fixture
 
-CZECH = "Number;Name;Email\n1;Jiří Dvořák;a@example.org\n2;Anna Černá;b@example.org\n"
+DANISH = "Number;Name;Email\n1;Søren Bjørn;a@example.org\n2;Bjørg Møller;b@example.org\n"
 MEMBERS = b"""Number,Name,Email,Dues,City
 1,Ada Roy,a@example.org,Paid,Lyon
 2,Bo Duc,b@example.org,paid,Lyon
@@ -39,36 +38,22 @@ def doubts(office, language="en"):
     return " ".join(translate(language, one.text) for one in office.review() if one.kind == "reading")
 
 
-@pytest.mark.parametrize(
-    ("text", "page"),
-    [
-        (CZECH, "cp1250"),
-        ("Michał Wałęsa", "cp1250"),
-        ("Søren Bjørn", "cp1252"),
-        ("Hélène, Ève Lefèvre", "cp1252"),
-        ("Niccolò Forlì", "cp1252"),
-    ],
-)
-def test_code_page_follows_the_spelling(text, page):
-    assert decode_text(text.encode(page)) == text
-
-
 def test_doubts_are_translated_unlogged_and_replaced_by_the_next_import(office, caplog):
-    office.import_roll(CZECH.encode("cp1250"))
-    assert "was read as Windows-1250" in doubts(office)
+    office.import_roll(DANISH.encode("cp1252"))
+    assert "was read as Windows-1252" in doubts(office)
     assert "Le fichier" in doubts(office, "fr")
-    assert "ř" not in caplog.text
+    assert "ø" not in caplog.text
     (office.folder / "private" / "doubts-roll.json").write_text("[1]")
     assert "damaged" in doubts(office)
-    office.import_roll(CZECH)
+    office.import_roll(DANISH)
     assert doubts(office) == ""
 
 
 def test_candidates_doubts_outlast_an_import_of_the_roll(office):
     office.import_lists(
-        "list;candidate;date of birth\nA;Jiří Dvořák;1970-05-31\nB;Anna Černá;1980-05-31\n".encode("cp1250")
+        "list;candidate;date of birth\nA;Søren Bjørn;1970-05-31\nB;Bjørg Møller;1980-05-31\n".encode("cp1252")
     )
-    office.import_roll(CZECH)
+    office.import_roll(DANISH)
     assert doubts(office).startswith("Table of candidates – The file was read as")
 
 
@@ -89,9 +74,9 @@ def test_mistyped_value_is_a_doubt_and_a_mistyped_column_is_refused(office):
 
 
 def test_simple_vote_shows_doubts_in_its_review(site):
-    desk = begin(site, MEETING | {"voters": "", "table": ("a.csv", CZECH.encode("cp1250"))}).press(REVIEW)
+    desk = begin(site, MEETING | {"voters": "", "table": ("a.csv", DANISH.encode("cp1252"))}).press(REVIEW)
     assert desk.path.endswith("/review/")
-    assert "was read as Windows-1250" in desk.text
+    assert "was read as Windows-1252" in desk.text
 
 
 def test_simple_vote_leaves_out_a_ticked_value(site):
@@ -143,12 +128,12 @@ def test_simple_review_links_to_the_majority_of_a_special_resolution(site):
 
 def test_doubts_of_the_committee_and_the_proxies_reach_the_review(tmp_path):
     office = Office.create(tmp_path / "vote", QUESTION_TEMPLATES["referendum"](OPENS))
-    office.import_roll(CZECH)
+    office.import_roll(DANISH)
     office.allow_proxies(1)
-    office.import_proxies("giver;holder\nJiří Dvořák;Anna Černá\n".encode("cp1250"))
-    members = "name;role\nJiří Dvořák;president\nAnna Černá;secretary\nAda Roy;delegate\n"
+    office.import_proxies("giver;holder\nSøren Bjørn;Bjørg Møller\n".encode("cp1252"))
+    members = "name;role\nSøren Bjørn;president\nBjørg Møller;secretary\nAda Roy;delegate\n"
     members += "Bo Duc;delegate\nCy Lys;delegate\nDi Fox;delegate\n"
-    (file := tmp_path / "committee.csv").write_bytes(members.encode("cp1250"))
+    (file := tmp_path / "committee.csv").write_bytes(members.encode("cp1252"))
     files = SetUpFiles(office.folder, office.draft, is_new=False)
     files.read_bureau(file)
     files.save(office)
@@ -163,24 +148,24 @@ def test_candidates_doubts_stay_until_their_own_table_is_replaced(tmp_path):
     ]
     office = Office.create(tmp_path / "vote", hosted_draft(contests=contests))
     headings = "contest;list;candidate;date of birth\n"
-    first = headings + "one;A;Jiří Dvořák;1970-05-31\none;B;Anna Černá;1980-05-31\n"
-    office.import_lists(first.encode("cp1250"))
+    first = headings + "one;A;Søren Bjørn;1970-05-31\none;B;Bjørg Møller;1980-05-31\n"
+    office.import_lists(first.encode("cp1252"))
     office.import_lists(headings + "two;A;Ada Roy;1971-05-31\ntwo;B;Bo Duc;1981-05-31\n")
-    assert "Windows-1250" in doubts(office)
+    assert "Windows-1252" in doubts(office)
     office.import_lists(first)
     assert doubts(office) == ""
 
 
 def test_proxies_doubts_stay_until_their_own_table_is_read_again(tmp_path):
     office = Office.create(tmp_path / "vote", QUESTION_TEMPLATES["referendum"](OPENS))
-    office.import_roll(CZECH + "3;Ada Roy;c@example.org\n4;Bo Duc;d@example.org\n")
+    office.import_roll(DANISH + "3;Ada Roy;c@example.org\n4;Bo Duc;d@example.org\n")
     office.allow_proxies(1)
-    first = "giver;holder\nJiří Dvořák;Anna Černá\n"
-    office.import_proxies(first.encode("cp1250"))
+    first = "giver;holder\nSøren Bjørn;Bjørg Møller\n"
+    office.import_proxies(first.encode("cp1252"))
     office.import_proxies("giver;holder\nAda Roy;Bo Duc\n")
-    assert "Windows-1250" in doubts(office)
+    assert "Windows-1252" in doubts(office)
     office.import_proxies(first)
-    assert "Windows-1250" not in doubts(office)
+    assert "Windows-1252" not in doubts(office)
 
 
 def test_values_ticked_one_after_the_other_all_stay_out(site):

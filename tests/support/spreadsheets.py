@@ -14,7 +14,7 @@ from pathlib import Path
 from openpyxl import Workbook
 
 TABLES = Path(__file__).parents[1] / "tables"
-ENCODINGS = ("utf-8", "utf-8-sig", "utf-16", "utf-16-be", "utf-32", "cp1252", "mac-roman", "cp850")
+ENCODINGS = ("utf-8", "utf-8-sig", "utf-16", "utf-16-be", "utf-32", "cp1252")
 
 
 def _cells(change):
@@ -61,13 +61,11 @@ def as_xlsx(*sheets) -> bytes:
 
 
 def saved(rows) -> Iterator[tuple[str, bytes]]:
-    """Yield every habit in every encoding with every separator, and as a workbook."""
+    """Yield every habit in every encoding that is no guess, with every separator, and as a workbook."""
     dice = random.Random(0)
     for habit, encoding, separator in product(HABITS, ENCODINGS, ",;\t|"):
         end, quoting = dice.choice(["\n", "\r\n", "\r"]), dice.choice([csv.QUOTE_MINIMAL, csv.QUOTE_ALL])
         text = as_csv(HABITS[habit](rows), separator, end, quoting)
-        if encoding == "cp850":  # which has no typographic apostrophe
-            text = text.replace("\u2019", "'")
         yield f"{habit}, {encoding}, {separator + end!r}", text.encode(encoding)
     for habit, change in HABITS.items():
         yield f"{habit}, xlsx", as_xlsx(change(rows))

@@ -264,6 +264,12 @@ def check(folder: Path, email: str, phone: str, vote: str) -> None:
     help="Read the column with this heading or letter as NAME.",
 )
 @click.option("--sheet", default="", help="The workbook's sheet to read.")
+@click.option(
+    "--encoding",
+    default="",
+    metavar="NAME",
+    help="The encoding of a CSV file, such as cp1250; by default it is detected.",
+)
 @click.option("--header-line", type=click.IntRange(0, 100), default=0, help="The line of the headings.")
 @click.option("--no-header", is_flag=True, help="The table has no headings: its first line is a person.")
 @click.option("--skip-line", multiple=True, metavar="LINES", help="Leave out these lines, such as 5,8-12.")

@@ -11,7 +11,7 @@ from django.conf import settings
 from django.utils.translation import override
 
 from evote.cli.terminal.i18n import language_in_use, translated
-from evote.encoding.text_decoding import decode_text
+from evote.encoding.text_decoding import decode_text_file
 from evote.frontend.files import write_durably
 from evote.storage.files import read_bounded
 from evote.web._hosting.screens.time_formatting import time_with_zone
@@ -36,7 +36,9 @@ def order_mailing(
         mailing = control.draft(kind)
         stored = {
             "subject": mailing.subject,
-            "text": decode_text(read_bounded(text, _MAX_TEXT_BYTES)) if text else mailing.text,
+            "text": decode_text_file(read_bounded(text, _MAX_TEXT_BYTES), str(text), "ANS-6")
+            if text
+            else mailing.text,
             "language": mailing.language or settings.LANGUAGE_CODE,
         }
         form = MailingForm(

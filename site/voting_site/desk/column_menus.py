@@ -10,6 +10,7 @@ from typing import Any, Final, NamedTuple, Self
 from django.utils.translation import gettext as _
 
 from evote._readers.swapped_tables import swap_hint
+from evote.tables.encoding_question import spellings
 from evote.tables.header import column_letter
 from evote.tables.line_report import LineReason, LineReport, NotedLine
 from evote.tables.reading import TableReader
@@ -18,7 +19,7 @@ from voting_site.form_validation import FormError, parse_number, translated
 from voting_site.languages import language_column
 
 _PART_OF_NAME: Final = "name+"
-_OPTIONS: Final = ("choices", "sheet", "header_line", "skip_hidden", "no_header")
+_OPTIONS: Final = ("choices", "sheet", "header_line", "skip_hidden", "no_header", "encoding")
 
 
 class Menu(NamedTuple):
@@ -45,6 +46,7 @@ class TablePreview:
     Attributes:
         name_column: The column that holds people's names, and `name_parts` all the indices that are joined for it.
         noted: The lists of `LineReport`, by name.
+        spellings: While the encoding is a guess, some names as each encoding reads them.
     """
 
     columns: list[str]
@@ -67,6 +69,7 @@ class TablePreview:
     people: int = 0
     added_places: list[int] = field(default_factory=list)
     unread_values: list[tuple[int, str, int]] = field(default_factory=list)
+    spellings: dict[str, str] = field(default_factory=dict)
 
     @classmethod
     def of(cls, reader: TableReader) -> Self:
@@ -100,6 +103,7 @@ class TablePreview:
             reader.lines.people,
             header.added_places,
             unread_values=reader.lines.unread_values,
+            spellings=spellings(reader.encoding_question) if reader.encoding_question else {},
         )
 
     @property
@@ -139,7 +143,7 @@ class TablePreview:
     @property
     def is_unclear(self) -> bool:
         """Whether the organiser must choose something before the table can be read."""
-        return self.are_columns_unclear or bool(self.noted.get("doubts"))
+        return self.are_columns_unclear or bool(self.noted.get("doubts") or self.spellings)
 
     @property
     def are_columns_unclear(self) -> bool:
@@ -215,6 +219,12 @@ class TablePreview:
 
     def options_from(self, form: Mapping[str, Any]) -> dict[str, Any]:
         """Return the keyword arguments of `TableReader` that the submitted menus stand for."""
+        if self.spellings:  # it is asked alone, since the headings and the lines depend on it
+            if form.get("encoding") not in self.spellings:
+                raise FormError(
+                    _("Choose the spelling that is right, or save the file as “CSV UTF-8”."), "encoding"
+                )
+            return self.options | {"encoding": form["encoding"]}
         options = self.options | {"sheet": form.get("sheet", ""), "skip_hidden": "skip_hidden" in form}
         # On another sheet or line, the menus no longer stand above the same headings.
         if options["sheet"] not in ("", *self.sheets[:1]):

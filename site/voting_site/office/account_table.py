@@ -160,6 +160,7 @@ def _refuse_strangers(
 def _open(reader: TableReader, roll: RollIndex, faults: Faults) -> PeopleReader:
     """Find the table's columns, with the voters' ids where the roll finds them."""
     people = PeopleReader(reader, COLUMNS, faults, MAX_BYTES, is_elector=roll.has_similar)
+    reader.verify_encoding(faults, has_option=True)
     positions = reader.header.positions
     # Where no other column has the ids, «Identifiant» is no secret, and «Numéro» or «RPPS» is the id too.
     place = Header(0, reader.header.headings, [VOTER_ID]).positions.get(VOTER_ID.name)

@@ -98,6 +98,7 @@ def _read_changes(data: bytes) -> tuple[list[_Change], list[str]]:
     unreached = {voter_id(one.user): one for one in reach.with_status().filter(status__in=reach.TO_FIX)}
     # The numbers say who is meant, so nothing else makes a double.
     people = PeopleReader(reader, _COLUMNS, faults, MAX_BYTES, doubles=False, is_elector=voters.__contains__)
+    reader.verify_encoding(faults, has_option=False)
     reader.header.missing += ["email"] * {"email", "phone"}.isdisjoint(reader.header.positions)
     changes, unchanged, reached = list[_Change](), list[int](), list[int]()
     for line, row in people.clean_rows(least=1):

@@ -93,7 +93,7 @@ def page_text(page: str, wanted: str) -> PageText:
         try:
             source = decode_text(read_bounded(file, MAX_BYTES)) if file.exists() else ""
         except (EvoteError, OSError, UnicodeError):
-            log.error("%s cannot be read as text.", file.name)  # noqa: TRY400 - no traceback
+            log.error("%s cannot be read as text; save it as UTF-8.", file.name)  # noqa: TRY400 - no traceback
             continue
         is_model = source.strip() in ("", _default_text(page, code).source.strip())
         if not (is_model or is_released_model(source)):

@@ -138,6 +138,7 @@ def read_bureau(table: Table) -> list[tuple[str, Role]]:
 
 def _read_entries(reader: TableReader, faults: Faults) -> list[_Entry]:
     people = PeopleReader(reader, _COLUMNS, faults, MAX_BUREAU_BYTES, doubles=False)
+    reader.verify_encoding(faults, has_option=True)  # the committee is read before a folder exists
     headings = list(enumerate(map(heading_words, people.header.headings)))
     of_replaced = [place for place, heading in headings if _REPLACED_HEADING.search(heading)]
     of_unions = [place for place, heading in headings if _LIST_HEADING.search(heading)]

@@ -41,7 +41,7 @@ def table_reader(table: Table, limit: int) -> TableReader:
     if isinstance(table, bytes | bytearray):
         return TableReader(bytes(table))
     if isinstance(table, str) and "\n" in table:
-        return TableReader(table.encode())
+        return TableReader(table.encode(), encoding="utf-8")
     if isinstance(table, str | Location):
         return TableReader(read_table_file(table, limit))
     rows, text = list_rows(table), io.StringIO()
@@ -50,7 +50,7 @@ def table_reader(table: Table, limit: int) -> TableReader:
     writer.writerows(rows)
     data = text.getvalue().encode()
     # A program's rows are meant as they are: none is a heading, a total or a double.
-    return TableReader(data, header_line=1, keep_lines=range(2, data.count(b"\n") + 1))
+    return TableReader(data, header_line=1, keep_lines=range(2, data.count(b"\n") + 1), encoding="utf-8")
 
 
 def is_program_rows(table: Table) -> TypeGuard[Iterable[Mapping[str, object]]]:

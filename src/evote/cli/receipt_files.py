@@ -9,7 +9,7 @@ from email import message_from_bytes
 from typing import Final
 
 from evote.cli.terminal.i18n import Misuse
-from evote.encoding.text_decoding import decode_text
+from evote.encoding.text_decoding import decode
 
 _ENCODED_MAIL: Final = re.compile(rb"(?im)^Content-Transfer-Encoding: *(base64|quoted-printable)")
 
@@ -27,6 +27,7 @@ def receipt_text(data: bytes) -> str:
                 b"\n".join(body for part in parts if isinstance(body := part.get_payload(decode=True), bytes))
                 or data
             )
-    with suppress(UnicodeDecodeError):
-        return decode_text(data).strip()
-    return data.decode(errors="replace").strip()
+    try:
+        return decode(data).text.strip()  # a guess does no harm: a reference is the same in every code page
+    except UnicodeDecodeError:
+        raise Misuse("This file is not text. Copy the receipt's reference, or save it as UTF-8.") from None

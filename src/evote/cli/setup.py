@@ -42,6 +42,7 @@ class _Given:
     bureau: Path | None
     professions: Path | None
     rules: Path | None
+    encoding: str
     opens: int | None
     closes: int | None
     title: str | None
@@ -72,6 +73,12 @@ class _Given:
     help="Folder of the professions de foi; by default beside the candidates' table, or in 'professions' there.",
 )
 @click.option("--rules", type=FILE_PATH, help="Table of eligibility rules, in place of the template's.")
+@click.option(
+    "--encoding",
+    default="",
+    metavar="NAME",
+    help="The encoding of a CSV file, such as cp1250; by default it is detected.",
+)
 @click.option(
     "--template",
     type=click.Choice([drafts.HOSPITAL, drafts.OTHER_BODY]),
@@ -113,7 +120,7 @@ def setup(directory: Path, **options: Any) -> None:
         verify_board_can_hold(draft)
     say("Opens: {time}", time=format_time(draft.timetable.opens))
     say("Closes: {time}", time=format_time(draft.timetable.closes))
-    files = SetUpFiles(directory, draft, is_new=is_new)
+    files = SetUpFiles(directory, draft, is_new=is_new, encoding=given.encoding)
     _read_files(files, given)
     refused = ", ".join(map(str, files.refused))
     if is_new:

@@ -9,7 +9,7 @@ from dataclasses import dataclass, field, replace
 from pathlib import Path
 
 from evote._internal.translatable_count_phrases import ballots_in_words, voters_in_words
-from evote._readers.bureau_table import read_bureau
+from evote._readers.bureau_table import MAX_BUREAU_BYTES, read_bureau
 from evote._readers.candidates.columns import MAX_LISTS_BYTES, names_no_known_body
 from evote._readers.candidates.new_contests import targets_of
 from evote._readers.candidates.profession_files import ProfessionFiles
@@ -28,6 +28,7 @@ from evote.documents.bureau_members_text import describe_quorum, describe_truste
 from evote.errors import REFUSALS, ParameterError
 from evote.manifest import Draft, KeyPolicy
 from evote.manifest.civil_service_policy import civil_service_policy
+from evote.manifest.trustee_threshold_policy import Role
 from evote.manifest.voter_anonymity_check import ballots_to_cast
 from evote.notices import collect_notices, notice
 from evote.office.organiser_api import Office
@@ -44,6 +45,7 @@ from evote.phrases import Phrase
 from evote.storage.files import write_durably
 from evote.tables.flag_hints import choice_hints
 from evote.tables.reading import TableReader
+from evote.wizard.encoding_question import ask_about_encoding
 from evote.wizard.label_questions import LabelQuestions
 from evote.wizard.prompts import confirm
 from evote.wizard.roll_reading import read_roll_for_draft
@@ -61,6 +63,7 @@ class SetUpFiles:
 
     Attributes:
         is_new: Whether `directory` holds no election yet.
+        encoding: That of the tables that are not in Unicode, if it was named.
         refused: The files that could not be read. The reason has been shown.
         names_no_known_body: Whether the table of candidates was refused, and is about none of the draft's bodies.
     """
@@ -68,6 +71,7 @@ class SetUpFiles:
     directory: Path
     draft: Draft
     is_new: bool
+    encoding: str = ""
     refused: list[Path] = field(default_factory=list)
     names_no_known_body: bool = False
     _policy: KeyPolicy | None = None
@@ -93,11 +97,14 @@ class SetUpFiles:
             finally:
                 print_notices(noticed)
 
+    def _reader(self, file: Path, limit: int) -> TableReader:
+        return replace(table_reader(file, limit), encoding=self.encoding)
+
     def read_bureau(self, file: Path) -> None:
         """Read the committee, and show who holds which share."""
         with self._reading(file):
             with collect_doubts() as doubts:
-                policy = civil_service_policy(read_bureau(file))
+                policy = civil_service_policy(_read_bureau_asking(self._reader(file, MAX_BUREAU_BYTES)))
             self._policy = policy
             self._committee_doubts = doubts
             say_each(list(describe_trustees(*policy.groups)))
@@ -106,7 +113,7 @@ class SetUpFiles:
     def read_lists(self, file: Path, professions: Path | None) -> None:
         """Read the candidates, and the professions de foi in this folder or else beside their table."""
         with self._reading(file):
-            reader = table_reader(file, MAX_LISTS_BYTES)
+            reader = self._reader(file, MAX_LISTS_BYTES)
             files = ProfessionFiles(professions) if professions else ProfessionFiles.beside(file)
             try:
                 self._lists = self._read_lists_asking(reader, files)
@@ -157,7 +164,7 @@ class SetUpFiles:
     def read_roll(self, file: Path) -> None:
         """Read the roll, for the contests that the candidates make."""
         with self._reading(file):
-            reader = table_reader(file, MAX_ROLL_BYTES)
+            reader = self._reader(file, MAX_ROLL_BYTES)
             draft = self._with_lists
             rules = applicable_rules(
                 self._rules or stored_rules(self.directory, draft), self.directory, reader
@@ -216,6 +223,15 @@ class SetUpFiles:
                 voters=voters_in_words(counted.voters),
                 ballots=ballots,
             )
+
+
+def _read_bureau_asking(reader: TableReader) -> list[tuple[str, Role]]:
+    try:
+        return read_bureau(reader)
+    except ParameterError:
+        if not (is_interactive() and ask_about_encoding(reader)):
+            raise
+    return read_bureau(reader)
 
 
 def _describe_lists(prepared: PreparedLists) -> Phrase:

@@ -132,6 +132,7 @@ def _rows(data: bytes, columns: tuple[Column, ...], faults: Faults) -> Iterator[
 
     reader = TableReader(data)
     rows = reader.open(columns, faults, MAX_FILE_BYTES)
+    reader.verify_encoding(faults, has_option=False)
     if "code" in reader.header.headings:
         raise faults.error(Phrase("it holds the secret voting codes, which are for the printer alone"))
     return reader.clean_rows(rows, faults, least=1)

@@ -6,29 +6,25 @@ Spec: ANS-6
 
 from __future__ import annotations
 
+import codecs
 import re
 import unicodedata
-from codecs import BOM_UTF8, BOM_UTF16_BE, BOM_UTF16_LE, BOM_UTF32_BE, BOM_UTF32_LE
-from itertools import filterfalse, islice
-from typing import Final
+from itertools import filterfalse
+from typing import Final, NamedTuple
 
 from evote.encoding.allowed_characters import without_joiners
 from evote.errors import ParameterError
 
-_CODE_PAGES: Final = ("Windows-1252", "Mac-Roman", "CP850")
-_COMMON: Final = "éèêëàâçîïôùûüöäÉ’\u00a0"
-_RARE: Final = "áãåæíìñóòõøœßšúýÿž«»“”‘–—…°€§•·ºª"
-_CENTRAL_PAGE: Final = "Windows-1250"
-_CENTRAL_ALPHABETS: Final = ("áäčďéěíĺľňóôŕřšťúůýž", "ąćęłńóśźż")  # Czech with Slovak, and Polish
-_CENTRAL_SIGNS: Final = "öü„“”‘’–—…°€§\u00a0"
-_ONLY_CENTRAL: Final = re.compile(
-    "ř[íá]|[íá]ř|[A-Za-z][ěąłż][a-z]|Č[aeiouáí]|[a-z]č[aeiouáí]|Ł[a-z]|[ae]ł|ńsk"
-)
-"""Spellings whose bytes make no word in a Western code page, as «Jiří» gives «Jiøí»."""
-_NON_ASCII_RUN: Final = re.compile(rb"(?s).?[\x80-\xff]{1,5}")
-_UTF8_SEQUENCE: Final = re.compile(rb"[\xc2-\xc5][\x80-\xbf]|\xe2\x80[\x80-\xbf]")
+CODE_PAGES: Final = (
+    "cp1252", "cp1250", "cp1251", "cp1253", "cp1254", "cp850", "cp852", "mac-roman", "mac-latin2",
+)  # fmt: skip
+"""The eight-bit encodings in which spreadsheets save European text. With more, chardet is wrong more often."""
+_UNICODE: Final = ("ascii", "utf-8", "utf-8-sig", "utf-16", "utf-16-le", "utf-16-be", "utf-32")
+# Python also has codecs that are no character set, such as "punycode" and "hex".
+_CHARACTER_SET: Final = re.compile(r"ascii|utf-(8|16|32)|cp\d|iso8859|mac-|koi8|shift_jis|euc_|gb|big5")
+_UTF8_ACCENT: Final = re.compile(rb"[\xc3-\xc5](?<![\x80-\xff].)[\x80-\xbf](?![\x80-\xc2\xc6-\xff])")
+"""A Latin letter in UTF-8, which a code page would show as in «SÃ©bastien»."""
 _ASCII_WORD: Final = re.compile("[0-9a-zA-Z]+")
-_SAMPLE: Final = 10_000
 # Before Unicode 5.1, Malayalam wrote a chillu letter as consonant, virama and joiner. No title may end a word with a
 # joiner (ENC-4), so there the equal letter takes its place.
 _CHILLUS: Final = dict(zip("ണനരറലളക", "ൺൻർർൽൾൿ", strict=True))
@@ -37,18 +33,68 @@ _FINAL_CHILLU: Final = re.compile(f"([{''.join(_CHILLUS)}])\u0d4d\u200d(?![\u0d0
 _INVISIBLE: Final = re.compile("[\u00ad\u061c\u200b\u200e\u200f\u202a-\u202d\u2060\u2066-\u2069\ufeff]")
 
 
-def decode_text(data: bytes) -> str:
-    """Decode bytes to text in their detected encoding, dropping any byte order mark and normalising line endings.
+class Decoded(NamedTuple):
+    """A file's text, without a byte order mark and with Unix line endings.
+
+    Attributes:
+        encoding: Python's name for the encoding in which it was read.
+        is_guess: Whether a person must confirm that encoding: nobody named it, and it is not Unicode or Windows-1252.
+    """
+
+    text: str
+    encoding: str
+    is_guess: bool
+
+
+def decode(data: bytes, named: str = "") -> Decoded:
+    """Decode a file that a person brought, in the encoding that they `named`, or else the one that chardet finds.
+
+    A file in Unicode is read as such whatever code page is named, since it may have been saved again meanwhile.
 
     Raises:
-        UnicodeDecodeError: The encoding cannot be detected.
+        UnicodeDecodeError: The file is no text, mixes two encodings, or is not in the named encoding.
+        LookupError: No encoding has that name.
     """
-    text = data.decode(encoding_of(data)).lstrip("\ufeff").removesuffix("\x1a")  # DOS end-of-file mark
-    return text.replace("\r\r\n", "\n").replace("\r\n", "\n").replace("\r", "\n")
+    encoding = named and encoding_name(named)
+    if not encoding.startswith("utf"):
+        import chardet  # only now: voting and verifying do without it
+
+        # By default it reads only the start, and misses an accent further down.
+        found = chardet.detect(
+            data, max_bytes=len(data) or 1, no_match_encoding=None, include_encodings=_UNICODE + CODE_PAGES
+        )["encoding"]
+        if not named or (found and encoding_name(found) in _UNICODE):
+            encoding = encoding_name(found or "utf-8")  # without an answer, decoding says where the fault is
+    if not named and encoding in CODE_PAGES and _UTF8_ACCENT.search(data):
+        data.decode()  # raises: no single encoding is right for a file that was pasted together from two
+    text = data.decode(encoding).lstrip("\ufeff").removesuffix("\x1a")  # DOS end-of-file mark
+    text = text.replace("\r\r\n", "\n").replace("\r\n", "\n").replace("\r", "\n")
+    return Decoded(text, encoding, is_guess=not named and encoding not in (*_UNICODE, "cp1252"))
+
+
+def encoding_name(typed: str) -> str:
+    """Return Python's name for an encoding, such as "cp1250" for "Windows-1250"; raise `LookupError` if it has none."""
+    name = codecs.lookup(typed.strip()).name if typed.isprintable() else ""
+    if not _CHARACTER_SET.match(name):
+        raise LookupError(typed)
+    return name
+
+
+def decode_text(data: bytes) -> str:
+    """Return the text of a file whose encoding nobody can confirm, such as a key or settings.
+
+    Raises:
+        UnicodeDecodeError: The file is no text, or its encoding is a guess.
+    """
+    text, _encoding, is_guess = decode(data)
+    if is_guess:
+        start = next((place for place, char in enumerate(text) if not char.isascii()), 0)
+        raise UnicodeDecodeError("utf-8", data, start, start + 1, "save the file as UTF-8")
+    return text
 
 
 def decode_text_file(data: bytes, name: str, check: str) -> str:
-    """Decode the bytes of an untrusted text file; raise ParameterError if its encoding cannot be detected.
+    """Decode the bytes of an untrusted text file; raise ParameterError if its encoding is a guess.
 
     The error names the file `name` and cites the specification's rule `check`.
     """
@@ -61,60 +107,6 @@ def decode_text_file(data: bytes, name: str, check: str) -> str:
             line=data.count(b"\n", 0, error.start) + 1,
             check=check,
         ) from None
-
-
-def encoding_of(data: bytes) -> str:
-    """Detect a text's encoding, defaulting to "utf-8"."""
-    if data.startswith((BOM_UTF32_BE, BOM_UTF32_LE)):
-        return "utf-32"
-    if data.startswith((BOM_UTF16_BE, BOM_UTF16_LE)):
-        return "utf-16"
-    # Without a BOM, zero bytes reveal UTF-16.
-    even, odd = data[0:4:2], data[1:4:2]
-    if odd == b"\0\0" and all(even):
-        return "utf-16-le"
-    if even == b"\0\0" and all(odd):
-        return "utf-16-be"
-    try:
-        data.decode()
-    except UnicodeDecodeError:
-        return _guess_code_page(data) or "utf-8"
-    return "utf-8"
-
-
-def _guess_code_page(data: bytes) -> str | None:
-    """Guess a text's legacy code page: the one in which its accented letters are most plausible.
-
-    Returns None if the text looks like Unicode, or if every code page makes nonsense of more than one accent in twenty.
-    """
-    if data.startswith(BOM_UTF8) or b"\0" in data or _UTF8_SEQUENCE.search(data):
-        return None
-    pieces = [found[0] for found in islice(_NON_ASCII_RUN.finditer(data), _SAMPLE)]
-    if _is_central_european(data, len(pieces)):
-        return _CENTRAL_PAGE
-    scores = {page: [_likelihood(piece.decode(page, "replace")) for piece in pieces] for page in _CODE_PAGES}
-    fitting = [page for page in _CODE_PAGES if 20 * scores[page].count(0) <= len(pieces)]
-    return max(fitting, key=lambda page: sum(scores[page]), default=None)
-
-
-def _is_central_european(data: bytes, accents: int) -> bool:
-    """Tell whether a text fits one Central European alphabet, and one in twenty of its `accents` proves it."""
-    text = data.decode(_CENTRAL_PAGE, "replace")
-    signs = {char.lower() for char in set(text) if not char.isascii()}
-    if not any(signs <= set(alphabet + _CENTRAL_SIGNS) for alphabet in _CENTRAL_ALPHABETS):
-        return False
-    return 20 * sum(1 for _ in islice(_ONLY_CENTRAL.finditer(text), _SAMPLE)) >= accents
-
-
-def _likelihood(piece: str) -> int:
-    """Rate how plausible a run of accented letters is in real text: 2 usual, 1 possible, 0 nonsense.
-
-    The run includes the character before it. The rating serves to guess a file's encoding.
-    """
-    signs = [char for char in piece if not char.isascii()]
-    if sum(map(str.isalpha, signs)) > 3 or (piece[0].islower() and piece[1:2].isupper()):
-        return 0
-    return min(2 if char in _COMMON else int(char.lower() in _COMMON + _RARE) for char in signs)
 
 
 def strip_invisible_marks(text: str) -> str:

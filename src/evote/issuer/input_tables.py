@@ -149,6 +149,7 @@ def _people(
     people = PeopleReader(
         reader, [*columns, *chosen], faults, MAX_ROLL_BYTES, doubles=not is_known, is_known=is_known
     )
+    reader.verify_encoding(faults, has_option=True)  # letters are printed at once
     rows, header = dict(people.rows()), reader.header
     postal = find_postal_columns(
         reader, {column.name: header.positions.get(column.name, "") for column in chosen}

@@ -21,6 +21,11 @@ _ERROR: Final = re.compile(
     r"#(N/A|(REF|VALUE|VALEUR|NAME|NOM|NUM|NOMBRE|NULL?|DIV/0)[!?]|##+)|Err ?:5[0-9]{2}"
 )
 _GARBLED: Final = re.compile("Ã[\u0080-\u00bf‰ˆ‡€]|â€|√[©®´ß]|\ufffd")
+_LOST_IN_NAME: Final = re.compile(r"\?[^\W\d_]|[^\W\d_]\?|\?\? \?\?")
+"""A spreadsheet writes "?" for each letter that its code page lacks."""
+_LOST_IN_TITLE: Final = re.compile(r"(?:^|[- ])\?+[^\W\d_]|[^\W\d_]\?+[a-zà-ÿ]|[A-Z]\?+[A-Z]{2}")
+"""The same, where no question can end."""
+_WEB_ADDRESS: Final = re.compile(r"://|\?\w+=")
 _SCIENTIFIC: Final = re.compile(r"[0-9]([.,][0-9]+[Ee]\+?|[Ee]\+)[0-9]{1,3}")
 _FORMATTED: Final = re.compile(r"[0-9]+[.,]0+|[1-9][0-9]{0,2}([ ,.'’][0-9]{3})+([.,]0+)?")
 _FULL_WIDTH_DIGITS: Final = str.maketrans("０１２３４５６７８９", "0123456789")
@@ -44,12 +49,32 @@ def clean_cell(cell: str) -> str:
 
 def clean_name(cell: str) -> str:
     """Like `clean_cell`, for the name of an elector or a trustee, from which joiners are dropped."""
-    return _clean(cell if cell.isascii() else without_joiners(cell), is_visible)
+    text = _clean(cell if cell.isascii() else without_joiners(cell), is_visible)
+    verify_name_is_whole(text)
+    return text
 
 
 def clean_title(cell: str) -> str:
     """Like `clean_cell`, for a title or a candidate's name, which keeps its joiners (ENC-4)."""
-    return _clean(cell, is_visible_title)
+    text = _clean(cell, is_visible_title)
+    if "?" in text and not _WEB_ADDRESS.search(text):
+        _verify_no_lost_letters(text, _LOST_IN_TITLE)
+    return text
+
+
+def verify_name_is_whole(name: str) -> None:
+    """Raise `BadLine` if question marks stand for letters of a person's name."""
+    if "?" in name:
+        _verify_no_lost_letters(name, _LOST_IN_NAME)
+
+
+def _verify_no_lost_letters(text: str, lost: re.Pattern[str]) -> None:
+    if lost.search(text):
+        raise BadLine(
+            "letters of {cell!r} were replaced by question marks when this file was saved; save the original as "
+            "'CSV UTF-8' or .xlsx, or type them again",
+            cell=text[:60],
+        )
 
 
 def _clean(cell: str, is_allowed: Callable[[str], bool]) -> str:

@@ -25,7 +25,7 @@ class OpenQuestion:
         text: The question, in whole sentences that name no argument or option. It may hold people's names.
         how: The sentence that names the argument, and the command's option, for each answer.
         columns: For "columns": a name for `TableReader.choices` -> the indices at which that column may be.
-        values: For "encoding", the encoding that was guessed. For "bonus", the contests that lack one.
+        values: For "encoding", the guess, and then the names shown. For "bonus", the contests that lack one.
 
     Spec: BOX-24
     """

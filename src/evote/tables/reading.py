@@ -7,16 +7,17 @@ Spec: BOX-1, MAN-16
 from __future__ import annotations
 
 from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from functools import partial
 from gettext import NullTranslations
 from itertools import chain, islice
 from typing import Final, Literal
 
-from evote.notices import notice, plain_notice
+from evote.notices import collect_notices, notice, plain_notice
 from evote.phrases import ENGLISH, Joined, Phrase, printable
 from evote.tables.cell_shapes import cell_at
 from evote.tables.column_names import ColumnName, documented_name, names_in_file
+from evote.tables.encoding_question import decode_table, note_windows_1252, question_on_guess
 from evote.tables.formats.delimited_text import read_csv
 from evote.tables.formats.detection import read_workbook
 from evote.tables.formats.merged_cells import Covered
@@ -24,7 +25,7 @@ from evote.tables.formats.sheet import Rows, Sheet, Struck, Unreadable
 from evote.tables.header import Column, Header, column_letter, heading_key
 from evote.tables.header_search import TITLE_LINES, find_header
 from evote.tables.line_report import LineReason, LineReport, quoted
-from evote.tables.open_questions import OpenQuestion
+from evote.tables.open_questions import OpenQuestion, verify_answered
 from evote.tables.row_errors import BadLine, Faults
 from evote.tables.skipped_values import SkippedValues
 
@@ -71,6 +72,7 @@ class TableReader:
         no_header: Whether the table has no headings, so that its first line is a person; by default that is inferred.
         skip_values: Pairs of a column, named as in `choices`, and a value. The rows that have one are left out.
         ignore_other_columns: Answers "none of them" to the question on the columns of numbers that are not read.
+        encoding: The encoding of a text file, such as "cp1250". It answers the question on one that was guessed.
         columns: The columns that the import looked for.
         header: The header that was found.
         sheets: The names of a workbook's visible sheets, the one that was read first.
@@ -96,6 +98,7 @@ class TableReader:
     no_header: bool = False
     skip_values: Collection[tuple[str | int, str]] = ()
     ignore_other_columns: bool = False
+    encoding: str = ""
     columns: Sequence[Column] = field(default=(), init=False)
     header: Header = field(default_factory=lambda: Header(0, (), ()), init=False)
     sheets: list[str] = field(default_factory=list, init=False)
@@ -138,7 +141,7 @@ class TableReader:
             self.header, sheet = (
                 self._choose_sheet(sheets, find)
                 if sheets
-                else read_csv(self.data, find, faults, may_be_list=may_be_list)
+                else self._read_text(find, faults, may_be_list=may_be_list)
             )
         except Unreadable as error:
             raise faults.error(error.phrase) from None
@@ -161,6 +164,41 @@ class TableReader:
         also = (heading for column in self.columns if column.name == name for heading in column.also)
         keys = set(map(heading_key, (name, *also)))
         return self.ignore_other_columns or not keys.isdisjoint(map(heading_key, self.choices))
+
+    def _read_text(
+        self, find: Callable[[Rows], Header], faults: Faults, *, may_be_list: bool
+    ) -> tuple[Header, Sheet]:
+        text, encoding, is_guess = decode_table(self.data, self.encoding)
+        if is_guess:
+            # The question needs all the rows, and is asked even if the import stops at the header.
+            with collect_notices(alone=True):
+                header, sheet = read_csv(text, find, replace(faults, found=[]), may_be_list=may_be_list)
+            named = (column.name for column in self.columns if column.holds in ("name", "first_name"))
+            places = {header.positions[name] for name in named if name in header.positions}
+            rows = chain(
+                (cells for _line, cells in sheet.rows),
+                ([line] for line in text.split("\n", header.line)[:-1]),
+            )
+            self.questions.append(question_on_guess(encoding, rows, places))
+        elif encoding == "cp1252" and not self.encoding:
+            note_windows_1252(self.data)
+        return read_csv(text, find, faults, may_be_list=may_be_list)
+
+    @property
+    def encoding_question(self) -> OpenQuestion | None:
+        """The question on the encoding of an opened table, if that was guessed."""
+        return next((question for question in self.questions if question.kind == "encoding"), None)
+
+    def verify_encoding(self, faults: Faults, *, has_option: bool) -> None:
+        """Refuse an opened table whose encoding is a guess. It is for the imports that keep no open question.
+
+        `has_option` tells whether the person can name the encoding, or can only save the file again.
+        """
+        if not (question := self.encoding_question):
+            return
+        if not has_option:
+            raise faults.error(Phrase("its encoding is unclear; in the spreadsheet, save it as 'CSV UTF-8'"))
+        verify_answered([question], faults.subject)
 
     def verify_size(self, faults: Faults, limit: int) -> None:
         """Refuse a file of more than `limit` bytes."""
@@ -324,8 +362,10 @@ class TableReader:
 
     @property
     def is_unclear(self) -> bool:
-        """Whether there is something for a person to choose: the sheet, the first line, or a column."""
+        """Whether there is something for a person to choose: the encoding, the sheet, the first line, or a column."""
         header = self.header
+        if self.encoding_question:
+            return True
         return self.is_sheet_unclear or header.is_start_unclear or bool(header.missing or header.doubts)
 
     def verify_header(self, faults: Faults) -> None:

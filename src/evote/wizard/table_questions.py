@@ -15,12 +15,15 @@ from evote.tables.header import column_letter
 from evote.tables.line_report import LineReason, NotedLine, group_by_reason, listed
 from evote.tables.open_questions import OpenQuestion
 from evote.tables.reading import TableReader
+from evote.wizard.encoding_question import ask_about_encoding
 from evote.wizard.prompts import choose, confirm, tell
 
 
 def ask_about_columns(reader: TableReader) -> bool:
-    """Ask for the sheet, or for one missing column; return whether there is an answer to try."""
+    """Ask for the encoding, the sheet, or one missing column; return whether there is an answer to try."""
     header = reader.header
+    if ask_about_encoding(reader):  # a wrong one also garbles the headings
+        return True
     if reader.is_sheet_unclear:
         reader.sheet = reader.sheets[choose("Which sheet holds the electors?", _entries(reader.sheets))]
         return True
@@ -83,6 +86,8 @@ def answer_open_questions(reader: TableReader, read: Callable[[], object]) -> No
 
 def ask_open_questions(reader: TableReader) -> bool:
     """Ask the first question that the last reading left open; return whether there is an answer to try."""
+    if ask_about_encoding(reader):
+        return True
     for question in reader.questions:
         if question.kind == "columns":
             _ask_about_numbers(reader, question)

@@ -11,11 +11,12 @@ from django.utils.translation import gettext as _
 from evote._readers.roll.builder import RollBuilder
 from evote._readers.roll.prepared_roll import PreparedRoll
 from evote.manifest.model import Election
-from evote.tables.cell_text_cleaning import clean_cell
+from evote.tables.cell_text_cleaning import clean_cell, clean_name
 from evote.tables.people.stray_rows import is_total_row
 from evote.tables.row_errors import BadLine
 from voting_site.desk.roll.account_validation import CONTACTS, validate_account
 from voting_site.desk.roll.voter_table import (
+    NAME_COLUMNS,
     Row,
     VoterTable,
     address_of,
@@ -109,7 +110,9 @@ def _verify_cells(row: Row) -> None:
         raise FormError(words % {"cells": row["doubt"]}, "name")
     for column, cell in row.items():
         try:
-            if column not in CONTACTS and column != "rpps":
+            if column in NAME_COLUMNS:
+                clean_name(cell)
+            elif column not in CONTACTS and column != "rpps":
                 clean_cell(cell)
         except BadLine as fault:  # such as a formula error or garbled accents
             raise FormError(as_sentence(fault.phrase), column) from None

@@ -49,6 +49,7 @@ class Command(VoteCommand):
             "--column", action="append", default=[], metavar="NAME=HEADING", help="read that column as NAME"
         )
         parser.add_argument("--sheet", default="", help="the workbook's sheet to read")
+        parser.add_argument("--encoding", default="", help="the encoding of a CSV file, such as cp1250")
         parser.add_argument("--header-line", type=int, default=0, help="the line of the headings")
         parser.add_argument("--no-header", action="store_true", help="the first line is a person")
         parser.add_argument(
@@ -149,6 +150,7 @@ def _reader_of(file: Path, options: dict[str, Any]) -> TableReader:
         skip_lines=parse_lines(",".join(options["skip_line"])),
         keep_lines=parse_lines(",".join(options["keep_line"])),
         skip_hidden=options["skip_hidden"],
+        encoding=options["encoding"],
     )
 
 

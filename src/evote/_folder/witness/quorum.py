@@ -159,7 +159,10 @@ def import_cosignatures(
     try:
         lines = [line for line in decode_text(data).split("\n") if line.startswith("\u2014 ")]
     except UnicodeDecodeError:
-        raise EncodingError("This is not a file of cosignatures: it is not text.", check="BRD-4") from None
+        raise EncodingError(
+            "This is not a file of cosignatures: it is not text. If it is one, save it as UTF-8.",
+            check="BRD-4",
+        ) from None
     if changed := merge_cosignatures(record, manifest, private, lines):
         return changed
     sizes = []

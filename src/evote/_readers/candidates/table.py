@@ -48,6 +48,7 @@ from evote.params import MAX_CONTESTS, MAX_OPTIONS
 from evote.phrases import Phrase
 from evote.tables.birth_date_parsing import contains_date, parse_birth_date
 from evote.tables.cell_shapes import cell_at
+from evote.tables.cell_text_cleaning import verify_name_is_whole
 from evote.tables.common_columns import read_sex
 from evote.tables.header import Header
 from evote.tables.people.names import whole_name
@@ -163,6 +164,7 @@ def read_all_lines(
     try:
         columns = choose_columns(reader, targets, faults)
         if not choices and (typed := agenda_rows(reader, targets, faults)):
+            reader.verify_encoding(faults, has_option=True)  # without a header, no front end could ask later
             reader.header, reader.preview = (
                 Header(0, (), ()),
                 [],
@@ -310,6 +312,7 @@ def _enter_rows(
 
 
 def _verify_person(row: dict[str, str], clock: Clock) -> None:
+    verify_name_is_whole(candidate_name(row))
     if contains_date(candidate_name(row), clock) or any(
         parse_birth_date(row[column], clock=clock) for column in ("candidate", "affiliation", "unions")
     ):

@@ -15,7 +15,7 @@ from evote._readers.candidates.cells import Row
 from evote._readers.candidates.columns import LIST_COLUMNS
 from evote._readers.candidates.targets import PROPOSALS, CandidateTarget
 from evote._readers.candidates.typed_candidates import offices_in
-from evote.encoding.text_decoding import decode_text
+from evote.encoding.text_decoding import decode
 from evote.notices import collect_notices, notice
 from evote.tables.reading import TableReader
 from evote.tables.row_errors import Faults
@@ -33,10 +33,7 @@ def agenda_rows(reader: TableReader, targets: Sequence[CandidateTarget], faults:
     )
     if is_directed or is_table or not is_for_people or len(reader.data) > _MAX_BYTES:
         return []
-    try:
-        text = decode_text(reader.data)
-    except UnicodeDecodeError:
-        return []
+    text = decode(reader.data, reader.encoding).text  # the reader has asked about a guess
     is_csv = bool(_EMPTY_CELL.search(text))
     text = _EMPTY_CELL.sub("", text)
     if not _is_agenda(text, is_csv=is_csv):

@@ -53,6 +53,7 @@ class _ProxyTable:
             find=partial(find_proxy_header, index),
             is_known=self._is_known,
         )
+        reader.verify_encoding(faults, has_option=True)  # its names are looked up, and would not be found
         self._cells: list[str] = []
         givers, holders = self._sides("giver"), self._sides("holder")
         # In a list of members, most lines have no proxy. Under «Mandant», a line without a holder is a mistake.

@@ -182,6 +182,7 @@ class EligibilityRules:
         faults = _faults()
         reader = table_reader(table, MAX_RULES_BYTES)
         rows, header = reader.open(_OUTCOME, faults, MAX_RULES_BYTES), reader.header
+        reader.verify_encoding(faults, has_option=False)
         if reader.is_unclear:
             reader.verify_header(faults)
         places, rules = _condition_places(header, faults), []

@@ -87,5 +87,5 @@ def read_codes(path: Path) -> dict[str, str]:
 
 
 def read_text(path: Path) -> str:
-    """Read a user's text file; raise `ParameterError` if its encoding cannot be detected."""
+    """Read a user's text file; raise `ParameterError` if its encoding is a guess."""
     return decode_text_file(read_bounded(path, _MAX_TEXT_FILE), printable(path), "KEY-9")

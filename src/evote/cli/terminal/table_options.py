@@ -16,7 +16,7 @@ from evote.cli.terminal.i18n import translated
 from evote.cli.terminal.options import combined
 from evote.errors import ParameterError
 from evote.notices import notice
-from evote.phrases import Joined, printable, quote_argument
+from evote.phrases import Joined, Phrase, printable, quote_argument
 from evote.tables.flag_hints import flag_hints
 from evote.tables.header import column_letter
 from evote.tables.line_report import parse_lines
@@ -51,6 +51,8 @@ table_options = combined(
     click.option("--ignore-other-columns", is_flag=True,
                  help="Confirm that no unread column of numbers gives votes, places on a list or ids."),
     click.option("--sheet", default="", help="The workbook's sheet to read."),
+    click.option("--encoding", default="", metavar="NAME",
+                 help="The encoding of a CSV file, such as cp1250; by default it is detected."),
     click.option("--header-line", type=click.IntRange(0, 100), default=0,
                  help="The line of the headings; by default it is searched for."),
     click.option("--no-header", is_flag=True, help="The table has no headings: its first line is a person."),
@@ -73,6 +75,12 @@ def reading_table(file: Path, limit: int, **options: Any) -> Iterator[TableReade
         yield reader
     except ParameterError as error:
         hints = list(flag_hints(reader))
+        if question := reader.encoding_question:
+            guess = Phrase(
+                "it was read as {encoding}, which is a guess; name its encoding with --encoding",
+                encoding=question.values[0],
+            )
+            hints.insert(0, guess)
         if hints and (reason := error.phrase.values.get("reason")):
             phrase = error.phrase.filled(reason=Joined("; ", (reason, *hints)))
             raise ParameterError(phrase, check=error.check, subject=error.subject) from None

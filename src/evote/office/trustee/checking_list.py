@@ -98,7 +98,11 @@ def _text_of(data: bytes | str) -> str:
     try:
         return decode_text(data)
     except UnicodeDecodeError:
-        return data.decode("cp1252", errors="replace")  # the list has too few accents for a guess
+        raise StateError(
+            "The encoding of this list of tracking codes is unclear. Open the very file that electors received, or "
+            "save it as UTF-8.",
+            check="CKP-5",
+        ) from None
 
 
 def _read_heading(text: str) -> tuple[re.Match[str], int, bool]:

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Reading CSV and its relatives, whatever their encoding and separator."""
+"""Reading CSV and its relatives, whatever their separator."""
 
 from __future__ import annotations
 
@@ -10,17 +10,15 @@ from collections.abc import Callable, Iterable, Sequence
 from itertools import chain, islice
 from typing import Final
 
-from evote.encoding.text_decoding import decode_text, encoding_of
-from evote.notices import notice, plain_notice
 from evote.phrases import Phrase
 from evote.tables.formats.address_list import is_address_list, read_address_list
+from evote.tables.formats.detection import verify_no_markup
 from evote.tables.formats.sheet import MAX_LINES, TOO_MANY_LINES, Rows, Sheet, Unreadable
 from evote.tables.header import Header
 from evote.tables.header_search import TITLE_LINES
 from evote.tables.row_errors import BadLine, Faults
 from evote.tables.voter_files import belenios_json_as_csv
 
-_FRENCH_SIGNS: Final = frozenset("àâäçéèêëîïôöùûüÿœ«»“”‘’–—…°€")
 _SEPARATORS: Final = ",;\t|"
 _HEADER_LINES: Final = 15  # headings may be wrapped
 _LONGEST_HEADER: Final = 1 << 13
@@ -31,10 +29,10 @@ _NO_PUNCTUATION: Final = re.compile(r";(?=\S)|(?<=\D),(?=\d)|[,;](?= ?[^\s,;@]+@
 
 
 def read_csv(
-    data: bytes, find_header: Callable[[Rows], Header], faults: Faults, *, may_be_list: bool
+    text: str, find_header: Callable[[Rows], Header], faults: Faults, *, may_be_list: bool
 ) -> tuple[Header, Sheet]:
     """Detect the separator and the header; return the header and the rows below it."""
-    text = _decode(data, faults)
+    verify_no_markup(text)
     _verify_size(text)
     if re.match(r"\s*\[\s*\{", text):
         text = belenios_json_as_csv(text)
@@ -111,29 +109,6 @@ def _verify_size(text: str) -> None:
     for line in re.finditer(f"(?m)^.{{{_MAX_WIDTH},}}", text):
         if max(text.count(sign, *line.span()) for sign in _SEPARATORS) >= _MAX_WIDTH:
             raise Unreadable(Phrase("the file exceeds the limit of {most:,} columns", most=_MAX_WIDTH))
-
-
-def _decode(data: bytes, faults: Faults) -> str:
-    try:
-        text = decode_text(data)
-    except UnicodeDecodeError as error:
-        line = data.count(b"\n", 0, error.start) + 1
-        raise faults.error(
-            Phrase("line {line}: not UTF-8; in the spreadsheet, save it as 'CSV UTF-8'", line=line)
-        ) from None
-    if not (encoding := encoding_of(data)).startswith("utf"):
-        signs = sorted(sign for sign in set(text) if sign.isprintable() and not sign.isascii())
-        remark = Phrase(
-            "The file was read as {encoding}, with these accents: {signs}. If they are wrong, save it as "
-            "'CSV UTF-8' and load it again.",
-            encoding=encoding,
-            signs=" ".join(signs),
-        )
-        if encoding == "Windows-1252" and _FRENCH_SIGNS.issuperset(map(str.lower, signs)):
-            plain_notice(remark)
-        else:
-            notice("{remark}", remark=remark)
-    return text
 
 
 def _rows_below(header: Header, lines: Iterable[str], separator: str, faults: Faults) -> Rows:

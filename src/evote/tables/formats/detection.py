@@ -6,7 +6,6 @@ from __future__ import annotations
 import re
 from typing import Final
 
-from evote.encoding.text_decoding import encoding_of
 from evote.phrases import Phrase
 from evote.tables.formats.sheet import DAMAGED, Sheet, Unreadable, open_archive, parsing
 
@@ -27,7 +26,7 @@ def read_workbook(data: bytes, limit: int) -> dict[str, Sheet] | None:
 
             sheets = xls.read_sheets(data)
         else:
-            _verify_plain_text(data[:400])
+            _verify_signature(data)
             return None
     if not sheets:
         raise Unreadable(DAMAGED)
@@ -47,11 +46,15 @@ def _read_archive(data: bytes, limit: int) -> dict[str, Sheet]:
         )
 
 
-def _verify_plain_text(start: bytes) -> None:
+def _verify_signature(data: bytes) -> None:
     for signature, name in _SIGNATURES.items():
-        if start.startswith(signature):
+        if data.startswith(signature):
             raise _other_format(name)
-    if found := _MARKUP.match(start.decode(encoding_of(start), "replace")):
+
+
+def verify_no_markup(text: str) -> None:
+    """Raise `Unreadable` if a text is HTML or XML."""
+    if found := _MARKUP.match(text, 0, 400):
         raise _other_format("XML" if found[1] else "HTML")
 
 

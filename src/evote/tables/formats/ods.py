@@ -95,13 +95,19 @@ def _cells(row: Element, line: int, merges: list[Merge], struck_styles: set[str 
     for cell in row:
         times = min(max(1, int(cell.get(f"{_TABLE}number-columns-repeated", 1))), MAX_COLUMNS - place)
         if times and cell.tag != _COVERED and (text := _cell_text(cell)):
-            if cell.get(f"{_TABLE}style-name", row.get(f"{_TABLE}default-cell-style-name")) in struck_styles:
+            style = cell.get(f"{_TABLE}style-name", row.get(f"{_TABLE}default-cell-style-name"))
+            if struck_styles and (style in struck_styles or _has_struck_text(cell, struck_styles)):
                 text = Struck(text)
             cells += [""] * (place - len(cells)) + [text] * times
             if (height := int(cell.get(_HEIGHT, 1))) > 1 and len(merges) <= MAX_MERGES:
                 merges.append(Merge(line, line + height - 1, place, place + 1))
         place += times
     return cells
+
+
+def _has_struck_text(cell: Element, struck_styles: set[str | None]) -> bool:
+    parts = (part for paragraph in cell.iterfind(f"{_TEXT}p") for part in paragraph.iter())
+    return any(part.get(f"{_TEXT}style-name") in struck_styles and _text(part).strip() for part in parts)
 
 
 def _cell_text(cell: Element) -> str:

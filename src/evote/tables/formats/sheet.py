@@ -50,7 +50,7 @@ class Unreadable(Exception):
 
 
 class Struck(str):
-    """The text of a cell that is struck through."""
+    """The text of a cell that is struck through, wholly or in part."""
 
     __slots__ = ()
 

@@ -4,6 +4,7 @@
 from __future__ import annotations
 
 from contextlib import suppress
+from itertools import pairwise
 from typing import Any
 
 import xlrd
@@ -52,14 +53,20 @@ def read_sheets(data: bytes) -> dict[str, Sheet]:
 def _rows(book: Any, sheet: Any) -> Rows:
     fonts = {font.font_index for font in book.font_list if font.struck_out}
     struck = {style.xf_index for style in book.xf_list if style.font_index in fonts}
-    for line, row in enumerate(sheet.get_rows(), 1):
-        yield (
-            line,
-            [
-                Struck(_text(book, cell)) if cell.xf_index in struck else _text(book, cell)
-                for cell in row[:MAX_COLUMNS]
-            ],
-        )
+    rich = sheet.rich_text_runlist_map
+    for index, row in enumerate(sheet.get_rows()):
+        cells = [_text(book, cell) for cell in row[:MAX_COLUMNS]]
+        for place, text in enumerate(cells if fonts else ()):
+            if row[place].xf_index in struck or _has_struck_text(text, rich.get((index, place), []), fonts):
+                cells[place] = Struck(text)
+        yield index + 1, cells
+
+
+def _has_struck_text(text: str, runs: list[tuple[int, int]], fonts: set[int]) -> bool:
+    """Tell whether part of a cell has one of these fonts. A run is the offset at which a font begins, and that font."""
+    return any(
+        font in fonts and text[start:end].strip() for (start, font), (end, _) in pairwise([*runs, (len(text), 0)])
+    )
 
 
 def _text(book: Any, cell: Any) -> str:

@@ -52,6 +52,12 @@ _INLINE_TEXT: Final = re.compile(rb't="inlineStr"><is><t(?: xml:space="preserve"
 _COLUMN: Final = re.compile(rb"""[^<>]*?\sr=["']([A-Z]{1,3})""")
 _MERGE: Final = re.compile(rb"""mergeCell\s+ref=["']([A-Z]{1,3})([0-9]{1,7}):([A-Z]{1,3})([0-9]{1,7})""")
 _ESCAPE: Final = re.compile("_x([0-9A-Fa-f]{4})_")
+_STRUCK_RUN: Final = re.compile(
+    rb"""<%bstrike(?:\s+val=["'](?:1|true)["'])?\s*/?>(?:[^<]*+<(?!/%brPr>)){0,40}+[^<]*+</%brPr>\s*+<%bt\b[^<>]*+>"""
+    rb"(?=\s*+[^<\s])" % ((_PREFIX,) * 4)
+)
+"""From the font of a part of a cell that is struck through, to the start of its text, unless that is blank."""
+_STRUCK_MARK: Final = "\ufdd0"  # a noncharacter, which Unicode reserves for such internal use
 _CHUNK: Final = 1 << 20
 _MAX_STRINGS: Final = 3_000_000
 
@@ -72,8 +78,8 @@ def read_sheets(archive: ZipFile) -> dict[str, Sheet]:
     copy, sheets = io.BytesIO(), {}
     with ZipFile(copy, "w", ZIP_DEFLATED, compresslevel=1) as target:
         for number, (name, path) in enumerate(package.sheets.items()):
-            sheets[name] = _copy_sheet(read_part(archive, path), target, f"xl/{number}.xml")
-        _copy_strings(package.read("sharedStrings"), target)
+            sheets[name] = _copy_sheet(_with_struck_marks(read_part(archive, path)), target, f"xl/{number}.xml")
+        _copy_strings(_with_struck_marks(package.read("sharedStrings")), target)
         for path, root in package.outline():
             target.writestr(path, tostring(root))
     book = load_workbook(copy, read_only=True, data_only=True)
@@ -111,6 +117,8 @@ def _unescaped(text: str) -> str:
 
 def _text(cell: Any) -> str:
     value = cell.value
+    if isinstance(value, str) and _STRUCK_MARK in value:
+        return Struck(_unescaped(value.replace(_STRUCK_MARK, "")))
     if value is None or isinstance(value, str):
         return _unescaped(value) if value and "_x" in value else value or ""
     return cell_text(value, cell.number_format)
@@ -225,6 +233,13 @@ def _write(target: ZipFile, path: str, root: re.Match[bytes], pieces: Iterable[b
     with target.open(path, "w") as part:
         for piece in chain([root[0].replace(_STRICT, _MAIN.encode())], pieces):
             part.write(piece)
+
+
+def _with_struck_marks(data: bytes) -> bytes:
+    """Mark the text that is struck through inside a cell. openpyxl drops such fonts, or else reads far more slowly."""
+    if b"strike" not in data:
+        return data
+    return _STRUCK_RUN.sub(lambda run: run[0] + b"&#%d;" % ord(_STRUCK_MARK), data)
 
 
 def _copy_strings(data: bytes, target: ZipFile) -> None:

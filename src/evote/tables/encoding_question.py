@@ -1,0 +1,117 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Decoding a table's text, and asking about an encoding that was guessed.
+
+Spec: ANS-6, BOX-24
+"""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Iterable
+from contextlib import suppress
+from typing import Final
+
+from evote.encoding.text_decoding import CODE_PAGES, Decoded, decode
+from evote.notices import notice, plain_notice
+from evote.phrases import Phrase, printable
+from evote.tables.formats.sheet import Unreadable
+from evote.tables.open_questions import OpenQuestion
+
+_FRENCH_SIGNS: Final = frozenset("àâäçéèêëîïôöùûüÿœ«»“”‘’–—…°€")
+_ASCII: Final = bytes(range(128))
+_NAMES_SHOWN: Final = 3
+_MAX_LENGTH: Final = 60
+_MAX_SAMPLES: Final = 1000
+
+
+def decode_table(data: bytes, named: str) -> Decoded:
+    """Decode a table as `decode` does; raise `Unreadable` if that fails."""
+    try:
+        return decode(data, named)
+    except LookupError:
+        raise Unreadable(
+            Phrase("{name!r} is no encoding; name one such as cp1252 or cp1250", name=named[:_MAX_LENGTH])
+        ) from None
+    except UnicodeDecodeError as error:
+        line = error.object.count(b"\n", 0, error.start) + 1
+        if named:
+            reason = Phrase("line {line}: not {encoding}; name another encoding", line=line, encoding=named)
+        else:
+            reason = Phrase("line {line}: not UTF-8; in the spreadsheet, save it as 'CSV UTF-8'", line=line)
+        raise Unreadable(reason) from None
+
+
+def note_windows_1252(data: bytes) -> None:
+    """Show the accents of a file that was read as Windows-1252, which is not asked about, and yet may be wrong."""
+    signs = sorted(filter(str.isprintable, bytes(set(data.translate(None, _ASCII))).decode("cp1252")))
+    remark = Phrase(
+        "The file was read as {encoding}, with these accents: {signs}. If they are wrong, save it as "
+        "'CSV UTF-8' and load it again.",
+        encoding="Windows-1252",
+        signs=" ".join(signs),
+    )
+    if _FRENCH_SIGNS.issuperset(map(str.lower, signs)):
+        plain_notice(remark)
+    else:
+        notice("{remark}", remark=remark)
+
+
+def question_on_guess(encoding: str, rows: Iterable[list[str]], name_places: Collection[int]) -> OpenQuestion:
+    """Ask whether a guessed encoding is right, by three names with accents, or else by other cells."""
+    names: dict[frozenset[str], str] = {}
+    others: dict[frozenset[str], str] = {}
+    for cells in rows:
+        _add_sample(names, " ".join(cell for place, cell in enumerate(cells) if place in name_places))
+        if not names:
+            for cell in cells:
+                _add_sample(others, cell)
+    samples = _most_telling(names or others)
+    return OpenQuestion(
+        "encoding",
+        Phrase(
+            "The file does not say how its accents are encoded. Read as {encoding}, it has “{samples}”. Is that "
+            "spelt correctly?",
+            encoding=encoding,
+            samples=_shown(samples),
+        ),
+        Phrase(
+            'If so, import it again with --encoding {encoding}, or in Python with TableReader(encoding="{encoding}"). '
+            "If not, name another encoding there, or save the file as 'CSV UTF-8'.",
+            encoding=encoding,
+        ),
+        values=(encoding, *samples),
+    )
+
+
+def spellings(question: OpenQuestion) -> dict[str, str]:
+    """Return the question's names as each code page reads them, the guess first. People know names, not encodings."""
+    guess, *samples = question.values
+    found = {}
+    for encoding in (guess, *CODE_PAGES):
+        with suppress(UnicodeError):
+            found[encoding] = _shown(sample.encode(guess).decode(encoding) for sample in samples)
+    return found
+
+
+def _shown(samples: Iterable[str]) -> str:
+    return printable(", ".join(" ".join(sample.split()) for sample in samples))
+
+
+def _add_sample(samples: dict[frozenset[str], str], text: str) -> None:
+    """Keep a few texts for each set of accents."""
+    if text.isascii() or len(samples) >= _MAX_SAMPLES:
+        return
+    first = next(place for place, char in enumerate(text) if not char.isascii())
+    shown = text[max(0, first - _MAX_LENGTH // 2) :][:_MAX_LENGTH]
+    accents = frozenset(char for char in shown if not char.isascii())
+    # The first texts are all kept, so that a file with one accent still shows three names.
+    samples.setdefault(accents | {shown} if len(samples) < _NAMES_SHOWN else accents, shown)
+
+
+def _most_telling(samples: dict[frozenset[str], str]) -> list[str]:
+    """Choose the texts that show the most different accents, since code pages agree on many of them."""
+    left, shown, seen = list(dict.fromkeys(samples.values())), list[str](), set(_ASCII.decode())
+    while left and len(shown) < _NAMES_SHOWN:
+        left.remove(best := max(left, key=lambda text: len(set(text) - seen)))
+        seen.update(best)
+        shown.append(best)
+    return shown
