@@ -68,6 +68,8 @@ class Generator(GenerateJsonSchema):
     But for what version 2 alone has: those fields are None by default.
     """
 
+    always_there: frozenset[str] = frozenset({"age_rank"})  # only a draft may leave it out (MAN-30)
+
     def field_title_should_be_set(self, _: object) -> bool:
         """Leave out titles that only repeat the name of a field."""
         return False
@@ -82,6 +84,7 @@ class Generator(GenerateJsonSchema):
         text = inspect.getdoc(schema["cls"]) or ""
         description = " ".join(text.partition("\n\n")[0].split())
         later = {name for name, field in schema["cls"].model_fields.items() if field.default is None}
+        later -= self.always_there
         return {**found, "description": description, "required": sorted(found["properties"].keys() - later)}
 
     def nullable_schema(self, schema: NullableSchema) -> JsonSchemaValue:
@@ -91,6 +94,8 @@ class Generator(GenerateJsonSchema):
 
 class DraftGenerator(Generator):
     """Let people write times as ISO 8601: the only numbers of a draft that a function of ours reads."""
+
+    always_there = frozenset[str]()
 
     def function_before_schema(self, schema: BeforeValidatorFunctionSchema) -> JsonSchemaValue:
         """Return a number or a text in the place of a number."""
@@ -116,7 +121,7 @@ def schema_files() -> Iterator[tuple[str, bytes]]:
     """Yield name and content of every file."""
     for kind in DOCUMENTS:
         name = kind.model_fields["type"].default.removeprefix("evote/")
-        name += "-2" if kind.model_fields["version"].default == 2 else ""
+        name += "-2" if kind.model_fields["version"].default == 2 and kind is not Draft else ""
         generator = DraftGenerator if kind is Draft else Generator
         schema = {"$schema": DIALECT, **tidy(kind.model_json_schema(schema_generator=generator))}
         schema |= BALLOT_VERSIONS if kind is ballot.Ballot else {}

@@ -12,7 +12,7 @@ from django.template.loader import render_to_string
 from evote.manifest import Draft, Threshold
 from evote.manifest.templates import QUESTION_TEMPLATES, small_list_election
 from support.desk_client import NOW
-from voting_site.desk.prepare.ballot_form import OptionForm
+from voting_site.desk.prepare.ballot_form import OptionForm, ballot_like
 from voting_site.desk.prepare.ballot_form_to_draft import with_ballots
 from voting_site.form_validation import FormError
 
@@ -91,6 +91,13 @@ def test_threshold_bonus_and_tie_for_the_youngest_are_saved_and_kept() -> None:
     assert [person.age_rank for one in contest.lists for person in one.candidates] == [3, 1, 2]
     contest = saved(draft, threshold="", bonus_seats="", method="sainte-lague").contests[0]
     assert (contest.threshold, contest.bonus_seats, contest.method) == (None, None, "sainte-lague")
+
+
+def test_new_ballot_is_asked_for_its_bonus() -> None:
+    draft = saved(small_list_election(NOW).replace(regime="own-rules"), bonus_seats="1")
+    new = ballot_like(page_of(draft)[0], "full", "Staff").parts[0]
+    with pytest.raises(FormError, match="Enter the bonus"):
+        saved(draft, bonus_seats=new.bonus_seats)
 
 
 @pytest.mark.parametrize(

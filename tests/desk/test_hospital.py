@@ -116,22 +116,20 @@ def test_hospital_candidates_are_imported_and_corrected_one_ballot_at_a_time(at:
 def test_rules_of_a_body_are_shown_and_changed(at: Laptop) -> None:
     by_age = {"csn-hu-medecine-ties": "most-votes oldest-candidate", "cspm-1-substitutes": "1"}
     read_candidates(at.begin("hospital"), re.sub(r"\d\d/\d\d/\d{4};\d?", ";", MEDICINE).encode())
-    before = at.follow("Check the seats, the substitutes and the tie rule").office.draft
-    assert "ages are not known" in at.fill(by_age).press("Save the rules").alert
-    assert at.office.draft == before
+    at.follow("Check the seats, the substitutes and the tie rule").fill(by_age).press("Save the rules")
+    assert "a tie goes by age, but it is not known" in at.step("review/").text
 
     read_candidates(at.step("ballots/"), MEDICINE.encode())
-    assert "The rules are saved" in at.step("rules/").fill(by_age).press("Save the rules").text
+    assert "it is not known" not in at.step("review/").text
     assert at.office.draft.contest("csn-ph-medecine").tie_rule == ("most-votes", "oldest-candidate")
     review = at.step("review/").text
     assert "Names on a list: 10 (unconfirmed)" in review
     assert "Tie rule: most votes, then drawing of lots (article R6152-322-8" in review
 
 
-def test_another_bodys_rules_can_change_before_its_table_is_accepted(at: Laptop) -> None:
+def test_another_bodys_rules_can_change_before_its_table_is_read(at: Laptop) -> None:
     undated = re.sub(r";[^;]*\n", "\n", COMMITTEES).encode()
-    assert "needs ages" in at.begin("civil-service").read(undated).alert
-    at.follow("Check the seats, the substitutes and the tie rule")
+    at.begin("civil-service").step("rules/")
     at.fill({"comite-ties": "most-votes lot", "comite-substitutes": "1"}).press("Save the rules")
     assert "3 ballots, 4 lists" in at.follow("Continue").read(undated).text
     rules = {(contest.tie_rule, contest.substitutes_per_seat) for contest in at.office.draft.contests}

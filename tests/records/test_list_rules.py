@@ -152,6 +152,7 @@ def test_trustees_are_told_why_lists_have_no_seat(reading) -> None:
         return " ".join(translate("en", line) for line in _describe_seats(name, counted, counted.outcome))
 
     assert "Tied for the most votes: List A; List B." in signed("two-lead")
+    assert "Nobody is elected." in signed("two-lead")
     assert "does not reach the threshold: List C." in signed("admitted-votes")
 
 

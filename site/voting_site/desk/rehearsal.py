@@ -103,6 +103,7 @@ def _rehearsal_draft(draft: Draft, parameters: str = "") -> Draft:
         draft = draft.with_question(name, question.replace(drawing=()))
     now = int(time.time())
     copy = Draft.make(
+        version=draft.version,
         parameters=parameters or parameters_for_tests(),
         origin=new_origin(draft.event) + SECOND_ROUND_SUFFIX * is_second_round(draft),
         event=draft.event,

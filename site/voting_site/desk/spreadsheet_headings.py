@@ -45,6 +45,7 @@ CANDIDATE_HEADINGS: Final = {
     "college": _("College"),
     "seat": _("Kind of seat"),
     "seats": _("Seats to fill"),
+    "bonus_seats": _("Bonus seats"),
     "reserved": _("Reserved seats"),
     "category": _("Category"),
     "body": _("Body"),

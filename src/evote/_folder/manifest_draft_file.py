@@ -16,15 +16,17 @@ from evote.encoding.text_decoding import decode_text, decode_text_file
 from evote.errors import EncodingError, StateError, WrongFile
 from evote.languages import display_zone, utc_offset_warning
 from evote.manifest import Draft, Manifest
+from evote.manifest.candidate_ages import doubted_ages, without_numbering
 from evote.manifest.validation import verify_election
 from evote.phrases import Phrase, printable
 from evote.record.verified_digests import VerifiedDigests
 from evote.storage.file_location_type import Location, LocationLike, as_location
-from evote.storage.files import exists, is_file, read_bounded, remove_file, write_durably
+from evote.storage.files import exists, is_file, read_bounded, read_document, remove_file, write_durably
 
 DRAFT_FILE: Final = "manifest.json"
 """The name of the draft's file in an election folder."""
 _FROZEN_MARKER: Final = "private/frozen"
+_SEALED_MANIFEST: Final = "record/manifest.json"
 _ROLL_COMMITMENT_BYTES: Final = 256  # added per counting unit at sealing
 _TIMETABLE_FIELDS: Final = ("opens", "closes", "grace_ends")
 _valid_drafts: Final = VerifiedDigests()
@@ -138,7 +140,19 @@ def read_draft(directory: LocationLike) -> Draft:
         _verify_size(draft)
         verify_election(draft)
         _valid_drafts.add(digest)
-    return draft
+    return draft if draft.version > 1 else _with_given_ages(directory, draft)
+
+
+def _with_given_ages(directory: Location, draft: Draft) -> Draft:
+    """Return a draft of version 1 without the age ranks that may only number its candidates (MAN-30)."""
+    path = directory / _SEALED_MANIFEST
+    is_sealed = is_file(path)
+    doubted = doubted_ages(draft)
+    if doubted and is_sealed:
+        doubted = doubted_ages(draft, read_document(path, Manifest))
+    if not doubted and (is_sealed or is_frozen(directory)):
+        return draft  # it must stay equal to what was sealed or submitted
+    return without_numbering(draft, doubted=doubted)
 
 
 def _verify_size(draft: Draft) -> None:

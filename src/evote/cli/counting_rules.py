@@ -79,9 +79,7 @@ def rules(
     if changes_seats:
         contests = [name.partition(".")[0] for name in names]
         steps = None if ties is None else ties.replace(",", " ").split()
-        draft = with_body_rules(
-            office.folder, draft, contests, seats=seats, substitutes=substitutes, ties=steps
-        )
+        draft = with_body_rules(draft, contests, seats=seats, substitutes=substitutes, ties=steps)
     if changes_question:
         for name in names:
             changed = draft.questions[name]

@@ -8,7 +8,7 @@ from typing import Any
 
 import click
 
-from evote._readers.candidates.cells import parse_reserved_seats, parse_seats
+from evote._readers.candidates.cells import parse_bonus, parse_reserved_seats, parse_seats
 from evote._readers.candidates.columns import MAX_LISTS_BYTES
 from evote._readers.candidates.independents import ALONE, TOGETHER
 from evote._readers.candidates.profession_files import ProfessionFiles
@@ -84,6 +84,13 @@ def lists() -> None:
     help="The seats of a college or a contest. May be repeated.",
 )
 @click.option(
+    "--bonus-seats",
+    multiple=True,
+    metavar="COLLEGE=N",
+    callback=parse_assignments,
+    help="The bonus of a college or a contest, or 0 for none. May be repeated.",
+)
+@click.option(
     "--reserve",
     multiple=True,
     metavar="COLLEGE=CATEGORY:N",
@@ -111,6 +118,7 @@ def import_(
     add: bool | None,
     sure: bool,
     seats: dict[str, str],
+    bonus_seats: dict[str, str],
     reserve: dict[str, str],
     independents: str | None,
     professions: Path | None,
@@ -136,6 +144,7 @@ def import_(
 
     try:
         numbers = {name: parse_seats(number) for name, number in seats.items()}
+        bonuses = {name: parse_bonus(number) for name, number in bonus_seats.items()}
         reserved = {name: parse_reserved_seats(text) for name, text in reserve.items()}
     except BadLine as fault:
         raise ParameterError(
@@ -153,6 +162,7 @@ def import_(
             removing=_removal_prompt(sure=sure),
             add=add,
             seats=numbers,
+            bonus_seats=bonuses,
             reserved=reserved,
             independents=independents or "",
             professions=professions or ProfessionFiles.beside(file),

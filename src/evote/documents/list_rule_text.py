@@ -42,6 +42,12 @@ def has_tied_lead(rule: SeatsRule, outcome: QuestionOutcome) -> bool:
     return bool(rule.bonus_seats) and len(leading_lists(admitted_votes(outcome.votes, rule.threshold))) > 1
 
 
+def describe_tied_lead(question: Question, outcome: QuestionOutcome) -> Iterator[Phrase]:
+    """Yield what a tie for the bonus leads to, for a summary that states neither the rule nor who is elected."""
+    if isinstance(question.result, SeatsRule) and has_tied_lead(question.result, outcome):
+        yield Phrase("Nobody is elected.")
+
+
 def describe_excluded_lists(question: Question, outcome: QuestionOutcome) -> Iterator[Phrase]:
     """Yield sentences that name the lists below the threshold, and those that are tied for the bonus."""
     rule = question.result

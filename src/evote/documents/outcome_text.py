@@ -231,7 +231,7 @@ def describe_tied_candidates(
             taken = won.won - sum(each.winner == party.id for each in outcome.steps if each.seat >= step.seat)
             if taken < len(free):
                 people.append(f"{free[taken].name} ({party.name})")
-                ranks.append(str(free[taken].age_rank))
+                ranks.append(str(free[taken].age_order))
         if people:
             yield Phrase("In line for seat {seat}: {names}.", seat=step.seat, names=" / ".join(people))
         if (

@@ -195,7 +195,7 @@ def _question_differences(old: Question, new: Question) -> list[Phrase]:
             },
             "order": [option.id for option in options],
             "professions": {option.id: option.professions for option in options},
-            "ages": [person.name for person in sorted(people, key=lambda person: person.age_rank)],
+            "ages": [person.name for person in sorted(people, key=lambda person: person.age_order)],
             "categories": {person.name: person.category for person in people},
         }
 

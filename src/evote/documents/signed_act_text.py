@@ -13,7 +13,7 @@ from evote.documents.building_blocks import mode_cautions
 from evote.documents.bureau_members_text import describe_trustees
 from evote.documents.counting_rule_text import describe_counting_rules
 from evote.documents.credential_text import describe_credentials
-from evote.documents.list_rule_text import describe_excluded_lists
+from evote.documents.list_rule_text import describe_excluded_lists, describe_tied_lead
 from evote.documents.outcome_text import describe_outcome, describe_weighting
 from evote.documents.paper_act_text import describe_paper_act, describe_paper_warnings, describe_planned_hours
 from evote.documents.paper_results_text import describe_paper_basis, describe_paper_remarks
@@ -332,7 +332,7 @@ def describe_questions(contest: QuestionContest, *, weighted: bool = False) -> I
 def _describe_ages(question: Question) -> Iterator[Phrase]:
     """List the candidates by age, which only a reader can check. Namesakes get their list and place (RMT-9)."""
     people = sorted(
-        (person.age_rank, person.name, option.name, place)
+        (person.age_order, person.name, option.name, place)
         for option in question.options
         for place, person in enumerate(option.candidates, 1)
     )
@@ -397,6 +397,7 @@ def _describe_seats(name: str, counted: ContestResult, outcome: SeatsRecord) -> 
         yield Phrase("    Elected: {names}.", "    Elected: {names}.", len(elected), names=", ".join(elected))
     (result,) = counted.questions
     for sentence in (
+        *describe_tied_lead(result.question, result.outcome),
         *describe_excluded_lists(result.question, result.outcome),
         *describe_substitutes(outcome.lists),
         *describe_missing_substitutes(result.question, result.outcome),

@@ -17,6 +17,7 @@ from evote.keys.sealed_election import SealedElection, verify_attachments
 from evote.keys.sealed_roll import SealedRoll
 from evote.keys.trial_decryption_drill import contribute_to_drill, finish_drill, make_drill_shares
 from evote.manifest import Draft, Manifest
+from evote.manifest.candidate_ages import verify_ages, with_given_ages
 from evote.manifest.explicit_rule_defaults import complete_draft
 from evote.manifest.voter_anonymity_check import describe_turnout_risks
 from evote.notices import notice
@@ -98,6 +99,7 @@ def propose_seal(
         raise ParameterError(
             "Paper votes need a published record; seal this election with Office.", check="PAP-1"
         )
+    verify_ages(with_given_ages(draft))
     files = {} if attachments is None else _checked_attachments(draft, attachments)
     roll = voters if isinstance(voters, Roll) else Roll.of(draft, voters)
     for question in roll.open_questions:

@@ -23,14 +23,20 @@ FileName = Annotated[str, Field(pattern=r"^[a-z0-9][a-z0-9._-]{0,99}$")]
 class Candidate(Part):
     """A candidate in an election; `age_rank`, which breaks ties, is 1 for the contest's oldest candidate.
 
+    In a draft it is None unless an age was given, and a tie rule by age cannot then be sealed (MAN-30).
     `category` is their category of staff, if seats are reserved for it.
     """
 
-    optional: ClassVar[frozenset[str]] = frozenset({"category"})
+    optional: ClassVar[frozenset[str]] = frozenset({"age_rank", "category"})
 
     name: Title
-    age_rank: Positive
+    age_rank: Positive | None = None
     category: Text | None = None
+
+    @property
+    def age_order(self) -> int:
+        """`age_rank` as a key to sort by: 0 if there is none, which cannot be so in a manifest."""
+        return self.age_rank or 0
 
 
 class Profession(Part):

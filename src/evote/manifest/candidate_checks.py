@@ -28,7 +28,7 @@ _YEAR_LIKE_RANK: Final = 1000
 
 def placeholder_option(name: str) -> Option:
     """Return the option that stands in for candidates who are not known yet."""
-    return Option.make(id=PLACEHOLDER_OPTION_ID, name=name, candidates=[{"name": name, "age_rank": 1}])
+    return Option.make(id=PLACEHOLDER_OPTION_ID, name=name, candidates=[{"name": name}])
 
 
 def short_name(election: Election, name: str) -> str:
@@ -109,7 +109,8 @@ def answer_errors(questions: Mapping[str, Question]) -> Iterator[Phrase]:
 
 def is_invented(candidate: Candidate) -> bool:
     """Tell whether a candidate is a fictitious one from an election template, recognised by name and age rank."""
-    return invent_candidates(candidate.age_rank, 1)[0].name == candidate.name
+    rank = candidate.age_rank
+    return rank is not None and invent_candidates(rank, 1)[0].name == candidate.name
 
 
 def is_stand_in(option: Option, *, second_round: bool) -> bool:
@@ -242,7 +243,7 @@ def candidate_errors(
                 fault = describe_overlong_list(name, question, option)
                 yield Phrase("The lists must be corrected: {fault}.", fault=fault)
         for candidate in people:
-            if candidate.age_rank > max(len(people), _YEAR_LIKE_RANK):
+            if candidate.age_order > max(len(people), _YEAR_LIKE_RANK):
                 yield Phrase(
                     "The age rank of {name} in {contest} looks like a date of birth, and would be published; import "
                     "the lists again, or number the candidates from 1, the oldest.",

@@ -39,8 +39,6 @@ from evote.manifest.result_rules import (
     SubstitutesPerSeat,
     TieRule,
     converted_threshold,
-    uses_ages,
-    version_8_rules,
 )
 from evote.manifest.threshold import Threshold, quorum_from
 from evote.notices import notice
@@ -81,10 +79,6 @@ def _shared_defaults(fields: Mapping[str, Any]) -> dict[str, Any]:
     """
     named = dict.fromkeys(("body", "college"), fields.get("title"))
     return named | {"sections": [{"id": "all", "name": fields.get("title")}], "accept_small": False}
-
-
-_MADE_UP_AGES: Final = "_has_made_up_ages"
-"""Marks a contest from `of_lists` beside its fields, as a cached property would, so that its bytes do not change."""
 
 
 class _SharedFields(TypedDict, total=False):
@@ -154,18 +148,6 @@ class Contest(Part):
         def make(cls, **fields: Unpack[_ContestFields]) -> Self: ...  # type: ignore[override]  # noqa: D102
         def replace(self, **changes: Unpack[_ContestFields]) -> Self: ...  # type: ignore[override]  # noqa: D102
 
-    else:
-
-        def replace(self, **changes: Any) -> Self:
-            """Return a validated copy with some fields changed.
-
-            Raises:
-                ParameterError: A tie would go by the age ranks that `of_lists` has made up (MAN-29).
-            """
-            changed = super().replace(**changes)
-            _keep_ages_unused(self, changed)
-            return changed
-
     @classmethod
     def _converted(cls, fields: Mapping[str, Any], /) -> dict[str, Any]:
         return converted_threshold(fields)
@@ -183,7 +165,7 @@ class Contest(Part):
         """Make a contest from the names of lists and candidates; «List A» gets the id `list-a`.
 
         Seats go by the highest average, ties by votes and then by lot; seats that a list cannot fill stay vacant.
-        No ages are known, so the age ranks only number the candidates, and must break no tie.
+        The candidates have no `age_rank`, without which a tie rule by age cannot be sealed.
         """
         from evote.manifest import form_values
 
@@ -193,20 +175,17 @@ class Contest(Part):
             raise ParameterError("Give the candidates of each list as a list of names.", argument="lists")
         candidates = [form_values.names("lists", people, least=1, most=1000) for people in lists.values()]
         lists = dict(zip(form_values.distinct_names("lists", lists, least=1), candidates, strict=True))
-        ranks = count(1)
         ids = option_ids(lists, "list")
         made = [
             CandidateList.make(
                 id=ids[name],
                 name=name,
-                candidates=[{"name": person, "age_rank": next(ranks)} for person in people],
+                candidates=[{"name": person} for person in people],
             )
             for name, people in lists.items()
         ]
         rules: Any = {"method": "highest-average", "tie_rule": ("most-votes", "lot"), "incomplete": "vacant"}
-        contest = cls.make(id=id_of(title) or "contest", title=title, lists=made, seats=seats, **rules)
-        vars(contest)[_MADE_UP_AGES] = True
-        return contest
+        return cls.make(id=id_of(title) or "contest", title=title, lists=made, seats=seats, **rules)
 
     @property
     def has_candidates(self) -> bool:
@@ -278,27 +257,6 @@ class Contest(Part):
                 check="MAN-1",
             )
         return ids.index(choice)
-
-
-def _keep_ages_unused(old: Contest, contest: Contest) -> None:
-    """Refuse a changed contest whose tie rule compares made-up ages."""
-    if _MADE_UP_AGES not in vars(old):
-        return
-    # By identity, since a caller's true ranks may happen to equal the made-up ones.
-    numbered = {id(person) for option in old.lists for person in option.candidates}
-    if not all(id(person) in numbered for option in contest.lists for person in option.candidates):
-        return
-    vars(contest)[_MADE_UP_AGES] = True
-    if uses_ages(contest.tie_rule) and (
-        version_8_rules(contest.questions[0].result) or not uses_ages(old.tie_rule)
-    ):
-        raise ParameterError(
-            "{contest}: a tie cannot go by age, since of_lists only numbers the candidates; give 'lists' with their "
-            "true age ranks, or break ties by 'lot' instead.",
-            contest=contest.id,
-            check="MAN-29",
-            subject=contest.id,
-        )
 
 
 def _note_new_id(title: str, old_id: str, new_id: str) -> None:

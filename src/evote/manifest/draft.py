@@ -20,6 +20,7 @@ from evote.manifest.trustee_threshold_policy import KeyPolicy
 
 
 class _DraftFields(TypedDict, total=False):
+    version: Literal[1, 2]
     mode: Mode
     parameters: str
     origin: str
@@ -52,7 +53,7 @@ class Draft(Election):
     _is_made_from_forms: ClassVar[bool] = True
 
     type: Literal["evote/draft"] = "evote/draft"
-    version: Literal[1] = 1
+    version: Literal[1, 2] = 2  # version 1 numbered the candidates who had no age (MAN-30)
 
     if TYPE_CHECKING:
 

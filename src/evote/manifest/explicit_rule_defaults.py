@@ -8,6 +8,7 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 
+from evote.manifest.candidate_ages import with_numbered_candidates
 from evote.manifest.contests import AnyContest, QuestionContest, refuse_contest
 from evote.manifest.draft import Draft
 from evote.manifest.model import Election
@@ -24,7 +25,7 @@ def complete_draft(draft: Draft, *, sealed: Election | None = None) -> Draft:
     one. Contests of full members and of substitutes are paired if somebody stands in both, and a seat that a full
     member leaves then passes on to another list. A reserved seat goes to the oldest candidate, unless the draft says
     otherwise. A first round without a regime is stated only if it would be taken for a second, so that the manifest
-    keeps a version that earlier readers accept.
+    keeps a version that earlier readers accept. Candidates without an age are numbered, unless a tie goes by age.
 
     Args:
         sealed: The manifest with which this draft was sealed before. Its reserved and substitutes' seats keep their
@@ -56,7 +57,7 @@ def complete_draft(draft: Draft, *, sealed: Election | None = None) -> Draft:
             contests[substitutes_id] = substitutes.replace(substitutes_of=full_id)
         if could_pass_on(full, substitutes) and not (sealed and _leaves_seats_vacant(sealed, substitutes_id)):
             contests[substitutes_id] = contests[substitutes_id].replace(passes_on=True)
-    completed = draft.replace(contests=list(contests.values()))
+    completed = draft.replace(contests=with_numbered_candidates(contests.values()))
     if draft.round == 1 and not draft.regime and round_of(unstated := completed.replace(round=None)) == 1:
         return unstated
     return completed

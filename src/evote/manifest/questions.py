@@ -181,10 +181,7 @@ class Question(Part):
 
         seats = form_values.whole_number("seats", seats, most=MAX_SEATS)
         form_values.verify_choice("of", of, get_args(Base))
-        options = [
-            option.replace(candidates=[{"name": option.name, "age_rank": rank}])
-            for rank, option in enumerate(_options("names", names), 1)
-        ]
+        options = [option.replace(candidates=[{"name": option.name}]) for option in _options("names", names)]
         rule = MostVotesRule.make(seats=seats, majority=threshold_from("majority", majority or 0), of=of)
         return cls._with_title(title, options=options, most=max(1, min(seats, len(options))), result=rule)
 
@@ -254,19 +251,23 @@ class Question(Part):
                 ids=", ".join(self.ids),
                 check="QST-12",
             )
-        youngest = max(
-            (person.age_rank for option in self.options for person in option.candidates), default=0
-        )
+        ranks = [person.age_order for option in self.options for person in option.candidates]
+        last = max(ranks) + 1 if ranks and all(ranks) else None
 
         def changed(option: Option) -> Option:
             if option.id == option_id:
                 return Option.make(**dict(option) | {"candidates": ()})
-            if option.id == self.none_of_the_above and youngest and not option.candidates:
-                return option.replace(candidates=[{"name": option.name, "age_rank": youngest + 1}])
+            if option.id == self.none_of_the_above and ranks and not option.candidates:
+                return option.replace(candidates=[{"name": option.name, "age_rank": last}])
             return option
 
         rule = self.result.replace(none_of_the_above=option_id)
         return self.replace(options=list(map(changed, self.options)), result=rule)
+
+    @property
+    def bonus_seats(self) -> int:
+        """The seats that the leading list wins first (SEA-31); 0 if there is no bonus."""
+        return (self.result.bonus_seats or 0) if isinstance(self.result, SeatsRule) else 0
 
     @property
     def none_of_the_above(self) -> str | None:

@@ -279,7 +279,7 @@ def _verify_options(name: str, question: Question, files: dict[str, bytes]) -> N
         raise refuse_contest("MAN-1", name, "{contest}: 'blank' is the blank vote; give the list another id.")
     verify_reserved_seats(name, question)
     ranks = (candidate.age_rank for option in question.options for candidate in option.candidates)
-    _verify_unique("age rank", name, ranks)
+    _verify_unique("age rank", name, filter(None, ranks))
     professions = [profession for option in question.options for profession in option.professions]
     for profession in filter(None, [*professions, question.attachment]):
         if files.setdefault(profession.file, profession.digest) != profession.digest:

@@ -392,6 +392,7 @@ class Office(Generic[LocationT_co]):
         removing: Callable[[Phrase], bool] | None = None,
         add: bool | None = None,
         seats: Mapping[str, int] | None = None,
+        bonus_seats: Mapping[str, int] | None = None,
         reserved: Mapping[str, Mapping[str, int]] | None = None,
         independents: str = "",
         professions: ProfessionFiles | LocationLike | Mapping[str, bytes] | None = None,
@@ -404,6 +405,8 @@ class Office(Generic[LocationT_co]):
                 it they are removed, and named in the result and in a logged warning.
             add: Whether to keep the lists that the table omits; by default only in a second round.
             seats: College or contest id -> its seats. A contest that is made needs them, here or in the table.
+            bonus_seats: Likewise its bonus, or 0 for none. It is needed where the contest whose other rules a new
+                one takes has a bonus.
             reserved: College or contest id -> category of staff -> the seats reserved for it.
             independents: Whether candidates whose list is given as «Sans étiquette» or the like stand "alone" or
                 "together". By default each is a list of one, unless the table ranks them or has the plural.
@@ -419,6 +422,7 @@ class Office(Generic[LocationT_co]):
             removing=removing,
             add=add,
             seats=seats,
+            bonus_seats=bonus_seats,
             reserved=reserved,
             voters=self.voters,
             clock=self.clock,

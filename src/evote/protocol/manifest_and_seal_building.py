@@ -12,6 +12,7 @@ from dataclasses import dataclass
 from typing import Final
 
 from evote.crypto.signed_notes import NoteSigner
+from evote.manifest.candidate_ages import verify_ages
 from evote.manifest.draft import Draft
 from evote.manifest.explicit_rule_defaults import complete_draft, format_version
 from evote.manifest.roll_commitment import RollCommitment
@@ -82,6 +83,7 @@ def make_manifest(draft: Draft, roll: tuple[RollCommitment, ...], software: Soft
     Raises `ParameterError` if the manifest breaks a rule.
     """
     verify_voting_options(draft)
+    verify_ages(draft)
     fields = {name: getattr(draft, name) for name in Draft.model_fields if name not in ("type", "version")}
     made = Manifest.make(**fields, version=format_version(draft), roll=roll, software=software)
     manifest = Manifest.from_bytes(made.to_bytes())  # what a verifier could not read must not be sealed

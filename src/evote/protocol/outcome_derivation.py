@@ -309,7 +309,7 @@ def _valid_votes(question: Question, count: QuestionCount) -> int:
 def _oldest_first(question: Question) -> list[str]:
     """Return the option ids ordered by the age of their oldest candidate, for breaking ties."""
     oldest = {
-        option.id: min(candidate.age_rank for candidate in option.candidates)
+        option.id: min(candidate.age_order for candidate in option.candidates)
         for option in question.contenders
     }
     return sorted(oldest, key=oldest.__getitem__)

@@ -44,7 +44,7 @@ def elect_from_lists(
     """
     lists = question.options
     quorum = counted.quorum
-    youngest = max((candidate.age_rank for option in lists for candidate in option.candidates), default=0)
+    youngest = max((candidate.age_order for option in lists for candidate in option.candidates), default=0)
     tallies = []
     names = []
     for index, (option, votes) in enumerate(zip(lists, counted.votes, strict=True)):
@@ -52,8 +52,8 @@ def elect_from_lists(
         people = [option.candidates[place] for place in order_names(struck, votes, rule.struck)]
         free = [candidate for candidate in people if candidate.name not in full_members]
         # Full members still count in the list's mean and length, but their age must not win it a seat.
-        last = [youngest + each.age_rank for each in people if each.name in full_members]
-        ranks = (*(candidate.age_rank for candidate in free), *last)
+        last = [youngest + each.age_order for each in people if each.name in full_members]
+        ranks = (*(candidate.age_order for candidate in free), *last)
         ineligible = len(last) if passes_on else 0
         tallies.append(
             ListTally(option.id, votes * quorum, len(people), ranks, sum(struck) * quorum, ineligible)

@@ -92,7 +92,7 @@ def _next_step(
     by_age = question.reserved_to == "oldest-candidate"
     entering = max(
         first.values(),
-        key=lambda each: (each.party in last, 0 if by_age else each.votes, -each.person.age_rank),
+        key=lambda each: (each.party in last, 0 if by_age else each.votes, -each.person.age_order),
         default=None,
     )
     if entering and entering.party in last:
@@ -101,7 +101,7 @@ def _next_step(
     filled = Counter(each.party for each in elected)
     leaving = min(
         () if has_spare_seat else last.values(),
-        key=lambda each: (Fraction(each.mean, filled[each.party]), each.mean, -each.person.age_rank),
+        key=lambda each: (Fraction(each.mean, filled[each.party]), each.mean, -each.person.age_order),
         default=None,
     )
     return ReservedStep(category, entering, leaving)

@@ -13,6 +13,7 @@ from evote.tables.reading import OpenChoice, TableReader
 
 _CHOICE_HINTS: Final[dict[OpenChoice, Phrase]] = {
     "seats": Phrase('seats can also be given as in --seats "{college}=4"', college=""),
+    "bonus": Phrase('a bonus can also be given as in --bonus-seats "{college}=2"', college=""),
     "namesakes": Phrase("if these are different people, add --namesakes"),
     "independents-alone": Phrase("if each independent stands alone, add --independents alone"),
     "independents-together": Phrase("if the independents stand together, add --independents together"),

@@ -49,7 +49,9 @@ _NEVER_SHARED: Final = frozenset(
 """The columns in which a cell merged across rows counts once, since a repetition would add a person or votes."""
 
 
-OpenChoice = Literal["seats", "namesakes", "independents-alone", "independents-together", "date-order"]
+OpenChoice = Literal[
+    "seats", "bonus", "namesakes", "independents-alone", "independents-together", "date-order"
+]
 """What a table does not settle. The reader states the fact, and each front end offers its own way to answer."""
 
 

@@ -17,6 +17,7 @@ from evote._internal.translatable_count_phrases import ballots_in_words, voters_
 from evote.documents.bureau_members_text import describe_quorum
 from evote.errors import FaultyTrustee, ProtocolError, StateError
 from evote.manifest import Draft
+from evote.manifest.candidate_ages import verify_ages
 from evote.manifest.candidate_checks import verify_candidates
 from evote.manifest.explicit_rule_defaults import complete_draft
 from evote.manifest.validation import undrawn
@@ -130,6 +131,7 @@ class CeremonySession:
             show_review(findings)
             # Other mistakes can be corrected in the later steps.
             verify_candidates(complete_draft(draft))
+            verify_ages(draft)
             verify_none_barred(self.office.folder, draft)
             mention_missing_regime(self.office)
             if not confirm("Is all of this correct?"):

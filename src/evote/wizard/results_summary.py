@@ -6,7 +6,7 @@ from __future__ import annotations
 from pathlib import Path
 
 from evote._folder.record_folder import RecordFolder
-from evote.documents.list_rule_text import describe_excluded_lists
+from evote.documents.list_rule_text import describe_excluded_lists, describe_tied_lead
 from evote.documents.outcome_text import describe_outcome, describe_quorum_count, describe_weighting
 from evote.documents.paper_results_text import describe_paper_basis
 from evote.documents.question_text import fills_seats, seats_in_words
@@ -126,6 +126,7 @@ def show_contest_result(
     question = contest.questions[0]
     outcome = seats.questions[0]
     for sentence in (
+        *describe_tied_lead(question, outcome),
         *describe_excluded_lists(question, outcome),
         *describe_missing_substitutes(question, outcome),
     ):

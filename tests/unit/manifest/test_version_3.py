@@ -12,6 +12,7 @@ from evote._folder.manifest_draft_file import read_draft, write_draft
 from evote.encoding.canonical_document_base import canonical_json
 from evote.errors import EncodingError, ParameterError
 from evote.manifest import Contest, Manifest, MostVotesRule, Profession, Threshold
+from evote.manifest.candidate_ages import with_numbered_candidates
 from evote.manifest.explicit_rule_defaults import complete_draft, format_version
 from evote.manifest.result_rules import AnswerRule
 from evote.manifest.threshold import HALF
@@ -65,7 +66,8 @@ def test_majority_below_half_requires_manifest_version_3() -> None:
 
 def test_manifest_without_new_fields_stays_version_2() -> None:
     plan = draft([contest(MOTION), lists("Titulaires", "First"), lists("Suppléants", "Second")])
-    assert (complete_draft(plan), format_version(plan)) == (plan, 2)
+    numbered = plan.replace(contests=with_numbered_candidates(plan.contests))
+    assert (complete_draft(plan), format_version(plan)) == (numbered, 2)
     written = sealed(*plan.contests).to_bytes()
     assert not [
         key

@@ -6,7 +6,6 @@ from click.testing import CliRunner
 
 from evote import Office
 from evote.cli import main
-from evote.errors import ParameterError
 from evote.manifest.hospital_election_drafts import hospital_draft
 from evote.notices import collect_notices
 from evote.office.setup.body_rules import body_rules, with_body_rules
@@ -89,13 +88,10 @@ def test_command_changes_one_body_or_one_contest(tmp_path):
 def test_age_breaks_ties_only_once_the_ages_are_known(born):
     office = Office.create(MemoryStorage(), HOSPITAL)
     office.import_lists(candidates("FM", born))
-    with pytest.raises(ParameterError) as caught:
-        with_body_rules(office.folder, office.draft, ["cd-medecine"], ties=BY_AGE)
-    assert caught.value.check == "MAN-25"
+    office.revise(with_body_rules(office.draft, ["cd-medecine"], ties=BY_AGE))
+    assert "ages" in {finding.kind for finding in office.review()}
     office.import_lists(candidates("FM", ["1970-01-02", "1960-01-02"]))
-    contest = with_body_rules(office.folder, office.draft, ["cd-medecine"], ties=BY_AGE).contest(
-        "cd-medecine"
-    )
+    contest = with_body_rules(office.draft, ["cd-medecine"], ties=BY_AGE).contest("cd-medecine")
     assert (contest.tie_rule, [one.age_rank for one in contest.lists[0].candidates]) == (BY_AGE, [2, 1])
 
 
@@ -103,8 +99,8 @@ def test_real_election_knows_the_ages_of_its_rehearsal(tmp_path):
     rehearsal = Office.create(tmp_path / "rehearsal", HOSPITAL.replace(mode="TEST"))
     rehearsal.import_lists(candidates("FM", ["1970-01-02", "1960-01-02"]))
     draft = create_from_rehearsal(tmp_path / "real", rehearsal.folder)
-    changed = with_body_rules(tmp_path / "real", draft, ["cd-medecine"], ties=BY_AGE)
-    assert changed.contest("cd-medecine").tie_rule == BY_AGE
+    changed = with_body_rules(draft, ["cd-medecine"], ties=BY_AGE)
+    assert [one.age_rank for one in changed.contest("cd-medecine").lists[0].candidates] == [2, 1]
 
 
 def test_roll_with_two_columns_of_sex_is_imported_without_them():

@@ -89,9 +89,9 @@ def test_second_round_list_import_keeps_first_round_lists() -> None:
     office = council(second=True)
     with collect_notices() as told:
         found = office.import_lists(NEWCOMER)
-    assert ranks(office) == {"Ada": 1, "Cyd": 2, "Bea": 3, "Dan": 4}
+    assert ranks(office) == {"Ada": 1, "Cyd": 2, "Bea": 3, "Dan": None}
     assert (found.removed, found.kept) == ({}, {"titulaires.listes": ("Nord", "Sud")})
-    assert "are now: Dan 4." in "".join(told.sentences)
+    assert "dates of birth: Dan." in "".join(told.sentences)
     office.import_lists(HEAD + "titulaires,Libre,Dan,2\n")
     assert ranks(office) == {"Ada": 1, "Dan": 2, "Cyd": 3, "Bea": 4}
     withdrawn = list_import.import_lists(office.folder, FIRST.encode(), add=False)
@@ -131,7 +131,13 @@ def test_list_import_in_add_mode_removes_template_placeholder_lists() -> None:
 def test_existing_candidates_keep_age_order_when_list_grows() -> None:
     office = council(second=True)
     office.import_lists(HEAD + "titulaires,Sud,Cyd,1970-01-01\ntitulaires,Sud,Eve,1969-01-01\n")
-    assert ranks(office) == {"Ada": 1, "Eve": 2, "Cyd": 3, "Bea": 4}
+    assert ranks(office) == {"Ada": 1, "Cyd": 2, "Bea": 3, "Eve": None}  # older or younger than Ada?
+
+
+def test_newcomer_by_date_is_ranked_where_nobody_who_stays_can_come_between() -> None:
+    office = council(second=True)
+    office.import_lists(HEAD + "titulaires,Nord,Bea,1980-01-01\ntitulaires,Nord,Eve,1990-01-01\n")
+    assert ranks(office) == {"Cyd": 1, "Bea": 2, "Eve": 3}
 
 
 def test_maximum_selections_follow_number_of_imported_candidates() -> None:

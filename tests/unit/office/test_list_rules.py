@@ -41,27 +41,6 @@ def test_election_without_these_rules_keeps_its_version_and_bytes() -> None:
     assert COUNCIL.replace(threshold=0, bonus_seats=None) == COUNCIL
 
 
-def test_no_new_rule_lets_a_tie_go_by_made_up_ages() -> None:
-    for contest, changes in (
-        (toy_draft(COUNCIL).contests[0], {"tie_rule": ["most-votes", "youngest-candidate"]}),
-        (COUNCIL, {"lists": COUNCIL.lists[::-1], "tie_rule": ["youngest-candidate"]}),
-        (COUNCIL, {"tie_rule": ["oldest-candidate"]}),
-    ):
-        with pytest.raises(ParameterError) as refusal:
-            contest.replace(**changes)
-        assert refusal.value.check == "MAN-29"
-
-
-def test_review_doubts_ages_that_only_follow_the_order_of_the_lists(tmp_path: Path) -> None:
-    numbered = Contest.from_edited_text(COUNCIL.to_bytes()).replace(tie_rule=["youngest-candidate"])
-    assert "numbered-ages" in findings(tmp_path / "numbered", toy_draft(numbered))
-    blue, green = numbered.lists
-    true = blue.replace(candidates=[blue.candidates[0].replace(age_rank=5), blue.candidates[1]])
-    assert "numbered-ages" not in findings(
-        tmp_path / "true", toy_draft(numbered.replace(lists=[true, green]))
-    )
-
-
 @pytest.mark.parametrize("regime", ["fr-works-council", "fr-civil-service"])
 def test_french_regime_refuses_these_rules_in_the_review_and_at_the_sealing(
     tmp_path: Path, regime: str

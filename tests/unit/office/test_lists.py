@@ -14,6 +14,7 @@ from evote._folder.manifest_draft_file import read_draft, write_draft
 from evote.errors import EvoteError, ParameterError, StateError, StorageError
 from evote.manifest import Contest, drawn_by_hand
 from evote.manifest.ballot_options import Partner
+from evote.notices import collect_notices
 from evote.office.setup import election_folder_creation as setup
 from evote.office.setup.candidate_list_editing import apply_drawing, bind_profession
 from evote.office.setup.list_import import import_lists
@@ -106,8 +107,9 @@ def by_lot(folder: StoragePath) -> None:
 
 
 def test_list_import_says_how_to_go_on_without_the_ages_that_ties_need(folder: StoragePath) -> None:
-    with pytest.raises(ParameterError, match="add a column 'Date of birth', or have ties broken by lot"):
+    with collect_notices() as told:
         imported(folder, "contest,list,candidate\none,a,Ada Aubry\none,b,Cyd Caron\n")
+    assert "or have ties broken by lot" in "".join(told.sentences)
     imported(
         folder, "contest,list,candidate,Date of birth\none,a,Ada Aubry,1/1/1970\none,b,Cyd Caron,1/1/1980\n"
     )
@@ -120,7 +122,7 @@ def test_list_import_allows_missing_or_equal_ages_when_ties_go_by_lot(folder: St
         for date in ("1964-05-31", "12/01/1971", "1959-11-02", "1980-02-29"):
             text = text.replace(date, born)
         ranks = [person.age_rank for one in imported(folder, text).lists for person in one.candidates]
-        assert ranks == [1, 2, 3, 4]
+        assert ranks == [None] * 4
 
 
 BAD = {

@@ -271,7 +271,7 @@ def question_kind(question: Question) -> Kind:
 def _candidate_lines(people: tuple[Candidate, ...], sexes: Mapping[str, str], *, ages: bool) -> Iterator[str]:
     return (
         candidate_line(
-            person.name, str(person.age_rank) * ages, sexes.get(person.name, ""), person.category or ""
+            person.name, str(person.age_rank or "") * ages, sexes.get(person.name, ""), person.category or ""
         )
         for person in people
     )
@@ -384,6 +384,8 @@ def emptied(question_form: QuestionForm) -> QuestionForm:
     # The law gives a works council's seat to the oldest.
     tie = question_form.tie if question_form.struck or question_form.has_list_rules else "lot"
     texts = dict.fromkeys(("title", "seats", "reserved", "most", "nobody", "details", "statement"), "")
+    if question_form.bonus_seats.strip() not in ("", "0"):
+        texts["bonus_seats"] = list_rule_fields.UNKNOWN_BONUS
     if question_form.is_preferential:
         texts["seats"] = "1"
     if question_form.kind == "judgment":

@@ -6,7 +6,7 @@ from __future__ import annotations
 from collections.abc import Collection, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
 from functools import partial
-from itertools import count
+from itertools import repeat
 from pathlib import Path
 from typing import Final
 
@@ -259,10 +259,10 @@ def make_options(
     return options
 
 
-def _ranks(old: Question, question_form: QuestionForm, born: Mapping[str, str]) -> Iterable[int]:
+def _ranks(old: Question, question_form: QuestionForm, born: Mapping[str, str]) -> Iterable[int | None]:
     """Return each candidate's rank by age (1 for the oldest), in the order in which the form lists the candidates.
 
-    If ties are not broken by age, edited candidates are simply numbered in that order.
+    If ties are not broken by age, edited candidates have none.
     """
 
     def people_on(page: QuestionForm) -> object:
@@ -272,7 +272,7 @@ def _ranks(old: Question, question_form: QuestionForm, born: Mapping[str, str]) 
     if people_on(question_form) == people_on(from_question(old)):
         return [candidate.age_rank for option in old.options for candidate in option.candidates]
     if not question_form.uses_ages or not question_form.has_people:
-        return count(1)
+        return repeat(None)
     lists = {f"{entry.key}-people": entry.people for entry in question_form.parts}
     fields = lists if question_form.kind == "lists" else {f"{question_form.key}-lines": question_form.lines}
     none = question_form.none_of_the_above

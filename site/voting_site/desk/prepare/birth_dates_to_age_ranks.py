@@ -55,7 +55,9 @@ def age_ranks(old: Question, everybody: Sequence[CandidateAge], born: Mapping[st
     Candidates without a valid age are left out; the caller reports them. `born` has the dates that were kept.
     """
     people = dict(enumerate((candidate for candidate in everybody if is_age(candidate.age)), 1))
-    saved = {candidate.name: candidate.age_rank for option in old.options for candidate in option.candidates}
+    saved = {
+        each.name: each.age_rank for option in old.options for each in option.candidates if each.age_rank
+    }
     ranks = {line: whole_number(candidate.age) or 0 for line, candidate in people.items()}
     staying = {
         line

@@ -60,7 +60,7 @@ def _with_section(desk_election: DeskElection, draft: Draft, section: _Section) 
         if value is None:
             raise FormError(_("Write a whole number."), field_id)
         try:
-            draft = with_body_rules(desk_election.folder, draft, section.body.contests, **{rule: value})
+            draft = with_body_rules(draft, section.body.contests, **{rule: value})
         except ParameterError as error:
             raise FormError(translated(error.phrase), field_id) from None
     return draft

@@ -87,7 +87,7 @@ def fill_from_table(
     faults = FaultsWithHeadings("The lists were not imported: {reason}.", "", "", headings=CANDIDATE_HEADINGS)
     ignored = set(NOT_IN_FORM)
     if not may_add:
-        ignored |= {"seats", "reserved"}  # in a second round, these follow from the first
+        ignored |= {"seats", "bonus_seats", "reserved"}  # in a second round, these follow from the first
     table = read_candidates(
         reader,
         list(forms),
@@ -109,6 +109,8 @@ def fill_from_table(
             summary.made.append(f"{made.title} ({made.college})")
         question_form = forms[target]
         question_form.seats = str(contest.seats or question_form.seats)
+        if contest.bonus_seats is not None:
+            question_form.bonus_seats = str(contest.bonus_seats or "")
         question_form.reserved = reserved_text(contest.reserved) or question_form.reserved
         if contest.independents:
             summary.independents += contest.independents

@@ -13,6 +13,8 @@ from voting_site.form_validation import FormError, parse_number
 
 TIE_STEPS: Final = ("most-votes most-candidates", "most-votes", "")
 """The choices for the steps of a tie rule before its last."""
+UNKNOWN_BONUS: Final = "?"
+"""Stands in a new ballot whose model has a bonus, since an empty field would mean that it has none."""
 _MAX_SEATS: Final = 1000
 
 
@@ -48,6 +50,8 @@ def parse_threshold(typed: str, field_id: str, *, is_strict: bool, old: Threshol
 
 def parse_bonus(typed: str, field_id: str) -> int | None:
     """Parse a number of seats; nothing or 0 means no bonus."""
+    if typed.strip() == UNKNOWN_BONUS:
+        raise FormError(_("Enter the bonus of this new ballot, or 0 for none."), field_id)
     if typed.strip() in ("", "0"):
         return None
     return parse_number(typed, field_id, _MAX_SEATS, _("Bonus seats"))

@@ -76,12 +76,17 @@ class AgeColumn:
         """Return the candidates' age ranks (1 is the oldest) written on these lines, skipping dates of birth."""
         return {line: age for line in lines if isinstance(age := self._ages[line], int)}
 
-    def orders(self, lines: Sequence[int]) -> bool:
-        """Tell whether the ages on these lines say of every two people who is the older."""
+    def _known(self, ranks: Mapping[int, int]) -> dict[int, int]:
+        """Leave out the lines without an age, and those whose equal dates only the file's order tells apart."""
         equals = defaultdict[Age, list[int]](list)
-        for line in lines:
+        for line in ranks:
             equals[self._ages[line]].append(line)
-        return all(age and (len(same) == 1 or self._have_tie_ranks(same)) for age, same in equals.items())
+        return {
+            line: ranks[line]
+            for age, same in equals.items()
+            if age and (len(same) == 1 or self._have_tie_ranks(same))
+            for line in same
+        }
 
     def _have_tie_ranks(self, lines: Sequence[int]) -> bool:
         return len({self._tie_ranks.get(line, 0) for line in lines} - {0}) == len(lines)
@@ -89,7 +94,7 @@ class AgeColumn:
     def ranks(self, name: str, question: Question, lines: Sequence[int], others: int = 0) -> dict[int, int]:
         """Rank one question's imported candidates by age, 1 being the oldest, and return the ranks by line number.
 
-        `others` is the number of its candidates who are not in the file.
+        `others` is the number of its candidates who are not in the file. A line whose rank is not known is left out.
 
         Raises:
             ParameterError: Ranks and dates are mixed, a rank is invalid, or the ages cannot break a tie as required.
@@ -102,13 +107,6 @@ class AgeColumn:
         """Like `ranks`, but only add to the faults, so that one refusal can name those of every question."""
         ages = {line: self._ages[line] for line in sorted(lines) if line not in self._unreadable}
         matters = uses_ages(question.tie_rule)
-        if matters and len(ages) == len(lines) and not any(ages.values()):
-            fault = BadLine(
-                "the tie rule of {contest} needs ages, but none are given; add a column 'Date of birth', or have "
-                "ties broken by lot",
-                contest=name,
-            )
-            self._faults.add(min(lines), fault)
         # The lines at fault are those that differ from most.
         kinds = Counter[type](type(age) for age in ages.values() if age)
         usual = next(
@@ -136,7 +134,7 @@ class AgeColumn:
         for age, same in equals.items():
             if isinstance(age, int) or (age and matters):
                 self._check_equals(same, are_dates=isinstance(age, date))
-        return _rank_by_age({line: self._ages[line] for line in sorted(lines)}, self._tie_ranks)
+        return self._known(_rank_by_age({line: self._ages[line] for line in sorted(lines)}, self._tie_ranks))
 
     def _check_equals(self, lines: Sequence[int], *, are_dates: bool) -> None:
         """Add a fault for people of the same age, unless each has a date and a different rank beside it."""
@@ -171,41 +169,59 @@ def rank_together(
         given: Their ranks among all candidates, if the file gives these.
 
     Returns:
-        Their ranks among all candidates, and the kept lists with their new ranks.
+        Their ranks among all candidates, where these are known, and the kept lists with their new ranks.
     """
-    before = {
-        name_key(candidate.name): candidate.age_rank
-        for option in question.options
-        for candidate in option.candidates
-    }
-    staying = sorted(candidate.age_rank for option in kept for candidate in option.candidates)
-    found = dict(given)
-    if not given:
-        # An earlier candidate keeps their relative rank. A new one goes just before the next younger of them, or last.
-        place = max(before.values(), default=0) + 1
-        for line in sorted(ranks, key=ranks.__getitem__, reverse=True):
-            place = min(place, before.get(name_key(people[line]), place))
-            found[line] = ranks[line] + sum(rank < place for rank in staying)
-    new = [who for who in people.values() if name_key(who) not in before]
-    if uses_ages(question.tie_rule) and new:
+    everybody = [candidate for option in question.options for candidate in option.candidates]
+    before = {name_key(candidate.name): candidate.age_rank for candidate in everybody if candidate.age_rank}
+    others = [candidate for option in kept for candidate in option.candidates]
+    staying = sorted(candidate.age_rank for candidate in others if candidate.age_rank)
+    if staying and len(staying) < len(others):
+        found = {}  # a rank among all cannot be placed among some
+    elif given:
+        found = dict(given)
+    elif len(staying) < len(others):
+        found = {}
+    else:
+        earlier = {line: before[key] for line in ranks if (key := name_key(people[line])) in before}
+        found = _placed_by_date(ranks, earlier, staying)
+    unplaced = [who for line, who in people.items() if line in ranks and line not in found]
+    if unplaced and uses_ages(question.tie_rule):
         notice(
-            "In {contest} a tie goes by age, but the dates of birth of the lists that stay were not kept. "
-            "Age ranks among all {number} candidates (1 is the oldest) are now: {ranks}. If that is wrong, import "
-            "these candidates again with their true ranks, or all lists with dates of birth.",
+            "In {contest} a tie goes by age, but the dates of birth of the lists that stay were not kept. Before "
+            "sealing, import these candidates again with their age ranks among all {number} (1 is the oldest), or "
+            "all lists with dates of birth: {names}.",
             contest=name,
-            number=len(staying) + len(people),
-            ranks=", ".join(f"{who} {found[line]}" for line, who in people.items()),
+            number=len(others) + len(people),
+            names=", ".join(unplaced),
         )
     taken = set(found.values())
     free = dict(zip(staying, (rank for rank in count(1) if rank not in taken), strict=False))
     return found, [
         option.replace(
             candidates=[
-                candidate.replace(age_rank=free[candidate.age_rank]) for candidate in option.candidates
+                candidate.replace(age_rank=free.get(candidate.age_order)) for candidate in option.candidates
             ]
         )
         for option in kept
     ]
+
+
+def _placed_by_date(
+    ranks: Mapping[int, int], earlier: Mapping[int, int], staying: Sequence[int]
+) -> dict[int, int]:
+    """Rank the file's candidates among those who stay, by the `earlier` ranks of those who were on the ballot.
+
+    A newcomer is left out if somebody who stays may be either older or younger.
+    """
+    by_age = sorted(ranks, key=ranks.__getitem__)
+    older = {line: sum(rank < own for rank in staying) for line, own in earlier.items()}
+    found: dict[int, int] = {}
+    for place, line in enumerate(by_age):
+        least = max((older[each] for each in by_age[: place + 1] if each in older), default=0)
+        most = min((older[each] for each in by_age[place:] if each in older), default=len(staying))
+        if least == most:
+            found[line] = len(found) + 1 + least
+    return found
 
 
 def _rank_by_age(ages: Mapping[int, Age], tie_ranks: Mapping[int, int] | None = None) -> dict[int, int]:

@@ -47,6 +47,11 @@ def parse_seats(cell: str) -> int:
     return seats
 
 
+def parse_bonus(cell: str) -> int:
+    """Read a number of bonus seats, where 0 means none."""
+    return 0 if cell.strip() == "0" else parse_seats(cell)
+
+
 def parse_reserved_seats(text: str) -> dict[str, int]:
     """Read reserved seats by category, written like «Cadres: 1; Agents de maîtrise: 2», or raise `BadLine`."""
     reserved = {}

@@ -108,6 +108,7 @@ LIST_COLUMNS: Final = (
         optional=True,
         similar=("nb (de )?sieges",),
     ),
+    Column("bonus_seats", ("bonus seats", "bonus", "prime majoritaire"), optional=True),
     Column("reserved", ("reserved seats", "sièges réservés"), optional=True),
     Column("category", ("catégorie",), optional=True, similar=("categorie professionnelle|csp",)),
     SEX,

@@ -32,7 +32,7 @@ from evote.tables.reading import TableReader
 from evote.tables.row_errors import Faults
 
 _BY_BODY: Final = ("body", "section", "profession_de_foi")  # the import itself decides on these
-_OF_A_COUNCIL: Final = ("college", "seat", "seats", "reserved", "category", "sex")
+_OF_A_COUNCIL: Final = ("college", "seat", "seats", "bonus_seats", "reserved", "category", "sex")
 
 
 def columns_to_ignore(

@@ -139,7 +139,7 @@ def _build_lists(
                 unions=[Partner.make(name=union, parts=parts) for union, parts in entered.unions],
                 candidates=tuple(
                     Candidate.make(
-                        name=person.name, age_rank=ranks[person.line], category=person.category or None
+                        name=person.name, age_rank=ranks.get(person.line), category=person.category or None
                     )
                     for person in entered.candidates.values()
                     if not entered.is_proposal

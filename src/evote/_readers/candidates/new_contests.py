@@ -10,12 +10,12 @@ from collections.abc import Mapping
 from itertools import chain, count
 
 from evote._readers.body_names import ContestName
-from evote._readers.candidates.cells import MAX_SEATS, parse_seats
+from evote._readers.candidates.cells import MAX_SEATS, parse_bonus, parse_seats
 from evote._readers.candidates.table import TableContest
 from evote._readers.candidates.targets import FULL, SUBSTITUTES, CandidateTarget, option_kind
 from evote._readers.contest_names import find_college
 from evote.languages import translate
-from evote.manifest import Contest, Draft, MostVotesRule, SeatsRule, Section
+from evote.manifest import Contest, Draft, MostVotesRule, Question, SeatsRule, Section
 from evote.manifest.candidate_checks import is_stand_in, placeholder_option
 from evote.manifest.contests import AnyContest
 from evote.manifest.reserved_seats import with_reserved_seats
@@ -48,11 +48,19 @@ def targets_of(draft: Draft) -> list[CandidateTarget]:
     return targets
 
 
-def set_seats(table: _Table, seats: Mapping[str, int], reserved: Mapping[str, Mapping[str, int]]) -> None:
-    """Give a table's contests these seats and reserved seats, by college or contest id, or raise `BadLine`."""
+def set_seats(
+    table: _Table,
+    seats: Mapping[str, int],
+    bonus_seats: Mapping[str, int],
+    reserved: Mapping[str, Mapping[str, int]],
+) -> None:
+    """Give a table's contests these seats, bonuses and reserved seats, by college or contest id, or raise `BadLine`."""
     for name, number in seats.items():
         for contest in _named_in(table, name):
             contest.seats = parse_seats(str(number))
+    for name, number in bonus_seats.items():
+        for contest in _named_in(table, name):
+            contest.bonus_seats = parse_bonus(str(number))
     for name, categories in reserved.items():
         for contest in _named_in(table, name):
             contest.reserved = dict(categories)
@@ -112,6 +120,16 @@ def without_seats(table: _Table) -> list[CandidateTarget]:
     return [target for target in table if target.is_new and not table[target].seats]
 
 
+def without_bonus(draft: Draft, table: _Table) -> list[CandidateTarget]:
+    """Return the contests that a table would make after one with a bonus, but whose own bonus nobody has given."""
+    return [
+        target
+        for target in table
+        if target.is_new and table[target].bonus_seats is None
+        if (model := _model(draft, target)) and model.questions[0].bonus_seats
+    ]
+
+
 def _require_seats(table: _Table, faults: Faults) -> None:
     """Add a fault for the new contests without seats, and give them some, so that their lists can be checked too."""
     lacking = without_seats(table)
@@ -141,11 +159,16 @@ def _template_contests(draft: Draft, table: _Table) -> set[str]:
     return {contest.id for contest in draft.contests if is_replaced}
 
 
-def _new_contest(draft: Draft, target: CandidateTarget, contest_id: str) -> AnyContest:
-    """Return a contest that awaits its candidates, with the rules of its body, or of the first vote for lists."""
+def _model(draft: Draft, target: CandidateTarget) -> AnyContest | None:
+    """Return the contest whose rules a new one takes: the first vote for lists of its body, or else of the draft."""
     body = target.body.removesuffix(f" – {target.section}")
     of_body = (contest for contest in draft.contests if ContestName.of(contest).body == body)
-    model = next(filter(is_proportional, chain(of_body, draft.contests)), None)
+    return next(filter(is_proportional, chain(of_body, draft.contests)), None)
+
+
+def _new_contest(draft: Draft, target: CandidateTarget, contest_id: str) -> AnyContest:
+    """Return a contest that awaits its candidates, with its model's rules but no bonus, which depends on the seats."""
+    model = _model(draft, target)
     if model is None:
         raise UnknownName(Phrase("college"), target.college, [contest.college for contest in draft.contests])
     title, waiting = (
@@ -154,7 +177,7 @@ def _new_contest(draft: Draft, target: CandidateTarget, contest_id: str) -> AnyC
     option = placeholder_option(waiting)
     question = with_reserved_seats(model.questions[0].replace(title=title, options=[option], drawing=()), {})
     college = target.college or translate(draft.languages[0], Phrase("Single college"))
-    return model.with_question(question).replace(
+    return _with_bonus(model.with_question(question), question, 0).replace(
         id=contest_id,
         title=title,
         body=target.body or model.body,
@@ -164,7 +187,19 @@ def _new_contest(draft: Draft, target: CandidateTarget, contest_id: str) -> AnyC
     )
 
 
+def _with_bonus(contest: AnyContest, question: Question, bonus: int) -> AnyContest:
+    if bonus == question.bonus_seats:
+        return contest
+    if isinstance(contest, Contest):
+        return contest.replace(bonus_seats=bonus or None)
+    if not isinstance(question.result, SeatsRule):
+        raise BadLine("only a vote for lists can have a bonus")
+    return contest.with_question(question.replace(result=question.result.replace(bonus_seats=bonus or None)))
+
+
 def _with_seats(contest: AnyContest, name: str, entered: TableContest) -> AnyContest:
+    if entered.bonus_seats is not None:
+        contest = _with_bonus(contest, contest.by_name[name], entered.bonus_seats)
     question = contest.by_name[name]
     if entered.reserved and not question.strike:
         raise BadLine("seats can be reserved only in a works council")

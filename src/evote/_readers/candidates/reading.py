@@ -14,7 +14,13 @@ from evote._readers.candidates.ages import AgeColumn
 from evote._readers.candidates.columns import MAX_CANDIDATES
 from evote._readers.candidates.extra_columns import ages_of, columns_to_ignore
 from evote._readers.candidates.list_merging import merge_lists
-from evote._readers.candidates.new_contests import set_seats, targets_of, with_contests, without_seats
+from evote._readers.candidates.new_contests import (
+    set_seats,
+    targets_of,
+    with_contests,
+    without_bonus,
+    without_seats,
+)
 from evote._readers.candidates.profession_files import ProfessionFiles
 from evote._readers.candidates.size import verify_can_be_sealed
 from evote._readers.candidates.table import TableContest, read_all_lines
@@ -58,7 +64,6 @@ class PreparedLists:
     entered: _Entered
     questions: Mapping[str, Question]
     kept: Mapping[str, tuple[str, ...]]
-    ages: AgeColumn
     professions: ProfessionFiles | None
     doubts: tuple[Mapping[str, str], ...] = ()
     open_questions: tuple[OpenQuestion, ...] = ()
@@ -78,6 +83,7 @@ def read_lists(
     two_people: Callable[[Phrase], bool] = lambda _: False,
     add: bool | None = None,
     seats: Mapping[str, int] | None = None,
+    bonus_seats: Mapping[str, int] | None = None,
     reserved: Mapping[str, Mapping[str, int]] | None = None,
     clock: Clock = system_clock,
     independents: str = "",
@@ -87,9 +93,11 @@ def read_lists(
     add = second_round if add is None else add
     reader = data if isinstance(data, TableReader) else TableReader(data)
     verify_can_be_sealed(reader, _no_faults())
-    ignored = {"seats", "reserved"} if second_round else set()  # these follow from the first round
+    ignored = (
+        {"seats", "bonus_seats", "reserved"} if second_round else set()
+    )  # these follow from the first round
     with collect_doubts() as column_doubts:
-        if not (seats or reserved):
+        if not (seats or bonus_seats or reserved):
             ignored |= columns_to_ignore(
                 reader, draft, second_round=second_round, clock=clock, independents=independents
             )
@@ -113,9 +121,12 @@ def read_lists(
         )
         ages = ages_of([*table.values(), *unplaced], faults, clock)
         with faults.on_line(WHOLE_TABLE):
-            set_seats(table, seats or {}, reserved or {})
+            set_seats(table, seats or {}, bonus_seats or {}, reserved or {})
         if colleges := [target.college for target in without_seats(table) if not target.body]:
             reader.open_choices["seats"] = colleges[0]
+        if asked := without_bonus(draft, table):
+            reader.open_choices["bonus"] = _name_for_options(asked[0])
+            faults.add(WHOLE_TABLE, _bonus_question(asked))
         changed, entered = with_contests(draft, table, faults)
         _check_unplaced(unplaced, draft, ages, files, faults)
         contests, kept = _merge_questions(changed, entered, ages, files, faults, second_round, add=add)
@@ -124,7 +135,7 @@ def read_lists(
                 faults.add(line, BadLine("{fault}", fault=twice))
                 reader.open_choices["namesakes"] = ""
         faults.refuse_if_any()
-        return PreparedLists(draft, changed, entered, contests, kept, ages, professions)
+        return PreparedLists(draft, changed, entered, contests, kept, professions)
 
     with collect_doubts() as reading_doubts:
         prepared = _read_with_files(read, reader, professions)
@@ -136,6 +147,17 @@ def read_lists(
     verify_election(changed)
     doubts = (*column_doubts, *reading_doubts)
     return replace(prepared, draft=changed, doubts=doubts, open_questions=tuple(reader.questions))
+
+
+def _name_for_options(target: CandidateTarget) -> str:
+    return target.new_id if target.body else target.college or target.new_id
+
+
+def _bonus_question(targets: Iterable[CandidateTarget]) -> BadLine:
+    return BadLine(
+        "the bonus of these new contests is not known: {contests}; give it in a column 'bonus_seats', with 0 for none",
+        contests=", ".join(dict.fromkeys(map(_name_for_options, targets))),
+    )
 
 
 def _no_faults() -> Faults:

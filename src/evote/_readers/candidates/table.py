@@ -22,6 +22,7 @@ from evote._readers.candidates.cells import (
     Row,
     candidate_name,
     list_label,
+    parse_bonus,
     parse_rank,
     parse_reserved_seats,
     parse_seats,
@@ -111,6 +112,7 @@ class TableContest:
 
     lists: dict[str, TableList] = field(default_factory=dict)
     seats: int = 0
+    bonus_seats: int | None = None  # None if the table does not say
     reserved: dict[str, int] = field(default_factory=dict)
     independents: list[str] = field(default_factory=list)
     are_together: bool = False
@@ -324,6 +326,10 @@ def _verify_person(row: dict[str, str], clock: Clock) -> None:
 def _read_seats(contest: TableContest, row: dict[str, str]) -> None:
     seats = parse_seats(row["seats"]) if row["seats"] else contest.seats
     reserved = parse_reserved_seats(row["reserved"]) or contest.reserved
+    bonus = parse_bonus(row["bonus_seats"]) if row["bonus_seats"] else contest.bonus_seats
+    if contest.bonus_seats not in (None, bonus):
+        raise BadLine("its bonus differs from that on an earlier line of the same contest")
+    contest.bonus_seats = bonus
     if contest.seats not in (0, seats) or contest.reserved not in ({}, reserved):
         raise BadLine("its seats differ from those on an earlier line of the same contest")
     contest.seats, contest.reserved = seats, reserved

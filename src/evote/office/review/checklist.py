@@ -21,6 +21,7 @@ from evote.documents.question_text import contest_name
 from evote.errors import REFUSALS, EvoteError, ParameterError, StateError
 from evote.languages import hour_in_words
 from evote.manifest import Draft, SeatsRule
+from evote.manifest.candidate_ages import verify_ages
 from evote.manifest.candidate_checks import (
     verify_candidates,
 )
@@ -202,6 +203,7 @@ def _check_drill(context: BoxContext, draft: Draft) -> Phrase:
 def _check_lists(context: BoxContext, draft: Draft) -> Phrase:
     """Check the candidates and attachments; say how many contests, lists and campaign statements there are."""
     verify_candidates(complete_draft(draft))
+    verify_ages(draft)
     verify_none_barred(context.directory, draft)
     read_attachments(context.directory, draft)
     professions = {file.file for option in draft.options for file in option.professions}

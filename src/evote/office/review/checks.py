@@ -15,6 +15,7 @@ from typing import Final, Literal
 from evote._folder.manifest_draft_file import odd_hours
 from evote._readers.agenda.majority_words import majority_warnings
 from evote.documents.missing_font_check import missing_fonts
+from evote.manifest.candidate_ages import missing_ages
 from evote.manifest.candidate_checks import (
     answer_errors,
     namesake_warnings,
@@ -42,7 +43,7 @@ from evote.office.review.consequences import unreachable_quorum_warnings
 from evote.office.review.hours_checks import is_over, paper_hours, voting_options
 from evote.office.review.key_coalition_check import key_coalition_warnings
 from evote.office.review.key_meeting_advice import key_meeting_warnings
-from evote.office.review.list_rule_checks import numbered_ages, refused_list_rules
+from evote.office.review.list_rule_checks import refused_list_rules
 from evote.office.review.midnight_closing import midnight_closing_warnings
 from evote.office.review.paper_checks import paper_ballot_errors, short_station_warnings
 from evote.office.review.regime_checks import (
@@ -145,8 +146,8 @@ CHECKS: Final = (
           when="paper voting meets a ranking or a judgment (PAP-1)"),
     Check("list-rules", "ballots", refused_list_rules, blocks=True,
           when="a threshold, a bonus, Sainte-Laguë or a tie for the youngest is not allowed here (MAN-28, MAN-29)"),
-    Check("numbered-ages", "ballots", numbered_ages,
-          when="beside one of these rules, a tie goes by age ranks that only follow the order of the lists"),
+    Check("ages", "ballots", lambda set_up: missing_ages(set_up.questions), blocks=True,
+          when="a tie goes by age, and a candidate's age was not given (MAN-30)"),
     Check("elected-substitute", "ballots", elected_substitutes,
           when="an elected substitute stands for a full seat"),
     Check("reading", "ballots", lambda set_up: describe_doubts(set_up.directory, "candidates", "ballots"),

@@ -16,17 +16,14 @@ from evote._readers.candidates.cells import MAX_SEATS
 from evote.documents.identifier_display_names import DECISIONS
 from evote.documents.question_text import contest_name
 from evote.errors import ParameterError
-from evote.manifest import Contest, Draft, Question, SeatsRule
-from evote.manifest.candidate_checks import is_stand_in
+from evote.manifest import Contest, Draft, SeatsRule
 from evote.manifest.contest_sections import short_body
 from evote.manifest.contests import AnyContest
 from evote.manifest.hospital_election_drafts import SeatRules, known_body
 from evote.manifest.model import Election
-from evote.manifest.result_rules import TieRule, uses_ages
+from evote.manifest.result_rules import TieRule
 from evote.manifest.substitute_contest_pairing import is_proportional
-from evote.office.setup.list_details import ListDetails
 from evote.phrases import Joined, Phrase
-from evote.storage.file_location_type import Location
 
 _MAX_SUBSTITUTES: Final = 10
 _LABELS: Final = {
@@ -167,7 +164,6 @@ def contests_of_body(election: Election, text: str) -> list[str]:
 
 
 def with_body_rules(
-    directory: Location,
     draft: Draft,
     contests: Collection[str],
     *,
@@ -175,13 +171,12 @@ def with_body_rules(
     substitutes: int | None = None,
     ties: Sequence[str] | None = None,
 ) -> Draft:
-    """Return the draft of the election in `directory` with other rules in these contests, for `Office.revise`.
+    """Return the draft with other rules in these contests, for `Office.revise`.
 
     None leaves a rule as it is, and 0 `substitutes` proclaims none.
 
     Raises:
-        ParameterError: A contest is no vote for lists, a value is out of range, or `ties` newly uses ages that were
-            never given (MAN-25).
+        ParameterError: A contest is no vote for lists, or a value is out of range (MAN-25).
 
     Spec: MAN-25
     """
@@ -190,13 +185,6 @@ def with_body_rules(
         name, question = contest_name(draft, contest.id), contest.questions[0]
         if not is_proportional(contest):
             raise ParameterError("{contest} is not a vote for one list.", contest=name, check="MAN-25")
-        if uses_ages(ties or ()) and _lacks_ages(directory, question):
-            raise ParameterError(
-                "Age cannot break a tie in {contest}, since its candidates’ ages are not known. First import all its "
-                "lists with dates of birth, and with an age rank for people who were born on the same day.",
-                contest=name,
-                check="MAN-25",
-            )
         if isinstance(contest, Contest):
             changed[contest.id] = contest.replace(**changes)
         else:
@@ -204,14 +192,6 @@ def with_body_rules(
                 question.replace(result=question.result.replace(**changes))
             )
     return draft.replace(contests=[changed.get(contest.id, contest) for contest in draft.contests])
-
-
-def _lacks_ages(directory: Location, question: Question) -> bool:
-    if uses_ages(question.tie_rule) or all(
-        is_stand_in(option, second_round=False) for option in question.options
-    ):
-        return False  # the import demands ages under that rule
-    return not ListDetails(directory).has_ages(question)
 
 
 def _checked_changes(

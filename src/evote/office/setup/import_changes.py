@@ -198,16 +198,16 @@ def _ranked_among(
 ) -> dict[str, Option]:
     """Return the options with age ranks that count only these people, each given by option and name."""
     by_age = sorted(
-        (questions[key], person.age_rank, key, person.name)
+        (questions[key], person.age_order, key, person.name)
         for key, option in options.items()
         for person in option.candidates
-        if (key, person.name) in people
+        if (key, person.name) in people and person.age_rank
     )
     ranks = {(key, name): rank for rank, (_, _, key, name) in enumerate(by_age, 1)}
     return {
         key: option.replace(
             candidates=[
-                person.replace(age_rank=ranks.get((key, person.name), 1)) for person in option.candidates
+                person.replace(age_rank=ranks.get((key, person.name))) for person in option.candidates
             ]
         )
         for key, option in options.items()

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What a table of candidates told that the draft cannot hold: whether its ages were real, and each list's women.
+"""What a table of candidates told that the draft cannot hold: each list's women.
 
 Each fact is stored under a digest of the candidates that it describes. So it lapses when they are changed, by whatever
 means, and the file holds no name.
@@ -16,7 +16,7 @@ from typing import ClassVar, Final, Literal
 from evote._folder.record_folder import ElectionFolder
 from evote.encoding.canonical_document_base import Document, Part
 from evote.encoding.fields import Count, Digest
-from evote.manifest import Option, Question
+from evote.manifest import Option
 from evote.storage.file_location_type import Location
 from evote.storage.files import is_file, read_document, write_durably
 
@@ -33,7 +33,7 @@ class _Stored(Document):
 
     type: Literal["evote/list-details"] = "evote/list-details"
     version: Literal[1] = 1
-    age_orders: tuple[Digest, ...]
+    age_orders: tuple[Digest, ...] = ()  # unused, but in the files of earlier releases
     lists: tuple[_Women, ...]
 
 
@@ -45,30 +45,15 @@ def _names(option: Option) -> bytes:
     return _digest(sorted(candidate.name for candidate in option.candidates))
 
 
-def _age_order(question: Question) -> bytes:
-    people = [candidate for option in question.options for candidate in option.candidates]
-    return _digest(candidate.name for candidate in sorted(people, key=lambda candidate: candidate.age_rank))
-
-
 class ListDetails:
     """The details of one election's lists. Additions last only once they are saved."""
 
     def __init__(self, directory: Location) -> None:
         self._file = ElectionFolder(directory).private / LIST_DETAILS_FILE
-        self._age_orders: set[bytes] = set()
         self._women: dict[bytes, int] = {}
         if is_file(self._file):
             stored = read_document(self._file, _Stored)
-            self._age_orders = set(stored.age_orders)
             self._women = {entry.names: entry.women for entry in stored.lists}
-
-    def has_ages(self, question: Question) -> bool:
-        """Tell whether a question's age ranks come from ages. Without any, an import only numbers the candidates."""
-        return _age_order(question) in self._age_orders
-
-    def add_ages(self, question: Question) -> None:
-        """Note that a question's age ranks come from ages."""
-        self._age_orders.add(_age_order(question))
 
     def women_on(self, option: Option) -> int | None:
         """Return the number of women on a list; None unless everybody's sex was given."""
@@ -82,19 +67,18 @@ class ListDetails:
 
     def update(self, other: ListDetails) -> None:
         """Add the details of another election."""
-        self._age_orders |= other._age_orders
         self._women |= other._women
 
     def save(self) -> None:
         """Store the details, if there are any."""
-        if self._age_orders or self._women:
+        if self._women:
             lists = [_Women.make(names=names, women=women) for names, women in self._women.items()]
-            stored = _Stored.make(age_orders=sorted(self._age_orders), lists=lists)
+            stored = _Stored.make(lists=lists)
             write_durably(self._file, stored.to_bytes(), mode=0o600)
 
 
 def carry_list_details(source: Location, target: Location) -> None:
-    """Give an election what another with the same candidates knows of their ages and sexes."""
+    """Give an election what another with the same candidates knows of their sexes."""
     details = ListDetails(target)
     details.update(ListDetails(source))
     details.save()

@@ -28,9 +28,9 @@ from evote.manifest import (
     PaperVoting,
     Question,
     QuestionContest,
-    SeatsRule,
     Timetable,
 )
+from evote.manifest.candidate_ages import without_numbering
 from evote.manifest.candidate_checks import placeholder_option, with_options
 from evote.manifest.contests import AnyContest
 from evote.manifest.model import Election
@@ -132,18 +132,14 @@ def plan_second_round(first: Location) -> SecondRound:
     )
 
 
-def _bonus(question: Question) -> int | None:
-    return question.result.bonus_seats if isinstance(question.result, SeatsRule) else None
-
-
 def _describe_bonuses(sealed: Election, draft: Draft) -> Iterator[Phrase]:
     """What becomes of a bonus is evote's choice, and only the organiser knows whether their rules agree."""
     for name, question in draft.questions.items():
-        if _bonus(sealed.questions[name]):
+        if sealed.questions[name].bonus_seats:
             yield Phrase(
                 "{contest}: the second round keeps the bonus, since no seat was filled. If your rules say otherwise, "
                 "change that before sealing."
-                if _bonus(question)
+                if question.bonus_seats
                 else "{contest}: the second round has no bonus, since the first has awarded it. If your rules say "
                 "otherwise, change that before sealing.",
                 contest=question.title,
@@ -273,6 +269,7 @@ def second_draft(
             opens=_two_weeks_later(paper.opens), ends=_two_weeks_later(paper.ends)
         )
     draft = Draft.make(**{name: getattr(sealed, name) for name in Election.model_fields} | changes)
+    draft = without_numbering(draft)
     # Only motions or lists may be left, and the sealing would then refuse the option (MAN-23).
     return draft if draft.permits("shuffled_names") else draft.replace(shuffled_names=None)
 
@@ -302,7 +299,9 @@ def _second_round_contest(
     if isinstance(contest, Contest):
         if not again:
             return None
-        return contest.with_question(again[0]).replace(seats=again[0].seats, bonus_seats=_bonus(again[0]))
+        return contest.with_question(again[0]).replace(
+            seats=again[0].seats, bonus_seats=again[0].bonus_seats or None
+        )
     return contest.replace(questions=again) if again else None
 
 
@@ -321,7 +320,7 @@ def _second_round_question(first: FilledSeats, to_fill_in: str) -> Question:
     result = question.result.replace(seats=first.vacant, **freed)
     if question.reserved and not question.reserved_to:  # both rounds follow one agreement
         result = result.replace(reserved_to="most-votes")
-    if _bonus(question) and first.elected:  # it has been awarded
+    if question.bonus_seats and first.elected:  # it has been awarded
         result = result.replace(bonus_seats=None)
     again = with_options(question.replace(result=result, most=min(question.most, first.vacant)), options)
     return with_reserved_seats(again, first.reserved)
