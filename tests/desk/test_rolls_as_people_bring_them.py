@@ -53,7 +53,7 @@ CASES = {
         FOUR[:3],
         "[E] vote_weight",
         "--column weight=E",
-        (columns(at4="weight"), ("Yes, weight the votes", {})),
+        (("Save the answers", {"answer-columns": "weight=4"}),),
     ),
     "roll-addresses-and-another-column.csv": Case(ADDRESSES[:2], "shown under their 'email'"),
     "roll-some-without-names.csv": Case([FOUR[0], "Yanis", ADDRESSES[2]], "under their email addresses: 4."),

@@ -8,7 +8,7 @@ import pytest
 from cli.conftest import run, succeed
 from desk.test_electors import colleges, faults
 from evote import Office
-from evote._readers.roll.reading import FIRST_VOTER_NUMBER
+from evote._readers.roll.numbering import FIRST_VOTER_NUMBER
 from evote.manifest.templates import small_list_election
 from support.desk_client import NOW, Laptop
 from support.spreadsheets import TABLES, as_xlsx

@@ -210,7 +210,7 @@ def test_rehearsal_and_letter_have_links_that_work_only_in_their_vote(site: Site
 
 @pytest.mark.e2e
 def test_letter_of_an_earlier_release_still_needs_the_number_given_apart(site: Site) -> None:
-    from evote._readers.roll.reading import FIRST_VOTER_NUMBER
+    from evote._readers.roll.numbering import FIRST_VOTER_NUMBER
 
     desk = without_numbers(site).press(SUBMIT)
     site.tick()

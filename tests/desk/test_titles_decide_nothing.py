@@ -140,9 +140,9 @@ def test_desk_asks_about_a_ranking_and_a_remark_that_were_not_read(site: Site) -
         f"CD;Médecine;Avenir;{row}\n" for row in ("Ada Roy;3;", "Bo Duc;2;Candidature retirée", "Cy Lys;1;")
     )
     desk = read_candidates(site.desk.begin("hospital"), table.encode(), statements=False)
-    assert "Perhaps: Classement" in desk.text
+    assert "[E] Classement" in desk.alert
     assert "Candidature retirée" in desk.text
-    desk.fill({"column-4": "position", "3-remove": True}).press("Use these columns")
+    desk.fill({"answer-columns": "position=4", "3-remove": True}).press("Save the answers")
     (found,) = desk.office.draft.contest("cd-medecine").lists
     assert [person.name for person in found.candidates] == ["Cy Lys", "Ada Roy"]
 

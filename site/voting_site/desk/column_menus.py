@@ -14,12 +14,21 @@ from evote.tables.encoding_question import spellings
 from evote.tables.header import column_letter
 from evote.tables.line_report import LineReason, LineReport, NotedLine
 from evote.tables.reading import TableReader
-from voting_site.desk import line_questions
+from voting_site.desk import line_questions, open_questions
 from voting_site.form_validation import FormError, parse_number, translated
 from voting_site.languages import language_column
 
 _PART_OF_NAME: Final = "name+"
-_OPTIONS: Final = ("choices", "sheet", "header_line", "skip_hidden", "no_header", "encoding")
+_OPTIONS: Final = (
+    "choices",
+    "sheet",
+    "header_line",
+    "skip_hidden",
+    "no_header",
+    "encoding",
+    "ignore_other_columns",
+)
+_ASKED_BY_LIBRARY: Final = ("weight", "position", "voter_id")
 
 
 class Menu(NamedTuple):
@@ -47,6 +56,7 @@ class TablePreview:
         name_column: The column that holds people's names, and `name_parts` all the indices that are joined for it.
         noted: The lists of `LineReport`, by name.
         spellings: While the encoding is a guess, some names as each encoding reads them.
+        questions: The reader's open questions, as `open_questions.as_stored` gives them.
     """
 
     columns: list[str]
@@ -70,6 +80,7 @@ class TablePreview:
     added_places: list[int] = field(default_factory=list)
     unread_values: list[tuple[int, str, int]] = field(default_factory=list)
     spellings: dict[str, str] = field(default_factory=dict)
+    questions: list[open_questions.Stored] = field(default_factory=list)
 
     @classmethod
     def of(cls, reader: TableReader) -> Self:
@@ -86,7 +97,7 @@ class TablePreview:
             [column.name for column in reader.columns],
             header.headings,
             header.positions,
-            header.doubts,
+            open_questions.column_doubts(reader),
             header.missing,
             [[*row, *[""] * width][:width] for row in reader.preview],
             header.line,
@@ -104,6 +115,7 @@ class TablePreview:
             header.added_places,
             unread_values=reader.lines.unread_values,
             spellings=spellings(reader.encoding_question) if reader.encoding_question else {},
+            questions=open_questions.as_stored(reader.questions),
         )
 
     @property
@@ -143,7 +155,7 @@ class TablePreview:
     @property
     def is_unclear(self) -> bool:
         """Whether the organiser must choose something before the table can be read."""
-        return self.are_columns_unclear or bool(self.noted.get("doubts") or self.spellings)
+        return self.are_columns_unclear or bool(self.noted.get("doubts") or self.spellings or self.questions)
 
     @property
     def are_columns_unclear(self) -> bool:
@@ -168,7 +180,8 @@ class TablePreview:
         """The file's columns, in order."""
         chosen = {place: name for name, place in reversed(self.positions.items())}  # a substitute comes last
         chosen = dict.fromkeys(self.name_parts, _PART_OF_NAME) | chosen
-        doubted = {place for places in self.doubts.values() for place in places}
+        doubts = (self.doubts, *(question["columns"] for question in self.questions))
+        doubted = {place for columns in doubts for places in columns.values() for place in places}
         return [
             Menu(place, column_letter(place), heading, chosen.get(place, ""), place in doubted)
             for place, heading in enumerate(self.headings)
@@ -213,18 +226,26 @@ class TablePreview:
             "preview": self,
             "meanings": labels,
             "column_questions": questions,
+            "open_questions": [open_questions.shown(each, self.headings, labels) for each in self.questions],
             "columns_read": self.describe(labels),
             "lines_left_out": list(map(translated, self.report.describe_left_out())),
         }
 
     def options_from(self, form: Mapping[str, Any]) -> dict[str, Any]:
-        """Return the keyword arguments of `TableReader` that the submitted menus stand for."""
+        """Return the keyword arguments of `TableReader` that the submitted menus and answers stand for."""
         if self.spellings:  # it is asked alone, since the headings and the lines depend on it
             if form.get("encoding") not in self.spellings:
                 raise FormError(
                     _("Choose the spelling that is right, or save the file as “CSV UTF-8”."), "encoding"
                 )
             return self.options | {"encoding": form["encoding"]}
+        options = self._options_from_menus(form)
+        if options["choices"]:
+            return open_questions.with_answers(options, self.questions, form)
+        # The columns are looked for afresh, so an answer about them no longer applies.
+        return options | {"ignore_other_columns": False}
+
+    def _options_from_menus(self, form: Mapping[str, Any]) -> dict[str, Any]:
         options = self.options | {"sheet": form.get("sheet", ""), "skip_hidden": "skip_hidden" in form}
         # On another sheet or line, the menus no longer stand above the same headings.
         if options["sheet"] not in ("", *self.sheets[:1]):
@@ -262,6 +283,10 @@ class TablePreview:
             shown = self.menus[place].chosen
             if shown != "email" and choices.get(shown) == place:
                 del choices["email"]
+        # A menu that was left on "Ignore" answers no question of the library's, which may not even be asked yet.
+        for name in set(_ASKED_BY_LIBRARY).difference(self.positions, self.doubts, self.missing):
+            if choices.get(name) == "" and self.options["choices"].get(name) != "":
+                del choices[name]
         if parts:
             main = choices[self.name_column]
             places = sorted([*parts, main] if isinstance(main, int) else parts)

@@ -9,12 +9,13 @@ from itertools import islice
 from typing import Final
 
 from evote._readers.roll.columns import ROLL_COLUMNS
-from evote._readers.roll.reading import FIRST_VOTER_NUMBER
+from evote._readers.roll.numbering import FIRST_VOTER_NUMBER, Person
 from evote.cli.terminal.i18n import translated
 from evote.errors import ParameterError
 from evote.notices import notice
 from evote.office import EligibilityRules
 from evote.phrases import Phrase
+from evote.tables.cell_shapes import cell_at
 from evote.tables.cell_text_cleaning import read_id
 from evote.tables.common_columns import EMAIL, FIRST_NAME, LAST_NAME, PHONE, VOTER_ID
 from evote.tables.header import Column, Header
@@ -208,6 +209,15 @@ def _exclusion_test(header: Header, rules: EligibilityRules | None) -> Callable[
     return is_excluded
 
 
+def _person(header: Header, cells: list[str]) -> Person:
+    """Return who a row is, as the import of the roll has noted it."""
+    cell = {name: cell_at(cells, place).strip() for name, place in header.positions.items()}
+    name = whole_name(cell.get("first_name", ""), cell.get("name", ""))
+    return Person(
+        name, cell_at(cells, header.address_place), "", cell.get("college") or cell.get("contests", "")
+    )
+
+
 def _rows(
     reader: TableReader,
     people: PeopleReader,
@@ -231,8 +241,14 @@ def _rows(
 
     def electors() -> Iterator[tuple[int, list[str], str]]:
         excluded = []
-        for number, (line, cells) in enumerate(people.rows(), FIRST_VOTER_NUMBER):
-            voter = str(number) if place is None else cells[place] if place < len(cells) else ""
+        rows = people.rows() if place is not None else list(people.rows())
+        given = (
+            {}
+            if place is not None
+            else roll.numbers_of({line: _person(people.header, cells) for line, cells in rows})
+        )
+        for line, cells in rows:
+            voter = given[line] if place is None else cell_at(cells, place)
             if not roll.has_similar(voter):
                 others[line] = voter  # before its cells are cleaned: what is wrong with them does not matter
             elif is_excluded(cells):

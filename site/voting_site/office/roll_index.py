@@ -5,6 +5,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Mapping
 
+from evote._readers.roll.numbering import FIRST_VOTER_NUMBER, GivenNumbers, Person, same_people
 from evote.encoding.text_decoding import name_key
 from evote.record.attendance import MAX_VOTER_ID_LENGTH
 from evote.record.roll import RegisteredVoter
@@ -15,7 +16,8 @@ from evote.tables.row_errors import BadLine
 class RollIndex:
     """Looks up spreadsheet cells among the voter ids on the rolls of the site's elections."""
 
-    def __init__(self, voters: Iterable[RegisteredVoter]) -> None:
+    def __init__(self, voters: Iterable[RegisteredVoter], given: GivenNumbers | None = None) -> None:
+        self._given = given or GivenNumbers()
         self._names = {voter.id: voter.name for voter in voters}
         self.voters = self._names.keys()
         self._by_normal_form = {self._normal_form(voter): voter for voter in self.voters}
@@ -55,6 +57,19 @@ class RollIndex:
 
     def _similar(self, cell: str) -> str | None:
         return self._by_normal_form.get(self._normal_form(cell.strip().strip("='\""))) if cell else None
+
+    def numbers_of(self, lines: Mapping[int, Person]) -> dict[int, str]:
+        """Number the people of a table without ids as the roll did, which keeps numbers when it is imported again."""
+        given = self._given
+        counted = {str(number): line for number, line in enumerate(lines, FIRST_VOTER_NUMBER)}
+        if all(
+            number in counted and lines[counted[number]][:2] == given.people[number][:2]
+            for number in given.present
+        ):
+            return {line: number for number, line in counted.items()}
+        # This table may correct an address. `verify_name` refuses another name.
+        numbers, unused = given.match(lines, same_people(given.match(lines, {})[1]))[0], given.unused()
+        return {line: numbers.get(line) or next(unused) for line in lines}
 
     def verify_name(self, voter: str, name: str) -> None:
         """Raise `BadLine` unless the roll gives this name to an id that was only counted, not read."""

@@ -3,6 +3,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from contextlib import nullcontext
 from pathlib import Path
 from typing import Any, Final
@@ -37,9 +38,17 @@ from evote.office.setup.roll_details import default_rules
 from evote.storage.files import read_bounded, write_durably
 from evote.tables.reading import TableReader
 from evote.wizard.label_questions import LabelQuestions
+from evote.wizard.number_questions import with_earlier_numbers
 from evote.wizard.table_questions import ask_open_questions
 
 _MAX_EXCLUDED_SHOWN: Final = 20
+
+
+def _parse_numbers(_context: click.Context, _option: click.Parameter, given: Sequence[str]) -> dict[int, str]:
+    pairs = [answer.partition("=")[::2] for answer in given]
+    if not all(line.isdecimal() and len(line) < 10 and number for line, number in pairs):
+        raise usage_error("Write --number LINE=NUMBER or --number LINE=new, such as --number 5=1002.")
+    return {int(line): number for line, number in pairs}
 
 
 @click.group(cls=OrderedGroup)
@@ -73,6 +82,11 @@ def roll() -> None:
     default=None,
     help="How VOTERS writes the dates that the rules compare, such as 9/3/2026.",
 )
+@click.option("--number", "numbers", multiple=True, callback=_parse_numbers, metavar="LINE=NUMBER",
+              help="If VOTERS has no ids and it is unclear who a line is: their earlier number, or new. "
+                   "May be repeated.")  # fmt: skip
+@click.option("--same-people", is_flag=True,
+              help="Take each unclear line for the earlier elector, if it resembles only one.")  # fmt: skip
 @click.option("--dry-run", is_flag=True, help="Show how the file is understood, and import nothing.")
 @table_options
 @actor_option
@@ -88,6 +102,8 @@ def import_(
     *,
     dry_run: bool,
     month_first: bool | None,
+    numbers: dict[int, str],
+    same_people: bool,
     **options: Any,
 ) -> None:
     """Import the roll from a CSV, .xlsx, .xls or .ods file, such as a personnel export.
@@ -113,6 +129,8 @@ def import_(
         )
         labels = LabelQuestions(rules, None if dry_run else directory, is_interactive())
         prepared = _read(reader, draft, labels, month_first=month_first)
+    office = Office(directory, actor)
+    prepared = with_earlier_numbers(office, prepared, numbers, asks=is_interactive(), are_same=same_people)
     _report(prepared, draft, names_excluded=excluded is None)
     with spinner("Writing the lists") if excluded or save or post else nullcontext():
         if excluded:
@@ -129,7 +147,6 @@ def import_(
         say_each(question.describe() for question in prepared.questions)
         say("Nothing was imported.")
         return
-    office = Office(directory, actor)
     with spinner("Saving the roll"):
         counted = office.import_roll(prepared, keys=keys)
         commitments = roll_commitments(directory)

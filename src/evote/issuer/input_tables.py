@@ -13,7 +13,8 @@ from evote._readers.proxies.table import MAX_PROXIES_BYTES, read_proxy_table
 from evote._readers.proxies.voter_index import number_key
 from evote._readers.roll.builder import person_id, person_name
 from evote._readers.roll.columns import ROLL_COLUMNS
-from evote._readers.roll.reading import FIRST_VOTER_NUMBER, MAX_ROLL_BYTES
+from evote._readers.roll.numbering import FIRST_VOTER_NUMBER
+from evote._readers.roll.reading import MAX_ROLL_BYTES
 from evote._readers.table_input import Table, table_reader
 from evote.box.proxies import Proxy, ProxyChecker
 from evote.encoding.text_decoding import name_key

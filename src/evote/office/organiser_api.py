@@ -288,7 +288,12 @@ class Office(Generic[LocationT_co]):
         configure_stores(self.folder, register, box, str(spare))
 
     def import_roll(
-        self, table: Table | PreparedRoll, *, keep_salt: bool = False, keys: VoterKeys | None = None
+        self,
+        table: Table | PreparedRoll,
+        *,
+        keep_salt: bool = False,
+        keys: VoterKeys | None = None,
+        numbers: Mapping[int, str] | None = None,
     ) -> Roll:
         """Replace the electoral roll with a table: the path, bytes or text of a CSV file or workbook, or dictionaries.
 
@@ -301,9 +306,18 @@ class Office(Generic[LocationT_co]):
 
         With `keep_salt` the roll salt stays (ATT-1), so a change to a sealed roll can be undone without a new seal.
         `keys` is as in `import_keys`; without it, voters keep any keys and notes that they have.
+
+        In a roll that `read_roll` has numbered, everybody keeps their earlier number. If it is unclear who a line is,
+        nothing is imported: `numbers` then maps that line to the earlier number, or to "new".
         """
         return import_roll(
-            self.folder, table, keep_salt=keep_salt, keys=keys, actor=self.actor, clock=self.clock
+            self.folder,
+            table,
+            keep_salt=keep_salt,
+            keys=keys,
+            numbers=numbers,
+            actor=self.actor,
+            clock=self.clock,
         )
 
     def import_keys(self, keys: VoterKeys | None) -> None:

@@ -17,6 +17,7 @@ from evote.office.setup.roll_details import default_rules
 from evote.phrases import Phrase
 from evote.tables.reading import TableReader
 from evote.wizard.label_questions import LabelQuestions
+from evote.wizard.number_questions import with_earlier_numbers
 from evote.wizard.prompts import choose, tell, tell_each
 from evote.wizard.table_questions import ask_about_columns, ask_about_lines, ask_open_questions
 
@@ -26,7 +27,7 @@ def read_roll_asking(office: Office, file: Path) -> PreparedRoll:
     reader = table_reader(file, MAX_ROLL_BYTES)
     draft = office.draft
     labels = LabelQuestions(default_rules(office.folder, reader, draft), office.folder, asks=True)
-    return read_roll_for_draft(reader, draft, labels)
+    return with_earlier_numbers(office, read_roll_for_draft(reader, draft, labels), {}, asks=True)
 
 
 def read_roll_for_draft(reader: TableReader, draft: Draft, labels: LabelQuestions) -> PreparedRoll:

@@ -17,6 +17,7 @@ from evote.tables.postal_columns import POSTAL_NAMES
 from evote.tables.row_errors import BadLine
 from voting_site.bilingual_settings import in_language
 from voting_site.desk.election_folders import DeskElection
+from voting_site.desk.hosted import late_doubles
 from voting_site.desk.hosted.late_roll_change import RollChange, locked
 from voting_site.desk.prepare import issuer_files
 from voting_site.desk.prepare.optimistic_locking import StaleFormError, digest_of
@@ -45,19 +46,21 @@ class Field(NamedTuple):
 def add_elector(request: HttpRequest, status: ElectionStatus) -> HttpResponse:
     """Show the additions that await the seal, and add or withdraw one."""
     desk_election, form_error = status.desk_election, None
-    change = RollChange(desk_election)
+    change, unclear = RollChange(desk_election), None
     if request.method == "POST":
         try:
             with locked(desk_election):
                 if desk_election.is_sealed:
                     desk_election.exchange.advance()  # what the trustees have signed takes effect first
-                change = RollChange(desk_election)
+                who, is_other = request.POST.get("who", ""), late_doubles.FIELD in request.POST
+                change = RollChange(desk_election, who, is_other_person=is_other)
                 if "for-issuer" in request.POST:
                     table = change.table_for_issuer(_parse_row(change, request.POST))
                     return download(table, "voters.csv", "text/csv")
                 request.session["site_notice"] = _handle(change, request)
             return redirect(desk_election.url if status.progress.server_held else request.path)
         except DISPLAYED_ERRORS as error:
+            unclear = change.unclear
             change, form_error = RollChange(desk_election), as_form_error(error)
     additions, fields = change.additions, _fields(change)
     return render_page(
@@ -73,6 +76,7 @@ def add_elector(request: HttpRequest, status: ElectionStatus) -> HttpResponse:
         has_address=any(request.POST.get(name) for name in POSTAL_NAMES),
         postal_fields=[field for field in fields if field.name in POSTAL_NAMES],
         commands=issuer_files.commands(desk_election),
+        unclear=unclear,
         is_numbered=change.table.numbered,
         added=[
             (digest_of(row), row["voter_id"], additions.descriptions[line])

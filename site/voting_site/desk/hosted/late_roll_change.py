@@ -14,6 +14,7 @@ from functools import cached_property
 from django.utils import translation
 from django.utils.translation import gettext as _
 
+from evote._readers.roll.numbering import GivenNumbers, UnclearPerson
 from evote._readers.roll.prepared_roll import PreparedRoll
 from evote.credentials.files import VoterKeys, voter_with_unusable_key
 from evote.frontend.files import remove_file
@@ -27,9 +28,10 @@ from voting_site.desk.election_folders import DeskElection, read_json, write_jso
 from voting_site.desk.election_templates import titles_of
 from voting_site.desk.hosted.election import HostedElection
 from voting_site.desk.hosted.late_additions import FILE, LateAdditions, basis_of, pending_additions, seal_of
+from voting_site.desk.hosted.late_doubles import verify_no_double
 from voting_site.desk.prepare import issuer_files
 from voting_site.desk.prepare.optimistic_locking import digest_of
-from voting_site.desk.roll import issued_numbers, voter_import
+from voting_site.desk.roll import issued_numbers, voter_import, voter_numbers
 from voting_site.desk.roll.vote_weight_privacy_check import weights_of
 from voting_site.desk.roll.voter_row_checks import check_rows
 from voting_site.desk.roll.voter_table import Row, VoterTable, full_name
@@ -37,9 +39,17 @@ from voting_site.form_validation import FormError
 
 
 class RollChange:
-    """One change to the additions. Raises `FormError` if nobody can be added now. Change only within `locked`."""
+    """One change to the additions. Raises `FormError` if nobody can be added now. Change only within `locked`.
 
-    def __init__(self, desk_election: DeskElection) -> None:
+    Args:
+        who: The answer to `unclear`.
+        is_other_person: The answer to `verify_no_double`.
+
+    Attributes:
+        unclear: The question, once an addition has turned out to resemble somebody who has left the roll.
+    """
+
+    def __init__(self, desk_election: DeskElection, who: str = "", *, is_other_person: bool = False) -> None:
         progress, pending = desk_election.exchange.status(), pending_additions(desk_election)
         if desk_election.was_opened:
             raise FormError(_("The vote has opened, so the roll can no longer change."))
@@ -57,6 +67,8 @@ class RollChange:
         if desk_election.is_sealed and has_other_change:
             raise FormError(_("Another change is waiting to be sealed. Add the elector afterwards."))
         self.desk_election, self._pending = desk_election, pending
+        self._who, self._is_other_person = who, is_other_person
+        self.unclear: UnclearPerson | None = None
 
     @cached_property
     def table(self) -> VoterTable:
@@ -118,12 +130,22 @@ class RollChange:
         issued_numbers.remember(self.desk_election, [row])
 
     def _with_row(self, row: Row) -> LateAdditions:
-        rows = {str(self._next_line()): row}
+        line = self._next_line()
         if self.table.numbered:
-            taken = {other["voter_id"] for other in self.table.rows.values()}
-            taken |= {person[1] for person in self.table.excluded}
-            rows = issued_numbers.with_numbers(self.desk_election, rows, taken)
-        return replace(self.additions, rows=self.additions.rows | rows)
+            row = row | {"voter_id": self._number_for(line, row)}
+        verify_no_double(self.table, row, is_other_person=self._is_other_person)
+        return replace(self.additions, rows=self.additions.rows | {str(line): row})
+
+    def _number_for(self, line: int, row: Row) -> str:
+        """Return the number that this person has had before, or else one that nobody has had."""
+        known = voter_numbers.given(self.desk_election, self.table)
+        left = {number: person for number, person in known.people.items() if number not in known.present}
+        earlier, lines = GivenNumbers(left), {line: voter_numbers.person_of(row)}
+        self.unclear = next(iter(earlier.match(lines, {})[1]), None)
+        numbers, unanswered = earlier.match(lines, {line: self._who})
+        if unanswered:
+            raise FormError(_("This may be somebody who was on the roll before. Say who it is."), "who")
+        return numbers.get(line) or next(known.unused([person[1] for person in self.table.excluded]))
 
     def withdraw(self, digest: str) -> None:
         """Take off the roll the addition whose row has this digest."""
@@ -196,6 +218,7 @@ class RollChange:
                 _("The trustees have just signed, so your change was not made. Check it, and try again.")
             )
         prepared = replace(prepared, doubts=(*table.doubts, *prepared.doubts))
+        voter_numbers.remember(desk_election, table, self.table)
         with collect_notices(alone=True):  # the page itself lists who was added
             desk_election.office.import_roll(prepared, keep_salt=True, keys=self._keys(additions))
         desk_election.office.accept_rare_weights()  # `_verify_weight` has asked for each new one

@@ -119,7 +119,7 @@ def _edit(request: HttpRequest, status: ElectionStatus, context: dict[str, Any])
                 context |= {"leaving": removed, "agreed": digest_of(removed), "focus": "leaving"}
                 return False
             save_ballots(desk_election, draft, changed)
-            unsaved_doubts.save(desk_election.folder, context["table_doubts"])
+            unsaved_doubts.save(desk_election.folder, changed, context["table_doubts"])
             update_ballot_doubts(desk_election.folder, draft, changed, doubts)
             with collect_notices(alone=True):  # the same doubts again
                 ballots[:] = with_read_lines(ballots, draft)
@@ -185,7 +185,7 @@ def _read_table(
         if upload.independents and not upload.standing:
             upload.standing = "together" if filled.are_together else "alone"
             context["asks_about_independents"] = True
-        elif not (reader.is_unclear or reader.lines.doubts):
+        elif not upload.has_questions:
             ballots[:] = trial
             context |= {
                 "table_doubts": unsaved_doubts.with_table(
@@ -196,7 +196,7 @@ def _read_table(
                 "remarks": noticed.sentences.values(),
             }
     except ParameterError:
-        if not ((reader.is_unclear or reader.lines.doubts) and reader.header.headings):
+        if not (upload.has_questions and reader.header.headings):
             raise
     finally:
         context |= upload.context(has_filled="filled" in context, unused=NOT_IN_FORM)

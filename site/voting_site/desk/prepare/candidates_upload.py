@@ -19,6 +19,7 @@ from django.utils.translation import gettext as _
 from evote._readers.candidates.columns import MAX_LISTS_BYTES
 from evote.tables.reading import TableReader
 from voting_site.desk.column_menus import TablePreview
+from voting_site.desk.open_questions import needs_columns
 from voting_site.desk.spreadsheet_headings import CANDIDATE_HEADINGS
 from voting_site.form_validation import read_upload
 
@@ -57,6 +58,15 @@ class CandidatesUpload:
             earlier["fields"] or fields,
             earlier.get("independents", []),
             standing if standing in ("alone", "together") else "",
+        )
+
+    @property
+    def has_questions(self) -> bool:
+        """Whether the organiser must say how the file is read."""
+        return bool(
+            needs_columns(self.reader)
+            or self.reader.lines.doubts
+            or any(question.kind in ("columns", "encoding") for question in self.reader.questions)
         )
 
     def context(self, *, has_filled: bool, unused: Collection[str] = ()) -> dict[str, Any]:

@@ -14,6 +14,7 @@ from django.views.decorators.http import require_GET
 
 from evote import Office
 from evote._readers.roll.eligibility_rules import MAX_RULES_BYTES
+from evote._readers.roll.numbering import same_people
 from evote._readers.roll.prepared_roll import Exclusion, PreparedRoll
 from evote.encoding.allowed_characters import is_visible
 from evote.errors import ParameterError
@@ -31,7 +32,7 @@ from voting_site.desk.election_templates import titles_of
 from voting_site.desk.prepare.optimistic_locking import verify_current
 from voting_site.desk.prepare.setup_step_decorator import setup_step
 from voting_site.desk.rendering import election_view
-from voting_site.desk.roll import changed_rights, pasted_voters, voter_import, voter_upload
+from voting_site.desk.roll import changed_rights, pasted_voters, voter_import, voter_numbers, voter_upload
 from voting_site.desk.roll.import_obstacles import line_errors
 from voting_site.desk.roll.provider_warning import provider_warnings
 from voting_site.desk.roll.voter_row_checks import RowError, check_rows
@@ -88,6 +89,9 @@ def _handle(request: HttpRequest, desk_election: DeskElection) -> bool:
             desk_election.mark_step("electors", done=False)
     elif preview and "columns" in form:
         table = voter_upload.read_again(desk_election, preview.options_from(form))
+        table.asks_weights &= not form.get("answer-columns", "").startswith(
+            "weight="
+        )  # that was the question
     elif preview and (values := preview.ticked_values(form)):
         agreed = table is None  # the roll is this file's, so only those with a ticked value leave it
         values += preview.options.get("skip_values", ())  # those ticked earlier stay out
@@ -106,6 +110,9 @@ def _handle(request: HttpRequest, desk_election: DeskElection) -> bool:
         return False
     elif table and "labels" in form:
         _save_labels(desk_election, table, form)
+    elif table and ("who" in form or "same-people" in form):
+        unclear = voter_import.with_earlier_numbers(desk_election, table)[1]
+        table.who_is_who |= voter_numbers.answers_in(form, unclear)
     elif table:
         table.asks_weights &= "weighted" not in form
         if "month-first" in form or "day-first" in form:
@@ -241,6 +248,14 @@ def _pending_context(desk_election: DeskElection, table: VoterTable) -> dict[str
         }
     if not prepared.roll.entries:
         return {"refusal": _("Nobody in this table is an elector.")}
+    if unclear := voter_import.with_earlier_numbers(desk_election, table)[1]:
+        return {
+            "unclear_people": [
+                (table.line_shown(str(each.line)), each) for each in unclear[: voter_numbers.MAX_SHOWN]
+            ],
+            "count": len(unclear),
+            "same_people": len(same_people(unclear)),
+        }
     leaving = voter_import.removed_voters(desk_election, voter_import.without_excluded(table, prepared))
     return {"leaving": leaving[:_MAX_VOTERS_SHOWN], "count": len(leaving)}
 

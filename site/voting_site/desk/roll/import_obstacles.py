@@ -24,7 +24,7 @@ class Obstacles(NamedTuple):
     Attributes:
         errors: The invalid lines, which the organiser corrects in the box or the file.
         needs_page: Whether there is a question that only the page of electors asks: on columns, doubtful lines,
-            colleges, weights, dates or rules. That page also names the lines that were left out.
+            colleges, weights, dates, rules or who is who. That page also names the lines that were left out.
         leaving: The present electors whom the table lacks; `import_table` needs `agreed` to remove them.
     """
 
@@ -46,6 +46,9 @@ def obstacles(desk_election: DeskElection, table: VoterTable, field_id: str) -> 
         return Obstacles(line_errors(table, errors, field_id), needs_page=False, leaving=[])
     preview = voter_upload.preview(desk_election)
     if not prepared.roll.entries or (preview and preview.report.left_out):
+        return question
+    table, unclear = voter_import.with_earlier_numbers(desk_election, table)
+    if unclear:
         return question
     leaving = voter_import.removed_voters(desk_election, voter_import.without_excluded(table, prepared))
     return Obstacles([], needs_page=False, leaving=leaving)

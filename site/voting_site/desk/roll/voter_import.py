@@ -20,9 +20,11 @@ from django.utils.translation import ngettext
 from evote import Office
 from evote._readers.doubts import collect_doubts
 from evote._readers.roll.builder import RollBuilder
+from evote._readers.roll.numbering import UnclearPerson
 from evote._readers.roll.prepared_roll import PreparedRoll
 from evote.errors import ParameterError
 from evote.frontend.files import remove_file
+from evote.notices import collect_notices
 from evote.record.attendance import MAX_VOTER_ID_LENGTH
 from evote.record.roll import RegisteredVoter
 from evote.storage.files import is_file
@@ -35,7 +37,7 @@ from voting_site.accounts.account_numbers import doctor_numbers
 from voting_site.accounts.countries import country_in
 from voting_site.accounts.national_phones import read_phone
 from voting_site.desk.election_folders import DeskElection, read_json, write_json
-from voting_site.desk.roll import changed_rights, issued_numbers, pasted_voters, voter_upload
+from voting_site.desk.roll import changed_rights, issued_numbers, pasted_voters, voter_numbers, voter_upload
 from voting_site.desk.roll.account_validation import sign_in_number
 from voting_site.desk.roll.vote_weight_privacy_check import weights_of, withdraw_consent
 from voting_site.desk.roll.voter_row_checks import check_rows
@@ -90,26 +92,28 @@ def rules_differ(desk_election: DeskElection) -> bool:
 def import_table(desk_election: DeskElection, table: VoterTable, *, agreed: bool = False) -> bool:
     """Import a spreadsheet of voters as the electoral roll, and return whether that succeeded.
 
-    If it has errors or unconfirmed weights or dates, or removes voters and `agreed` is false, store it as pending.
+    If it has errors or unconfirmed weights, dates or people, or removes voters and `agreed` is false, store it as
+    pending.
     """
     desk_election.mark_step("electors", done=False)
-    table = issued_numbers.renumbered(desk_election, table)
+    table, unclear = with_earlier_numbers(desk_election, table)
     write_json(desk_election.desk_path(_PENDING_FILE), table.to_json())
     try:
         with collect_doubts() as doubts:
             prepared, errors = check_rows(table, desk_election.election)
     except ParameterError:  # the page of electors says which rule no longer fits the ballots
         return False
-    if errors or table.asks_weights or prepared.date_doubts or not prepared.roll.entries:
+    if errors or unclear or table.asks_weights or prepared.date_doubts or not prepared.roll.entries:
         return False
     # The date that proves the order may be on a row that is dropped now.
     table = replace(without_excluded(table, prepared), month_first=bool(table.month_first))
     table = replace(
-        table, pasted="", box_lines={}
+        table, pasted="", box_lines={}, who_is_who={}
     )  # the text may have columns that the election does not need
     if not agreed and removed_voters(desk_election, table):
         return False
     before = weights_of(Office(desk_election.folder).voters())
+    voter_numbers.remember(desk_election, table, imported_table(desk_election))
     with changed_rights.comparing(desk_election):
         desk_election.office.import_roll(replace(prepared, doubts=(*table.doubts, *doubts)))
     withdraw_consent(desk_election, before, weights_of(prepared.roll.entries))
@@ -117,6 +121,19 @@ def import_table(desk_election: DeskElection, table: VoterTable, *, agreed: bool
     remove_file(desk_election.desk_path(_PENDING_FILE))
     desk_election.mark_step("electors", done=not changed_rights.await_acceptance(desk_election))
     return True
+
+
+def with_earlier_numbers(
+    desk_election: DeskElection, table: VoterTable
+) -> tuple[VoterTable, list[UnclearPerson]]:
+    """Return a table in which those whom the desk numbers keep their numbers, and the lines that may be such people."""
+    if not (table.numbered and table.rows):
+        return table, []
+    known, excluded = voter_numbers.given(desk_election, imported_table(desk_election)), set[int]()
+    if table.rules and known.people:  # a former contract must not take the number of the present one
+        with suppress(ParameterError), collect_notices(alone=True):
+            excluded = {person.line for person in check_rows(table, desk_election.election)[0].excluded}
+    return voter_numbers.renumbered(table, known, excluded)
 
 
 def without_excluded(table: VoterTable, prepared: PreparedRoll) -> VoterTable:
@@ -138,14 +155,15 @@ def stored_digest(desk_election: DeskElection) -> list[bytes]:
 def removed_voters(desk_election: DeskElection, table: VoterTable) -> list[str]:
     """Return the names of previously imported voters who are missing from a new spreadsheet of voters.
 
-    Voters are matched by number, by name or by email address. Each new row stands for one voter at most.
+    Voters are matched by number. Unless the desk gave it, they are also matched by name or by email address.
+    Each new row stands for one voter at most.
     """
     if (before := imported_table(desk_election)) is None:
         return []
     gone, new = list(before.rows.values()), list(table.rows.values())
-    if not (table.numbered or before.numbered):
+    if table.numbered or not before.numbered:
         gone, new = _unmatched(gone, new, itemgetter("voter_id"))
-    for identify in (_name_and_address, comparable_name, address_of):
+    for identify in () if table.numbered else (_name_and_address, comparable_name, address_of):
         gone, new = _unmatched(gone, new, identify)
     return list(map(full_name, gone))
 

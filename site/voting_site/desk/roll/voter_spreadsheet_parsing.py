@@ -13,7 +13,8 @@ from django.utils.translation import gettext as _
 from evote._readers.body_names import ContestName
 from evote._readers.roll.builder import RollBuilder
 from evote._readers.roll.columns import ROLL_COLUMNS
-from evote._readers.roll.reading import FIRST_VOTER_NUMBER, MAX_ROLL_BYTES
+from evote._readers.roll.numbering import FIRST_VOTER_NUMBER
+from evote._readers.roll.reading import MAX_ROLL_BYTES
 from evote._readers.swapped_tables import note_swap
 from evote.encoding.text_decoding import plain_words
 from evote.manifest.model import Election
@@ -32,6 +33,7 @@ from evote.tables.writing import write_table
 from voting_site.accounts.account_numbers import RPPS
 from voting_site.accounts.contact_validation import without_decimals
 from voting_site.desk.election_templates import LICENCES, MEMBERS, STAFF
+from voting_site.desk.open_questions import needs_columns
 from voting_site.desk.roll.voter_row_checks import check_rows
 from voting_site.desk.roll.voter_table import VoterTable, tidy_cell
 from voting_site.desk.spreadsheet_headings import VOTER_HEADINGS, FaultsWithHeadings
@@ -53,7 +55,8 @@ def read_table(
 ) -> VoterTable:
     """Parse a spreadsheet of voters, keeping invalid rows for correction.
 
-    It has no rows while the organiser has to choose a column, or to say whether a line is a person.
+    It has no rows while the organiser has to choose a column, to say whether a line is a person, or to answer an
+    open question (BOX-24).
     """
     faults = FaultsWithHeadings("The roll was not imported: {reason}.", "", "", headings=VOTER_HEADINGS)
     table = VoterTable(name, rules=rules, month_first=None, kept=sorted(reader.keep_lines))
@@ -74,10 +77,10 @@ def read_table(
     header.missing += ["email"] * {"email", "phone"}.isdisjoint([*header.positions, *reader.choices])
     postal = find_postal_columns(reader, postal_choices, always_country=True)
     ordre = _ordre_places(header, ordre_choice)
-    if not reader.is_unclear:
+    if not needs_columns(reader):
         _read_rows(table, reader, people, postal, ordre)
         faults.refuse_if_any()
-        if people.settle(_excluded_lines(table, election)).doubts:
+        if people.settle(_excluded_lines(table, election)).doubts or reader.questions:
             table.rows.clear()
         table.box_lines = {str(row): line for row, line in reader.source_lines.items()}
         table.asks_weights = any(row.get("weight", "1") != "1" for row in table.rows.values())

@@ -45,6 +45,7 @@ class VoterTable:
         repeats: The file's `PersonalColumns.repeats`.
         doubts: What `collect_doubts` found while it was read.
         headings: The file's headings by column name, if rules apply.
+        who_is_who: By line, the earlier number that the organiser gave an unclear person, or `NEW`.
     """
 
     file: str
@@ -62,6 +63,7 @@ class VoterTable:
     repeats: dict[str, list[list[int]]] = field(default_factory=dict)
     doubts: list[dict[str, str]] = field(default_factory=list)
     headings: dict[str, str] = field(default_factory=dict)
+    who_is_who: dict[str, str] = field(default_factory=dict)
 
     @classmethod
     def from_json(cls, stored: dict[str, Any]) -> VoterTable:

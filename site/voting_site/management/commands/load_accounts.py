@@ -15,6 +15,7 @@ from evote import Office
 from evote.cli.terminal.i18n import language_in_use, translated
 from evote.errors import EvoteError
 from evote.notices import collect_notices
+from evote.office.setup.voter_numbers import given_numbers, has_numbers
 from evote.storage.files import read_bounded
 from evote.tables.flag_hints import flag_hints
 from evote.tables.line_report import parse_lines
@@ -74,7 +75,9 @@ class Command(VoteCommand):
     def _load(self, file: Path, options: dict[str, Any], *, partial: bool, complete: bool) -> None:
         try:
             offices = [Office(folder) for folder in current_vote().folders]
-            roll = RollIndex(voter for office in offices for voter in office.voters())
+            voters = [voter for office in offices for voter in office.voters()]
+            given = (given_numbers(office.folder, voters) for office in offices if has_numbers(office.folder))
+            roll = RollIndex(voters, next(given, None))
             rules = next(filter(None, (office.eligibility_rules() for office in offices)), None)
             reader = _reader_of(file, options)
         except EvoteError as error:

@@ -10,6 +10,7 @@ from typing import Final, NamedTuple
 
 from evote._internal.translatable_count_phrases import voters_in_words
 from evote._readers.roll.eligibility_rules import EligibilityRules
+from evote._readers.roll.numbering import Person
 from evote._readers.roll.unknown_labels import UnknownLabel
 from evote.languages import Language, translate
 from evote.manifest.contests import title_with_college
@@ -57,6 +58,8 @@ class PreparedRoll:
         unknown_labels: The questions that keep rows off the roll of a `RollBuilder`.
         doubts: What the review will say of the reading, each as language -> text.
         line_doubts: Those of the `doubts` that describe the `doubtful_lines`.
+        people: Voter id -> who that is, if the table has no ids.
+        numbered_lines: Voter id -> line, while the ids only count the rows: the import gives back earlier numbers.
         questions: What the reading could not tell. The import keeps them, and they stop the sealing.
     """
 
@@ -70,6 +73,8 @@ class PreparedRoll:
     unknown_labels: tuple[UnknownLabel, ...] = ()
     doubts: tuple[Mapping[str, str], ...] = field(default=(), compare=False)
     line_doubts: tuple[Mapping[str, str], ...] = field(default=(), compare=False)
+    people: Mapping[str, Person] = field(default_factory=dict, compare=False, repr=False)
+    numbered_lines: Mapping[str, int] = field(default_factory=dict, compare=False, repr=False)
     questions: tuple[OpenQuestion, ...] = field(default=(), compare=False)
 
     def describe_colleges(self, election: Election) -> Iterator[Phrase]:

@@ -18,6 +18,7 @@ from evote._readers.roll.builder import (
     person_name,
 )
 from evote._readers.roll.eligibility_rules import EligibilityRules
+from evote._readers.roll.numbering import FIRST_VOTER_NUMBER, Person
 from evote._readers.roll.prepared_roll import PreparedRoll
 from evote._readers.roll.program_rows import ProgramRows
 from evote._readers.roll.unknown_labels import UnknownLabelsError
@@ -39,8 +40,6 @@ from evote.tables.row_errors import BadLine, Faults, RepeatedId
 
 MAX_ROLL_BYTES: Final = 256 << 20
 """The size limit of a table of electors, also once unpacked."""
-FIRST_VOTER_NUMBER: Final = 1001
-"""The id of the first voter of a table that has no ids."""
 
 
 def read_roll(
@@ -57,7 +56,8 @@ def read_roll(
     Args:
         table: At most 256 MiB; untrusted. Dictionaries are read as by `Office.import_roll`.
         rules: Decide who is an elector, and for which ballots.
-        numbering: Number the voters from 1001 if no column even resembles their ids, or none is chosen.
+        numbering: Number the voters from 1001 if no column even resembles their ids, or none is chosen. At the
+            import, those of an earlier roll get their numbers back.
         verbatim: Leave ids and names untidied, to compare them with a roll imported that way.
         month_first: Whether 9/3/2026 in the table is 3 September. By default it is 9 March, and a notice names those
             for whom that matters, unless another date proves it.
@@ -151,6 +151,9 @@ def _read_file(
     is_numbered = "voter_id" not in header.positions
     if reader.ignore_other_columns and "voter_id" not in header.twice:
         header.doubts.pop("voter_id", None)
+    addresses, persons, lines = dict[int, str](), dict[str, Person](), dict[str, int]()
+    if is_numbered:
+        cells = _noting(cells, header.address_place, addresses)
     header.missing += ["voter_id"] * (is_numbered and (not numbering or "voter_id" in header.doubts))
     header.missing += ["contests"] * builder.lacks_colleges(reader)
     for number, (line, row) in enumerate(
@@ -161,13 +164,17 @@ def _read_file(
         if line in rpps:
             row["rpps"] = rpps.pop(line)
         try:
-            builder.add(line, row, exact_id=verbatim, is_person=True)
+            voter = builder.add(line, row, exact_id=verbatim, is_person=True)
+            if voter and is_numbered:
+                college = row.get("college") or row.get("contests", "")
+                persons[voter.id] = Person(voter.name, addresses.pop(line, ""), "", college)
+                lines[voter.id] = line
         except BadLine as fault:
             for each in (fault, *builder.further_faults(line, row, fault, exact_id=verbatim)):
                 if isinstance(each, RepeatedId | RepeatedRpps):
                     reader.lines.repeated_ids.append(line)
                 faults.add(line, each)
-    prepared = builder.result()
+    prepared = replace(builder.result(), people=persons, numbered_lines=lines)
     if people:
         people.finish([person.line for person in prepared.excluded])
         prepared = replace(

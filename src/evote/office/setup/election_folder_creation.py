@@ -45,6 +45,7 @@ from evote.office.setup.validation import (
     verify_separate_database_users,
 )
 from evote.office.setup.voter_keys import store_roll, stored_keys, verify_new_keys
+from evote.office.setup.voter_numbers import given_numbers, keep_numbers, remember_numbers
 from evote.params import DEFAULT_PARAMETERS
 from evote.phrases import Phrase, printable
 from evote.record.log_entry import LogPhase
@@ -125,6 +126,7 @@ def import_roll(
     *,
     keep_salt: bool = False,
     keys: VoterKeys | None = None,
+    numbers: Mapping[int, str] | None = None,
     places: StoreLocations | None = None,
     actor: str = SERVICE,
     clock: Clock = system_clock,
@@ -136,6 +138,7 @@ def import_roll(
         data: An untrusted table, or the result of `read_roll`.
         keep_salt: Keep the roll salt, if there is one, so that the same roll has the same commitments (ATT-1).
         keys: The keys of the voting codes. By default voters keep any that they have.
+        numbers: See `Office.import_roll`.
         places: Overrides the store locations set in the folder.
         actor: Who imports it; published in the log of operations.
         clock: Dates the operation.
@@ -155,6 +158,11 @@ def import_roll(
         verify_no_known_successor(context.private)  # they may share the register
         verify_not_opened(context)
         verify_not_frozen(directory)
+        before = list(context.register.voters())
+        given = given_numbers(directory, before) if prepared.people else None
+        if given:
+            prepared = keep_numbers(prepared, given, numbers or {})
+            roll = prepared.roll
         if keys is None:
             keys = stored_keys(context, read_draft(directory).issuer)
         else:
@@ -162,7 +170,8 @@ def import_roll(
         doubts = list(ineligibility_warnings(read_draft(directory), lambda: roll.entries))
         detail = f"{roll.voters} voters, {roll.entitlements} ballots to cast."
         context.record_operation("roll-imported", actor=actor, detail=detail)
-        before = list(context.register.voters())
+        if given:
+            remember_numbers(directory, given, prepared.people)
         forget_details(directory)
         if prepared.questions:  # first, so that no interruption leaves the roll without them
             save_questions(directory, "roll", prepared.questions)
@@ -176,7 +185,7 @@ def import_roll(
         unlogged_notice(Phrase("{doubt}.", doubt=doubt))
     for question in prepared.questions:
         unlogged_notice(question.describe())
-    if prepared is not data and (weights := prepared.describe_weights()):
+    if not isinstance(data, PreparedRoll) and (weights := prepared.describe_weights()):
         notice("{remark}", remark=weights)
     return roll
 

@@ -53,6 +53,7 @@ from evote.office.setup.first_round_winners import (
 from evote.office.setup.open_questions import read_questions
 from evote.office.setup.roll_details import read_applied_rules, read_sexes
 from evote.office.setup.voter_keys import carry_keys
+from evote.office.setup.voter_numbers import carry_numbers
 from evote.office.setup.weight_consent import carry_consent
 from evote.office.setup.works_council import carry_details
 from evote.phrases import Joined, Phrase
@@ -179,6 +180,7 @@ def create_second_round(directory: Location, first: Location) -> Draft:
     write_durably(directory / FIRST_ROUND_FILE, FirstRound.make(seated=plan.seated).to_bytes())
     carry_details(first, directory)
     carry_consent(first, directory)
+    carry_numbers(first, directory)
     import_roll(directory, roll, keys=carry_keys(first, directory))
     for remark in plan.remarks:
         notice("{remark}", remark=remark)
