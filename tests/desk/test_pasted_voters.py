@@ -165,7 +165,7 @@ def test_cells_are_read_like_a_file_and_shown_again_unless_that_loses_something(
     assert obstacles(
         draft, voter_upload.read_pasted(draft, "Name\tEmail\tWeight\nAda\ta@x.org\t3"), ""
     ).needs_page
-    table = voter_upload.read(draft, "a.csv", b"Name;Email;Language\nAda;a@x.org;de")
+    table = voter_upload.read(draft, "a.csv", b"Name;Email;Language\nAda Roy;a@x.org;de")
     assert voter_import.import_table(draft, table)
     assert voter_import.as_pasted(draft) is None
     with pytest.raises(FormError, match="too long to paste"):

@@ -123,7 +123,8 @@ def test_organiser_may_keep_a_double_and_change_their_mind(at: Laptop) -> None:
     data = b"Nom;Mail\nAda Roy;a@example.org\nBo Rey;b@example.org\nAda Roy;a@example.org\n"
     on_desk(at, "kept", data, ("Use these lines", {"4-remove": False}))
     assert len(at.office.voters()) == 3
-    at.fill({"4-remove": True, "skip_lines": "3"}).press("Use these columns").press("Take them off the roll")
+    at.fill({"4-remove": True, "skip_lines": "3"}).press("Use these columns")
+    at.fill({"who-2": "1001"}).press("Save the answers").press("Take them off the roll")
     assert [voter.name for voter in at.office.voters()] == ["Ada Roy"]
     assert "You chose to skip these lines: line 3: Bo Rey b@example.org; line 4" in at.text
 

@@ -140,6 +140,7 @@ def test_desk_asks_for_columns_and_colleges_and_then_deletes_the_export(at: Lapt
     assert "Which column is “Email”? Perhaps: Mail pro (C), Mail perso (D)." in at.text
     assert "same meaning" in at.fill(MENUS | {"column-3": "email"}).press("Use these columns").text
     at.fill(MENUS | {"column-4": "college"}).press("Use these columns")
+    at.fill({"answer-columns": "none"}).press("Save the answers")  # the salaries
     at.fill({"Ouvrier (1)": "=1er collège", "Stagiaire (1)": "none"}).press("Save the colleges")
     assert ballots(at.office) == {"1": ["deux"], "2": ["un"]}
     assert "1 person is not an elector: Stagiaire" in at.text
@@ -158,6 +159,7 @@ def test_desk_applies_rules_and_gives_the_excluded_no_account(at: Laptop) -> Non
     assert "no contest 'Trois'" in give_rules(b"Contrat;Scrutins\nCDI;Trois\n").alert
     rules = "Statut,Contrat,Collège,Motif\nCadre,CDI;CDD,Cadres\nOuvrier,CDI;CDD,1\n".encode()
     give_rules(rules).read(STAFF).fill(MENUS).press("Use these columns")
+    at.fill({"answer-columns": "none"}).press("Save the answers")
     assert "Catégorie = 'Stagiaire' (1 person, line 4): which known value" in at.text
     give_rules(rules + b",Stage,aucun,=Pas de contrat\n")
     assert (ballots(at.office), emails(at)) == (

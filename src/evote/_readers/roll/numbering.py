@@ -62,6 +62,11 @@ class _Traits(NamedTuple):
         email = person.email.strip().lower().rpartition("<")[2].removesuffix(">").removeprefix("mailto:")
         return cls(person, name, email, re.sub(r"\D", "", person.phone)[-_NATIONAL_DIGITS:])
 
+    def may_be(self, other: _Traits) -> bool:
+        """Tell whether neither the names nor the contacts differ. An address that stands for a name is none."""
+        is_nameless = "@" in self.written.name or "@" in other.written.name
+        return (is_nameless or self.name == other.name) and not self.contradicts(other)
+
     def contradicts(self, other: _Traits) -> bool:
         if self.email and other.email:
             return self.email != other.email
@@ -74,6 +79,7 @@ _IDENTITIES: Final[tuple[Callable[[_Traits], object], ...]] = (
     lambda each: each.phone and (each.name, each.phone),
     lambda each: each.written.details and (each.name, each.written.details),
     lambda each: each.name,
+    lambda each: each.email,
 )
 """What may identify a person, the surest first."""
 
@@ -153,7 +159,7 @@ def _sure_matches(
         for earlier in (present, old):
             for identity, number in _unique(earlier, identify).items():
                 line = lines.get(identity)
-                if line is None or line in numbers or number in used or new[line].contradicts(old[number]):
+                if line is None or line in numbers or number in used or not new[line].may_be(old[number]):
                     continue
                 numbers[line] = number
                 used.add(number)
