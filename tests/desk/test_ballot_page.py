@@ -354,3 +354,17 @@ def test_birth_dates_stay_in_one_private_file_and_go_with_their_candidate(at: La
     saved(at.fill({"b0-0-lines": "A Roy ; 3 + B Duc ; 2"}))
     assert "1950" not in kept.read_text()
     assert [one.age_rank for one in at.office.draft.options[0].candidates] == [2, 1]
+
+
+def test_colleges_that_a_table_adds_are_asked_for_their_bonus(at: Laptop) -> None:
+    draft = small_list_election(NOW).replace(regime="own-rules")
+    office = at.open(
+        "bonus", draft.replace(contests=[draft.contests[0].replace(bonus_seats=2, tie_rule=["lot"])])
+    )
+    table = "College,Seats,{}List,Candidate\nTeachers,8,{}Blue,Ada Roy\nStaff,4,{}Blue,Bo Duc\n"
+    assert "Enter the bonus" in at.step("ballots/").read(table.format("", "", "").encode()).save().alert
+    at.step("ballots/").read(table.format("Bonus,", "3,", "0,").encode()).save()
+    assert [(one.college, one.bonus_seats) for one in office.draft.contests] == [
+        ("Teachers", 3),
+        ("Staff", None),
+    ]

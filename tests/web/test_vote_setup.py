@@ -309,3 +309,11 @@ def test_host_that_has_not_drawn_the_lists_is_sent_to_prepare(host: Host) -> Non
     with pytest.raises(ParameterError, match="Record it in prepare") as refusal:
         host.votes.create("agm", draft, voters=MEMBERS)
     assert (refusal.value.argument, refusal.value.check) == ("prepare", "MAN-14")
+
+
+def test_vote_with_a_tie_by_age_is_refused_without_ages(host: Host) -> None:
+    contest = Contest.of_lists("Council", {"Blue": ["Ada Roy", "Bo Duc"]}, seats=1)
+    draft = hosted_draft()
+    by_age = contest.replace(id=draft.contests[0].id, tie_rule=["youngest-candidate"], accept_small=True)
+    with pytest.raises(ParameterError, match="a tie goes by age"):
+        host.votes.create("tour", draft.replace(contests=[by_age]), voters={"1": "Ann", "2": "Ben"})

@@ -102,7 +102,7 @@ def _rehearsal_draft(draft: Draft, parameters: str = "") -> Draft:
     for name, question in draft.questions.items():
         draft = draft.with_question(name, question.replace(drawing=()))
     now = int(time.time())
-    copy = Draft.make(
+    copy = Draft.make(  # type: ignore[call-arg]
         version=draft.version,
         parameters=parameters or parameters_for_tests(),
         origin=new_origin(draft.event) + SECOND_ROUND_SUFFIX * is_second_round(draft),

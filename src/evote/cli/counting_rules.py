@@ -20,6 +20,7 @@ from evote.documents.question_text import (
 )
 from evote.errors import ParameterError
 from evote.manifest import Draft, Question
+from evote.manifest.candidate_ages import missing_ages
 from evote.manifest.result_rules import AnswerRule
 from evote.office.organiser_api import Office
 from evote.office.setup.body_rules import body_rules, contests_of_body, describe_body_rules, with_body_rules
@@ -97,6 +98,8 @@ def rules(
     if changes_seats:
         for warning in list_length_warnings(draft):
             say("{doubt}.", doubt=warning)
+        for fault in missing_ages({name: draft.questions[name] for name in names}):
+            say(fault)
     if draft != before and ElectionFolder(directory).is_sealed:
         say("The election was sealed before: any change needs a new seal.")
 

@@ -75,7 +75,8 @@ def without_numbering(draft: Draft, *, doubted: Collection[str] = ()) -> Draft:
         # A template's candidate is recognised by name and rank.
         return _with_ranks(question, lambda person: person.age_rank if is_invented(person) else None)
 
-    return draft.replace(version=2, contests=_with_questions(draft.contests, cleared))
+    contests = _with_questions(draft.contests, cleared)
+    return draft.replace(version=2, contests=contests)  # type: ignore[call-arg]
 
 
 def doubted_ages(draft: Draft, sealed: Election | None = None) -> list[str]:

@@ -20,7 +20,6 @@ from evote.manifest.trustee_threshold_policy import KeyPolicy
 
 
 class _DraftFields(TypedDict, total=False):
-    version: Literal[1, 2]
     mode: Mode
     parameters: str
     origin: str
