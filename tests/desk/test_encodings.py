@@ -25,3 +25,11 @@ def test_name_with_lost_letters_is_to_be_corrected(site):
     table = CZECH.replace("Jiří Dvořák", "?ukasz Wi?cek").encode()
     desk = begin(site, MEETING | {"voters": "", "table": ("a.csv", table)}).press(REVIEW)
     assert "question marks" in desk.text
+
+
+def test_candidates_are_read_once_a_spelling_is_chosen(at):
+    at.begin("ranking").read("Candidate\nJiří Dvořák\nAnna Černá\n".encode("cp1250"))
+    assert "were read. Check" not in at.text
+    at.fill(encoding="cp1250").press("Use this spelling").save({"b0-0-seats": 1})
+    (question,) = at.office.draft.questions.values()
+    assert [option.name for option in question.options] == ["Jiří Dvořák", "Anna Černá"]

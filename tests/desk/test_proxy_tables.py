@@ -56,6 +56,13 @@ def test_sheet_gives_the_same_proxy_or_refusal(desk, name, said):
     assert (said in page, taken(desk), "has been added yet" in page) == (True, expected, not expected), page
 
 
+def test_sheet_in_a_guessed_encoding_waits_for_its_spelling(desk):
+    desk.step("proxies/").read("Mandant;Représenté par\nMaëlle Aubert;Yanis Benali\n".encode("cp850"))
+    assert ("Which spelling is right?" in desk.text, taken(desk)) == (True, {})
+    desk.fill(encoding="cp850").press("Add these proxies")
+    assert taken(desk) == AUBERT_TO_BENALI
+
+
 def test_sheet_without_headings_waits_for_the_menus_and_the_boxes(desk, tmp_path):
     (file := tmp_path / "proxies.csv").write_text(
         "0041;Maëlle Aubert;0042;Yanis Benali\n0043;Odile Carrel;;\n0044;Félix Dumont;0042;Yanis Benali\n",

@@ -6,6 +6,7 @@ from __future__ import annotations
 import io
 import subprocess
 import sys
+from unittest.mock import Mock
 from zipfile import ZipFile
 
 import openpyxl
@@ -29,6 +30,8 @@ from evote.tables.formats.xls import _has_struck_text
 from evote.tables.line_report import LineReason
 from evote.tables.reading import TableReader
 from evote.tables.row_errors import BadLine
+from evote.wizard.roll_reading import read_roll_asking
+from evote.wizard.ui import WizardUI, using_ui
 from support.small_election import OPENS
 
 NAMES = ["Jiří Dvořák", "Anna Černá", "Ada Roy", "Věra Kubíčková", "Tomáš Růžička"]
@@ -61,6 +64,15 @@ def test_command_names_and_takes_the_option(office, tmp_path):
     assert "--encoding cp1250" in " ".join(CliRunner().invoke(main, command).output.split())
     assert CliRunner().invoke(main, [*command, "--encoding", "cp1250"]).exit_code == 0
     assert questions(office) == []
+
+
+def test_guided_session_offers_the_spellings(office, tmp_path, monkeypatch):
+    (file := tmp_path / "roll.csv").write_bytes(CZECH)
+    ui = Mock(spec=WizardUI)
+    monkeypatch.setattr("evote.wizard.encoding_question.choose", lambda _question, _entries: 0)
+    with using_ui(ui):
+        prepared = read_roll_asking(office, file)
+    assert ([voter.name for voter in prepared.roll.entries], prepared.questions) == (NAMES, ())
 
 
 def test_guess_in_a_table_of_candidates_is_asked_about(office):
