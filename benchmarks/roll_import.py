@@ -2,6 +2,7 @@
 """Measure the import of a personnel export of 25 columns from `.xlsx`, with eligibility rules, at two sizes.
 
 python -m benchmarks.roll_import    # 10,000 and 100,000 people, then workbooks past the limits
+python -m benchmarks.roll_import --against OTHER/src    # reading 94,000 lines of CSV, beside another version
 
 Each import is a process of its own, limited to 1 GB. The exit status is 1 if ten times the people take more than twelve
 times the processor time or the memory. The exports are made once, and kept in `build/benchmarks`.
@@ -10,6 +11,7 @@ times the processor time or the memory. The exports are made once, and kept in `
 from __future__ import annotations
 
 import argparse
+import csv
 import os
 import random
 import resource
@@ -17,6 +19,7 @@ import subprocess
 import sys
 import tempfile
 import zipfile
+from collections.abc import Iterator
 from concurrent.futures import ProcessPoolExecutor
 from datetime import date, timedelta
 from functools import partial
@@ -38,10 +41,22 @@ HEADINGS = (
 )
 
 
-def write_export(path: Path, people: int) -> None:
-    dice, book = random.Random(people), Workbook(write_only=True)
-    sheet = book.create_sheet()
-    sheet.append([*HEADINGS, *(f"Champ {number}" for number in range(17))])
+READING = """
+import pathlib, sys, time
+from evote.manifest.templates import QUESTION_TEMPLATES
+from evote.notices import collect_notices
+from evote.office import read_roll
+draft, data = QUESTION_TEMPLATES["board"](2_000_000_000), pathlib.Path(sys.argv[1]).read_bytes()
+start = time.process_time()
+with collect_notices():
+    read_roll(data, draft)
+print(time.process_time() - start)
+"""
+
+
+def export_rows(people: int) -> Iterator[list[object]]:
+    dice = random.Random(people)
+    yield [*HEADINGS, *(f"Champ {number}" for number in range(17))]
     for number in range(1, people + 1):
         person = (number, f"Nom{number}", f"Prénom{number % 500}", f"{number}@example.org")
         status = (
@@ -52,10 +67,40 @@ def write_export(path: Path, people: int) -> None:
         others = (
             dice.randrange(10_000) if column % 2 else f"Valeur {dice.randrange(50)}" for column in range(17)
         )
-        sheet.append(
-            [*person, *map(dice.choice, status), date(2000, 1, 1) + timedelta(number % 9000), *others]
-        )
+        yield [*person, *map(dice.choice, status), date(2000, 1, 1) + timedelta(number % 9000), *others]
+
+
+def write_export(path: Path, people: int) -> None:
+    book = Workbook(write_only=True)
+    sheet = book.create_sheet()
+    for row in export_rows(people):
+        sheet.append(row)
     book.save(path)
+
+
+def compare(other: Path) -> int:
+    """Read 94,000 lines with another version's source and with this one; fail above 1.2 times its processor time."""
+    sources, ratios = (other, KEPT.parent.parent / "src"), []
+    sys.stdout.write("| table | other, s | this, s | ratio |\n|---|--:|--:|--:|\n")
+    for width, encoding in ((4, "utf-8"), (25, "utf-8"), (4, "cp1252")):
+        with (export := KEPT / f"export-{width}-{encoding}.csv").open(
+            "w", encoding=encoding, newline=""
+        ) as file:
+            # The discipline would be read as a section, which this election does not have.
+            rows = (row[:width] for row in export_rows(94_000))
+            csv.writer(file).writerows(
+                [["Service" if cell == "Discipline" else cell for cell in next(rows)], *rows]
+            )
+        rounds = [[reading_time(source, export) for source in sources] for _ in range(3)]
+        before, now = map(min, zip(*rounds, strict=True))
+        ratios.append(now / before)
+        sys.stdout.write(f"| {width} columns, {encoding} | {before:.2f} | {now:.2f} | {now / before:.2f} |\n")
+    return int(max(ratios) > 1.2)
+
+
+def reading_time(source: Path, export: Path) -> float:
+    command = [sys.executable, "-c", READING, export]
+    return float(subprocess.check_output(command, env=os.environ | {"PYTHONPATH": str(source)}))
 
 
 def write_oversized(path: Path, export: Path, piece: bytes, megabytes: int) -> None:
@@ -87,8 +132,12 @@ def measure(folder: Path, file: Path, status: int) -> tuple[float, float]:
 def main() -> int:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--people", type=int, default=10_000, help="the smaller size")
-    people, found = parser.parse_args().people, {}
+    parser.add_argument("--against", type=Path, help="the src folder of a version to compare with")
+    arguments = parser.parse_args()
     KEPT.mkdir(parents=True, exist_ok=True)
+    if arguments.against:
+        return compare(arguments.against)
+    people, found = arguments.people, {}
     # Files are written by another process, since a child inherits its parent's peak of memory.
     with tempfile.TemporaryDirectory() as scratch, ProcessPoolExecutor(1) as writer:
         subprocess.run(

@@ -299,7 +299,8 @@ class Office(Generic[LocationT_co]):
 
         The columns are `voter_id`, `name` and, with several colleges, `contests` or `college`. A bad row imports
         nothing (BOX-1); errors in a file count the header as line 1. To apply eligibility rules, or to see the effect
-        first, pass the result of `evote.office.read_roll`.
+        first, pass the result of `evote.office.read_roll`. An unread column or key of small numbers stops the sealing
+        until the table is imported again with the answer, which the review names (BOX-24).
 
         Dictionaries escape the checks made on spreadsheets, and their errors name the voter. An id is a text, an
         integer or a UUID, and its letter case counts. The name is optional, and is cleaned but never refused.

@@ -205,6 +205,12 @@ class Header:
         """The indices of the columns that are read."""
         return {*self.positions.values(), *(place for places in self.parts.values() for place in places)}
 
+    def places_known_as_other_than(self, *names: str) -> set[int]:
+        """Return the indices whose heading is that of another column of this import, whether or not it is read."""
+        others = [column for column in self._columns if column.name not in names]
+        keys = {heading_key(heading) for column in others for heading in (column.name, *column.also)}
+        return {place for place, heading in enumerate(self.headings) if heading_key(heading) in keys}
+
     def _match(self, columns: Sequence[Column], choices: Choices, free: dict[int, str]) -> None:
         """Give each column its place: first the chosen ones, then by exact heading, then by pattern."""
 

@@ -21,7 +21,7 @@ from evote.tables.reading import TableReader
 from support.small_election import OPENS
 
 _TEMPLATE = small_list_election(OPENS)
-DRAFT = _TEMPLATE.replace(contests=[_TEMPLATE.contests[0].replace(tie_rule=["lot"])])
+DRAFT = _TEMPLATE.replace(parameters="toy-512", contests=[_TEMPLATE.contests[0].replace(tie_rule=["lot"])])
 WEIGHTED = (
     b"member_number,first_name,last_name,vote_weight\nM1,Ada,Roy,9\nM2,Bo,Duc,9\nM3,Cy,Lys,1\nM4,Di,Fay,1\n"
 )

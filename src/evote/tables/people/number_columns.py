@@ -145,6 +145,7 @@ class NumberColumns:
 
     def __init__(self, header: Header, also_read: Collection[int | None] = ()) -> None:
         read = {*header.places_read, *header.fallbacks.values(), header.address_place, *also_read}
+        read |= header.places_known_as_other_than(*_QUESTIONS)  # such as the seats, in a second round
         places = () if header.program else range(min(len(header.headings), _MAX_COLUMNS))
         self.columns = {place: NumberColumn() for place in places if place not in read}
 

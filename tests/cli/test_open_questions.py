@@ -1,0 +1,79 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""BOX-24: the commands ask about an unread column of numbers at a terminal, and otherwise name the options."""
+
+from __future__ import annotations
+
+from importlib import import_module
+from pathlib import Path
+
+import pytest
+
+from evote import Office
+from evote.manifest.templates import small_list_election
+from support.hosted_commands import URL, refused, site  # noqa: F401 - a fixture
+
+from .conftest import run, succeed
+
+ROLL = "Number,Name,Nombre de mandats\n100,Ada Roy,12\n101,Bo Duc,40\n102,Cy Lys,7\n103,Di Fay,3\n"
+LISTS = "List,List position,Name\nAvenir,3,Ada Roy\nAvenir,1,Bo Duc\nAvenir,2,Cy Lys\nDemain,2,Di Fay\nDemain,1,Ed Gal\n"
+
+
+@pytest.fixture
+def office(tmp_path: Path) -> Office:
+    draft = small_list_election(2_400_000_000)
+    (tmp_path / "roll.csv").write_text(ROLL)
+    (tmp_path / "lists.csv").write_text(LISTS)
+    return Office.create(
+        tmp_path / "e", draft.replace(contests=[draft.contests[0].replace(tie_rule=["lot"])])
+    )
+
+
+def is_open(office: Office) -> bool:
+    return any(finding.kind == "open-question" for finding in office.review())
+
+
+def votes(office: Office) -> int:
+    return sum(voter.slots[0].weight for voter in office.voters())
+
+
+def answer(monkeypatch: pytest.MonkeyPatch, entry: int) -> None:
+    monkeypatch.setattr(
+        "evote.wizard.table_questions.choose", lambda _text, entries: range(len(entries))[entry]
+    )
+    for module in ("roll", "lists", "setup_files"):
+        monkeypatch.setattr(import_module(f"evote.cli.{module}"), "is_interactive", lambda: True)
+
+
+@pytest.mark.parametrize(("option", "total"), [("--column=weight=C", 62), ("--ignore-other-columns", 4)])
+def test_script_is_told_the_options_and_cannot_seal(
+    office: Office, tmp_path: Path, option: str, total: int
+) -> None:
+    importing = ("roll", "import", office.folder, tmp_path / "roll.csv")
+    for said in (run(*importing, "--dry-run"), run(*importing), run("seal", office.folder, "--check")):
+        assert "--column weight=C" in " ".join(said.output.split())
+    assert "[BOX-24]" in refused("seal", office.folder)
+    succeed(*importing, option)
+    assert (votes(office), is_open(office)) == (total, False)
+
+
+@pytest.mark.parametrize(("entry", "total", "head"), [(0, 62, "Bo Duc"), (-1, 4, "Ada Roy")])
+@pytest.mark.parametrize("is_setup", [False, True])
+def test_terminal_asks(office: Office, tmp_path: Path, monkeypatch, *, entry, total, head, is_setup) -> None:
+    answer(monkeypatch, entry)
+    if is_setup:
+        run("setup", office.folder, "--roll", tmp_path / "roll.csv", "--candidates", tmp_path / "lists.csv")
+    else:
+        succeed("lists", "import", office.folder, tmp_path / "lists.csv", "--yes")
+        succeed("roll", "import", office.folder, tmp_path / "roll.csv")
+    assert (votes(office), office.draft.options[0].candidates[0].name, is_open(office)) == (
+        total,
+        head,
+        False,
+    )
+
+
+@pytest.mark.usefixtures("site")
+@pytest.mark.parametrize(("kind", "file"), [("roll", "roll.csv"), ("lists", "lists.csv")])
+def test_folder_with_a_question_is_not_hosted(office: Office, tmp_path: Path, kind: str, file: str) -> None:
+    succeed(kind, "import", office.folder, tmp_path / file)
+    assert "[BOX-24]" in refused("host", office.folder, URL)
