@@ -18,6 +18,7 @@ if TYPE_CHECKING:
     from evote.office.trustee.pending import Duty
     from evote.office.trustee.preparation import prepare_duty
     from evote.office.trustee.task import Task
+    from evote.tables.reading import TableReader
 
 __all__ = [
     "DrawingTable",
@@ -28,6 +29,7 @@ __all__ = [
     "RemoteDuty",
     "RemoteElection",
     "Seat",
+    "TableReader",
     "Task",
     "announce_end",
     "prepare_duty",
@@ -46,5 +48,6 @@ _HOMES = {
     "evote.office.trustee.announcement": ["announce_end"],
     "evote.office.trustee.preparation": ["prepare_duty"],
     "evote._readers.roll.reading": ["read_roll"],
+    "evote.tables.reading": ["TableReader"],
 }
 __getattr__ = lazy_exports(__name__, _HOMES)
