@@ -23,7 +23,7 @@ NAMES = {"1": "Ada Roy", "2": "Bo Duc", "3": "Cy Lys", "4": "Di Fay"}
 def votes(request: pytest.FixtureRequest, tmp_path: Path) -> Elections:
     if request.param == "database":
         return DatabaseHost(f"sqlite:///{tmp_path}/votes.db").votes
-    return Elections(tmp_path / "votes", url=URL, clock=lambda: START)
+    return Elections(tmp_path / "votes", url=URL, sign_in="/login", clock=lambda: START)
 
 
 def test_voters_with_an_unread_key_of_numbers_are_refused(votes: Elections) -> None:
