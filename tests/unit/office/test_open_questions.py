@@ -61,6 +61,8 @@ def office(tmp_path: Path):
         "12|40|7|3",
         "3|7|12|40",
         "4|3|2|1",
+        "1|2|3|5",
+        "5|6|7",
         "1|1|1|2",
         "|2||",
         "1,5|1|1|2",
@@ -92,7 +94,7 @@ def test_large_numbers_are_asked_about_under_a_heading_that_hints_at_weights() -
         "01/02/2020|3.4.2021|2020-01-05|",
         "12 rue Haute|3 place du Marché|7 Mill Lane|",
         "1|2|3|4",
-        "1|2|4|5",
+        [*range(1, 8), *range(9, 14)],
         "1|1|1|1",
         "1||1|",
         [*range(1, 8), *range(1, 7)],
@@ -103,7 +105,16 @@ def test_harmless_column_meets_no_question(cells: str | list[object]) -> None:
     assert asked(cells) == {}
 
 
-@pytest.mark.parametrize("cells", ["20231457|20229981|20240012", "1001|1002|1003", "s1234|s2931|s0077"])
+@pytest.mark.parametrize(
+    "cells",
+    [
+        "20231457|20229981|20240012",
+        "1001|1002|1003",
+        "2001|2002|2003",
+        "48213|10977|33020",
+        "s1234|s2931|s0077",
+    ],
+)
 def test_distinct_numbers_of_a_roll_without_ids_are_asked_about(cells: str) -> None:
     assert asked(cells, "Student number", ids=False) == {"voter_id": (1,)}
     assert asked(cells, "Student number") == {}

@@ -95,9 +95,11 @@ class NumberColumn:
         return numbers if is_whole and 10 * len(numbers) >= 9 * len(self.first) else []
 
     def counts_lines(self, left_out: int) -> bool:
-        """Tell whether the numbers count up through the table. Some lines may have been deleted, or be `left_out`."""
+        """Tell whether the numbers count up through the table, of which some lines are `left_out`; 5, 6, 7 do not."""
         numbers = self._sequence()
-        return _are_dense(numbers, left_out) and numbers == sorted(numbers)
+        if not _are_dense(numbers, left_out) or numbers != sorted(numbers):
+            return False
+        return len(numbers) >= _BEYOND_CHANCE or not 2 + left_out < numbers[0] < _BEYOND_CHANCE**2
 
     def labels_lines(self, left_out: int) -> bool:
         """Tell whether the numbers count the lines, also of each group or before a sorting, or are all different."""
@@ -109,15 +111,19 @@ class NumberColumn:
         are_many_and_distinct = len(set(numbers)) == len(numbers) >= _BEYOND_CHANCE**2
         return counts_groups or are_many_and_distinct or _are_dense(numbers, left_out)
 
-    def may_be_ids(self, left_out: int) -> bool:
-        """Tell whether nearly everybody has a number of their own, which is no year, postcode, phone or line number."""
+    def may_be_ids(self, left_out: int, *, is_hinted: bool) -> bool:
+        """Tell whether nearly everybody has a number of their own, which is no year, postcode, phone or line number.
+
+        With `is_hinted`, the heading speaks of a number, which outweighs a likeness to years or postcodes.
+        """
         filled = self._filled()
         ids = [cell for cell in filled if _ID.fullmatch(cell[:60]) and shape_of(cell) is not Shape.PHONE]
         if len(ids) < 2 or 10 * len(ids) < 9 * filled.total() or 2 * len(ids) <= self.counts.total():
             return False
         numbers = self._sequence()
         is_line_number = self.labels_lines(left_out) and _are_dense(numbers, left_out) and min(numbers) <= 2
-        return not (is_line_number or all(map(_YEAR.fullmatch, ids)) or _are_like_postcodes(ids))
+        looks_harmless = all(map(_YEAR.fullmatch, ids)) or _are_like_postcodes(ids)
+        return not is_line_number and (is_hinted or not looks_harmless)
 
 
 def _are_like_postcodes(cells: Sequence[str]) -> bool:
@@ -128,9 +134,10 @@ def _are_like_postcodes(cells: Sequence[str]) -> bool:
 
 
 def _are_dense(numbers: Sequence[float], left_out: int) -> bool:
-    """Tell whether numbers are all different, with few missing between them."""
+    """Tell whether numbers are all different, with none missing between them but for some lines of a long table."""
     count = len(numbers)
-    return len(set(numbers)) == count > 0 and max(numbers) - min(numbers) < count + count // 4 + left_out
+    deleted = count // 4 if count >= _BEYOND_CHANCE else 0
+    return len(set(numbers)) == count > 0 and max(numbers) - min(numbers) < count + deleted + left_out
 
 
 class NumberColumns:

@@ -15,6 +15,7 @@ from typing import Final
 from evote.notices import notice
 from evote.phrases import Joined, Phrase
 from evote.tables.cell_shapes import cell_at
+from evote.tables.common_columns import VOTER_ID
 from evote.tables.header import column_letter, heading_words
 from evote.tables.line_report import quoted
 from evote.tables.people.number_columns import NumberColumns
@@ -201,6 +202,12 @@ def ask_about_roll_numbers(reader: TableReader, numbers: NumberColumns) -> None:
         for place, column in numbers.columns.items()
         if "voter_id" not in header.positions
         and not _PERSONAL_HEADING.fullmatch(heading_words(header.headings[place]))
-        and column.may_be_ids(left_out)
+        and column.may_be_ids(left_out, is_hinted=_hints_at_ids(header.headings[place]))
     ]
     numbers.ask(reader, {"weight": weights, "voter_id": ids})
+
+
+def _hints_at_ids(heading: str) -> bool:
+    """Tell whether one of a heading's words would by itself be read as the ids."""
+    words = heading_words(heading).split()
+    return any(re.fullmatch(pattern, word) for pattern in VOTER_ID.similar for word in words)
