@@ -395,9 +395,15 @@ def test_setup_names_the_column_that_gives_a_doctors_section() -> None:
 
 
 def test_setup_shows_each_note_under_its_file() -> None:
-    Path("bureau.csv").write_text(BUREAU, encoding="cp1252")
+    Path("bureau.csv").write_text(BUREAU.replace("Ada", "Hélène").replace("Bo", "Benoît"), encoding="cp1252")
     said = setup(ANSWERED).output
     assert said.index("Reading bureau.csv") < said.index("read as Windows") < said.index("Reading lists.csv")
+
+
+def test_setup_takes_the_encoding_that_it_asks_for() -> None:
+    Path("bureau.csv").write_text(BUREAU.replace("Ada", "Věra"), encoding="cp1250")
+    assert "--encoding" in setup(ANSWERED, status=1).output
+    assert "Věra" in setup(f"{ANSWERED} --encoding cp1250").output
 
 
 def test_setup_of_an_open_vote_names_the_command_that_postpones_the_closing() -> None:

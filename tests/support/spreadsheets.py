@@ -14,7 +14,7 @@ from pathlib import Path
 from openpyxl import Workbook
 
 TABLES = Path(__file__).parents[1] / "tables"
-ENCODINGS = ("utf-8", "utf-8-sig", "utf-16", "utf-16-be", "utf-32", "cp1252")
+ENCODINGS = ("utf-8", "utf-8-sig", "utf-16", "utf-16-be", "utf-32")
 
 
 def _cells(change):

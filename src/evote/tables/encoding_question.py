@@ -55,8 +55,13 @@ def note_windows_1252(data: bytes) -> None:
         notice("{remark}", remark=remark)
 
 
-def question_on_guess(encoding: str, rows: Iterable[list[str]], name_places: Collection[int]) -> OpenQuestion:
-    """Ask whether a guessed encoding is right, by three names with accents, or else by other cells."""
+def question_on_guess(
+    encoding: str, rows: Iterable[list[str]], name_places: Collection[int], above: Iterable[str]
+) -> OpenQuestion:
+    """Ask whether a guessed encoding is right, by three names with accents, or else by other cells.
+
+    The lines `above` the rows, such as the headings, may have the only accents.
+    """
     names: dict[frozenset[str], str] = {}
     others: dict[frozenset[str], str] = {}
     for cells in rows:
@@ -64,6 +69,8 @@ def question_on_guess(encoding: str, rows: Iterable[list[str]], name_places: Col
         if not names:
             for cell in cells:
                 _add_sample(others, cell)
+    for line in above:
+        _add_sample(others, line)
     samples = _most_telling(names or others)
     return OpenQuestion(
         "encoding",

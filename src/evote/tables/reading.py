@@ -177,11 +177,9 @@ class TableReader:
                 header, sheet = read_csv(text, find, replace(faults, found=[]), may_be_list=may_be_list)
             named = (column.name for column in self.columns if column.holds in ("name", "first_name"))
             places = {header.positions[name] for name in named if name in header.positions}
-            rows = chain(
-                (cells for _line, cells in sheet.rows),
-                ([line] for line in text.split("\n", header.line)[:-1]),
-            )
-            self.questions.append(question_on_guess(encoding, rows, places))
+            rows = (cells for _line, cells in sheet.rows)
+            above = text.split("\n", header.line)[:-1]
+            self.questions.append(question_on_guess(encoding, rows, places, above))
         elif encoding == "cp1252" and not self.encoding:
             note_windows_1252(self.data)
         return read_csv(text, find, faults, may_be_list=may_be_list)

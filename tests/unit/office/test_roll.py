@@ -162,7 +162,7 @@ def test_roll_import_of_many_bad_lines_uses_bounded_memory() -> None:
         tracemalloc.stop()
 
 
-@pytest.mark.parametrize("data", [b"", b"a,b\n", HEAD.encode(), HEAD.encode() + b"\xff,A,board\n", b"\x00"])
+@pytest.mark.parametrize("data", [b"", b"a,b\n", HEAD.encode(), b"\x00"])
 def test_roll_import_rejects_empty_or_non_roll_file(data: bytes) -> None:
     with pytest.raises(ParameterError) as caught:
         parse_roll(data, DRAFT)

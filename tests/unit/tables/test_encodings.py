@@ -58,6 +58,11 @@ def test_guess_is_asked_about_by_three_names_until_it_is_confirmed(office, caplo
     assert ([voter.name for voter in office.voters()], questions(office)) == (NAMES, [])
 
 
+def test_other_cells_are_shown_where_no_name_has_an_accent(office):
+    office.import_roll("Number;Name;City\n1;Ada Roy;Plzeň\n2;Bo Duc;Přerov\n".encode("cp1250"))
+    assert "Přerov" in questions(office)[0]
+
+
 def test_command_names_and_takes_the_option(office, tmp_path):
     (file := tmp_path / "roll.csv").write_bytes(CZECH)
     command = ["roll", "import", str(office.folder), str(file)]
@@ -127,6 +132,10 @@ def test_late_first_accent_is_read_as_utf8():
 def test_file_of_two_encodings_is_refused(office):
     with pytest.raises(ParameterError, match="line 7: not UTF-8"):
         office.import_roll(ROLL.encode() + "6;Zoé Duc;Lyon\n".encode("cp1252"))
+
+
+def test_greek_capitals_are_not_taken_for_utf8():
+    assert decode("1;ΔΊΓΚΑΣ;Γεώργιος\n".encode("cp1253")).is_guess
 
 
 @pytest.mark.smoke
