@@ -257,6 +257,8 @@ def test_late_elector_needs_a_key_and_withdrawal_restores_the_seal(site: Site, t
 def test_assigned_numbers_stay_with_their_letters(at: Laptop) -> None:
     def numbers(*lines: str) -> dict[str, str]:
         at.step("electors/").read("\n".join(["Nom;Mail", *lines]).encode())
+        if same := at.page.select_one("input[name^=who-]"):  # Roy, whose address changes
+            at.fill({same["name"]: same["value"]}).press("Save the answers")
         if agree := at.page.select_one("button[name=agreed]"):
             at.press(agree)
         return {voter.name: voter.id for voter in at.office.voters()}
