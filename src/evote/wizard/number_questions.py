@@ -17,7 +17,7 @@ def with_earlier_numbers(
     office: Office, prepared: PreparedRoll, answers: Mapping[int, str], *, asks: bool, are_same: bool = False
 ) -> PreparedRoll:
     """Do as `keep_numbers`. What `answers` leave open is settled by `same_people` if `are_same`, or else asked."""
-    if not prepared.numbered_lines:
+    if not prepared.numbered:
         return prepared
     given, answers = given_numbers(office.folder, office.voters()), dict(answers)
     while True:

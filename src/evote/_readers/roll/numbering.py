@@ -107,8 +107,9 @@ class GivenNumbers:
             return {}, []
         if list(lines.values()) == [self.people.get(number) for number in self.present]:
             return dict(zip(lines, self.present, strict=True)), []  # even namesakes are where they were
-        new = {line: _Traits.of(person) for line, person in lines.items()}
-        old = {number: _Traits.of(person) for number, person in self.people.items()}
+        traits = {person: _Traits.of(person) for person in {*lines.values(), *self.people.values()}}
+        new = {line: traits[person] for line, person in lines.items()}
+        old = {number: traits[person] for number, person in self.people.items()}
         present = {number: old[number] for number in self.present if number in old}
         numbers = _sure_matches(new, present, old)
         used = set(numbers.values())
@@ -155,23 +156,28 @@ def _sure_matches(
     """Pair the lines and numbers that alone have an identity, on either side."""
     numbers, used = dict[int, str](), set[str]()
     for identify in _IDENTITIES:
-        lines = _unique(new, identify)
-        for earlier in (present, old):
-            for identity, number in _unique(earlier, identify).items():
+        wanted = {identify(each) for line, each in new.items() if line not in numbers}
+        wanted &= {identify(each) for number, each in old.items() if number not in used}
+        if not any(wanted):
+            continue
+        lines = _unique(new, identify, wanted)
+        for earlier in (present, old) if len(present) < len(old) else (old,):
+            for identity, number in _unique(earlier, identify, wanted).items():
                 line = lines.get(identity)
                 if line is None or line in numbers or number in used or not new[line].may_be(old[number]):
                     continue
                 numbers[line] = number
                 used.add(number)
-            if len(numbers) == len(new):
-                return numbers
     return numbers
 
 
-def _unique(people: Mapping[_Key, _Traits], identify: Callable[[_Traits], object]) -> dict[object, _Key]:
+def _unique(
+    people: Mapping[_Key, _Traits], identify: Callable[[_Traits], object], wanted: Collection[object]
+) -> dict[object, _Key]:
     keys = defaultdict(list)
     for key, each in people.items():
-        keys[identify(each)].append(key)
+        if (identity := identify(each)) in wanted:
+            keys[identity].append(key)
     return {identity: found[0] for identity, found in keys.items() if identity and len(found) == 1}
 
 

@@ -58,8 +58,8 @@ class PreparedRoll:
         unknown_labels: The questions that keep rows off the roll of a `RollBuilder`.
         doubts: What the review will say of the reading, each as language -> text.
         line_doubts: Those of the `doubts` that describe the `doubtful_lines`.
-        people: Voter id -> who that is, if the table has no ids.
-        numbered_lines: Voter id -> line, while the ids only count the rows: the import gives back earlier numbers.
+        numbered: Voter id -> their line, email address and college, if the table has no ids.
+        has_kept_numbers: Whether such voters have their earlier numbers back. Until then, the ids count the rows.
         questions: What the reading could not tell. The import keeps them, and they stop the sealing.
     """
 
@@ -73,9 +73,14 @@ class PreparedRoll:
     unknown_labels: tuple[UnknownLabel, ...] = ()
     doubts: tuple[Mapping[str, str], ...] = field(default=(), compare=False)
     line_doubts: tuple[Mapping[str, str], ...] = field(default=(), compare=False)
-    people: Mapping[str, Person] = field(default_factory=dict, compare=False, repr=False)
-    numbered_lines: Mapping[str, int] = field(default_factory=dict, compare=False, repr=False)
+    numbered: Mapping[str, tuple[int, str, str]] = field(default_factory=dict, compare=False, repr=False)
+    has_kept_numbers: bool = field(default=False, compare=False)
     questions: tuple[OpenQuestion, ...] = field(default=(), compare=False)
+
+    def people(self) -> dict[str, Person]:
+        """Return who each numbered voter is. It is made on demand, since it would slow the reading of a large roll."""
+        rows = ((voter, self.numbered.get(voter.id)) for voter in self.roll.entries)
+        return {voter.id: Person(voter.name, row[1], "", row[2]) for voter, row in rows if row}
 
     def describe_colleges(self, election: Election) -> Iterator[Phrase]:
         """Say how many electors each college has, empty ones included."""

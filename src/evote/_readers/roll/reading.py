@@ -18,7 +18,7 @@ from evote._readers.roll.builder import (
     person_name,
 )
 from evote._readers.roll.eligibility_rules import EligibilityRules
-from evote._readers.roll.numbering import FIRST_VOTER_NUMBER, Person
+from evote._readers.roll.numbering import FIRST_VOTER_NUMBER
 from evote._readers.roll.prepared_roll import PreparedRoll
 from evote._readers.roll.program_rows import ProgramRows
 from evote._readers.roll.unknown_labels import UnknownLabelsError
@@ -151,7 +151,7 @@ def _read_file(
     is_numbered = "voter_id" not in header.positions
     if reader.ignore_other_columns and "voter_id" not in header.twice:
         header.doubts.pop("voter_id", None)
-    addresses, persons, lines = dict[int, str](), dict[str, Person](), dict[str, int]()
+    addresses, numbered = dict[int, str](), dict[str, tuple[int, str, str]]()
     if is_numbered:
         cells = _noting(cells, header.address_place, addresses)
     header.missing += ["voter_id"] * (is_numbered and (not numbering or "voter_id" in header.doubts))
@@ -167,14 +167,13 @@ def _read_file(
             voter = builder.add(line, row, exact_id=verbatim, is_person=True)
             if voter and is_numbered:
                 college = row.get("college") or row.get("contests", "")
-                persons[voter.id] = Person(voter.name, addresses.pop(line, ""), "", college)
-                lines[voter.id] = line
+                numbered[voter.id] = line, addresses.pop(line, ""), college
         except BadLine as fault:
             for each in (fault, *builder.further_faults(line, row, fault, exact_id=verbatim)):
                 if isinstance(each, RepeatedId | RepeatedRpps):
                     reader.lines.repeated_ids.append(line)
                 faults.add(line, each)
-    prepared = replace(builder.result(), people=persons, numbered_lines=lines)
+    prepared = replace(builder.result(), numbered=numbered)
     if people:
         people.finish([person.line for person in prepared.excluded])
         prepared = replace(

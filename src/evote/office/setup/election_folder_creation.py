@@ -159,7 +159,7 @@ def import_roll(
         verify_not_opened(context)
         verify_not_frozen(directory)
         before = list(context.register.voters())
-        given = given_numbers(directory, before) if prepared.people else None
+        given = given_numbers(directory, before) if prepared.numbered else None
         if given:
             prepared = keep_numbers(prepared, given, numbers or {})
             roll = prepared.roll
@@ -171,7 +171,7 @@ def import_roll(
         detail = f"{roll.voters} voters, {roll.entitlements} ballots to cast."
         context.record_operation("roll-imported", actor=actor, detail=detail)
         if given:
-            remember_numbers(directory, given, prepared.people)
+            remember_numbers(directory, given, prepared.people())
         forget_details(directory)
         if prepared.questions:  # first, so that no interruption leaves the roll without them
             save_questions(directory, "roll", prepared.questions)

@@ -76,14 +76,14 @@ def keep_numbers(prepared: PreparedRoll, given: GivenNumbers, answers: Mapping[i
     Raises `UnclearPeopleError`. Unlike a question on a column, this one cannot wait for the sealing: the import would
     part people from their voting codes and proxies.
     """
-    if not (prepared.numbered_lines and given.people):
-        return replace(prepared, numbered_lines={})
-    lines = {line: prepared.people[number] for number, line in prepared.numbered_lines.items()}
+    if prepared.has_kept_numbers or not (prepared.numbered and given.people):
+        return prepared
+    lines = {prepared.numbered[number][0]: person for number, person in prepared.people().items()}
     kept, unclear = given.match(lines, answers)
     if unclear:
         raise _refusal(unclear)
     unused = given.unused()
-    numbers = {number: kept.get(line) or next(unused) for number, line in prepared.numbered_lines.items()}
+    numbers = {number: kept.get(row[0]) or next(unused) for number, row in prepared.numbered.items()}
     if any(old != new for old, new in numbers.items()):
         plain_notice(
             Phrase(
@@ -99,8 +99,8 @@ def keep_numbers(prepared: PreparedRoll, given: GivenNumbers, answers: Mapping[i
         ),
         excluded=tuple(person._replace(voter="") for person in prepared.excluded),
         last_names={numbers[number]: name for number, name in prepared.last_names.items()},
-        people={numbers[number]: person for number, person in prepared.people.items()},
-        numbered_lines={},
+        numbered={numbers[number]: row for number, row in prepared.numbered.items()},
+        has_kept_numbers=True,
     )
 
 
