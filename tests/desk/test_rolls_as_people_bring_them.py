@@ -64,7 +64,12 @@ CASES = {
     "roll-struck-through.xlsx": Case(
         [*FOUR[:2], FOUR[3]], "struck through: line 4", "--skip-line 4", (lines(),)
     ),
-    "roll-with-promo-code.csv": Case(FOUR[:3], "numbered from 1001"),
+    "roll-with-promo-code.csv": Case(
+        FOUR[:3],
+        "numbered from 1001",
+        "--ignore-other-columns",
+        (("Save the answers", {"answer-columns": "none"}),),
+    ),
     "roll-dutch.csv": Case(
         ["Sanne de Vries", "Daniël van der Berg"],
         "voter_id=A",
