@@ -10,11 +10,11 @@ import re
 from collections import Counter
 from collections.abc import Collection, Iterable, Iterator, Sequence
 from dataclasses import dataclass, field
+from itertools import islice
 from typing import Final
 
 from evote.notices import notice
 from evote.phrases import Joined, Phrase
-from evote.tables.cell_shapes import cell_at
 from evote.tables.common_columns import VOTER_ID
 from evote.tables.header import column_letter, heading_words
 from evote.tables.line_report import quoted
@@ -31,6 +31,7 @@ CHANGES_NO_RIGHT: Final = Phrase(
 _EMPTY: Final = Phrase("empty cell")
 _MAX_VALUES: Final = 8
 _MAX_SPELLINGS: Final = 4 * _MAX_VALUES
+_BATCH: Final = 500
 _MAX_COLUMNS: Final = 200
 _PERSONAL_HEADING: Final = re.compile(
     "(code )?sexe?( [hfm] [hfm])?|gender|genre|[hfm] [hfm]|civilite|title|titre|salutation|langue|language"
@@ -64,13 +65,14 @@ class _UnreadColumn:
     filled: int = 0
     empty: int = 0
 
-    def add(self, cell: str) -> None:
-        if cell in _NO_VALUE:
-            self.empty += 1
-        else:
-            self.filled += 1
-        if cell in self.spellings or len(self.spellings) < _MAX_SPELLINGS:
-            self.spellings[cell] += 1
+    def add(self, cells: Iterable[str]) -> None:
+        counts = Counter(map(str.strip, cells))
+        empty = sum(counts[cell] for cell in counts.keys() & _NO_VALUE)
+        self.empty += empty
+        self.filled += counts.total() - empty
+        new = (cell for cell in counts if cell not in self.spellings)
+        for cell in [*self.spellings, *islice(new, _MAX_SPELLINGS - len(self.spellings))]:
+            self.spellings[cell] += counts[cell]
 
     def values(self) -> Counter[str]:
         """Count the values, whatever their capitals and spaces."""
@@ -135,6 +137,7 @@ class UnreadColumns:
     ) -> None:
         self._reader = reader
         self._columns: list[_UnreadColumn] = []
+        self._batch: list[Sequence[str]] = []
         header = reader.header
         read = {*header.places_read, header.address_place, *also_read}
         for place, heading in enumerate(header.headings[:_MAX_COLUMNS]):
@@ -146,14 +149,22 @@ class UnreadColumns:
 
     def add(self, cells: Sequence[str]) -> None:
         """Count a person's cells."""
+        self._batch.append(cells)
+        if len(self._batch) == _BATCH:
+            self._count_batch()
+
+    def _count_batch(self) -> None:
         for column in self._columns:
-            column.add(cell_at(cells, column.place))
+            place = column.place
+            column.add([cells[place] if place < len(cells) else "" for cells in self._batch])
+        self._batch = []
 
     def note(self, sentence: Phrase) -> list[int]:
         """Give this notice for each column that sorts people into a few kinds, and return their indices.
 
         The values by which people can be left out are kept in `reader.lines.unread_values`.
         """
+        self._count_batch()
         noted = []
         for column in self._columns:
             if values := column.describe():
