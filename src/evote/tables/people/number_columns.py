@@ -24,7 +24,7 @@ _SMALL: Final = 1000
 """Years, postcodes and phone numbers are not below it."""
 _SAMPLE: Final = 2000
 """How many cells of a column are kept in order, and how many different ones are enough to judge it."""
-_BATCH: Final = 500
+_BATCH: Final = 200
 _MAX_COLUMNS: Final = 1024
 _BEYOND_CHANCE: Final = 10
 """So many weights are never all different and also next to each other."""

@@ -10,7 +10,7 @@ import re
 from collections import Counter
 from collections.abc import Collection, Iterable, Iterator, Sequence
 from dataclasses import dataclass, field
-from itertools import islice
+from itertools import islice, zip_longest
 from typing import Final
 
 from evote.notices import notice
@@ -31,7 +31,7 @@ CHANGES_NO_RIGHT: Final = Phrase(
 _EMPTY: Final = Phrase("empty cell")
 _MAX_VALUES: Final = 8
 _MAX_SPELLINGS: Final = 4 * _MAX_VALUES
-_BATCH: Final = 500
+_BATCH: Final = 200
 _MAX_COLUMNS: Final = 200
 _PERSONAL_HEADING: Final = re.compile(
     "(code )?sexe?( [hfm] [hfm])?|gender|genre|[hfm] [hfm]|civilite|title|titre|salutation|langue|language"
@@ -154,9 +154,11 @@ class UnreadColumns:
             self._count_batch()
 
     def _count_batch(self) -> None:
+        by_place = (
+            list(islice(zip_longest(*self._batch, fillvalue=""), _MAX_COLUMNS)) if self._columns else []
+        )
         for column in self._columns:
-            place = column.place
-            column.add([cells[place] if place < len(cells) else "" for cells in self._batch])
+            column.add(by_place[column.place] if column.place < len(by_place) else [""] * len(self._batch))
         self._batch = []
 
     def note(self, sentence: Phrase) -> list[int]:
