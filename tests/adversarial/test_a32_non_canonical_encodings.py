@@ -41,7 +41,10 @@ def objects(tmp_path_factory) -> dict[str, bytes]:
     world.close()
     world.tally()
     found = {name: (world.record.path / name).read_bytes() for name in KINDS if "." in name}
-    return found | {"ballot": world.ballots[0], "draft": draft((contest("one"),)).to_bytes()}
+    return found | {
+        "ballot": world.ballots[0],
+        "draft": draft((contest("one"),)).replace(version=1).to_bytes(),
+    }
 
 
 def refused(kind: type[Document], data: bytes) -> str:
@@ -107,7 +110,8 @@ def test_document_with_missing_or_unknown_key_at_any_depth_is_rejected(objects, 
                 inner = inner[step]
             value = inner.pop(key)
             data = json.dumps(plain, sort_keys=True, separators=(",", ":"), ensure_ascii=False).encode()
-            assert refused(kind, data) == ("ENC-1" if key in {"type", "version"} else "ENC-5")
+            if (name, key) != ("draft", "age_rank"):  # only a draft may be without an age (MAN-30)
+                assert refused(kind, data) == ("ENC-1" if key in {"type", "version"} else "ENC-5")
             inner[key + "-"] = inner[key] = value
             data = json.dumps(plain, sort_keys=True, separators=(",", ":"), ensure_ascii=False).encode()
             assert refused(kind, data) == "ENC-5"

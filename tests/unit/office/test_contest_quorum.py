@@ -70,7 +70,8 @@ def test_withheld_result_states_the_quorum_from_the_public_turnout() -> None:
 def test_second_call_keeps_the_majority_of_an_election_that_was_void() -> None:
     reading = held((MOTION, votes(2, 0)), (BOARD, votes(1, 1)))
     again = second_draft(reading.election.manifest, reading.outcomes)
-    assert (again.contests, again.round) == (reading.election.manifest.contests, None)
+    assert again.round is None
+    assert tuple(with_numbered_candidates(again.contests)) == reading.election.manifest.contests
 
 
 def test_seal_states_the_quorum_once() -> None:

@@ -13,6 +13,7 @@ from evote import Office
 from evote.documents.signed_act_text import describe_questions
 from evote.errors import StateError
 from evote.manifest import Contest, QuestionContest, toy_draft
+from evote.manifest.candidate_ages import with_numbered_candidates
 from evote.office.trustee.proposal import Proposal
 from evote.storage import MemoryStorage
 from support.honest_server import Clock, set_up
@@ -91,7 +92,7 @@ def test_seals_that_differ_only_in_ages_read_differently(tmp_path: Path) -> None
 @pytest.mark.parametrize("rule", ["oldest-candidate", "lot"])
 def test_ages_are_listed_only_if_they_count_and_tell_namesakes_apart(rule: str) -> None:
     lists = Contest.of_lists("Council", {"Ash": ["Ann", "Ben"], "Elm": ["Ann"]}, seats=1)
-    ranked = Contest.make(**{**dict(lists), "tie_rule": (rule,)})
+    ranked = with_numbered_candidates([lists])[0].replace(tie_rule=(rule,))
     contest = QuestionContest.model_construct(title="Council", questions=ranked.questions)
     ages = [str(line).strip() for line in describe_questions(contest) if "youngest" in str(line)]
     assert ages == ([] if rule == "lot" else ["From oldest to youngest: Ann (Ash, 1), Ben, Ann (Elm, 1)."])
