@@ -3,6 +3,7 @@
 
 from __future__ import annotations
 
+import json
 from collections.abc import Callable, Iterator
 from contextlib import suppress
 from datetime import timedelta
@@ -317,3 +318,25 @@ def test_vote_with_a_tie_by_age_is_refused_without_ages(host: Host) -> None:
     by_age = contest.replace(id=draft.contests[0].id, tie_rule=["youngest-candidate"], accept_small=True)
     with pytest.raises(ParameterError, match="a tie goes by age"):
         host.votes.create("tour", draft.replace(contests=[by_age]), voters={"1": "Ann", "2": "Ben"})
+
+
+@pytest.mark.parametrize("tie", ["oldest-candidate", "lot"])
+def test_sealed_draft_of_version_1_keeps_its_signed_ages_in_a_change(host: Host, tie: str) -> None:
+    council = DRAFT.contests[0]
+    lists = [
+        one.replace(candidates=[one.candidates[0].replace(age_rank=rank)])
+        for rank, one in enumerate(council.lists, 1)
+    ]
+    draft = DRAFT.replace(contests=[council.replace(lists=lists, tie_rule=[tie])])
+    vote = host.votes.create("agm", draft, voters=MEMBERS)
+    host.at(START)
+    file = vote.office.folder / "manifest.json"
+    file.write_text(json.dumps(json.loads(file.read_text()) | {"version": 1}))
+    before = files(host)
+    vote.change(reason="Nothing new.")
+    assert files(host) == before
+    vote.change(voters=CORRECTED, reason="A new member.")
+    host.at(OPENS)
+    sealed = vote.office.election
+    assert sealed.seal.reason == "A new member."
+    assert [option.candidates[0].age_rank for option in sealed.manifest.options] == [1, 2]

@@ -17,6 +17,7 @@ from evote.errors import EncodingError, StateError, WrongFile
 from evote.languages import display_zone, utc_offset_warning
 from evote.manifest import Draft, Manifest
 from evote.manifest.candidate_ages import doubted_ages, without_numbering
+from evote.manifest.result_rules import uses_ages
 from evote.manifest.validation import verify_election
 from evote.phrases import Phrase, printable
 from evote.record.verified_digests import VerifiedDigests
@@ -145,14 +146,21 @@ def read_draft(directory: LocationLike) -> Draft:
 
 def _with_given_ages(directory: Location, draft: Draft) -> Draft:
     """Return a draft of version 1 without the age ranks that may only number its candidates (MAN-30)."""
-    path = directory / _SEALED_MANIFEST
-    is_sealed = is_file(path)
-    doubted = doubted_ages(draft)
-    if doubted and is_sealed:
-        doubted = doubted_ages(draft, read_document(path, Manifest))
-    if not doubted and (is_sealed or is_frozen(directory)):
+    doubted = _doubted_ages(directory, draft)
+    if not doubted and (is_file(directory / _SEALED_MANIFEST) or is_frozen(directory)):
         return draft  # it must stay equal to what was sealed or submitted
     return without_numbering(draft, doubted=doubted)
+
+
+def as_version_2(directory: Location, draft: Draft) -> Draft:
+    """Return this folder's draft for a copy, which has no seal to vouch for the ages of version 1 (MAN-30)."""
+    return draft if draft.version > 1 else without_numbering(draft, doubted=_doubted_ages(directory, draft))
+
+
+def _doubted_ages(directory: Location, draft: Draft) -> list[str]:
+    path = directory / _SEALED_MANIFEST
+    needs_seal = any(uses_ages(question.tie_rule) for question in draft.questions.values()) and is_file(path)
+    return doubted_ages(draft, read_document(path, Manifest) if needs_seal else None)
 
 
 def _verify_size(draft: Draft) -> None:

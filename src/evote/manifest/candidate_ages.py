@@ -83,7 +83,7 @@ def doubted_ages(draft: Draft, sealed: Election | None = None) -> list[str]:
     """Return the questions of a draft of version 1 in which a tie would go by ranks that may be line numbers.
 
     That version numbered the candidates who had no age, and does not say where. `sealed` is the manifest with which
-    the draft was sealed, if any: its signers have read the ages that it compares.
+    the draft was sealed, if any: its signers have read the ages that it compares, and only those.
     """
     if draft.version > 1:
         return []
@@ -91,10 +91,17 @@ def doubted_ages(draft: Draft, sealed: Election | None = None) -> list[str]:
     return [
         name
         for name, question in draft.questions.items()
-        if _compares_ages(question)
-        and _follows_lines(question)
-        and not (name in signed and uses_ages(signed[name].tie_rule))
+        if _compares_ages(question) and _may_be_numbered(question, signed.get(name))
     ]
+
+
+def _may_be_numbered(question: Question, signed: Question | None) -> bool:
+    if signed and uses_ages(signed.tie_rule):
+        return False
+    # A sealed draft keeps the ranks that no rule compared, and the rule may have been changed since.
+    unread = {(person.name, person.age_rank) for person in _people(signed)} if signed else set()
+    ranked = ((person.name, person.age_rank) for person in _people(question) if not is_invented(person))
+    return _follows_lines(question) or not unread.isdisjoint(ranked)
 
 
 def _follows_lines(question: Question) -> bool:

@@ -140,3 +140,15 @@ def test_new_contest_is_not_asked_for_a_bonus_where_there_is_none(tmp_path: Path
     office = with_bonus(tmp_path, None)
     office.import_lists(COLLEGES.encode())
     assert bonuses(office) == {"Teachers": 0, "Staff": 0}
+
+
+def test_ranks_that_were_sealed_under_a_lot_do_not_become_ages(tmp_path: Path) -> None:
+    # Version 1 numbered a table's lines, which its column of positions then put in another order.
+    draft = toy_draft(ranked(2, 1, 4, 3)).replace(version=1)
+    office = Office.create(tmp_path / "election", draft)
+    (office.folder / "record").mkdir(exist_ok=True)
+    (office.folder / "record/manifest.json").write_bytes(seal(draft).to_bytes())
+    assert ranks(office.draft) == [2, 1, 4, 3]
+    file = office.folder / "manifest.json"
+    file.write_text(file.read_text().replace('"lot"', '"youngest-candidate"'))
+    assert ranks(office.draft) == [None] * 4

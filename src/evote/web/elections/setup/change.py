@@ -11,6 +11,7 @@ from contextlib import contextmanager
 from dataclasses import dataclass
 from pathlib import Path
 
+from evote._folder.manifest_draft_file import as_version_2
 from evote._folder.replaced_folder import verify_no_known_successor
 from evote._readers.roll.prepared_roll import PreparedRoll
 from evote.box import locks
@@ -80,6 +81,7 @@ def changing(
         before = _Contents.of(office)
         draft = _next_draft(settings, before.draft, draft, accept_server_key=accept_server_key)
         roll = _present_roll(office, draft) if voters is None else checked_roll(voters, draft)
+        draft = as_version_2(office.folder, draft)
         trial = _trial_copy(office, folder, _with_extension(draft, _snapshot(office)), roll)
         accounts = _present_accounts(_snapshot(office))
         write_accounts(folder, accounts.under(draft.policy))
@@ -94,7 +96,9 @@ def changing(
             if _Contents.of(office) != before or _with_extension(draft, snapshot) != tried.draft:
                 raise StateError("The vote was changed meanwhile. Check it, and try again.", check="RMT-15")
             is_same = after == _Contents(
-                _with_extension(before.draft, snapshot), before.rights, before.proxies
+                _with_extension(as_version_2(office.folder, before.draft), snapshot),
+                before.rights,
+                before.proxies,
             )
             prepared = _snapshot(trial)
             wanted, has_other_choices = choices_after_change(snapshot, prepared)
