@@ -243,3 +243,22 @@ def test_accounts_have_exactly_the_people_or_name_the_lines(members, seeds):
             return [f"{one['first_name']} {one['last_name']}" for one in read_table(reader, roll).values()]
 
         assert_exactly_or_named(layout, names, number="voter")
+
+
+@pytest.mark.parametrize("order", [(0, 1, 2), (1, 0, 2), (2, 1, 0)])
+def test_accounts_follow_the_numbers_that_a_second_import_has_kept(members, tmp_path, order):
+    from evote import Contest, Office, toy_draft
+    from evote.office.setup.voter_numbers import given_numbers
+    from voting_site.office.account_table import read_table
+    from voting_site.office.roll_index import RollIndex
+
+    people = ["Jean Martin;Nord;+33639980001", "Jean Martin;Sud;+33639980002", "Ada Roy;Sud;+33639980003"]
+    council = Contest.of_lists("Conseil", {"Bleu": ["Bo Duc"], "Vert": ["Cy Lys"]}, seats=1)
+    contests = [council.replace(id=college.lower(), college=college) for college in ("Nord", "Sud")]
+    office = Office.create(tmp_path / "numbered", toy_draft(*contests))
+    for lines in (people, [people[place] for place in order]):
+        reader = TableReader("\n".join(["Nom;Collège;Portable", *lines]).encode(), keep_lines=range(2, 5))
+        office.import_roll(read_roll(reader, office.draft, numbering=True))
+    roll = RollIndex(office.voters(), given_numbers(office.folder, office.voters()))
+    phones = {voter: fields["phone"][-1] for voter, fields in read_table(reader, roll).items()}
+    assert phones == {"1001": "1", "1002": "2", "1003": "3"}

@@ -62,10 +62,13 @@ class RollIndex:
         """Number the people of a table without ids as the roll did, which keeps numbers when it is imported again."""
         given = self._given
         counted = {str(number): line for number, line in enumerate(lines, FIRST_VOTER_NUMBER)}
-        if all(
-            number in counted and lines[counted[number]][:2] == given.people[number][:2]
+        places = [
+            counted[number]
             for number in given.present
-        ):
+            if number in counted and lines[counted[number]][:2] == given.people[number][:2]
+        ]
+        # Namesakes fit each other's lines, so the roll's own table must have been in this order too.
+        if len(places) == len(given.present) and places == sorted(places):
             return {line: number for number, line in counted.items()}
         # This table may correct an address. `verify_name` refuses another name.
         numbers, unused = given.match(lines, same_people(given.match(lines, {})[1]))[0], given.unused()
