@@ -128,3 +128,14 @@ def test_cancelled_vote_is_held_again_also_after_its_file_is_closed(sealed: Site
     assert desk.fill(NEXT_YEAR).press("Make the copy").path.endswith("/club-2099/electors/")
     desk.read(MEMBERS.encode()).press(SUBMIT)
     assert "The vote opens by itself" in sealed.look().text
+
+
+def test_copy_keeps_the_open_questions_on_the_candidates(site: Site) -> None:
+    desk = prepare_lists(site.desk, BUREAU, trial=False)
+    desk.office.import_lists(
+        b"List,List position,Name\nAvenir,2,Ada Roy\nAvenir,1,Bo Duc\nBase,2,Di Fay\nBase,1,Ed Gal\n"
+    )
+    source = desk.office.folder
+    copy(desk)
+    assert desk.office.folder != source
+    assert "open-question" in {finding.kind for finding in desk.office.review()}

@@ -12,6 +12,7 @@ from evote.manifest.contests import AnyContest
 from evote.manifest.regime import SECOND_ROUND_SUFFIX, council_contests
 from evote.office.setup.first_round_winners import FIRST_ROUND_FILE
 from evote.office.setup.list_details import carry_list_details
+from evote.office.setup.open_questions import carry_questions
 from evote.office.setup.works_council import WorksCouncil
 from evote.storage.files import is_file
 from evote.tables.postal_columns import POSTAL_NAMES
@@ -58,6 +59,7 @@ def create_copy(
     has_attachments = _copy_files(source, copy)
     birth_dates.keep(copy, birth_dates.kept(source))
     carry_list_details(source.folder, copy.folder)
+    carry_questions(source.folder, copy.folder, "candidates", "committee")
     if council_contests(draft):
         _copy_council_details(source, copy, same_electors=same_electors)
     copy.mark_step("ballots", done=same_ballots and has_attachments)
