@@ -10,6 +10,7 @@ import pytest
 
 from evote import Office
 from evote.errors import ParameterError
+from evote.notices import collect_notices
 from evote.office import read_roll
 from evote.wizard import number_questions
 
@@ -100,3 +101,18 @@ def test_command_takes_the_answers_and_saves_the_kept_numbers(office: Office, tm
         ("1001", "Ada Roy"),
     }
     assert "1009;Boris Duc" in saved.read_text()
+
+
+@pytest.mark.parametrize(("line", "answer"), [(2, "new"), (10, "1002"), (99, "1001")])
+def test_answer_that_was_not_followed_is_reported(office: Office, line: int, answer: str) -> None:
+    with collect_notices() as notices:
+        load(office, [*PEOPLE, "Hugo Joly;"], {line: answer})
+    assert f"not followed: {line}={answer}." in " ".join(notices.sentences)
+
+
+def test_answers_that_still_hold_are_not_reported(office: Office) -> None:
+    people = ["Boris Duc;son@example.org", "Ada Roy;moved@example.org", *PEOPLE[2:]]
+    with collect_notices() as notices:
+        load(office, people, {2: "new", 3: "1001"})
+        load(office, people, {3: "1001"})
+    assert "not followed" not in " ".join(notices.sentences)

@@ -445,3 +445,13 @@ def test_rare_weights_block_until_they_are_accepted() -> None:
     assert "with --accept-rare-weights" in " ".join(setup(ANSWERED, "yes\n", status=1).output.split())
     assert "--accept-rare-weights" not in setup("--accept-rare-weights").output
     assert "--accept-rare-weights" not in setup("--title Other").output
+
+
+def test_second_setup_asks_who_is_who(monkeypatch) -> None:
+    roll = 'Nom;Courriel;Scrutins\nAda Un;ada@example.org;CSA\nBo Deux;bo@example.org;"CSA; CAP"\n'
+    Path("roll.csv").write_text(roll)
+    setup(ANSWERED)
+    Path("roll.csv").write_text(roll.replace("ada@", "moved@"))
+    monkeypatch.setattr(setup_files, "is_interactive", lambda: True)
+    assert "Who is on line 2" in setup("--roll roll.csv", "1\n").output
+    assert {voter.name: voter.id for voter in Office("e").voters()} == {"Ada Un": "1001", "Bo Deux": "1002"}

@@ -47,6 +47,7 @@ from evote.tables.flag_hints import choice_hints
 from evote.tables.reading import TableReader
 from evote.wizard.encoding_question import ask_about_encoding
 from evote.wizard.label_questions import LabelQuestions
+from evote.wizard.number_questions import with_earlier_numbers
 from evote.wizard.prompts import confirm
 from evote.wizard.roll_reading import read_roll_for_draft
 from evote.wizard.table_questions import (
@@ -215,8 +216,9 @@ class SetUpFiles:
 
     def _save_roll(self, office: Office[Path]) -> None:
         if self._roll:
+            roll = with_earlier_numbers(office, self._roll, {}, asks=is_interactive())
             with spinner("Saving the roll"):
-                counted = office.import_roll(self._roll)
+                counted = office.import_roll(roll)
             ballots = ballots_in_words(ballots_to_cast(office.draft, roll_commitments(office.folder)))
             say(
                 "{voters} imported, {ballots} to cast.",

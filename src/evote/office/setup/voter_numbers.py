@@ -12,11 +12,11 @@ from dataclasses import replace
 from typing import Final
 
 from evote._folder.record_folder import ElectionFolder
-from evote._readers.roll.numbering import GivenNumbers, Person, UnclearPerson
+from evote._readers.roll.numbering import NEW, GivenNumbers, Person, UnclearPerson
 from evote._readers.roll.prepared_roll import PreparedRoll
 from evote._readers.roll.reading import MAX_ROLL_BYTES, roll_faults
 from evote.errors import ParameterError, StorageError
-from evote.notices import plain_notice
+from evote.notices import notice, plain_notice
 from evote.phrases import Joined, Phrase, printable
 from evote.record.roll import RegisteredVoter
 from evote.storage.file_location_type import Location
@@ -82,6 +82,7 @@ def keep_numbers(prepared: PreparedRoll, given: GivenNumbers, answers: Mapping[i
     kept, unclear = given.match(lines, answers)
     if unclear:
         raise _refusal(unclear)
+    _note_unused_answers(answers, kept)
     unused = given.unused()
     numbers = {number: kept.get(row[0]) or next(unused) for number, row in prepared.numbered.items()}
     if any(old != new for old, new in numbers.items()):
@@ -102,6 +103,16 @@ def keep_numbers(prepared: PreparedRoll, given: GivenNumbers, answers: Mapping[i
         numbered={numbers[number]: row for number, row in prepared.numbered.items()},
         has_kept_numbers=True,
     )
+
+
+def _note_unused_answers(answers: Mapping[int, str], kept: Mapping[int, str]) -> None:
+    """Only a line that is asked about takes an answer. Refusing the others would stop a command that is run again."""
+    if unused := [f"{line}={answer}" for line, answer in answers.items() if kept.get(line, NEW) != answer]:
+        notice(
+            "These answers on who is who were not followed: {answers}. Their lines raised no question. To decide "
+            "such a number yourself, give the table a column voter_id.",
+            answers=printable(", ".join(unused[:_MAX_SHOWN])),
+        )
 
 
 def _refusal(unclear: Sequence[UnclearPerson]) -> UnclearPeopleError:
