@@ -9,7 +9,9 @@ from pathlib import Path
 import pytest
 
 from evote import Office
+from evote.credentials.files import VoterKeys
 from evote.errors import ParameterError
+from evote.issuer import Issuer
 from evote.notices import collect_notices
 from evote.office import read_roll
 from evote.wizard import number_questions
@@ -116,3 +118,21 @@ def test_answers_that_still_hold_are_not_reported(office: Office) -> None:
         load(office, people, {2: "new", 3: "1001"})
         load(office, people, {3: "1001"})
     assert "not followed" not in " ".join(notices.sentences)
+
+
+def test_keys_are_refused_with_a_table_whose_lines_are_not_its_numbers(
+    office: Office, tmp_path: Path
+) -> None:
+    def import_with_letters(data: bytes, folder: str) -> None:
+        with Issuer.open(
+            tmp_path / folder, "seven brown otters cross the river", create_for=office.draft.origin
+        ) as issuer:
+            issuer.make_letters(data)
+        keys = VoterKeys.from_csv((tmp_path / folder / "keys.csv").read_bytes())
+        office.import_roll(read_roll(data, office.draft, numbering=True), keys=keys)
+
+    with pytest.raises(ParameterError, match="--save"):
+        import_with_letters(table(PEOPLE[::-1]), "sorted")
+    assert not office.draft.issuer
+    import_with_letters(table(PEOPLE), "same")
+    assert office.draft.issuer

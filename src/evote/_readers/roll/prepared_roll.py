@@ -60,6 +60,7 @@ class PreparedRoll:
         line_doubts: Those of the `doubts` that describe the `doubtful_lines`.
         numbered: Voter id -> their line, email address and college, if the table has no ids.
         has_kept_numbers: Whether such voters have their earlier numbers back. Until then, the ids count the rows.
+        is_renumbered: Whether that has given anybody another number than their row's.
         questions: What the reading could not tell. The import keeps them, and they stop the sealing.
     """
 
@@ -75,6 +76,7 @@ class PreparedRoll:
     line_doubts: tuple[Mapping[str, str], ...] = field(default=(), compare=False)
     numbered: Mapping[str, tuple[int, str, str]] = field(default_factory=dict, compare=False, repr=False)
     has_kept_numbers: bool = field(default=False, compare=False)
+    is_renumbered: bool = field(default=False, compare=False)
     questions: tuple[OpenQuestion, ...] = field(default=(), compare=False)
 
     def people(self) -> dict[str, Person]:

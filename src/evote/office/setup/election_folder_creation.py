@@ -27,7 +27,7 @@ from evote.box.shared_box_resources import BoxContext
 from evote.box.stores.database_locations import StoreLocations, has_stores_file
 from evote.box.stores.shared_locations import other_stores_refused, prepare_shared_stores
 from evote.credentials.files import VoterKeys
-from evote.errors import StateError
+from evote.errors import ParameterError, StateError
 from evote.manifest import Draft
 from evote.manifest.roll_commitment import RollCommitment
 from evote.manifest.validation import verify_election
@@ -165,6 +165,13 @@ def import_roll(
             roll = prepared.roll
         if keys is None:
             keys = stored_keys(context, read_draft(directory).issuer)
+        elif prepared.is_renumbered:  # the issuer numbers such a table by its rows
+            raise ParameterError(
+                "The electors' numbers no longer follow this table's lines, so its letters would go to the wrong "
+                "people. Make the letters from the roll that --save writes, and import that roll with the keys.",
+                check="ELG-3",
+                subject="roll",
+            )
         else:
             verify_new_keys(context, roll, keys)
         doubts = list(ineligibility_warnings(read_draft(directory), lambda: roll.entries))

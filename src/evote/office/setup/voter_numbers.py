@@ -85,7 +85,8 @@ def keep_numbers(prepared: PreparedRoll, given: GivenNumbers, answers: Mapping[i
     _note_unused_answers(answers, kept)
     unused = given.unused()
     numbers = {number: kept.get(row[0]) or next(unused) for number, row in prepared.numbered.items()}
-    if any(old != new for old, new in numbers.items()):
+    is_renumbered = any(old != new for old, new in numbers.items())
+    if is_renumbered:
         plain_notice(
             Phrase(
                 "The electors keep their earlier numbers, which no longer follow the table's lines. For letters and "
@@ -102,6 +103,7 @@ def keep_numbers(prepared: PreparedRoll, given: GivenNumbers, answers: Mapping[i
         last_names={numbers[number]: name for number, name in prepared.last_names.items()},
         numbered={numbers[number]: row for number, row in prepared.numbered.items()},
         has_kept_numbers=True,
+        is_renumbered=is_renumbered,
     )
 
 
