@@ -15,6 +15,7 @@ from evote.documents.results_export import results_csv, results_json
 from evote.documents.results_spreadsheet import results_table
 from evote.documents.signed_act_text import describe_questions
 from evote.manifest import Question, QuestionContest, Threshold
+from evote.manifest.candidate_ages import with_numbered_candidates
 from evote.manifest.contest_quorum import voters_for_quorum
 from evote.office.setup.second_round import second_draft
 from support.document_text import minutes, words

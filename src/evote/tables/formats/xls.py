@@ -65,7 +65,8 @@ def _rows(book: Any, sheet: Any) -> Rows:
 def _has_struck_text(text: str, runs: list[tuple[int, int]], fonts: set[int]) -> bool:
     """Tell whether part of a cell has one of these fonts. A run is the offset at which a font begins, and that font."""
     return any(
-        font in fonts and text[start:end].strip() for (start, font), (end, _) in pairwise([*runs, (len(text), 0)])
+        font in fonts and text[start:end].strip()
+        for (start, font), (end, _) in pairwise([*runs, (len(text), 0)])
     )
 
 

@@ -78,7 +78,9 @@ def read_sheets(archive: ZipFile) -> dict[str, Sheet]:
     copy, sheets = io.BytesIO(), {}
     with ZipFile(copy, "w", ZIP_DEFLATED, compresslevel=1) as target:
         for number, (name, path) in enumerate(package.sheets.items()):
-            sheets[name] = _copy_sheet(_with_struck_marks(read_part(archive, path)), target, f"xl/{number}.xml")
+            sheets[name] = _copy_sheet(
+                _with_struck_marks(read_part(archive, path)), target, f"xl/{number}.xml"
+            )
         _copy_strings(_with_struck_marks(package.read("sharedStrings")), target)
         for path, root in package.outline():
             target.writestr(path, tostring(root))
