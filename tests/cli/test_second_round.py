@@ -296,3 +296,18 @@ def test_table_with_first_round_seats_leaves_those_of_second_round(second: Offic
     before = second.draft.question("suppleants-c")[1].result
     second.import_lists("contest,list,candidate,age,seats,reserved\nsuppleants-c,Libre,Hal,1,9,Cadres:1\n")
     assert second.draft.question("suppleants-c")[1].result == before
+
+
+def test_second_round_inherits_the_questions_on_its_candidates_and_roll(tmp_path: Path) -> None:
+    office = prepared(tmp_path / "first", {"titulaires-a": {"Blue": "Ada Bo"}})
+    hold_ceremony(office.folder)
+    office.seal()
+    # Such imports leave the seal valid, as when an election of an earlier release is checked again.
+    office.import_lists(
+        "contest,list,candidate,age,Platz\ntitulaires-a,Blue,Ada,1,2\ntitulaires-a,Blue,Bo,2,1\n"
+    )
+    office.import_roll("voter_id,name,Stimmen\nv0,v0,9\nv1,v1,4\n", keep_salt=True)
+    office.open_vote()
+    counted(office, {})
+    findings = office.second_round(tmp_path / "second").review()
+    assert {one.step for one in findings if one.kind == "open-question"} == {"ballots", "electors"}

@@ -50,7 +50,7 @@ from evote.office.setup.first_round_winners import (
     follows_first_round,
     standing_again,
 )
-from evote.office.setup.open_questions import read_questions
+from evote.office.setup.open_questions import carry_questions, read_questions
 from evote.office.setup.roll_details import read_applied_rules, read_sexes
 from evote.office.setup.voter_keys import carry_keys
 from evote.office.setup.voter_numbers import carry_numbers
@@ -181,6 +181,7 @@ def create_second_round(directory: Location, first: Location) -> Draft:
     carry_details(first, directory)
     carry_consent(first, directory)
     carry_numbers(first, directory)
+    carry_questions(first, directory, "candidates")  # those on the roll come with it
     import_roll(directory, roll, keys=carry_keys(first, directory))
     for remark in plan.remarks:
         notice("{remark}", remark=remark)
