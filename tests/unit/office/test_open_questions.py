@@ -11,6 +11,7 @@ import pytest
 from evote._readers.candidates.reading import read_lists
 from evote.errors import ParameterError
 from evote.keys import deal_keys, propose_seal, run_drill
+from evote.manifest import Draft
 from evote.manifest.templates import small_list_election
 from evote.notices import collect_notices
 from evote.office import read_roll
@@ -201,3 +202,18 @@ def test_places_are_asked_about_under_any_heading(heading: str) -> None:
     with collect_notices():
         (question,) = read_lists(PLACED.replace(b"List position", heading.encode()), DRAFT).open_questions
     assert question.columns == {"position": (1,)}
+
+
+def test_question_on_candidates_outlasts_a_new_id_of_their_contest(tmp_path: Path) -> None:
+    def draft_of(*ids: str) -> Draft:
+        contests = [office.draft.contests[0].replace(id=name, title=name) for name in ids]
+        return DRAFT.replace(contests=contests, counting=Draft.usual({"contests": contests})["counting"])
+
+    with collect_notices():
+        office = Office.create(tmp_path / "vote", DRAFT)
+        office.import_lists(PLACED)
+        office.revise(draft_of("council", "other"))
+        office.import_lists(b"contest,List,Name\nother,Ensemble,Flo Ito\n")
+        assert open_questions(office)
+        office.import_lists(b"contest,List,Name\ncouncil,Avenir,Bo Duc\n")
+        assert not open_questions(office)

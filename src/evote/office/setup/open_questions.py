@@ -50,7 +50,11 @@ def save_questions(
     """
     people, everybody = set(about), set(present)
     staying = everybody - people
-    stored = [(question, left) for question, own in _read(directory, source) if (left := own & staying)]
+    groups, stored = {group for group, _ in everybody}, list[_Stored]()
+    for question, own in _read(directory, source):
+        moved = {name for group, name in own if group not in groups}  # their contest may have a new id
+        if left := {person for person in staying if person in own or person[1] in moved}:
+            stored.append((question, left))
     _write(directory, source, stored + [(question, people & everybody) for question in questions])
 
 
