@@ -217,3 +217,9 @@ def test_question_on_candidates_outlasts_a_new_id_of_their_contest(tmp_path: Pat
         assert open_questions(office)
         office.import_lists(b"contest,List,Name\ncouncil,Avenir,Bo Duc\n")
         assert not open_questions(office)
+
+
+def test_program_that_collects_no_notices_is_warned_without_names(tmp_path: Path, caplog) -> None:
+    Office.create(tmp_path / "vote", DRAFT).import_lists(PLACED)
+    assert "BOX-24" in caplog.text
+    assert "Ada" not in caplog.text

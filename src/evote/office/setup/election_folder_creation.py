@@ -36,7 +36,7 @@ from evote.office.setup.candidate_list_editing import profession_files
 from evote.office.setup.candidates_on_roll import ineligibility_warnings
 from evote.office.setup.import_changes import report_roll_changes
 from evote.office.setup.list_details import carry_list_details
-from evote.office.setup.open_questions import carry_questions, save_questions
+from evote.office.setup.open_questions import carry_questions, report_questions, save_questions
 from evote.office.setup.roll_details import forget_details, save_details
 from evote.office.setup.sealing import verify_not_opened
 from evote.office.setup.validation import (
@@ -190,8 +190,7 @@ def import_roll(
     report_roll_changes(before, roll.entries)
     for doubt in doubts:  # they hold names, and the review repeats them
         unlogged_notice(Phrase("{doubt}.", doubt=doubt))
-    for question in prepared.questions:
-        unlogged_notice(question.describe())
+    report_questions(prepared.questions)
     if not isinstance(data, PreparedRoll) and (weights := prepared.describe_weights()):
         notice("{remark}", remark=weights)
     return roll

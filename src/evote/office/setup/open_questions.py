@@ -17,6 +17,7 @@ from typing import Any, Final, Literal
 from evote._folder.record_folder import ElectionFolder
 from evote._readers.doubts import in_all_languages
 from evote.manifest import Draft
+from evote.notices import log_if_uncollected, unlogged_notice
 from evote.office.setup.doubts import SOURCES, candidate_names
 from evote.phrases import Phrase, Translated
 from evote.storage.file_location_type import Location
@@ -73,6 +74,17 @@ def titled_questions(directory: Location, draft: Draft, *sources: Source) -> Ite
         for question in read_questions(directory, source, draft):
             text = Phrase("{source} – {doubt}", source=SOURCES[source], doubt=question.text)
             yield replace(question, text=text)
+
+
+def report_questions(questions: Sequence[OpenQuestion]) -> None:
+    """Tell the caller of an import about its questions. A log learns only that there are some."""
+    for question in questions:
+        unlogged_notice(question.describe())
+    if questions:
+        log_if_uncollected(
+            "The import has left a question open, which Office.review() gives. Answer it before you seal the "
+            "election, or use its draft or its voters elsewhere (BOX-24)."
+        )
 
 
 def verify_no_open_question(directory: Location, draft: Draft) -> None:
