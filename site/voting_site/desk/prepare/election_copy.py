@@ -59,7 +59,7 @@ def create_copy(
     has_attachments = _copy_files(source, copy)
     birth_dates.keep(copy, birth_dates.kept(source))
     carry_list_details(source.folder, copy.folder)
-    carry_questions(source.folder, copy.folder, "candidates", "committee")
+    carry_questions(source.folder, copy.folder, "candidates")
     if council_contests(draft):
         _copy_council_details(source, copy, same_electors=same_electors)
     copy.mark_step("ballots", done=same_ballots and has_attachments)

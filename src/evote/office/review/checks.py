@@ -126,9 +126,9 @@ def review_set_up(set_up: SetUp, step: Step | None = None) -> tuple[ReviewFindin
     return tuple(sorted(findings, key=lambda finding: not finding.blocks))
 
 
-def _open_questions(*sources: Source) -> Callable[[SetUp], Iterable[Phrase]]:
+def _open_questions(source: Source) -> Callable[[SetUp], Iterable[Phrase]]:
     return lambda set_up: (
-        question.describe() for question in titled_questions(set_up.directory, set_up.draft, *sources)
+        question.describe() for question in titled_questions(set_up.directory, set_up.draft, source)
     )
 
 
@@ -228,8 +228,8 @@ CHECKS: Final = (
           when="the polling station is open for less than eight hours"),
     Check("small-batches", "hours", lambda set_up: small_publication_warnings(set_up.draft, set_up.voters),
           when="the smallest contest has fewer than 30 voters per publication, the closing included"),
-    Check("open-question", "electors", _open_questions("roll", "proxies"), blocks=True,
-          when="the import of the roll or of the proxies has left a question open (BOX-24)"),
+    Check("open-question", "electors", _open_questions("roll"), blocks=True,
+          when="the import of the roll has left a question open (BOX-24)"),
     Check("weights", "electors", forbidden_weights, blocks=True,
           when="weights meet a ranking or strike-outs (QST-5)"),
     Check("paper-weights", "electors", paper_weights, blocks=True,
@@ -254,8 +254,6 @@ CHECKS: Final = (
           when="a ranking has fewer than 20 voters"),
     Check("large-box", "electors", lambda set_up: large_box_warnings(set_up.draft, set_up.voters),
           when="a full turnout gives more ballots than a trustee's commands fetch"),
-    Check("open-question", "bureau", _open_questions("committee"), blocks=True,
-          when="the import of the committee has left a question open (BOX-24)"),
     Check("server-key", "bureau", server_key, blocks=True,
           when="the server holds the key, which the regime forbids (RMT-21)"),
     Check("reading", "bureau", lambda set_up: describe_doubts(set_up.directory, "committee"),

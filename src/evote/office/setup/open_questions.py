@@ -24,12 +24,12 @@ from evote.storage.file_location_type import Location
 from evote.storage.files import is_file, read_bounded, remove_file, write_durably
 from evote.tables.open_questions import OpenQuestion, verify_answered
 
-Source = Literal["roll", "candidates", "committee", "proxies"]
+Source = Literal["roll", "candidates"]
 _Person = tuple[str, str]
-"""Somebody whom a table names: the name of their question on the ballot, or "", and their own name or id."""
+"""Somebody whom a table names: the name of their question on the ballot, and their own."""
 _Stored = tuple[OpenQuestion, set[_Person]]
 
-_ALL_SOURCES: Final[tuple[Source, ...]] = ("candidates", "roll", "proxies", "committee")
+_ALL_SOURCES: Final[tuple[Source, ...]] = ("candidates", "roll")
 _MAX_BYTES: Final = 64 << 20
 _DAMAGED: Final = OpenQuestion(
     "damaged", Phrase("The questions on its reading are damaged."), Phrase("Import it again.")
