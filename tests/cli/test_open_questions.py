@@ -77,3 +77,25 @@ def test_terminal_asks(office: Office, tmp_path: Path, monkeypatch, *, entry, to
 def test_folder_with_a_question_is_not_hosted(office: Office, tmp_path: Path, kind: str, file: str) -> None:
     succeed(kind, "import", office.folder, tmp_path / file)
     assert "[BOX-24]" in refused("host", office.folder, URL)
+
+
+@pytest.mark.parametrize(
+    ("options", "total", "head"),
+    [
+        (["--column=weight=C", "--column=position=List position"], 62, "Bo Duc"),
+        (["--column=weight=C", "--ignore-other-columns"], 62, "Ada Roy"),
+        (["--ignore-other-columns"], 4, "Ada Roy"),
+    ],
+)
+def test_setup_takes_the_answers_as_options(office: Office, tmp_path: Path, options, total, head) -> None:
+    files = ("--roll", tmp_path / "roll.csv", "--candidates", tmp_path / "lists.csv")
+    run("setup", office.folder, *files, *options)
+    assert (votes(office), office.draft.options[0].candidates[0].name) == (total, head)
+    assert not is_open(office)
+
+
+@pytest.mark.parametrize("option", ["--column=name=B", "--column=position=B"])
+def test_setup_refuses_a_column_of_no_given_table(office: Office, tmp_path: Path, option: str) -> None:
+    said = run("setup", office.folder, "--roll", tmp_path / "roll.csv", option)
+    assert (said.exit_code, office.voters()) == (2, [])
+    assert "--column takes" in said.output

@@ -455,3 +455,13 @@ def test_second_setup_asks_who_is_who(monkeypatch) -> None:
     monkeypatch.setattr(setup_files, "is_interactive", lambda: True)
     assert "Who is on line 2" in setup("--roll roll.csv", "1\n").output
     assert {voter.name: voter.id for voter in Office("e").voters()} == {"Ada Un": "1001", "Bo Deux": "1002"}
+
+
+@pytest.mark.parametrize(("option", "number"), [("--same-people", "1001"), ("--number 2=new", "1003")])
+def test_script_tells_setup_who_is_who(option: str, number: str) -> None:
+    roll = 'Nom;Courriel;Scrutins\nAda Un;ada@example.org;CSA\nBo Deux;bo@example.org;"CSA; CAP"\n'
+    Path("roll.csv").write_text(roll)
+    setup(ANSWERED)
+    Path("roll.csv").write_text(roll.replace("ada@", "moved@"))
+    setup(f"--roll roll.csv {option}")
+    assert {voter.name: voter.id for voter in Office("e").voters()} == {"Ada Un": number, "Bo Deux": "1002"}

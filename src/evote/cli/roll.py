@@ -3,7 +3,6 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
 from contextlib import nullcontext
 from pathlib import Path
 from typing import Any, Final
@@ -23,7 +22,7 @@ from evote.cli.terminal.console import progress_bar, say, say_digest, say_each, 
 from evote.cli.terminal.i18n import language_in_use, usage_error
 from evote.cli.terminal.options import FILE_PATH, OrderedGroup, actor_option, folder_argument, json_option
 from evote.cli.terminal.raw_keyboard_input import is_interactive
-from evote.cli.terminal.table_options import reading_table, table_options
+from evote.cli.terminal.table_options import number_options, reading_table, table_options
 from evote.credentials.files import MAX_FILE_BYTES, VoterKeys
 from evote.documents.formatting import LocaleFormatter
 from evote.documents.posted_roll import posted_names, posted_roll_html
@@ -42,13 +41,6 @@ from evote.wizard.number_questions import with_earlier_numbers
 from evote.wizard.table_questions import ask_open_questions
 
 _MAX_EXCLUDED_SHOWN: Final = 20
-
-
-def _parse_numbers(_context: click.Context, _option: click.Parameter, given: Sequence[str]) -> dict[int, str]:
-    pairs = [answer.partition("=")[::2] for answer in given]
-    if not all(line.isdecimal() and len(line) < 10 and number for line, number in pairs):
-        raise usage_error("Write --number LINE=NUMBER or --number LINE=new, such as --number 5=1002.")
-    return {int(line): number for line, number in pairs}
 
 
 @click.group(cls=OrderedGroup)
@@ -82,11 +74,7 @@ def roll() -> None:
     default=None,
     help="How VOTERS writes the dates that the rules compare, such as 9/3/2026.",
 )
-@click.option("--number", "numbers", multiple=True, callback=_parse_numbers, metavar="LINE=NUMBER",
-              help="If VOTERS has no ids and it is unclear who a line is: their earlier number, or new. "
-                   "May be repeated.")  # fmt: skip
-@click.option("--same-people", is_flag=True,
-              help="Take each unclear line for the earlier elector, if it resembles only one.")  # fmt: skip
+@number_options
 @click.option("--dry-run", is_flag=True, help="Show how the file is understood, and import nothing.")
 @table_options
 @actor_option

@@ -20,6 +20,7 @@ from evote.cli.setup_files import SetUpFiles
 from evote.cli.terminal.console import format_time, say
 from evote.cli.terminal.i18n import Refusal, usage_error
 from evote.cli.terminal.options import FILE_PATH, FOLDER_PATH, folder_argument
+from evote.cli.terminal.table_options import ignore_option, number_options, parse_choices
 from evote.manifest import Draft
 from evote.manifest.ballot_options import PLACEHOLDER_OPTION_ID
 from evote.manifest.validation import verify_election
@@ -43,6 +44,10 @@ class _Given:
     professions: Path | None
     rules: Path | None
     encoding: str
+    choices: dict[str, str]
+    ignore_other_columns: bool
+    numbers: dict[int, str]
+    same_people: bool
     opens: int | None
     closes: int | None
     title: str | None
@@ -80,6 +85,17 @@ class _Given:
     help="The encoding of a CSV file, such as cp1250; by default it is detected.",
 )
 @click.option(
+    "--column",
+    "choices",
+    multiple=True,
+    callback=parse_choices,
+    metavar="NAME=HEADING",
+    help="Read the column with this heading or letter as the roll's weight or voter_id, or as the candidates' "
+    "position. May be repeated.",
+)
+@ignore_option
+@number_options
+@click.option(
     "--template",
     type=click.Choice([drafts.HOSPITAL, drafts.OTHER_BODY]),
     help="By default, the hospital doctors' 24 contests. With civil-service, those that the candidates' table names.",
@@ -112,6 +128,11 @@ def setup(directory: Path, **options: Any) -> None:
         raise usage_error("--professions needs --candidates, whose table names the files.")
     if given.rules and not given.roll:
         raise usage_error("--rules needs --roll, to which the rules apply.")
+    tables = {"weight": given.roll, "voter_id": given.roll, "position": given.candidates}
+    if not all(map(tables.get, given.choices)):
+        raise usage_error(
+            "Here --column takes weight or voter_id with --roll, and position with --candidates."
+        )
     if given.host and given.no_host:
         raise usage_error("Give either --host or --no-host.")
     is_new = not exists(directory / DRAFT_FILE)
@@ -120,7 +141,16 @@ def setup(directory: Path, **options: Any) -> None:
         verify_board_can_hold(draft)
     say("Opens: {time}", time=format_time(draft.timetable.opens))
     say("Closes: {time}", time=format_time(draft.timetable.closes))
-    files = SetUpFiles(directory, draft, is_new=is_new, encoding=given.encoding)
+    files = SetUpFiles(
+        directory,
+        draft,
+        is_new=is_new,
+        encoding=given.encoding,
+        choices=given.choices,
+        ignore_other_columns=given.ignore_other_columns,
+        numbers=given.numbers,
+        same_people=given.same_people,
+    )
     _read_files(files, given)
     refused = ", ".join(map(str, files.refused))
     if is_new:

@@ -65,6 +65,10 @@ class SetUpFiles:
     Attributes:
         is_new: Whether `directory` holds no election yet.
         encoding: That of the tables that are not in Unicode, if it was named.
+        choices: The columns that were chosen, in the roll and in the table of candidates.
+        ignore_other_columns: Answers "none of them" for both tables.
+        numbers: The answers on who is who, by line of the roll.
+        same_people: Whether the other unclear lines are the earlier electors whom they resemble.
         refused: The files that could not be read. The reason has been shown.
         names_no_known_body: Whether the table of candidates was refused, and is about none of the draft's bodies.
     """
@@ -73,6 +77,10 @@ class SetUpFiles:
     draft: Draft
     is_new: bool
     encoding: str = ""
+    choices: dict[str, str] = field(default_factory=dict)
+    ignore_other_columns: bool = False
+    numbers: dict[int, str] = field(default_factory=dict)
+    same_people: bool = False
     refused: list[Path] = field(default_factory=list)
     names_no_known_body: bool = False
     _policy: KeyPolicy | None = None
@@ -98,8 +106,13 @@ class SetUpFiles:
             finally:
                 print_notices(noticed)
 
-    def _reader(self, file: Path, limit: int) -> TableReader:
-        return replace(table_reader(file, limit), encoding=self.encoding)
+    def _reader(self, file: Path, limit: int, *columns: str) -> TableReader:
+        return replace(
+            table_reader(file, limit),
+            encoding=self.encoding,
+            choices={name: self.choices[name] for name in columns if name in self.choices},
+            ignore_other_columns=self.ignore_other_columns,
+        )
 
     def read_bureau(self, file: Path) -> None:
         """Read the committee, and show who holds which share."""
@@ -114,7 +127,7 @@ class SetUpFiles:
     def read_lists(self, file: Path, professions: Path | None) -> None:
         """Read the candidates, and the professions de foi in this folder or else beside their table."""
         with self._reading(file):
-            reader = self._reader(file, MAX_LISTS_BYTES)
+            reader = self._reader(file, MAX_LISTS_BYTES, "position")
             files = ProfessionFiles(professions) if professions else ProfessionFiles.beside(file)
             try:
                 self._lists = self._read_lists_asking(reader, files)
@@ -165,7 +178,7 @@ class SetUpFiles:
     def read_roll(self, file: Path) -> None:
         """Read the roll, for the contests that the candidates make."""
         with self._reading(file):
-            reader = self._reader(file, MAX_ROLL_BYTES)
+            reader = self._reader(file, MAX_ROLL_BYTES, "weight", "voter_id")
             draft = self._with_lists
             rules = applicable_rules(
                 self._rules or stored_rules(self.directory, draft), self.directory, reader
@@ -216,7 +229,9 @@ class SetUpFiles:
 
     def _save_roll(self, office: Office[Path]) -> None:
         if self._roll:
-            roll = with_earlier_numbers(office, self._roll, {}, asks=is_interactive())
+            roll = with_earlier_numbers(
+                office, self._roll, self.numbers, asks=is_interactive(), are_same=self.same_people
+            )
             with spinner("Saving the roll"):
                 counted = office.import_roll(roll)
             ballots = ballots_in_words(ballots_to_cast(office.draft, roll_commitments(office.folder)))

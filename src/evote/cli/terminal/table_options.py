@@ -12,7 +12,7 @@ import click
 
 from evote._readers.table_input import read_table_file
 from evote.cli.terminal.console import say
-from evote.cli.terminal.i18n import translated
+from evote.cli.terminal.i18n import translated, usage_error
 from evote.cli.terminal.options import combined
 from evote.errors import ParameterError
 from evote.notices import notice
@@ -23,7 +23,8 @@ from evote.tables.line_report import parse_lines
 from evote.tables.reading import TableReader
 
 
-def _parse_choices(_context: click.Context, _option: click.Parameter, given: Sequence[str]) -> dict[str, str]:
+def parse_choices(_context: click.Context, _option: click.Parameter, given: Sequence[str]) -> dict[str, str]:
+    """Return the values of --column as `TableReader.choices`."""
     if not all("=" in choice for choice in given):
         raise click.BadParameter(translated("Write NAME=HEADING, such as name=B."))
     return {name.strip(): heading.strip() for name, _, heading in (choice.partition("=") for choice in given)}
@@ -44,12 +45,33 @@ def _parse_lines(_context: click.Context, _option: click.Parameter, given: Seque
         raise click.BadParameter(translated("Write lines or ranges, such as 5,8-12.")) from None
 
 
+def _parse_numbers(_context: click.Context, _option: click.Parameter, given: Sequence[str]) -> dict[int, str]:
+    pairs = [answer.partition("=")[::2] for answer in given]
+    if not all(line.isdecimal() and len(line) < 10 and number for line, number in pairs):
+        raise usage_error("Write --number LINE=NUMBER or --number LINE=new, such as --number 5=1002.")
+    return {int(line): number for line, number in pairs}
+
+
+number_options = combined(
+    click.option("--number", "numbers", multiple=True, callback=_parse_numbers, metavar="LINE=NUMBER",
+                 help="If the roll has no ids and it is unclear who a line is: their earlier number, or new. "
+                      "May be repeated."),
+    click.option("--same-people", is_flag=True,
+                 help="Take each unclear line for the earlier elector, if it resembles only one."),
+)  # fmt: skip
+"""The answers on who is who, for `with_earlier_numbers`."""
+
+ignore_option = click.option(
+    "--ignore-other-columns",
+    is_flag=True,
+    help="Confirm that no unread column of numbers gives votes, places on a list or ids.",
+)
+
 table_options = combined(
-    click.option("--column", "choices", multiple=True, callback=_parse_choices, metavar="NAME=HEADING",
+    click.option("--column", "choices", multiple=True, callback=parse_choices, metavar="NAME=HEADING",
                  help="Read the column with this heading or letter as NAME; NAME=D+E joins two, and NAME= reads none. "
                       "May be repeated."),
-    click.option("--ignore-other-columns", is_flag=True,
-                 help="Confirm that no unread column of numbers gives votes, places on a list or ids."),
+    ignore_option,
     click.option("--sheet", default="", help="The workbook's sheet to read."),
     click.option("--encoding", default="", metavar="NAME",
                  help="The encoding of a CSV file, such as cp1250; by default it is detected."),
