@@ -406,6 +406,12 @@ def test_setup_takes_the_encoding_that_it_asks_for() -> None:
     assert "Věra" in setup(f"{ANSWERED} --encoding cp1250").output
 
 
+def test_encoding_of_one_table_is_not_forced_on_another() -> None:
+    Path("bureau.csv").write_text(BUREAU.replace("Ada", "Věra"), encoding="cp1250")
+    Path("lists.csv").write_text(LISTS.replace("Faure;Gil", "Lefèvre;Hélène"), encoding="cp1252")
+    assert "different encodings" in setup(f"{ANSWERED} --encoding cp1250", status=1).output
+
+
 def test_setup_of_an_open_vote_names_the_command_that_postpones_the_closing() -> None:
     setup(ANSWERED)
     with patch.object(type(ElectionFolder(Path("e")).record), "has", lambda _, path: path == paths.OPEN):

@@ -25,6 +25,7 @@ from evote.cli.terminal.error_to_exit_status import print_notices
 from evote.cli.terminal.i18n import Refusal
 from evote.cli.terminal.raw_keyboard_input import is_interactive
 from evote.documents.bureau_members_text import describe_quorum, describe_trustees
+from evote.encoding.text_decoding import CODE_PAGES, decode
 from evote.errors import REFUSALS, ParameterError
 from evote.manifest import Draft, KeyPolicy
 from evote.manifest.civil_service_policy import civil_service_policy
@@ -83,6 +84,7 @@ class SetUpFiles:
     same_people: bool = False
     refused: list[Path] = field(default_factory=list)
     names_no_known_body: bool = False
+    _code_pages: set[str] = field(default_factory=set)
     _policy: KeyPolicy | None = None
     _committee_doubts: list[dict[str, str]] = field(default_factory=list)
     _lists: PreparedLists | None = None
@@ -107,12 +109,26 @@ class SetUpFiles:
                 print_notices(noticed)
 
     def _reader(self, file: Path, limit: int, *columns: str) -> TableReader:
+        reader = table_reader(file, limit)
+        if self.encoding:
+            self._verify_one_code_page(reader.data)
         return replace(
-            table_reader(file, limit),
+            reader,
             encoding=self.encoding,
             choices={name: self.choices[name] for name in columns if name in self.choices},
             ignore_other_columns=self.ignore_other_columns,
         )
+
+    def _verify_one_code_page(self, data: bytes) -> None:
+        """One option names the encoding of all tables, so the answer for one could change the names in another."""
+        with suppress(UnicodeDecodeError):  # a workbook, or a fault that the reading reports
+            self._code_pages |= {decode(data).encoding}.intersection(CODE_PAGES)
+        if len(self._code_pages) > 1:
+            raise ParameterError(
+                "These tables seem to have different encodings, and --encoding names only one. In the spreadsheet, "
+                "save each as 'CSV UTF-8'.",
+                check="BOX-24",
+            )
 
     def read_bureau(self, file: Path) -> None:
         """Read the committee, and show who holds which share."""

@@ -223,3 +223,13 @@ def test_program_that_collects_no_notices_is_warned_without_names(tmp_path: Path
     Office.create(tmp_path / "vote", DRAFT).import_lists(PLACED)
     assert "BOX-24" in caplog.text
     assert "Ada" not in caplog.text
+
+
+def test_interrupted_import_leaves_no_candidates_without_their_question(office: Office, monkeypatch) -> None:
+    def interrupt(*_arguments, **_options) -> None:
+        raise KeyboardInterrupt
+
+    monkeypatch.setattr("evote.office.setup.list_import.save_doubts", interrupt)
+    with pytest.raises(KeyboardInterrupt):
+        office.import_lists(PLACED)
+    assert open_questions(office)
