@@ -84,6 +84,15 @@ def test_namesakes_without_addresses_are_asked_about_once_the_table_changes(offi
     assert load(office, people[::-1], {2: "1010", 3: "1009"})[:3] == ["1010", "1009", "1008"]
 
 
+def test_namesakes_who_exchange_their_lines_keep_their_numbers(office: Office) -> None:
+    def numbers_of(*towns: str) -> list[str]:
+        lines = "".join(f"Hugo Joly;{town};one\n" for town in towns)
+        prepared = read_roll(f"Name;Born in;contests\n{lines}".encode(), office.draft, numbering=True)
+        return [voter.id for voter in office.import_roll(prepared).entries]
+
+    assert numbers_of("Paris", "Lille") == numbers_of("Lille", "Paris")[::-1]
+
+
 def test_terminal_asks_who_is_who(office: Office, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(number_questions, "choose", lambda _question, _options: 0)
     prepared = read_roll(table([*PEOPLE[1:], "Ada Roy;moved@example.org"]), office.draft, numbering=True)

@@ -99,3 +99,9 @@ def test_setup_refuses_a_column_of_no_given_table(office: Office, tmp_path: Path
     said = run("setup", office.folder, "--roll", tmp_path / "roll.csv", option)
     assert (said.exit_code, office.voters()) == (2, [])
     assert "--column takes" in said.output
+
+
+def test_status_tells_of_an_open_question(office: Office, tmp_path: Path) -> None:
+    for options, is_told in (((), True), (("--ignore-other-columns",), False)):
+        succeed("roll", "import", office.folder, tmp_path / "roll.csv", *options)
+        assert ("import's question" in run("status", office.folder).output) == is_told

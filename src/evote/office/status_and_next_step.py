@@ -40,6 +40,7 @@ from evote.office.election_facts import ElectionFacts
 from evote.office.lifecycle import PROJECTIONS, ElectionStage, Milestone, NextStep, stage_of, stage_of_draft
 from evote.office.lots.commit_reveal import DrawingTable, next_step
 from evote.office.setup.election_folder_creation import count_roll, roll_commitments
+from evote.office.setup.open_questions import titled_questions
 from evote.phrases import Phrase
 from evote.record.keys import KeyRecord
 from evote.record.quorum_text import describe_need, names_at
@@ -72,8 +73,9 @@ class Wait:
     """A missing input that blocks the election's next step, such as the roll or a trustee's signature.
 
     Attributes:
-        kind: For programs: `roll`, `candidates`, `key`, `drill`, `lots`, `sealing`, `signatures`, `act`, `remarks`,
-            `service`, `proposal` (a damaged one), `closing`, `paper`, `witnesses`, `checking` or `decryption-shares`.
+        kind: For programs: `roll`, `candidates`, `question` (of an import), `key`, `drill`, `lots`, `sealing`,
+            `signatures`, `act`, `remarks`, `service`, `proposal` (a damaged one), `closing`, `paper`, `witnesses`,
+            `checking` or `decryption-shares`.
         text: A description for people.
         missing: Ids of the trustees who can supply it, if trustees do.
         contest: For `lots`, the id of the contest.
@@ -272,6 +274,9 @@ def _setup_step(facts: ElectionFacts, stage: ElectionStage) -> Agenda:
         text = Phrase("the order of the lists of {contest}, to be drawn", contest=name)
         wait = Wait("lots", text, (), table.subject.contest, table.subject.items)
         found = Agenda("draw", next_step(facts.directory, table), (wait,))
+    if any(titled_questions(facts.directory, draft)):  # not their texts, which may hold names
+        wait = Wait("question", Phrase("the answer to an import's question, which the review shows"))
+        found = replace(found, waits=(wait, *found.waits))
     return replace(found, done=done)
 
 

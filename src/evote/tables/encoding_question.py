@@ -6,8 +6,10 @@ Spec: ANS-6, BOX-24
 
 from __future__ import annotations
 
+import re
 from collections.abc import Collection, Iterable
 from contextlib import suppress
+from itertools import islice
 from typing import Final
 
 from evote.encoding.text_decoding import CODE_PAGES, Decoded, decode
@@ -40,19 +42,27 @@ def decode_table(data: bytes, named: str) -> Decoded:
         raise Unreadable(reason) from None
 
 
-def note_windows_1252(data: bytes) -> None:
-    """Show the accents of a file that was read as Windows-1252, which is not asked about, and yet may be wrong."""
-    signs = sorted(filter(str.isprintable, bytes(set(data.translate(None, _ASCII))).decode("cp1252")))
-    remark = Phrase(
+def note_windows_1252(text: str) -> None:
+    """Show accents of a file that was read as Windows-1252, which is not asked about, and yet may be wrong."""
+    signs = {
+        sign for sign in text.encode("cp1252").translate(None, _ASCII).decode("cp1252") if sign.isprintable()
+    }
+    if not (unusual := "".join(sign for sign in signs if sign.lower() not in _FRENCH_SIGNS)):
+        plain_notice(_read_as_windows_1252(" ".join(sorted(signs))))
+        return
+    # By itself a wrong letter looks harmless, unlike «Vìra».
+    words = re.finditer(rf"\b\w{{0,30}}[{unusual}]\w{{0,30}}|[{unusual}]", text)
+    samples = _most_telling({frozenset([word[0]]): word[0] for word in islice(words, _MAX_SAMPLES)})
+    notice("{remark}", remark=_read_as_windows_1252(_shown(samples)))
+
+
+def _read_as_windows_1252(accents: str) -> Phrase:
+    return Phrase(
         "The file was read as {encoding}, with these accents: {signs}. If they are wrong, save it as "
         "'CSV UTF-8' and load it again.",
         encoding="Windows-1252",
-        signs=" ".join(signs),
+        signs=accents,
     )
-    if _FRENCH_SIGNS.issuperset(map(str.lower, signs)):
-        plain_notice(remark)
-    else:
-        notice("{remark}", remark=remark)
 
 
 def question_on_guess(

@@ -181,7 +181,7 @@ class TableReader:
             above = text.split("\n", header.line)[:-1]
             self.questions.append(question_on_guess(encoding, rows, places, above))
         elif encoding == "cp1252" and not self.encoding:
-            note_windows_1252(self.data)
+            note_windows_1252(text)
         return read_csv(text, find, faults, may_be_list=may_be_list)
 
     @property

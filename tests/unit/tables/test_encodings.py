@@ -23,6 +23,7 @@ from evote.encoding.text_decoding import decode, decode_text_file
 from evote.errors import ParameterError
 from evote.issuer.input_tables import read_voters
 from evote.manifest.templates import QUESTION_TEMPLATES, small_list_election
+from evote.notices import collect_notices
 from evote.tables.cell_text_cleaning import clean_name, clean_title
 from evote.tables.formats.detection import read_workbook
 from evote.tables.formats.sheet import Struck
@@ -122,6 +123,12 @@ def test_file_that_was_saved_again_as_unicode_ignores_the_named_code_page(encodi
 def test_named_code_page_prevails_over_the_detected_one(office, encoding):
     office.import_roll(TableReader("Number;Name\n1;Zoé Lefèvre\n".encode(encoding), encoding=encoding))
     assert ([voter.name for voter in office.voters()], questions(office)) == (["Zoé Lefèvre"], [])
+
+
+def test_unusual_letters_of_windows_1252_are_shown_in_their_words(office):
+    with collect_notices() as noticed:
+        office.import_roll("Number;Name\n1;Ada Muñoz\n2;João Roy\n".encode("cp1252"))
+    assert "with these accents: Muñoz, João." in " ".join(noticed.sentences)
 
 
 def test_late_first_accent_is_read_as_utf8():

@@ -72,7 +72,7 @@ def _named_in(table: _Table, name: str) -> list[TableContest]:
     found = [
         table[target]
         for target in table
-        if name in (target.name, target.name.partition(".")[0], target.new_id)
+        if name.lower() in (target.name, target.name.partition(".")[0], target.new_id)
     ]
     if not (found := found or [table[target] for target in table if target.college == college]):
         raise UnknownName(Phrase("college"), name, colleges)

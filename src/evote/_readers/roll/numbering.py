@@ -27,16 +27,21 @@ _Key = TypeVar("_Key")
 
 
 class Person(NamedTuple):
-    """What a table says of who somebody is. `details`, such as a college, only tell namesakes apart."""
+    """What a table says of who somebody is.
+
+    `details`, such as a college, only tell namesakes apart. Where all four are alike, `row_digest` stands for the
+    other cells, such as a date of birth, which are not kept.
+    """
 
     name: str
     email: str = ""
     phone: str = ""
     details: str = ""
+    row_digest: str = ""
 
     def describe(self) -> str:
         """Return all that is known, for a question."""
-        return ", ".join(dict.fromkeys(filter(None, self)))
+        return ", ".join(dict.fromkeys(filter(None, (self.name, self.email, self.phone, self.details))))
 
 
 class UnclearPerson(NamedTuple):

@@ -3,6 +3,7 @@
 
 from __future__ import annotations
 
+import hashlib
 from collections import Counter
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, field
@@ -26,6 +27,7 @@ _HEADINGS: Final = {  # the trustees' page must recognise them too, so they are 
     "fr": ("Identifiant", "Nom", "Scrutins", "Intitulés"),
 }
 _MAX_PEOPLE_SHOWN: Final = 50
+_DIGEST_LENGTH: Final = 16
 
 
 class Exclusion(NamedTuple):
@@ -58,7 +60,7 @@ class PreparedRoll:
         unknown_labels: The questions that keep rows off the roll of a `RollBuilder`.
         doubts: What the review will say of the reading, each as language -> text.
         line_doubts: Those of the `doubts` that describe the `doubtful_lines`.
-        numbered: Voter id -> their line, email address and college, if the table has no ids.
+        numbered: Voter id -> their line, email address, college and whole row, if the table has no ids.
         has_kept_numbers: Whether such voters have their earlier numbers back. Until then, the ids count the rows.
         is_renumbered: Whether that has given anybody another number than their row's.
         questions: What the reading could not tell. The import keeps them, and they stop the sealing.
@@ -74,7 +76,7 @@ class PreparedRoll:
     unknown_labels: tuple[UnknownLabel, ...] = ()
     doubts: tuple[Mapping[str, str], ...] = field(default=(), compare=False)
     line_doubts: tuple[Mapping[str, str], ...] = field(default=(), compare=False)
-    numbered: Mapping[str, tuple[int, str, str]] = field(default_factory=dict, compare=False, repr=False)
+    numbered: Mapping[str, tuple[int, str, str, str]] = field(default_factory=dict, compare=False, repr=False)
     has_kept_numbers: bool = field(default=False, compare=False)
     is_renumbered: bool = field(default=False, compare=False)
     questions: tuple[OpenQuestion, ...] = field(default=(), compare=False)
@@ -82,7 +84,13 @@ class PreparedRoll:
     def people(self) -> dict[str, Person]:
         """Return who each numbered voter is. It is made on demand, since it would slow the reading of a large roll."""
         rows = ((voter, self.numbered.get(voter.id)) for voter in self.roll.entries)
-        return {voter.id: Person(voter.name, row[1], "", row[2]) for voter, row in rows if row}
+        people = {voter.id: Person(voter.name, row[1], "", row[2]) for voter, row in rows if row}
+        alike = Counter(people.values())
+        for number, person in people.items():
+            if alike[person] > 1:
+                digest = hashlib.sha256(self.numbered[number][3].encode(errors="replace")).hexdigest()
+                people[number] = person._replace(row_digest=digest[:_DIGEST_LENGTH])
+        return people
 
     def describe_colleges(self, election: Election) -> Iterator[Phrase]:
         """Say how many electors each college has, empty ones included."""

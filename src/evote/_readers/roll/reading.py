@@ -151,9 +151,9 @@ def _read_file(
     is_numbered = "voter_id" not in header.positions
     if reader.ignore_other_columns and "voter_id" not in header.twice:
         header.doubts.pop("voter_id", None)
-    addresses, numbered = dict[int, str](), dict[str, tuple[int, str, str]]()
+    raw, numbered = dict[int, list[str]](), dict[str, tuple[int, str, str, str]]()
     if is_numbered:
-        cells = _noting(cells, header.address_place, addresses)
+        cells = _keeping(cells, raw)
     header.missing += ["voter_id"] * (is_numbered and (not numbering or "voter_id" in header.doubts))
     header.missing += ["contests"] * builder.lacks_colleges(reader)
     for number, (line, row) in enumerate(
@@ -167,7 +167,9 @@ def _read_file(
             voter = builder.add(line, row, exact_id=verbatim, is_person=True)
             if voter and is_numbered:
                 college = row.get("college") or row.get("contests", "")
-                numbered[voter.id] = line, addresses.pop(line, ""), college
+                own = raw.pop(line)
+                address = "" if header.address_place is None else cell_at(own, header.address_place)
+                numbered[voter.id] = line, address, college, "\t".join(own)
         except BadLine as fault:
             for each in (fault, *builder.further_faults(line, row, fault, exact_id=verbatim)):
                 if isinstance(each, RepeatedId | RepeatedRpps):
@@ -200,6 +202,15 @@ def _noting(
     for line, cells in rows:
         if place is not None:
             noted[line] = cell_at(cells, place)
+        yield line, cells
+
+
+def _keeping(
+    rows: Iterator[tuple[int, list[str]]], kept: dict[int, list[str]]
+) -> Iterator[tuple[int, list[str]]]:
+    """Yield rows, and keep their raw cells by line."""
+    for line, cells in rows:
+        kept[line] = cells
         yield line, cells
 
 
