@@ -121,6 +121,12 @@ def read_draft(directory: LocationLike) -> Draft:
     Spec: BOX-12, MAN
     """
     directory = as_location(directory)
+    draft = read_stored_draft(directory)
+    return draft if draft.version > 1 else _with_given_ages(directory, draft)
+
+
+def read_stored_draft(directory: Location) -> Draft:
+    """Read the draft in the version in which it was stored, to compare it with a digest from that time."""
     path = directory / DRAFT_FILE
     if not is_file(path):
         raise StateError(
@@ -141,7 +147,7 @@ def read_draft(directory: LocationLike) -> Draft:
         _verify_size(draft)
         verify_election(draft)
         _valid_drafts.add(digest)
-    return draft if draft.version > 1 else _with_given_ages(directory, draft)
+    return draft
 
 
 def _with_given_ages(directory: Location, draft: Draft) -> Draft:

@@ -8,6 +8,7 @@ from collections.abc import Mapping
 from operator import attrgetter
 from typing import Any, Final
 
+from evote._folder.manifest_draft_file import read_stored_draft
 from evote.languages import display_zone
 from evote.manifest import Draft
 from voting_site.desk.election_folders import TRUSTEES, DeskElection
@@ -34,7 +35,9 @@ def mark_simple(desk_election: DeskElection) -> None:
 
 def _revision(desk_election: DeskElection) -> str:
     custody = attrgetter("key_holder", "stores_shares", "own_copy")(desk_election.notes)
-    return digest_of((desk_election.election.to_bytes(), custody))
+    election = desk_election.election
+    stored = read_stored_draft(desk_election.folder) if isinstance(election, Draft) else election
+    return digest_of((stored.to_bytes(), custody))
 
 
 def open_from_now(desk_election: DeskElection) -> None:
