@@ -99,7 +99,7 @@ def test_key_drill_passes_after_all_trustees_contribute_and_post_decryption_shar
     for _ in range(2):  # noted once
         said = succeed("ceremony", "drill", folder, "--actor", "Paul Garnier")
         assert f"evote seal {folder}" in said
-        assert "propose_secret" in said
+        assert "evote host" in said
         assert "with every required quorum" in said
     key = hashlib.sha256((folder / "ceremony" / "keys.json").read_bytes()).hexdigest()[:16]
     rows = json.loads(succeed("events", folder, "--json"))["events"]
