@@ -50,7 +50,8 @@ def shape_without_choice(person: Person, contest: str) -> tuple[set[str], set[tu
             got.add(request.url)
         else:
             posted.add((request.url, len(body)))
-    assert f'"contest":"{contest}"' in said  # the ballot, by a worker, is the last request
+    *_, ballot = (request.post_data for request in person.sent if request.method == "POST")
+    assert f'"contest":"{contest}"' in ballot  # so a worker's requests were seen too
     person.sent.clear()
     return got, posted
 

@@ -279,7 +279,7 @@ def create_from_rehearsal(directory: Location, rehearsal: Location) -> Draft:
     verify_election(draft)
     create_election_folder(directory, draft, profession_files(rehearsal, draft))
     carry_list_details(rehearsal, directory)
-    carry_questions(rehearsal, directory, "candidates", "committee")
+    carry_questions(rehearsal, directory, "candidates")
     if is_file(rehearsal / RULES_FILE):
         write_durably(directory / RULES_FILE, read_bounded(rehearsal / RULES_FILE, MAX_RULES_BYTES))
     return draft
