@@ -210,17 +210,16 @@ def test_rehearsal_and_letter_have_links_that_work_only_in_their_vote(site: Site
 
 @pytest.mark.e2e
 def test_letter_of_an_earlier_release_still_needs_the_number_given_apart(site: Site) -> None:
-    from evote._readers.roll.numbering import FIRST_VOTER_NUMBER
-
     desk = without_numbers(site).press(SUBMIT)
+    (number,) = (int(voter.id) for voter in desk.office.voters() if voter.name == "M7")
     site.tick()
     import_module("voting_site.outbox.migrations.0005_early_closing_and_letters").keep_numbers(apps, None)
     table = site.look().download("Download the voter IDs").decode()
     identifier, password = table.splitlines()[1].split(";")[-2:]
     voter = visit(site, "sign-in/").fill(identifier=identifier).press("Send me a sign-in code")
     assert "One last step" in voter.fill(code=password).press("Sign in").text
-    assert "does not match" in voter.fill(number=FIRST_VOTER_NUMBER + 1).press("Sign in").text
-    assert "Hello M7" in voter.fill(number=FIRST_VOTER_NUMBER).press("Sign in").text
+    assert "does not match" in voter.fill(number=number + 1).press("Sign in").text
+    assert "Hello M7" in voter.fill(number=number).press("Sign in").text
     assert "give it to the voter another way" in voter_page(site, "M7").text
     assert "is enough to sign in" not in desk.text
 
