@@ -283,11 +283,9 @@ def test_candidate_import_fills_ballot_form_without_saving(at: Laptop, kind: str
     at.fill({f"b{number}-0-seats": 3 for number in range(ballots)})
     options = at.save().office.draft.options
     assert [one.name for one in options] == ballots * ["Ensemble", "Avenir"]
-    assert [(one.name, one.age_rank) for one in options[1].candidates] == [
-        ("Farid Dumas", 4),
-        ("Inès Étienne", 5),
-        ("Hugo Faure", 6),
-    ]
+    assert [one.name for one in options[1].candidates] == ["Farid Dumas", "Inès Étienne", "Hugo Faure"]
+    ages = [None] * 3 if kind == "lists" else [4, 5, 6]  # only the other table has dates of birth
+    assert [one.age_rank for one in options[1].candidates] == ages
 
 
 @pytest.mark.e2e
