@@ -126,6 +126,7 @@ def touches(browser, site) -> None:
         tap("[value=olivier]")
         tap("#choice .button")
         tap_until(lambda: shown(".confirm"), "checking, encrypting")
+        tap_until(lambda: ask("!document.querySelector('.confirm').ariaDisabled"), "page at rest")
         tap(".confirm")
         tap_until(lambda: shown("#sent") or shown("#receipt"), "checking, encrypting")
         tap_until(lambda: shown("#receipt"), "drawing the receipt")

@@ -171,6 +171,7 @@ def test_voter_can_vote_with_keyboard_only(served: LocalSite, browser: Browser) 
     keys.press("Enter")
     expect(lina.page.locator(".chosen strong")).to_have_text("Cèdre – Saule")
     go_to(lina.find("Confirm my vote"))
+    expect(lina.find("Confirm my vote")).to_be_enabled()
     keys.press("Enter")
     lina.heading("You have voted!")
     expect(lina.page.locator("#receipt h1")).to_be_focused()
@@ -248,3 +249,14 @@ def test_small_targets_are_reported_but_not_one_scrolled_under_a_bar(browser: Br
             <button style="position: absolute; top: 340px; width: 30px; height: 30px">y</button>
             <button style="position: fixed; bottom: 0; width: 300px; height: 50px">z</button>""")
         assert dict(axe_faults(page, axe))["target-size"] == [small] * 2
+
+
+def test_link_to_the_profile_wraps_as_one_text_on_a_narrow_phone(served: LocalSite, browser: Browser) -> None:
+    paul = Person(
+        browser.new_context(**PHONE | {"viewport": {"width": 320, "height": 640}}), served, "paul", "fr"
+    )
+    paul.prefer("3")
+    paul.sign_in()
+    paul.open_menu()
+    assert paul.run("return document.querySelector('#menu .small-only').getClientRects()[0].height") < 40
+    assert paul.run("return document.querySelector('#menu .small-only').getClientRects().length") == 1

@@ -45,7 +45,7 @@ def test_voter_signs_in_to_two_votes_in_one_browser_and_votes_and_leaves_each_se
     assert ["Voted" in browser.visit(f"/e/{name}/scrutins/").text for name in "ab"] == [True, False]
     assert browser.page.select_one("[data-place]")["data-place"].startswith("/e/b/")
     signing_out = browser.press("Sign out").response.history[0].headers
-    assert (signing_out["Location"], signing_out["Clear-Site-Data"]) == ("/e/b/signed-out/#erase", '"cache"')
+    assert (signing_out["Location"], signing_out["Clear-Site-Data"]) == ("/e/b/signed-out/", '"cache"')
     assert "Your vote is recorded" not in browser.text
     assert "Hello Anna" in browser.visit("/e/a/scrutins/").text
 

@@ -272,21 +272,17 @@ def test_session_cookie_is_httponly_secure_and_not_persistent(site: LocalSite) -
 
 @pytest.mark.e2e
 @pytest.mark.parametrize(
-    ("fields", "told", "erased"),
-    [
-        ({}, "You are signed out No vote of yours", '"cache", "storage"'),
-        ({"idle": ""}, "without activity", '"cache"'),
-    ],
+    ("fields", "told"), [({}, "You are signed out No vote of yours"), ({"idle": ""}, "without activity")]
 )
-def test_manual_sign_out_clears_browser_storage_and_idle_sign_out_does_not(
-    site: LocalSite, fields: dict[str, str], told: str, erased: str
+def test_sign_out_ends_the_session_and_clears_the_cache(
+    site: LocalSite, fields: dict[str, str], told: str
 ) -> None:
     anna = signed_in(site, ANNA)
     assert anna.visit("/signed-out/").path == "/"
     copied = {"Cookie": f"__Host-sessionid={anna.cookie('sessionid')}"}
     answer = anna.post("/sign-out/", **fields)
     assert told in words(answer)
-    assert answer.history[0].headers["Clear-Site-Data"] == erased
+    assert answer.history[0].headers["Clear-Site-Data"] == '"cache"'
     assert Stranger(site).http.get("/scrutins/", headers=copied).url.path == "/sign-in/"
 
 

@@ -220,6 +220,8 @@ def test_kiosk_browser_keeps_no_voter_data_after_sign_out(kiosk: LocalSite, brow
         reference = person.confirm()
         assert page.locator("[target=_blank]:visible, .copy:visible, [download]:visible").count() == 0
         page.get_by_role("button", name="I have finished").click()
+        person.reads("Have you printed or photographed your receipt?")
+        person.click("Yes, sign out")
         expect(start).to_be_visible()
         assert page.evaluate("localStorage.length") == 0
         assert not {"sessionid", "text"} & {cookie["name"] for cookie in context.cookies()}
@@ -240,7 +242,7 @@ def test_kiosk_browser_keeps_no_voter_data_after_sign_out(kiosk: LocalSite, brow
 
 
 @pytest.mark.exhaustive
-def test_kiosk_shows_delayed_receipt_for_full_display_time_after_idle_sign_out(
+def test_kiosk_tells_a_delayed_outcome_without_its_receipt_after_idle_sign_out(
     kiosk: LocalSite, browser: Browser
 ) -> None:
     anna = Person(browser.new_context(locale="en-GB"), kiosk, "anna", "en")
@@ -256,9 +258,9 @@ def test_kiosk_shows_delayed_receipt_for_full_display_time_after_idle_sign_out(
     with page.expect_response("**/sign-out/"):
         page.clock.fast_forward(125_000)
     held[0].fulfill(response=answer)
-    anna.heading("You have voted!")
+    anna.reads("Your ballot is recorded. This device has checked its receipt.")
     anna.stays_for(60)
-    anna.heading("You have voted!")
+    assert page.locator("#receipt").is_hidden()
     assert anna.identity["name"] not in anna.text("body")
     page.clock.fast_forward(65_000)
     expect(page).to_have_url(f"{kiosk.url}/")

@@ -145,6 +145,7 @@ def test_keyboard_alone_casts_what_is_counted(serve_site: Start, browser: Browse
         *("Unranked, so last", "Option 5", "Good", "Option 3", "Fair", "Option 1"),
         *("Not graded, so given the lowest grade: Poor", "Option 2"),
     ]
+    expect(anna.find("Confirm my vote")).to_be_enabled()
     anna.page.keyboard.press("Enter")
     anna.heading("You have voted!")
     assert "Option 4" not in anna.page.content()

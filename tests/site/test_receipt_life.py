@@ -124,3 +124,60 @@ def test_abandoned_receipt_leaves_by_itself(served: LocalSite, browser: Browser)
     anna, reference = voted(served, browser, LARGE)
     anna.page.context.clock.fast_forward(621_000)
     has_left(anna, reference)
+
+
+@at_both_sizes
+def test_sign_out_in_another_tab_takes_the_receipt_and_loses_no_unsaved_one(
+    served: LocalSite, browser: Browser, size: dict[str, Any]
+) -> None:
+    anna, reference = voted(served, browser, size)
+    other = served.person(anna.page.context, "anna", "en")
+    other.visit("/scrutins/")
+    other.click("Sign out")
+    other.heading("Your vote is recorded in:")
+    has_left(anna, reference)
+
+    paul = served.person(anna.page.context, "paul", "en")
+    paul.sign_in()
+    expect(other.page.locator(".recorded, .missing")).to_have_count(0)
+    expect(paul.page.locator(".unreceived:visible")).to_have_count(0)
+    paul.click("Sign out")
+    paul.heading("You are signed out")
+
+    anna.sign_in()
+    anna.click("Get my receipt")
+    assert anna.reference() == reference
+    with anna.page.expect_download():
+        anna.click("Save my receipt")
+    anna.click("Sign out")
+    anna.heading("You are signed out")
+    assert anna.run("return localStorage.length") == 0
+    assert "evote:receipt" not in anna.run(STORED)
+
+
+@on_both_hosts
+def test_check_follows_a_change_of_language_and_no_receipt_is_offered_after_the_closing(
+    served: LocalSite, browser: Browser
+) -> None:
+    anna, reference = voted(served, browser, LARGE)
+    code = anna.text("#receipt .code")
+    anna.visit("/proof/")
+    anna.write("Tracking code or ballot reference", code)
+    anna.follow("#check button:enabled")
+    anna.reads("Without either, sign in")
+    anna.write("Tracking code or ballot reference", reference)
+    anna.follow("#check button:enabled")
+    title = anna.text("[data-fact=title] dd")
+    with anna.page.expect_navigation():
+        anna.follow("a[hreflang=fr]")
+    expect(anna.page.locator("[data-fact=title] dd")).to_have_text(title)
+    assert reference not in anna.page.url + anna.run(STORED)
+
+    with BallotBox.open(served.election) as box:
+        box.close_vote()
+    anna.visit("/proof/?lang=en")
+    anna.write("Tracking code or ballot reference", code)
+    anna.follow("#check button:enabled")
+    expect(anna.page.locator("[data-fact=title] dd")).to_have_text(title)
+    anna.visit("/scrutins/")
+    anna.reads("Check my ballot")

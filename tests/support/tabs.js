@@ -102,6 +102,7 @@ const COMMANDS = {
   load: (page) => tabs.set(page.tab, new Page(page)),
   unload({ tab }) {
     tabs.get(tab)?.controller?.left();
+    tabs.get(tab)?.timer.left();
     tabs.delete(tab);
   },
   press({ tab, button, given }) {
@@ -111,7 +112,6 @@ const COMMANDS = {
     else controller[button](given);
   },
   answer: ({ id, status, body }) => unanswered.get(id)?.(status && new Response(Buffer.from(body, "base64"), { status })),
-  clearStorage: () => stored.clear(),
   look: () => tabs.forEach(({ timer }) => timer.look()),
 };
 

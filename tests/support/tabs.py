@@ -268,8 +268,6 @@ class Tabs:
             return
         http.cookies.extract_cookies(answer)
         self._signed_in, self._at_sign_out = None, self._by_title()
-        if "storage" in answer.headers["Clear-Site-Data"]:
-            self._tell("clearStorage")
         if not in_place:
             self._show_signed_out(just_now=True)
 

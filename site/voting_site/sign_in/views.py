@@ -218,9 +218,10 @@ def sign_out(request: HttpRequest) -> HttpResponse:
 
 
 def _sign_out(request: HttpRequest) -> HttpResponse:
-    """End the session here and at the OpenID provider, and have the browser clear the site's data.
+    """End the session here and at the OpenID provider, and have the browser clear its cache.
 
-    An automatic sign-out after inactivity keeps the stored encrypted ballots whose receipts are not saved yet.
+    Except at a kiosk, its storage stays. That holds a ballot only while its voter has neither saved nor declined the
+    receipt, and under a key that only their page gets.
     """
     voter, logout_url = voter_leaving(request), request.session.get(LOGOUT_URL_KEY)
     reason = next((key for key in SIGN_OUT_REASONS if key in request.POST), "signed-out")
@@ -234,19 +235,13 @@ def _sign_out(request: HttpRequest) -> HttpResponse:
     after = "home" if settings.KIOSK else signed_out_url(reason)
     state = provider_state(reason.ljust(32, "_"))  # ProConnect wants 32 characters
     response = redirect_off_site(request, f"{logout_url}&state={state}") if logout_url else redirect(after)
-    erased = '"cache"' if "idle" in request.POST or settings.DESK else '"cache", "storage"'
-    response["Clear-Site-Data"] = '"cache", "cookies", "storage"' if settings.KIOSK else erased
+    response["Clear-Site-Data"] = '"cache", "cookies", "storage"' if settings.KIOSK else '"cache"'
     return with_ballot_summary(request, response, voter)
 
 
 def signed_out_url(reason: str) -> str:
-    """Return the address of the page that follows a sign-out for one of `SIGN_OUT_REASONS`.
-
-    On a site with a desk, the browser's storage also holds other votes' ballots and a trustee's memory (RMT-8), so
-    it must not be cleared as a whole. `#erase` has the page erase only this vote's entries.
-    """
-    query = "" if reason == "signed-out" else f"?{reason}"
-    return reverse("signed-out") + query + ("#erase" if settings.DESK and reason != "idle" else "")
+    """Return the address of the page that follows a sign-out for one of `SIGN_OUT_REASONS`."""
+    return reverse("signed-out") + ("" if reason == "signed-out" else f"?{reason}")
 
 
 def provider_state(value: str) -> str:

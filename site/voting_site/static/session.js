@@ -14,7 +14,7 @@ export class IdleTimer {
   #told = Date.now();
   /** When there was last something to read or do on this page. */
   #seen = 0;
-  /** When the voter asked to sign out here: the answer erases the storage before the next page has come. */
+  /** When the voter asked to sign out here. They may still choose to stay on a page that warns them. */
   #asked = 0;
   /** @type {"watching" | "staying" | "gone"} */
   #stage = "watching";
@@ -55,6 +55,11 @@ export class IdleTimer {
 
   asked() {
     this.#asked = Date.now();
+  }
+
+  /** The page is being left. If that is for a sign-out, the other tabs follow, whatever the server answers. */
+  left() {
+    if (Math.abs(Date.now() - this.#asked) < MILLISECONDS_TO_SIGN_OUT && this.#last[0] === this.#who) this.#storage.removeItem(this.#entry);
   }
 
   /** Call this every second. */

@@ -10,11 +10,10 @@ const kept = kiosk ? sessionStorage : localStorage;
 // Each vote has its own session and its own entries in the storage. An officer's session is the root's.
 const { sessionPath } = body.dataset;
 const prefix = sessionPath === "/" ? "" : sessionPath;
-if (location.hash === "#erase" && !body.dataset.session) { // after a sign-out
-  const isOwn = (name) => (prefix ? name.startsWith(prefix) : /^(active|[0-9a-f]{64})$/.test(name));
-  for (const name of Object.keys(kept).filter(isOwn)) kept.removeItem(name);
-  history.replaceState(null, "", location.pathname + location.search);
-}
+// The page after a sign-out says which ballots were cast. Whoever signs in next, in any tab, has no business with that.
+addEventListener("storage", ({ key, newValue }) => {
+  if (key === `${prefix}active` && newValue && !newValue.startsWith("ended ")) find("#at-sign-out")?.remove();
+});
 for (const link of document.querySelectorAll("a[data-reference]")) link.hash = location.hash; // from a QR code
 if (kiosk) {
   for (const form of document.forms) {
@@ -46,7 +45,7 @@ function stayOrLeave() {
     keepAlive: () => fetch(sessionPath).catch(() => {}),
     signOut() {
       signedOut();
-      button.name = "idle"; // nobody asked for it: ballots without a receipt stay
+      button.name = "idle"; // nobody asked for it
       button.click();
     },
     signOutInPlace() {
@@ -65,6 +64,7 @@ function stayOrLeave() {
     },
   });
   addEventListener("submit", ({ target }) => target.action === button.form.action && timer.asked());
+  addEventListener("pagehide", () => timer.left());
   for (const event of ["pointerdown", "click", "keydown", "wheel", "input"])
     addEventListener(event, ({ isTrusted }) => isTrusted && timer.renew());
   addEventListener("news", () => timer.news());

@@ -54,6 +54,7 @@ from evote.record.sealed_election_data import PublicElection
 from evote.record.tally import AnyOutcome, ListOutcome, QuestionOutcome
 from evote.seats import motion_result, union_audience
 from evote.seats.majority_and_motion_results import majority_of
+from evote.tables.header import column_letter
 from evote.web._hosting.screens.number_formatting import hundredths, number, percent_of
 from evote.web._hosting.screens.page_locale import gettext as _
 from evote.web._hosting.screens.page_locale import ngettext, translated
@@ -237,17 +238,20 @@ class DisplayedResult:
         rows = [OptionResult(one, votes, self._share(one, votes), one.id in marked) for one, votes in both]
         return sorted(rows, key=lambda row: (-row.votes, not row.wins)) if question.seats else rows
 
+    @staticmethod
+    def letter(position: int) -> str:
+        """Return the label of a row in the seat chart. A number would be taken for a rank."""
+        return column_letter(position)
+
     @cached_property
     def seat_chart(self) -> str:
         """The SVG chart of the seats won by each candidate list; empty unless seats were apportioned among lists."""
         if not self.reading.lists or not self.outcome.quorum:
             return ""
         won = [
-            (position, row, row.won.seats)
-            for position, row in enumerate(self.rows, 1)
-            if row.won and row.wins
+            (position, row, row.won.seats) for position, row in enumerate(self.rows) if row.won and row.wins
         ]
-        seats = [(str(position), row.shade) for position, row, count in won for _seat in range(count)]
+        seats = [(self.letter(position), row.shade) for position, row, count in won for _seat in range(count)]
         seats += [("–", "vacant")] * self.outcome.vacant
         noun = ngettext("seat", "seats", len(seats))
         parts = ", ".join(f"{row.option.name} ({count})" for _position, row, count in won)

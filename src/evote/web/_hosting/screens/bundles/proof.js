@@ -3885,6 +3885,8 @@ find("#check").addEventListener("submit", (event) => {
 });
 find("#check button").disabled = false;
 verdict.replaceChildren();
+for (const link of document.querySelectorAll("a[hreflang]"))
+  link.addEventListener("click", () => window.name = field.value);
 function take() {
   const given = location.hash.slice(1) || window.name;
   if (!given || given === "main") return;

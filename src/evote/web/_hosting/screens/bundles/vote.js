@@ -1534,7 +1534,7 @@ async function sendAttendance(event) {
 }
 
 // src/evote/web/_hosting/screens/static/signed-in.js
-var MILLISECONDS_BETWEEN_QUESTIONS = 2e4;
+var MILLISECONDS_BETWEEN_QUESTIONS = 5e3;
 var MILLISECONDS_FOR_AN_ANSWER = 3e3;
 var UNAUTHORIZED = 401;
 var FORBIDDEN = 403;
@@ -1572,6 +1572,47 @@ function watchSignIn(settings2, leave2) {
   listen("signedout", () => stop2.abort());
   addEventListener("submit", ({ defaultPrevented }) => defaultPrevented || stop2.abort());
   ask();
+}
+
+// src/evote/web/_hosting/screens/static/slips.js
+var MILLISECONDS_TO_SEE_IT = 500;
+var MILLISECONDS_UNDER_A_FINGER = 1500;
+var PIXELS_OF_DRIFT = 48;
+function onDeliberatePress(button, act) {
+  let pressed = { clientX: -Infinity, clientY: -Infinity };
+  let place = "";
+  let timer;
+  let frame = 0;
+  const isWaiting = () => button.hasAttribute("aria-disabled") || placeOf(button) !== place;
+  function wait() {
+    const { left, right, top, bottom } = button.getBoundingClientRect();
+    const { clientX: x, clientY: y } = pressed;
+    const isUnderFinger = Math.max(left - x, x - right, top - y, y - bottom) < PIXELS_OF_DRIFT;
+    place = placeOf(button);
+    button.setAttribute("aria-disabled", "true");
+    clearTimeout(timer);
+    timer = setTimeout(() => button.removeAttribute("aria-disabled"), isUnderFinger ? MILLISECONDS_UNDER_A_FINGER : MILLISECONDS_TO_SEE_IT);
+  }
+  function watch() {
+    cancelAnimationFrame(frame);
+    if (!button.offsetParent) return;
+    if (placeOf(button) !== place) wait();
+    frame = requestAnimationFrame(watch);
+  }
+  addEventListener("pointerdown", (event) => pressed = event, { capture: true, passive: true });
+  button.addEventListener("pointerdown", () => isWaiting() && wait());
+  button.addEventListener("keydown", (event) => {
+    if (["Enter", " "].includes(event.key) && (event.repeat || isWaiting())) wait();
+  });
+  button.addEventListener("click", ({ detail }) => isWaiting() || detail > 1 ? wait() : act());
+  return () => {
+    wait();
+    watch();
+  };
+}
+function placeOf(element2) {
+  const { left, top } = element2.getBoundingClientRect();
+  return `${Math.round(left + scrollX)} ${Math.round(top + scrollY)}`;
 }
 
 // src/evote/web/_hosting/screens/static/voting-code.js
@@ -1619,6 +1660,7 @@ async function calm() {
   const left = MILLISECONDS_FOR_A_TOUCH - (performance.now() - touched);
   if (left > 0) await new Promise((go) => setTimeout(go, left));
 }
+var greyConfirm = form && onDeliberatePress(find5(".confirm"), () => controller.confirm());
 var shown;
 var resumeAtRecap = false;
 var listening = form && listenToChoice();
@@ -1672,7 +1714,7 @@ async function listenToChoice() {
   find5(".back").addEventListener("click", back);
   history.replaceState("choice", "");
   addEventListener("popstate", ({ state }) => state === "choice" && back());
-  for (const [button, action] of [[".confirm", "confirm"], ["#audit", "audit"], ["#without-name", "hideName"], ["#after-audit", "again"]])
+  for (const [button, action] of [["#audit", "audit"], ["#without-name", "hideName"], ["#after-audit", "again"]])
     find5(button)?.addEventListener("click", ({ detail }) => detail < 2 && controller[action]());
   const [carried] = await carriedOver;
   if (!carried) return;
@@ -1734,6 +1776,7 @@ async function render() {
   find5("#evidence").hidden = !view2.offersFile;
   if (view2.part === "recap") drawRecap(stage, controller.place);
   show(view2.part);
+  if (stage === "reviewing") greyConfirm();
   if (view2.part === "receipt") receiptShown();
   if (stage === "choosing" && resumeAtRecap) {
     resumeAtRecap = false;
@@ -1744,8 +1787,9 @@ async function render() {
 function receiptShown() {
   order.forget();
   if (controller.state.taken) markTaken();
-  if (kiosk) controller.taken();
   watchSignIn(settings, leave);
+  addEventListener("pagehide", erase);
+  addEventListener("pageshow", ({ persisted }) => persisted && location.reload());
 }
 var text = (name) => find5(`[data-for="${name}"]`, find5("#texts").content).cloneNode(true);
 var sentences = (names) => names.flatMap((name) => [text(name), " "]);

@@ -203,6 +203,9 @@ find("#check").addEventListener("submit", (event) => {
 });
 find("#check button").disabled = false; // before, the browser would send the form itself
 verdict.replaceChildren();
+// The page in the other language checks the same again. It is in the tab's name, since addresses stay in histories.
+for (const link of document.querySelectorAll("a[hreflang]"))
+  link.addEventListener("click", () => (window.name = field.value));
 /** Check the reference that a QR code or the receipt has brought along. */
 function take() {
   const given = location.hash.slice(1) || window.name;

@@ -3,7 +3,7 @@
 
 /** @typedef {{ api: string, voter: string, holder?: string }} Settings */
 
-const MILLISECONDS_BETWEEN_QUESTIONS = 20_000;
+const MILLISECONDS_BETWEEN_QUESTIONS = 5000;
 const MILLISECONDS_FOR_AN_ANSWER = 3000;
 const UNAUTHORIZED = 401;
 const FORBIDDEN = 403;

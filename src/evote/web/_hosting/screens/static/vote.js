@@ -10,6 +10,7 @@ import { Kept, KeptCredential, KeptReceipt } from "./kept.js";
 import { auditCode, drawAuditCode, drawRecap } from "./recap.js";
 import { draw, drawQr, erase, markTaken, offer, rehearse } from "./receipt.js";
 import { watchSignIn } from "./signed-in.js";
+import { onDeliberatePress } from "./slips.js";
 import { now } from "./time.js";
 import { drawCodeField, listenToCode } from "./voting-code.js";
 
@@ -45,6 +46,8 @@ async function calm() {
   const left = MILLISECONDS_FOR_A_TOUCH - (performance.now() - touched);
   if (left > 0) await new Promise((go) => setTimeout(go, left));
 }
+
+const greyConfirm = form && onDeliberatePress(find(".confirm"), () => controller.confirm());
 
 /** The stage that the page shows. */
 let shown;
@@ -111,7 +114,7 @@ async function listenToChoice() {
   history.replaceState("choice", "");
   addEventListener("popstate", ({ state }) => state === "choice" && back());
   // Not the second half of a double click on the button that was there before.
-  for (const [button, action] of [[".confirm", "confirm"], ["#audit", "audit"], ["#without-name", "hideName"], ["#after-audit", "again"]])
+  for (const [button, action] of [["#audit", "audit"], ["#without-name", "hideName"], ["#after-audit", "again"]])
     find(button)?.addEventListener("click", ({ detail }) => detail < 2 && controller[action]());
   const [carried] = await carriedOver;
   if (!carried) return;
@@ -178,6 +181,7 @@ async function render() {
   find("#evidence").hidden = !view.offersFile;
   if (view.part === "recap") drawRecap(stage, controller.place);
   show(view.part);
+  if (stage === "reviewing") greyConfirm();
   if (view.part === "receipt") receiptShown();
   if (stage === "choosing" && resumeAtRecap) {
     resumeAtRecap = false;
@@ -189,8 +193,10 @@ async function render() {
 function receiptShown() {
   order.forget();
   if (controller.state.taken) markTaken();
-  if (kiosk) controller.taken();
   watchSignIn(settings, leave);
+  // A browser may keep a page for its «back» button, and the next voter may press that.
+  addEventListener("pagehide", erase);
+  addEventListener("pageshow", ({ persisted }) => persisted && location.reload());
 }
 
 const text = (name) => find(`[data-for="${name}"]`, find("#texts").content).cloneNode(true);
