@@ -20,7 +20,7 @@ from support.local_site import LocalSite
 from support.message_providers import providers
 from support.outbox import send_due
 from support.site_browser import LARGE, PEOPLE, Person
-from support.site_client import Stranger, officer, other
+from support.site_client import Stranger, officer, other, words
 from support.site_stages import (
     NOW,
     OPENS,
@@ -53,6 +53,24 @@ def test_voter_signs_in_with_texted_sign_in_code(site: LocalSite) -> None:
     assert "This is a tracking code" in anna.fill(code="hagt-tqac-c3f0").press("Sign in").text
     assert "This sign-in code is wrong" in anna.fill(code=other(code)).press("Sign in").text
     assert anna.fill(code=code).press("Sign in").text.startswith("Hello Anna Lemaire")
+
+
+def test_after_five_wrong_sign_in_codes_every_guess_is_told_to_ask_for_another(site: LocalSite) -> None:
+    anna, guesser, nobody = Stranger(site), Stranger(site), Stranger(site)
+    code, wrong = anna.code_of(ANNA), other(guesser.code_of(ANNA))
+    nobody.ask("NOBODY22", ANNA["number"])
+    pages = set()
+    for tab, typo, last in ((anna, other(code), code), (guesser, wrong, wrong), (nobody, wrong, wrong)):
+        told = [words(tab.post("/sign-in/code/", code=typed)) for typed in [typo] * 5 + [last]]
+        assert all("This sign-in code is wrong" in page for page in told[:4])
+        pages |= {*told[4:], words(tab.http.get("/sign-in/code/"))}
+        assert not tab.is_signed_in()
+    (page,) = pages
+    assert "even the right sign-in code is refused" in page
+    assert anna.visit("/sign-in/code/").follow("Ask for another sign-in code").path == "/sign-in/"
+    another = anna.code_of(ANNA)
+    assert "or no longer valid" in words(anna.post("/sign-in/code/", code=code))
+    assert anna.enters(another)
 
 
 def test_sign_in_code_page_redirects_without_pending_request(site: LocalSite) -> None:

@@ -79,6 +79,17 @@ def last_valid_code(request: HttpRequest) -> SignInCode | None:
     return newest[0] if newest else None
 
 
+def is_out_of_attempts(request: HttpRequest) -> bool:
+    """Tell whether this browser has unexpired sign-in codes, and no attempt left for any of them.
+
+    That depends neither on what was typed nor on whether the account exists, so a page may say it (A54).
+    """
+    return sql.exists(
+        "SELECT 1 FROM accounts_code WHERE browser = %s AND made > %s GROUP BY browser HAVING MIN(trials) >= %s",
+        *_valid_values(request),
+    )
+
+
 def is_code_queued(request: HttpRequest, account: Account | None) -> bool:
     """Tell whether this browser still awaits a code for the account, so that another would only lengthen the queue."""
     return sql.exists(

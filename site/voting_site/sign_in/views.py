@@ -46,7 +46,7 @@ from voting_site.outbox.status import code_wait_minutes
 from voting_site.presentation.page_context import has_voting_codes, messages_go_to_desk
 from voting_site.setting_dependent_phrases import support_contact
 from voting_site.sign_in.ballot_status_after_sign_out import voter_leaving, with_ballot_summary
-from voting_site.sign_in.codes import is_code_queued, last_valid_code, new_code, use_code
+from voting_site.sign_in.codes import is_code_queued, is_out_of_attempts, last_valid_code, new_code, use_code
 from voting_site.sign_in.forms import CodeForm, NumberForm, SignInForm
 from voting_site.sign_in.links import account_with_secret
 from voting_site.sign_in.requirements import asks_number, letters_need_number, signs_in_by_link
@@ -97,7 +97,7 @@ def redeem_link(request: HttpRequest) -> HttpResponse:
 def enter_code(request: HttpRequest) -> HttpResponse:
     """Ask for the one-time sign-in code and sign the voter in; the page says if the last code could not be sent."""
     last = last_valid_code(request)
-    if request.method == "GET" and last is None:
+    if request.method == "GET" and last is None and not is_out_of_attempts(request):
         return redirect("sign-in")
     if "news" in request.GET:  # the page's script asks several times, and needs only this part
         return HttpResponse(render_to_string("accounts/code-news.html", _code_news(last)))
@@ -113,10 +113,12 @@ def enter_code(request: HttpRequest) -> HttpResponse:
         form.add_error(
             "code",
             _(
-                "This sign-in code is wrong, already used or more than 15 minutes old. Compare it with the "
-                "latest message, or ask for another."
+                "This sign-in code is wrong or no longer valid. Compare it with the latest message, or ask for "
+                "another."
             ),
         )
+    if is_out_of_attempts(request):
+        return render(request, "accounts/out-of-attempts.html")
     return render(request, "accounts/code.html", {"form": form, **_code_news(last)})
 
 
