@@ -36,6 +36,7 @@ class Trial:
     def start(self, accounts: str = WITHOUT_SUBJECTS, **settings: str) -> dict[str, str]:
         """Start the site, and return the parameters of its authorization request."""
         self.site = self._start(**SETTINGS | settings)
+        self.sends_code = settings.get("OPENID_PROFILE") in ("google", "proconnect")
         self.load(accounts)
         return dict(httpx.URL(begin(Stranger(self.site))).params)
 
@@ -48,7 +49,10 @@ class Trial:
         self.tab = show_identity(Stranger(self.site), self.browser, "opaque")
         if self.tab.path == "/sign-in/":
             return False
-        return self.tab.fill(number=voter["number"]).press("Sign in").text.startswith("Hello")
+        self.tab.fill(number=voter["number"])
+        if self.sends_code:
+            self.tab.press("Send me a sign-in code").fill(code=self.site.texts_to(voter["phone"])[-1])
+        return self.tab.press("Sign in").text.startswith("Hello")
 
 
 @pytest.fixture
@@ -196,19 +200,6 @@ def test_check_names_exactly_the_one_problem(
     provider.metadata = metadata
     (problem,) = problems(tmp_path, **settings)
     assert expected in problem
-
-
-@pytest.mark.usefixtures("at_provider")
-@pytest.mark.parametrize(
-    ("profile", "expected"),
-    [("google", "does not ask for the password again"), ("proconnect", "may reuse an earlier sign-in")],
-)
-def test_risk_of_a_supported_provider_is_only_advice(tmp_path: Path, profile: str, expected: str) -> None:
-    with configured(site_environment(tmp_path, **SETTINGS | {"OPENID_PROFILE": profile})):
-        from voting_site.sign_in.openid_check import openid_advice, openid_problems
-
-        assert list(openid_problems()) == []
-        assert expected in next(openid_advice())
 
 
 def test_check_command_says_that_an_unreachable_provider_could_not_be_checked(tmp_path: Path) -> None:

@@ -66,7 +66,9 @@ def callback(request: HttpRequest) -> HttpResponse:
     try:
         value, logout_url = call_provider(oauth.exchange_code, query["code"], auth_request, claim, home)
         request.session[LOGOUT_URL_KEY] = logout_url
-        return accept_identity(request, *account_lookup(claim, value))
+        return accept_identity(
+            request, *account_lookup(claim, value), needs_code=not oauth.profile.reauthenticates
+        )
     except IdentityNotConfirmed:
         return _failed()
     except TimeoutError:

@@ -56,29 +56,6 @@ def _setting_problems() -> Iterator[str]:
         yield translated("OPENID_SCOPE must include openid.")
 
 
-def openid_advice() -> Iterator[str]:
-    """Yield the risks of a supported provider that no setting removes, and that do not fail the check."""
-    if not settings.OPENID:
-        return
-    client = RelyingParty()
-    if not client.profile.reauthenticates:
-        yield (
-            translated(
-                "{name} does not ask for the password again, so whoever finds a voter's session open there "
-                "needs only their number to vote.",
-                name=client.profile.name,
-            )
-        )
-    if client.profile.may_reuse_session:
-        yield (
-            translated(
-                "{name} may reuse an earlier sign-in and not ask for the password again. On a shared computer "
-                "the previous person may be admitted, or a voter refused: see docs/how-to/openid.md.",
-                name=client.profile.name,
-            )
-        )
-
-
 def _document_problems(document: dict[str, Any], *, pkce: bool) -> Iterator[str]:
     urls = [settings.OPENID_DISCOVERY, *filter(None, map(document.get, REQUIRED_URLS + OPTIONAL_URLS))]
     if exposed := [url for url in urls if not _TLS_OR_LOOPBACK.match(url)]:

@@ -2,7 +2,7 @@
 """The OpenID Connect relying party: discovery, the authorization request, and verification of the answer.
 
 The provider must authenticate the user afresh and report when it did, because a colleague may still be signed in
-there on the same computer.
+there on the same computer. Where its profile says that it cannot, the caller must confirm the identity otherwise.
 """
 
 from __future__ import annotations

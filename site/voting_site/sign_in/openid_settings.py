@@ -39,8 +39,8 @@ class Profile:
     Attributes:
         parameters: Added to the authorization request.
         pkce: Whether the provider accepts a PKCE challenge.
-        reauthenticates: Whether it can be made to authenticate a user who already has a session.
-        may_reuse_session: Whether it may ignore that request, so that only `auth_time` shows an earlier sign-in.
+        reauthenticates: Whether it can be made to authenticate a user who already has a session. If not, the site
+            also sends its own sign-in code.
         issuer_aliases: Other values of `iss` in its ID tokens.
         email_verified: Whether the claim `email` is the user's own address; None if the provider does not say.
     """
@@ -55,7 +55,6 @@ class Profile:
     parameters: Mapping[str, str] = field(default_factory=lambda: {"prompt": "login", "max_age": "0"})
     pkce: bool = True
     reauthenticates: bool = True
-    may_reuse_session: bool = False
     issuer_aliases: tuple[str, ...] = ()
     email_verified: Callable[[Claims], bool | None] = _email_verified
 
@@ -88,7 +87,7 @@ PROFILES: Final = {
         auth="client_secret_post",
         parameters={"prompt": "login"},  # it refuses parameters that it does not list: `max_age`, and PKCE's
         pkce=False,
-        may_reuse_session=True,
+        reauthenticates=False,  # it may ignore `prompt`, and dates a reused sign-in as new
     ),
     "pro-sante-connect": Profile(
         issuer="https://auth.esw.esante.gouv.fr/auth/realms/esante-wallet",

@@ -8,6 +8,7 @@ learns that no code could be sent, or that the help desk blocked the account.
 from __future__ import annotations
 
 import time
+from typing import NamedTuple
 
 from django.conf import settings
 from django.contrib.auth import login, logout
@@ -54,11 +55,23 @@ from voting_site.votes import current_vote
 
 LOGOUT_URL_KEY = "leave"
 """Session key of the URL that signs the browser out of the OpenID provider."""
-PROVEN_IDENTITY_KEY = "proven"
-"""Session key of the account field and value that an OpenID provider, a passkey or a letter has vouched for."""
+PROVEN_IDENTITY_KEY = "identity"
+"""Session key of the `_Identity` that an OpenID provider, a passkey or a letter has vouched for."""
 JUST_SIGNED_IN_KEY = "new"
 """Session key that is set from a sign-in until the page that follows it."""
 SIGN_OUT_REASONS = ("signed-out", "idle", "everywhere", "here")
+
+
+class _Identity(NamedTuple):
+    """An account field and its value. `needs_code`: it may be that of the browser's previous user."""
+
+    field: str = ""
+    value: str = ""
+    needs_code: bool = False
+
+
+def _proven_identity(request: HttpRequest) -> _Identity:
+    return _Identity(*request.session.get(PROVEN_IDENTITY_KEY, ()))
 
 
 @require_http_methods(["GET", "POST"])
@@ -67,19 +80,24 @@ def sign_in(request: HttpRequest) -> HttpResponse:
     form = SignInForm(request.POST or None)
     if request.method == "POST" and form.is_valid():
         sign_out_previous_user(request)
+        request.session.pop(PROVEN_IDENTITY_KEY, None)
         identifier, number = form.cleaned_data["identifier"], form.cleaned_data.get("number", "")
         accounts = signing_in_with(number) if "number" in form.fields else active_accounts()
         account = accounts.filter(identifier=identifier).first()
         if account and not account.user.is_active:
             return render(request, "accounts/blocked.html")
-        code_page = reverse("code") + "?rpps" * form.may_need_ordre_number()
-        if is_code_queued(request, account):
-            return redirect(code_page)
-        limit_key = current_vote().scoped(f"codes {identifier} {number}")
-        code, typed = new_code(request, account, long=not within_limit(limit_key, MAX_CODES))
-        send_code(code, typed, limit_key)
-        return redirect(code_page)
+        _request_code(request, account, identifier, number)
+        return redirect(reverse("code") + "?rpps" * form.may_need_ordre_number())
     return render(request, "accounts/sign-in.html", {"form": form})
+
+
+def _request_code(request: HttpRequest, account: Account | None, identifier: str, number: str) -> None:
+    """Send a sign-in code within the voter's rate limit, unless this browser still awaits one."""
+    if is_code_queued(request, account):
+        return
+    limit_key = current_vote().scoped(f"codes {identifier} {number}")
+    code, typed = new_code(request, account, long=not within_limit(limit_key, MAX_CODES))
+    send_code(code, typed, limit_key)
 
 
 @sensitive_post_parameters()
@@ -100,13 +118,14 @@ def enter_code(request: HttpRequest) -> HttpResponse:
     if request.method == "GET" and last is None and not is_out_of_attempts(request):
         return redirect("sign-in")
     if "news" in request.GET:  # the page's script asks several times, and needs only this part
-        return HttpResponse(render_to_string("accounts/code-news.html", _code_news(last)))
+        return HttpResponse(render_to_string("accounts/code-news.html", _code_news(request, last)))
     form = CodeForm(request.POST or None, long=bool(last and last.long), voting_codes=has_voting_codes())
     if request.method == "POST" and form.is_valid():
         used = use_code(request, form.cleaned_data["code"])
         if used and used.account:
             if used.account.is_reached_by_letter and letters_need_number():
-                return _ask_for_number(request, "identifier", used.account.identifier or "")
+                _remember(request, _Identity("identifier", used.account.identifier or ""))
+                return redirect("openid-number")
             return complete_sign_in(
                 request, used.account, mailed=used.news == SignInCode.DeliveryStatus.MAILED
             )
@@ -119,13 +138,14 @@ def enter_code(request: HttpRequest) -> HttpResponse:
         )
     if is_out_of_attempts(request):
         return render(request, "accounts/out-of-attempts.html")
-    return render(request, "accounts/code.html", {"form": form, **_code_news(last)})
+    return render(request, "accounts/code.html", {"form": form, **_code_news(request, last)})
 
 
-def _code_news(last: SignInCode | None) -> dict[str, object]:
+def _code_news(request: HttpRequest, last: SignInCode | None) -> dict[str, object]:
     minutes = code_wait_minutes()
     return {
         "last": last,
+        "after_provider": _proven_identity(request).needs_code,
         "asks_number": asks_number(),
         "sends_texts": sends_texts(),
         "wait": minutes and duration(minutes),
@@ -134,28 +154,45 @@ def _code_news(last: SignInCode | None) -> dict[str, object]:
     }
 
 
-def accept_identity(request: HttpRequest, field: str, value: str) -> HttpResponse:
-    """Take the identity that OpenID or a passkey proved, then ask for the voter's number if they have one."""
-    if not asks_number():
-        account = active_accounts().filter(**{field: value}).first() if value else None
-        return (
-            complete_sign_in(request, account)
-            if account
-            else redirect(reverse("sign-in") + "?failed=unmatched")
-        )
-    return _ask_for_number(request, field, value)
+def accept_identity(
+    request: HttpRequest, field: str, value: str, *, needs_code: bool = False
+) -> HttpResponse:
+    """Take the identity that OpenID or a passkey proved, then ask for the voter's number if they have one.
+
+    With `needs_code`, a sign-in code follows. The number comes first, so that the next user of a shared computer
+    does not have one sent to the last.
+    """
+    identity = _Identity(field, value, needs_code)
+    if asks_number():
+        _remember(request, identity)
+        return redirect("openid-number")
+    account = active_accounts().filter(**{field: value}).first() if value else None
+    if not account:
+        return redirect(reverse("sign-in") + "?failed=unmatched")
+    if not needs_code:
+        return complete_sign_in(request, account)
+    _remember(request, identity)
+    return _confirm_by_code(request, account, "")
 
 
-def _ask_for_number(request: HttpRequest, field: str, value: str) -> HttpResponse:
+def _remember(request: HttpRequest, identity: _Identity) -> None:
     request.session.cycle_key()
-    request.session[PROVEN_IDENTITY_KEY] = [field, value]
-    return redirect("openid-number")
+    request.session[PROVEN_IDENTITY_KEY] = list(identity)
+
+
+def _confirm_by_code(request: HttpRequest, account: Account, number: str) -> HttpResponse:
+    if not account.user.is_active:
+        return render(request, "accounts/blocked.html")
+    if account.is_reached_by_letter:
+        return redirect(reverse("sign-in") + "?failed=unreachable")
+    _request_code(request, account, account.identifier or "", number)
+    return redirect("code")
 
 
 @require_http_methods(["GET", "POST"])
 def enter_number(request: HttpRequest) -> HttpResponse:
     """Ask for the professional number that completes a sign-in by OpenID, passkey or letter."""
-    field, value = request.session.get(PROVEN_IDENTITY_KEY, ("", ""))
+    field, value, needs_code = _proven_identity(request)
     if not value:  # an empty value would match every account without an OpenID subject
         return redirect("sign-in")
     form = NumberForm(request.POST or None)
@@ -165,12 +202,14 @@ def enter_number(request: HttpRequest) -> HttpResponse:
         account = signing_in_with(form.cleaned_data["number"]).filter(**{field: value}).first()
         if allowed and account:
             refund_attempt(limit_key)
+            if needs_code:
+                return _confirm_by_code(request, account, form.cleaned_data["number"])
             return complete_sign_in(request, account)
         mismatch = _("This number does not match the identity that you signed in with.")
         if form.may_need_ordre_number():
             mismatch += " " + _("If you have an Ordre number, enter that one.")
         form.add_error("number", mismatch if allowed else _("Too many attempts. Try again in an hour."))
-    return render(request, "accounts/number.html", {"form": form})
+    return render(request, "accounts/number.html", {"form": form, "needs_code": needs_code})
 
 
 def complete_sign_in(request: HttpRequest, account: Account, *, mailed: bool = False) -> HttpResponse:
