@@ -85,7 +85,7 @@ def test_voter_whom_no_message_reaches_is_sent_to_their_letter(
     provider.voters.write_text(VOTERS.replace(ANNA["email"], ""), encoding="utf-8")
     site.manage("load_accounts", provider.voters)
     tab = ask_for_code(Stranger(site), at_provider)
-    assert "the password in your letter, or contact 0" in tab.text
+    assert "the password in your letter, or contact the help desk" in tab.text
     assert not tab.is_signed_in()
 
 

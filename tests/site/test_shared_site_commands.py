@@ -135,6 +135,14 @@ def test_wrong_join_file_is_refused_before_anything_is_written(offline, tmp_path
     assert not (tmp_path / "b").exists()
 
 
+def test_join_file_carries_the_openid_certificate_and_no_other_key(offline, tmp_path) -> None:
+    for name in ("openid.pem", "openid-key.pem", "proxy-key.pem"):
+        (offline / name).touch()
+    evote_site("share", offline, file := tmp_path / "join")
+    carried = {name for name in json.loads(file.read_text())["files"] if name.endswith(".pem")}
+    assert carried == {"openid.pem", "openid-key.pem"}
+
+
 def test_commands_overwrite_nothing_and_keep_sites_apart(offline, tmp_path) -> None:
     evote_site("share", offline, file := tmp_path / "join")
     plain, other = write_site(tmp_path / "plain"), SharedFolder.create(tmp_path / "other", "absent").root

@@ -100,10 +100,12 @@ def test_sign_in_codes_expire_on_time_and_simultaneous_attempts_all_count() -> N
     _, digits = codes.new_code(request, account, long=False)
     assert not any(together(lambda: codes.use_code(request, "wrong"), codes.MAX_ATTEMPTS - 1))
     assert SignInCode.objects.get().trials == codes.MAX_ATTEMPTS - 1
+    assert not codes.is_out_of_attempts(request)
     assert codes.use_code(request, digits)
     assert SignInCode.objects.get().made == NOW - codes.CODE_LIFETIME + codes.REPLAY_WINDOW
     assert all(together(lambda: codes.use_code(request, digits), codes.MAX_ATTEMPTS - 1))
     assert not any(together(lambda: codes.use_code(request, digits), 8))
+    assert codes.is_out_of_attempts(request)
 
     assert sum(together(lambda: within_limit("key", 5), 12)) <= 5
     assert RateLimitCounter.objects.get().count == 12

@@ -213,6 +213,8 @@ def serve(folder: Path, host: str, force: bool, postgresql: str, join: Path | No
                     site_address=settings.SITE_ADDRESS,
                 )
             )
+        if settings.OPENID_CERTIFICATE:  # an expired one stops nothing: voters still have their voter IDs
+            click.echo(settings.OPENID_CERTIFICATE.validity()[1], err=True)
         if settings.SHARED:
             from voting_site.standby.serving import supervise
 

@@ -41,7 +41,7 @@ from voting_site.outbox.models import EMAIL, new_reference
 from voting_site.pages.custom_pages import TITLES, page_text
 from voting_site.providers.outcomes import DeliveryError
 from voting_site.providers.texts import TextConnection
-from voting_site.sign_in.openid_check import openid_problems
+from voting_site.sign_in.openid_check import certificate_advice, openid_problems
 from voting_site.sign_in.openid_matching import unmatched_accounts
 from voting_site.support import support_for
 from voting_site.unfinished_work import unfinished_notice, unfinished_work
@@ -89,6 +89,7 @@ def report(email: str = "", phone: str = "", vote: str = "") -> bool:
         *backup_advice(),
         *probe.advice,
         *(server_advice(settings.SHARED) if settings.SHARED else ()),
+        *certificate_advice(),
         *provider_advice(),
         *_alert_advice(),
     ):

@@ -11,6 +11,7 @@ from django.conf import settings
 from joserfc.jwk import KeySet
 
 from evote.cli.terminal.i18n import translated
+from voting_site.configuration import SettingError
 from voting_site.sign_in.openid_client import (
     OPTIONAL_URLS,
     REQUIRED_URLS,
@@ -18,6 +19,7 @@ from voting_site.sign_in.openid_client import (
     RelyingParty,
     failure_reason,
 )
+from voting_site.sign_in.openid_settings import TLS_CLIENT_AUTH
 from voting_site.sign_in.provider_circuit_breaker import ExternalService
 
 TIMEOUT_SECONDS = 20
@@ -33,6 +35,9 @@ def openid_problems() -> Iterator[str]:
         return
     client, service = RelyingParty(), ExternalService(at_once=1, seconds=TIMEOUT_SECONDS)
     yield from _setting_problems()
+    if problem := certificate_problem():
+        yield problem
+        return  # every request would fail for the same reason
     url = settings.OPENID_DISCOVERY
     try:
         document = service.call(client.load_server_metadata)
@@ -50,10 +55,27 @@ def openid_problems() -> Iterator[str]:
 
 
 def _setting_problems() -> Iterator[str]:
-    if not settings.OPENID_SECRET and settings.OPENID_AUTH != "none":
+    if not settings.OPENID_SECRET and settings.OPENID_AUTH not in ("none", TLS_CLIENT_AUTH):
         yield translated("OPENID_SECRET is empty.")
     if "openid" not in settings.OPENID_SCOPE.split():
         yield translated("OPENID_SCOPE must include openid.")
+
+
+def certificate_problem() -> str:
+    """Return why this server's client certificate cannot be used now; nothing if it can, or if there is none."""
+    if not settings.OPENID_CERTIFICATE:
+        return ""
+    try:
+        is_valid, sentence = settings.OPENID_CERTIFICATE.validity()
+    except SettingError as error:
+        return str(error)
+    return "" if is_valid else str(sentence)
+
+
+def certificate_advice() -> Iterator[str]:
+    """Say when a usable client certificate expires."""
+    if settings.OPENID_CERTIFICATE and not certificate_problem():
+        yield settings.OPENID_CERTIFICATE.validity()[1]
 
 
 def _document_problems(document: dict[str, Any], *, pkce: bool) -> Iterator[str]:

@@ -19,13 +19,14 @@ from authlib.integrations.requests_client import OAuth2Session
 from django.conf import settings
 from requests import HTTPError, Response
 
-from voting_site.sign_in.openid_settings import PROFILES, Claims
+from voting_site.sign_in.openid_settings import PROFILES, TLS_CLIENT_AUTH, Claims
 
 CLOCK_TOLERANCE_SECONDS = 5
 MAX_RESPONSE_BYTES = 1 << 20
 MAX_CLAIM_LENGTH = 255
 REQUIRED_URLS = ("issuer", "authorization_endpoint", "token_endpoint", "jwks_uri")
 OPTIONAL_URLS = ("userinfo_endpoint", "end_session_endpoint")
+_CALLED_DIRECTLY = ("token_endpoint", "userinfo_endpoint", "jwks_uri")
 
 
 class IdentityNotConfirmed(Exception):
@@ -65,6 +66,8 @@ class _Session(OAuth2Session):
         super().__init__(*args, **options)
         self.default_timeout = 10
         self.hooks["response"].append(_read_within_limit)
+        if certificate := settings.OPENID_CERTIFICATE:
+            self.cert = (str(certificate.file), str(certificate.key_file))
 
 
 class RelyingParty(DjangoOAuth2App):
@@ -74,12 +77,14 @@ class RelyingParty(DjangoOAuth2App):
 
     def __init__(self) -> None:
         self.profile = PROFILES[settings.OPENID_PROFILE]
+        # With a certificate, the request itself holds only the client's id (RFC 8705, section 2).
+        auth_method = "none" if settings.OPENID_AUTH == TLS_CLIENT_AUTH else settings.OPENID_AUTH
         super().__init__(
             DjangoIntegration("provider"),
             client_id=settings.OPENID_CLIENT,
             client_secret=settings.OPENID_SECRET,
             client_kwargs={
-                "token_endpoint_auth_method": settings.OPENID_AUTH,
+                "token_endpoint_auth_method": auth_method,
                 "code_challenge_method": "S256" if self.profile.pkce else None,
             },
         )
@@ -167,6 +172,9 @@ def _parse_discovery(response: Response) -> dict[str, Any]:
         document = None
     if not isinstance(document, dict):
         raise IdentityNotConfirmed("the discovery document is not a JSON object")
+    if settings.OPENID_CERTIFICATE and isinstance(aliases := document.get("mtls_endpoint_aliases"), dict):
+        # RFC 8705, section 5. The voter's browser has no certificate, so its endpoints stay.
+        document |= {name: aliases[name] for name in _CALLED_DIRECTLY if name in aliases}
     for name in (*REQUIRED_URLS, *filter(document.get, OPTIONAL_URLS)):
         if not re.fullmatch("https?://[!-~]{1,500}", str(document.get(name))):
             raise IdentityNotConfirmed(f"the discovery document has no URL for {name}")

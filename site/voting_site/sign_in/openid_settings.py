@@ -9,8 +9,10 @@ from typing import Any, Final
 
 from evote.cli.terminal.i18n import translated
 from voting_site.configuration import Configuration, SettingError
+from voting_site.sign_in.openid_certificate import ClientCertificate
 
 Claims = Mapping[str, Any]
+TLS_CLIENT_AUTH: Final = "tls_client_auth"
 
 
 def _is_true(claim: object) -> bool:
@@ -102,7 +104,7 @@ PROFILES: Final = {
 
 
 def openid_settings(config: Configuration) -> dict[str, Any]:
-    """Return the settings by name; raise SettingError if the profile is unknown or lacks an issuer."""
+    """Return the settings by name; raise SettingError if the profile is unknown or a setting is missing."""
     chosen = config.choice("OPENID_PROFILE", *PROFILES)
     profile = PROFILES[chosen]
     issuer = config.text("OPENID", profile.issuer)
@@ -112,6 +114,8 @@ def openid_settings(config: Configuration) -> dict[str, Any]:
                 "The profile {chosen} needs the setting OPENID: see docs/how-to/openid.md.", chosen=chosen
             )
         )
+    issuer_in_use = "" if config.switch("KIOSK") else issuer  # a provider would remember the last voter
+    certificate = _client_certificate(config) if issuer_in_use else None
     defaults = {
         "OPENID_CLIENT": "voting-site",
         "OPENID_SECRET": "",
@@ -120,10 +124,25 @@ def openid_settings(config: Configuration) -> dict[str, Any]:
         "OPENID_SCOPE": profile.scope,
         "OPENID_ACR": profile.acr,
         "OPENID_CLAIM": profile.claim,
-        "OPENID_AUTH": profile.auth,
+        "OPENID_AUTH": TLS_CLIENT_AUTH if certificate else profile.auth,
     }
     return {name: config.text(name, default) for name, default in defaults.items()} | {
-        "OPENID": "" if config.switch("KIOSK") else issuer,  # a provider would remember the last voter
+        "OPENID": issuer_in_use,
+        "OPENID_CERTIFICATE": certificate,
         "OPENID_PROFILE": chosen,
         "PRO_SANTE_CONNECT": chosen == "pro-sante-connect",
     }
+
+
+def _client_certificate(config: Configuration) -> ClientCertificate | None:
+    if file := config.text("OPENID_CERTIFICATE"):
+        return ClientCertificate(config.path(file), config.path(config.text("OPENID_KEY", file)))
+    if config.has("OPENID_KEY") or config.text("OPENID_AUTH") == TLS_CLIENT_AUTH:
+        raise SettingError(
+            translated(
+                "The setting {name} is missing: docs/how-to/{guide}.md describes it.",
+                name="OPENID_CERTIFICATE",
+                guide="openid",
+            )
+        )
+    return None

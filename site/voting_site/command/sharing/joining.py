@@ -39,7 +39,7 @@ _OWN_SETTINGS: Final = ("ADDRESS", "PORT", "HEALTH_ADDRESS", "HEALTH_PORT")
 _Database = Annotated[str, Field(pattern="^(site|register|box|files)$")]
 _CARRIED: Final = re.compile(
     r"settings\.toml|secret|backup\.(key|tested)|Caddyfile|nginx\.conf|evote-site\.service"
-    r"|emblem\.\w+|\w+\.py"
+    r"|emblem\.\w+|openid(-key)?\.pem|\w+\.py"
 )
 
 

@@ -120,8 +120,12 @@ def report_on_standby(shared: SharedFolder) -> bool:
     """Print what can be checked without the site's database, and return True if nothing is missing."""
     os.environ |= {FOLDER: str(shared.root), "DJANGO_SETTINGS_MODULE": "voting_site.settings"}
     django.setup()  # it refuses wrong settings, and makes no connection
+    from voting_site.sign_in.openid_check import certificate_advice, certificate_problem
+
     probe = probe_shared_databases(shared.databases())
     missing = [*probe.problems, *server_problems(shared)]
+    if problem := certificate_problem():
+        missing.append(problem)
     if settings.BACKUP_TO and not os.access(f"{settings.BACKUP_TO}/.", os.W_OK):
         missing.append(
             translated(
@@ -135,7 +139,7 @@ def report_on_standby(shared: SharedFolder) -> bool:
     )
     for sentence in missing:
         click.echo(f"- {sentence}")
-    for sentence in (*probe.advice, *server_advice(shared)):
+    for sentence in (*probe.advice, *server_advice(shared), *certificate_advice()):
         click.echo(sentence)
     click.echo(translated("This server is not the active one. Check the votes and send test messages there."))
     return not missing
