@@ -123,7 +123,8 @@ OTHERS = {
 @pytest.mark.parametrize("name", FAILURES)
 def test_bounce_without_a_status_part_is_recognised(name: str) -> None:
     data, status = FAILURES[name]
-    assert bounces.examine(data).report == Report(REFERENCE, delivered=False, status=status)
+    expected = Report(REFERENCE, delivered=False, status=status, blames_address=status.startswith("5.1."))
+    assert bounces.examine(data).report == expected
 
 
 @pytest.mark.parametrize("name", OTHERS)
@@ -134,9 +135,20 @@ def test_delay_or_reply_is_neither_a_bounce_nor_counted(name: str) -> None:
 @pytest.mark.parametrize(
     ("reason", "blames_address"),
     [
-        ("5.2.2 Mailbox size limit exceeded", True),
-        ("5.7.1 No such user", True),
-        ("5.4.4 Host not found", True),
+        ("5.1.1 Spam or not, there is nobody here", True),
+        ("5.1.2 Host not found", True),
+        ("5.1.10 Null MX", True),
+        ("5.1.0 Unknown address error", False),
+        ("5.1.7 Bad syntax", False),
+        ("5.1.8 Access denied", False),
+        ("4.1.1 Unverified address", False),
+        ("5.2.0 Mail rejete. ofr_506 [506]", False),
+        ("5.0.0 This account has reached its limit, and the mail was not sent.", False),
+        ("5.4.316 Message expired, connection refused", False),
+        ("5.0.0 554 Transaction failed", False),
+        ("5.2.2 Mailbox size limit exceeded", False),
+        ("5.7.1 No such user", False),
+        ("5.4.4 Host not found", False),
         ("5.3.4 Too big", False),
         ("5.7.26 Not accepted", False),
         ("5.1.1 Sender address rejected: User unknown", False),
@@ -144,9 +156,12 @@ def test_delay_or_reply_is_neither_a_bounce_nor_counted(name: str) -> None:
         ("4.4.1 Connection timed out", False),
     ],
 )
-def test_bounce_blames_the_address_only_for_its_own_faults(reason: str, blames_address: bool) -> None:
+def test_bounce_blames_the_address_only_on_the_evidence_of_its_status(
+    reason: str, blames_address: bool
+) -> None:
     for data in (exim(reason), bounce(OURS).replace(b"5.1.1", reason.encode())):
-        assert bounces.examine(data).report.blames_address == blames_address
+        report = bounces.examine(data).report
+        assert (report.delivered, report.blames_address) == (False, blames_address)
 
 
 def test_only_a_machines_answer_to_a_reminder_is_deleted() -> None:

@@ -75,12 +75,13 @@ def send(connection: MailConnection | None = None, *, wants_report: bool = True,
         ("RCPT", "452 4.2.2 The account is over quota", Deferred),
         ("RCPT", "450 4.7.1 Too much mail from you", Unavailable),
         ("RCPT", "550 5.1.1 <sender@example.org>: User unknown in relay recipient table", Rejected),
-        ("RCPT", "550 No such user rate.limit@example.org", Rejected),
+        ("RCPT", "550 No such user rate.limit@example.org", MessageRefused),
+        ("RCPT", "550 Mail rejete. ofr_506", MessageRefused),
         ("RCPT", "554 5.7.1 Relay access denied", Deferred),
-        ("RCPT", "550 relay not permitted", Deferred),
+        ("RCPT", "550 relay not permitted", MessageRefused),
         ("RCPT", "550 Authentication required", NotAuthorised),
         ("RCPT", "550 5.1.0 Sender address rejected: User unknown", NotAuthorised),
-        ("RCPT", "552 5.2.2 Quota exceeded", Rejected),
+        ("RCPT", "552 5.2.2 Quota exceeded", MessageRefused),
         ("RCPT", "550 Quota exceeded", Unavailable),
         ("MESSAGE", "432 4.3.2 Concurrent connections limit exceeded", Unavailable),
         (
@@ -89,7 +90,7 @@ def send(connection: MailConnection | None = None, *, wants_report: bool = True,
             Unavailable,
         ),
         ("MESSAGE", "554 5.2.252 SendAsDenied", NotAuthorised),
-        ("RCPT", "550 5.2.1 Account suspended", Rejected),
+        ("RCPT", "550 5.2.1 Account suspended", MessageRefused),
         ("MESSAGE", "552 5.2.2 Quota exceeded", Deferred),
         ("MESSAGE", "552 Message exceeds maximum limit", MessageRefused),
         *(
@@ -101,8 +102,8 @@ def send(connection: MailConnection | None = None, *, wants_report: bool = True,
         ("MESSAGE", "550 Line length limit exceeded", MessageRefused),
         ("MESSAGE", "554 Too many hops", MessageRefused),
         ("MESSAGE", "552 5.2.2 Mailbox over quota", Deferred),
-        ("RCPT", "550 SPF check failed", Deferred),
-        ("RCPT", "550 Invalid HELO name", Deferred),
+        ("RCPT", "550 SPF check failed", MessageRefused),
+        ("RCPT", "550 Invalid HELO name", MessageRefused),
         ("MESSAGE", "550 Looks like spam", Deferred),
         ("MESSAGE", "", OutcomeUnknown),
         ("MESSAGE", "nonsense", OutcomeUnknown),
@@ -268,7 +269,9 @@ def test_bounces_are_reported_once_and_those_of_reminders_deleted() -> None:
     with provider_site(**ACCOUNT, BOUNCE_HOST="imap.example.org"), scripted_imap(found) as imap:
         next(interrupted := read_bounces())
         interrupted.close()
-        assert list(read_bounces()) == [Report(REFERENCE, delivered=False, status="5.1.1")]
+        assert list(read_bounces()) == [
+            Report(REFERENCE, delivered=False, status="5.1.1", blames_address=True)
+        ]
         changes = [
             call.args[:2] for call in imap.uid.call_args_list if call.args[0] not in ("SEARCH", "FETCH")
         ]
@@ -290,7 +293,7 @@ def test_damaged_bounce_raises_nothing() -> None:
     whole = bounce(OURS, returned="message/rfc822")
     assert {failure_in(whole[:end] + b"\xff") for end in range(0, len(whole), 5)} == {
         None,
-        Report(REFERENCE, delivered=False, status="5.1.1"),
+        Report(REFERENCE, delivered=False, status="5.1.1", blames_address=True),
     }
     assert not failure_in(b"Content-Type: message/rfc822\n\n" * 2000)
 

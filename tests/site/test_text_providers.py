@@ -107,7 +107,7 @@ def test_gateway_gets_e164_and_gsm(gateway: TextGateway) -> None:
 
 def test_gateway_failures_are_classified(gateway: TextGateway) -> None:
     errors = {
-        "400": Rejected,
+        "400": {"brevo": MessageRefused, "twilio": Rejected}[gateway.name],
         "402": NotAuthorised,
         "429": Unavailable,
         "503": Unavailable,
@@ -160,8 +160,14 @@ def test_our_own_fault_is_not_blamed_on_the_number(answer: dict, error: type, st
         send()
 
 
-def test_report_of_our_own_fault_blames_no_number(gateway: TextGateway) -> None:
-    bodies = {"brevo": b'{"msg_status": "rejected"}', "twilio": b"MessageStatus=failed&ErrorCode=30002"}
+@pytest.mark.parametrize(
+    ("state", "code"), [("rejected", 30002), ("soft_bounce", 30003), ("blocked", 30004), ("skipped", 30006)]
+)
+def test_report_without_evidence_blames_no_number(gateway: TextGateway, state: str, code: int) -> None:
+    bodies = {
+        "brevo": f'{{"msg_status": "{state}"}}'.encode(),
+        "twilio": f"MessageStatus=failed&ErrorCode={code}".encode(),
+    }
     with patch("voting_site.providers.twilio._verify_signature"):
         report = parse(bodies[gateway.name], {})
     assert (report.delivered, report.blames_address) == (False, False)
@@ -171,7 +177,11 @@ def test_reports_are_parsed(gateway: TextGateway) -> None:
     send(url=URL)
     status = {"brevo": "hard_bounce", "twilio": "undelivered 30005"}[gateway.name]
     reports = [parse(*gateway.report(gateway.accepted[0], delivered=state)) for state in (True, False, None)]
-    assert reports == [Report("r", delivered=True), Report("r", delivered=False, status=status), None]
+    assert reports == [
+        Report("r", delivered=True),
+        Report("r", delivered=False, status=status, blames_address=True),
+        None,
+    ]
     for body in (
         b"",
         b"\xff",

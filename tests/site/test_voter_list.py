@@ -262,7 +262,10 @@ def test_bounce_from_the_mailbox_marks_the_voter_and_a_wrong_password_is_not_rep
 
     invite()
     reference = re.search("[0-9a-f]{32}", mail.outbox[0].extra_headers["Message-ID"])[0]
-    answers = [[Report(reference, delivered=False, status="5.1.1")], NotAuthorised("refused")]
+    answers = [
+        [Report(reference, delivered=False, status="5.1.1", blames_address=True)],
+        NotAuthorised("refused"),
+    ]
     with (
         patch.object(reports, "reads_bounces"),
         patch("voting_site.outbox.status.reads_bounces"),

@@ -106,7 +106,7 @@ def _report_from_text(mail: Message, data: bytes, reference: str) -> Report | No
             return None
     elif has_failed or is_permanent or _FINAL.search(notice) or _FAILURE.search(notice):
         return _failure(reference, notice)
-    return Report(reference, delivered=False, status=NOT_UNDERSTOOD, blames_address=False)
+    return Report(reference, delivered=False, status=NOT_UNDERSTOOD)
 
 
 def _known_form(data: bytes) -> tuple[bool, bool]:

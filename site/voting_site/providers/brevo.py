@@ -12,10 +12,11 @@ from django.http import HttpRequest
 
 from voting_site.providers.gsm import is_gsm
 from voting_site.providers.http_api import json_object, post, status_text
-from voting_site.providers.outcomes import Deferred, NotAuthorised, OutcomeUnknown, Rejected, Report
+from voting_site.providers.outcomes import Deferred, MessageRefused, NotAuthorised, OutcomeUnknown, Report
 
-_WRONG_NUMBER: Final = ("hard_bounce", "soft_bounce", "blacklisted", "bl")
-_FAILED: Final = (*_WRONG_NUMBER, "rejected", "rej", "blocked", "skipped", "skip")
+_WRONG_NUMBER: Final = ("hard_bounce", "blacklisted", "bl")
+"""Brevo sends nothing more to such a number. A soft bounce may be a phone that is off, or a spam filter."""
+_FAILED: Final = (*_WRONG_NUMBER, "soft_bounce", "rejected", "rej", "blocked", "skipped", "skip")
 
 
 def send(session: requests.Session, number: str, text: str, report_url: str) -> None:
@@ -35,8 +36,10 @@ def send(session: requests.Session, number: str, text: str, report_url: str) -> 
             raise OutcomeUnknown(status)
     elif code != 400 or re.search("credit|account|permission|unauthorized|sender", f"{status} {reason}"):
         raise NotAuthorised(f"{status}, TEXT_FROM" if "sender" in reason else status)
-    else:  # one error code serves for every parameter
-        raise Rejected(status) if re.search("recipient|phone|mobile", reason) else Deferred(status)
+    elif answer.get("code") == "invalid_parameter":  # it serves for every parameter, and so blames no number
+        raise MessageRefused(status)
+    else:
+        raise Deferred(status)
 
 
 def parse_report(request: HttpRequest, reference: str) -> Report | None:

@@ -22,7 +22,7 @@ class Rejected(DeliveryError):
 
 
 class MessageRefused(DeliveryError):
-    """One message was refused for good, as for its size. The address is not at fault, and other messages may go."""
+    """One message was refused for good, as for its size. Nothing shows a wrong address, and others may go."""
 
 
 class Deferred(DeliveryError):
@@ -62,10 +62,10 @@ class Limits:
 class Report:
     """A provider's final word on the message with this `reference`; `status` is as in `DeliveryError`.
 
-    A failure that lies with the sender, the content or the route has `blames_address` false.
+    `blames_address` needs the provider's evidence that the address is wrong: its voter gets no further mailing.
     """
 
     reference: str
     delivered: bool
     status: str = ""
-    blames_address: bool = True
+    blames_address: bool = False

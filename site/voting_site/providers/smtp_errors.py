@@ -1,8 +1,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Decides whose fault a failed email is: the recipient's, the message's, the server's or the account's.
 
-Servers use the same codes for all four, so the stage, the enhanced status (RFC 3463) and the wording all count. A
-refusal that stays unclear is `Deferred`, which neither blames an address nor stops other messages.
+Servers use the same codes for all four, so the stage, the enhanced status (RFC 3463) and the wording all decide when
+to try again. Only an enhanced status can blame an address, since its voter then gets no further mailing.
 """
 
 from __future__ import annotations
@@ -24,7 +24,8 @@ from voting_site.providers.outcomes import (
 )
 
 _QUOTA_WAIT_SECONDS: Final = 300
-_ADDRESS_STATUSES: Final = ("1.1", "1.2", "1.3", "1.6", "1.10")
+_ADDRESS_STATUSES: Final = ("5.1.1", "5.1.2", "5.1.3", "5.1.4", "5.1.6", "5.1.10")
+"""5.1.7 and 5.1.8 concern the sender's address, and 5.1.0 does not say whose. A mailbox (5.2.x) may work again."""
 _MESSAGE_STATUS: Final = re.compile(r"2\.3|3\.4|4\.6|6\.[0-9]+")
 """Too large, in a loop, or with a content that cannot be carried."""
 _MESSAGE: Final = re.compile(
@@ -38,17 +39,12 @@ _RATE: Final = re.compile(
 _LIMIT: Final = re.compile(rf"{_RATE.pattern}|too many|too much|quota|\blimits?\b")
 """Beyond `_RATE`, these words do not say whose limit it is."""
 _MAILBOX: Final = re.compile(r"mailbox|inbox|over quota|receiving mail|receive limit")
-_NO_SUCH_USER: Final = re.compile(r"(unknown|no such|invalid) (user|recipient|mailbox)|user unknown")
 _SENDER: Final = re.compile(r"sender (address|verif|domain|rejected|denied)|send ?as\b|storedrv\.submission")
+"""Some servers refuse the sender with a status that is meant for recipients."""
 _ACCOUNT: Final = re.compile(
     r"authenticat|sender|send ?as|from address|client host|starttls|not verified"
     r"|suspended|not (yet )?activated|storedrv"
 )
-_POLICY: Final = re.compile(
-    r"relay(ing)?\b|rcpthosts|authori[sz]|authenticat|block|spam|virus|blacklist|(?<!not )listed|policy|prohibit"
-    r"|banned|reputation|reverse|\b(spf|dkim|dmarc|helo|ehlo|ptr|rdns|rbl|dnsbl|tls|your ip)\b"
-)
-"""A relay may serve only some domains, so that one mistyped address is refused in the words of a wrong set-up."""
 
 
 def classify(error: Exception) -> DeliveryError:
@@ -72,16 +68,8 @@ def classify(error: Exception) -> DeliveryError:
 
 
 def bounce_blames_address(status: str, reason: str) -> bool:
-    """Return whether a bounce shows no sign that the sender, the message or the route was at fault."""
-    detail, words = status.partition(".")[2], _words(reason)
-    if detail in ("1.7", "1.8") or _SENDER.search(words):
-        return False
-    if detail in (*_ADDRESS_STATUSES, "2.1", "2.2") or _NO_SUCH_USER.search(words):
-        return True
-    if status.startswith("4") or detail.startswith(("3.", "7.")) or detail in ("4.5", "4.7"):
-        return False
-    is_our_limit = _RATE.search(words) and not _MAILBOX.search(words)
-    return not (_is_about_message(detail, words) or is_our_limit or _POLICY.search(words))
+    """Return whether a bounce or a refusal with this enhanced status shows that the recipient's address is wrong."""
+    return status in _ADDRESS_STATUSES and not _SENDER.search(_words(reason))
 
 
 def _words(text: str) -> str:
@@ -124,11 +112,10 @@ def _kind(stage: Exception, code: int, detail: str, words: str) -> type[Delivery
 
 
 def _transaction_kind(code: int, detail: str, words: str, *, at_recipient: bool) -> type[DeliveryError]:
-    is_mailbox = at_recipient and (
-        detail == "2.2" or (detail == "2.1" and (_MAILBOX.search(words) or "suspended" in words))
-    )
-    if (detail in _ADDRESS_STATUSES or is_mailbox) and not re.search("sender|storedrv", words):
+    if bounce_blames_address(f"5.{detail}", words):
         return Rejected if code >= 500 else Deferred
+    if at_recipient and detail in ("2.1", "2.2") and "storedrv" not in words:  # a disabled or full mailbox
+        return MessageRefused if code >= 500 else Deferred
     if _LIMIT.search(words):
         is_full = detail == "2.2" or _MAILBOX.search(words)
         if is_full and "storedrv" not in words and (at_recipient or not _RATE.search(words)):
@@ -138,5 +125,6 @@ def _transaction_kind(code: int, detail: str, words: str, *, at_recipient: bool)
         return Deferred
     if code in (530, 535) or detail in ("1.7", "1.8") or _ACCOUNT.search(words):
         return NotAuthorised
-    is_address = code in (501, 550, 551, 553, 556) and detail in ("", "1.0", "2.1", "4.1", "4.4")
-    return Rejected if at_recipient and is_address and not _POLICY.search(words) else Deferred
+    # It may be an unknown user or a filter. Either way, the office learns of it now rather than after hours of retries.
+    is_final = code in (501, 550, 551, 553, 556) and detail in ("", "1.0", "4.1", "4.4")
+    return MessageRefused if at_recipient and is_final else Deferred

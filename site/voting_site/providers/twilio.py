@@ -25,8 +25,8 @@ from voting_site.providers.outcomes import (
     Unavailable,
 )
 
-_WRONG_NUMBER: Final = ("21211", "21217", "21610", "21614", "30003", "30004", "30005", "30006")
-"""The number is invalid, unknown or switched off, has unsubscribed, or is no mobile."""
+_WRONG_NUMBER: Final = ("21211", "21217", "21610", "21614", "30005")
+"""The number is invalid or unknown, has unsubscribed, or is no mobile. 30003, 30004 and 30006 may be the carrier."""
 _WRONG_SENDER: Final = ("21212", "21603", "21606", "21659", "21660", "21701")
 _ERRORS: Final = {
     **dict.fromkeys(_WRONG_NUMBER, Rejected),
