@@ -210,7 +210,8 @@ def test_retries_for_one_address_do_not_show_in_a_reminders_status(site) -> None
     page = writing(site, "reminder").press(SEND)
     with refusing(LINA["email"], error=Deferred("450 4.1.2")):
         recipients()
-    assert "Finished. Voters concerned: 4" in (shown := page.visit(LIST).text)
+    assert "Voters concerned: 4" in (shown := page.visit(LIST).text)
+    assert "Stop sending" not in shown
     site_stages.cast(site.election, LINA["voter"], "cspm-3")
     site.clock.shift(2)
     assert (recipients(), page.visit(LIST).text) == ([], shown)

@@ -85,7 +85,7 @@ def _without_queue(mailing: dict[str, Any]) -> dict[str, Any]:
     if mailing["kind"] == Mailing.Kind.REMINDER:  # it would be outdated
         return {"stage": Mailing.Stage.STOPPED}
     # Invitations know whom they have reached. An announcement does not, and had better come twice than never.
-    return {"stage": Mailing.Stage.SCHEDULED, "cursor": "", "addressed": 0, "unconfirmed": 0}
+    return {"stage": Mailing.Stage.SCHEDULED, "cursor": "", "addressed": 0, "unconfirmed": 0, "sent": 0}
 
 
 def load_rows(file: Path, migrations: list[tuple[str, str]]) -> bool:

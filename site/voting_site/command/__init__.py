@@ -359,9 +359,12 @@ def invite(**options: Any) -> None:
     "--all", "to_everybody", is_flag=True, help="Write to everybody, so that mail logs reveal nothing."
 )
 @click.option("--resumed", is_flag=True, help="Instead, tell everybody that a suspended vote has resumed.")
-def remind(resumed: bool, **options: Any) -> None:
+@click.option("--extended", is_flag=True, help="Instead, tell everybody that the vote has been extended.")
+def remind(resumed: bool, extended: bool, **options: Any) -> None:
     """Remind those who have not voted, without showing who they are."""
-    _order_mailing("resumption" if resumed else "reminder", **options)
+    kinds = [kind for kind, is_asked in (("resumption", resumed), ("extension", extended)) if is_asked]
+    for kind in kinds or ["reminder"]:
+        _order_mailing(kind, **options)
 
 
 @main.command()

@@ -12,6 +12,7 @@ from django.utils import timezone
 from django.utils.translation import gettext as _
 
 from voting_site.batches import rows_in_batches
+from voting_site.mailings.progress import progress_of
 from voting_site.outbox.models import Mailing, Message, State
 from voting_site.votes import current_vote
 
@@ -77,10 +78,13 @@ def _add(mailing: Mailing, since: datetime | None) -> None:
     near = {"start__gt": mailing.start - LEAST_APART, "start__lt": mailing.start + LEAST_APART}
     if since:
         near["start__gte"] = since
-    if vote_mailings(mailing.kind).exclude(stage=Mailing.Stage.STOPPED).filter(**near).exists():
-        raise MailingRefused(
-            _("Another such message is sent within an hour of this time, so this one was not added.")
-        )
+    others = vote_mailings(mailing.kind).exclude(stage=Mailing.Stage.STOPPED)
+    for other in others.filter(amendment=mailing.amendment, **near):
+        if not progress_of(other).has_failed:
+            raise MailingRefused(
+                _("Another such message is sent within an hour of this time, so this one was not added.")
+            )
+        recall(other)  # a filter may have refused its wording
     mailing.stage = Mailing.Stage.SCHEDULED
     mailing.save()
 

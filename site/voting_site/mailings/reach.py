@@ -22,6 +22,7 @@ LABELS: Final = {
     "deferred": _("Refused so far, still being tried"),
     "needs-letter": _("Needs a letter"),
     "uninvited": _("Not invited from this site"),
+    "blocked": _("Blocked, and not invited"),
     "queued": _("Waiting to be sent"),
     "sent": _("Sent"),
     "delivered": _("Delivered"),
@@ -52,6 +53,7 @@ def with_status() -> QuerySet[Any]:
     status = Case(
         When(needing_letter() & Q(letter_made=None), then=Value("needs-letter")),
         When((needing_letter() | Q(invitation=None)) & Q(letter_made__isnull=False), then=Value("letter")),
+        When(invitation=None, user__is_active=False, then=Value("blocked")),
         When(invitation=None, then=Value("uninvited")),
         When(invitation__state=State.QUEUED, invitation__attempts__gte=5, then=Value("deferred")),
         When(invitation__state=State.SENDING, then=Value("queued")),

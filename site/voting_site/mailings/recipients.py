@@ -12,19 +12,20 @@ from voting_site.batches import rows_in_batches
 from voting_site.elections.registry import served_elections
 from voting_site.mailings import control, scheduling, wording
 from voting_site.outbox.content import Route
-from voting_site.outbox.models import NOT_WRITTEN, Mailing, Message, State
+from voting_site.outbox.models import NOT_WRITTEN, UNREACHABLE, Mailing, Message, State
 from voting_site.presentation.page_context import ballots_of
 from voting_site.votes import using_vote, vote_with_key
 
 
 class Skipped(Exception):
-    """No message goes to this voter. If it concerns them all the same, `is_addressed` counts them in the total.
+    """No message goes to this voter. If it concerns them all the same, a `state` counts them in the total.
 
     Were those who cannot be reached left out, comparing that total with the turnout would tell if they have voted.
     """
 
-    def __init__(self, *, is_addressed: bool = False) -> None:
-        self.is_addressed = is_addressed
+    def __init__(self, state: State | None = None, status: str = "") -> None:
+        self.state = state
+        self.status = status
 
 
 def route_when_due(message: Message, account_key: int) -> Route:
@@ -41,18 +42,18 @@ def route_when_due(message: Message, account_key: int) -> Route:
         # A retry is already in the totals that were shown, and must change neither them nor the mailing's stage.
         is_retry = mailing.is_confidential and message.attempts > 0 and message.status != NOT_WRITTEN
         if is_retry and scheduling.when_allowed(mailing.kind) != "now":
-            raise Skipped(is_addressed=True)
+            raise Skipped(State.FAILED)
         _verify_still_wanted(mailing)
         account = active_accounts().filter(pk=account_key).first()
         if account is None or (mailing.is_confidential and not _is_reminded(mailing, voter_id(account.user))):
-            raise Skipped(is_addressed=is_retry)
+            raise Skipped(State.FAILED if is_retry else None)
         invited = Message.objects.filter(account=account).values_list("state", flat=True).first()
         routes = wording.routes_for(mailing, account, is_personal=invited is not None)
         if (
             not (routes and routes[0].channel == message.channel and account.user.is_active)
             or invited == State.BOUNCED
         ):
-            raise Skipped(is_addressed=True)
+            raise Skipped(State.FAILED, "" if is_retry else UNREACHABLE)
         return routes[0]
 
 

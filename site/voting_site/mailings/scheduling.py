@@ -10,12 +10,13 @@ from typing import Literal
 
 from django.conf import settings
 from django.db import transaction
-from django.db.models import Q
+from django.db.models import Q, QuerySet
 from django.utils import timezone
 from django.utils.crypto import salted_hmac
 from django.utils.module_loading import import_string
 from django.utils.translation import gettext as _
 
+from evote.record.amendments import HoursChange
 from evote.web._hosting.screens.suspended_contests import resumed_at
 from evote.web._hosting.screens.time_formatting import from_timestamp
 from evote.web._hosting.screens.vote_status import vote_status_of
@@ -57,6 +58,8 @@ def when_allowed(kind: str) -> Literal["now", "later", "never"]:
         return "now" if status.phase == "open" and not status.suspended else "later"
     if kind == Mailing.Kind.RESUMPTION:
         return "now" if last_resumption() else "never"
+    if kind == Mailing.Kind.EXTENSION:
+        return "now" if last_extension() else "never"
     is_settled = not vote.desk_id or import_string(settings.DESK_IS_READY)(
         vote.folders[0], is_late=status.late
     )
@@ -70,10 +73,28 @@ def last_resumption() -> datetime | None:
     return from_timestamp(moment) if moment else None
 
 
-def is_resumption_unannounced() -> bool:
-    """Tell whether the current vote has resumed, and no mailing says so or is going to."""
-    mailings = control.vote_mailings(Mailing.Kind.RESUMPTION).exclude(stage=Mailing.Stage.STOPPED)
-    return bool((moment := last_resumption()) and not mailings.filter(start__gte=moment).exists())
+def last_extension() -> str:
+    """Return a digest of the extensions that set the closing times of the current vote's open elections; or ""."""
+    digests = []
+    for served in served_elections():
+        changes = [act for act in served.public.amendments if isinstance(act.change, HoursChange)]
+        status = vote_status_of(served)
+        if changes and status.phase in ("before", "open") and not status.closed_early:
+            digests.append(changes[-1].digest())
+    return hashlib.sha256(b"".join(digests)).hexdigest() if digests else ""
+
+
+def untold_news() -> dict[str, bool]:
+    """Return the kinds of mailing that the current vote's voters are owed, each with whether one has been ordered."""
+    owed: dict[str, QuerySet[Mailing]] = {}
+    if digest := last_extension():
+        owed[Mailing.Kind.EXTENSION] = control.vote_mailings(Mailing.Kind.EXTENSION).filter(amendment=digest)
+    if moment := last_resumption():
+        owed[Mailing.Kind.RESUMPTION] = control.vote_mailings(Mailing.Kind.RESUMPTION).filter(
+            start__gte=moment
+        )
+    ordered = {kind: mailings.exclude(stage=Mailing.Stage.STOPPED) for kind, mailings in owed.items()}
+    return {kind: found.exists() for kind, found in ordered.items() if not found.exclude(sent=0).exists()}
 
 
 def order(mailing: Mailing) -> None:
@@ -84,6 +105,10 @@ def order(mailing: Mailing) -> None:
     is_resumption = mailing.kind == Mailing.Kind.RESUMPTION
     if is_resumption and status.phase in ("before", "open") and not last_resumption():
         raise control.MailingRefused(_("This message can be sent only once a suspended vote has resumed."))
+    if mailing.kind == Mailing.Kind.EXTENSION and status.phase in ("before", "open"):
+        mailing.amendment = last_extension()
+        if not mailing.amendment:
+            raise control.MailingRefused(_("This message can be sent only once the vote has been extended."))
     if when_allowed(mailing.kind) == "never":
         raise control.MailingRefused(_("Voting is over."))
     if mailing.start < timezone.now() - timedelta(minutes=5):

@@ -184,11 +184,14 @@ def _after_restore(event: str, account: Account, link: str) -> _Wording:
 
 
 def _reminder(mailing: Mailing, account: Account, elections: Sequence[Election], link: str) -> _Wording:
-    """Word a reminder or the news of a resumption. Neither depends on whether the voter has voted."""
+    """Word a reminder or the news of a resumption or an extension. None depends on whether the voter has voted."""
     subject, news = _("Reminder: %(event)s"), ""
     if mailing.kind == Mailing.Kind.RESUMPTION:
         subject = _("Voting has resumed: %(event)s")
         news = _("Voting has resumed after a suspension.")
+    elif mailing.kind == Mailing.Kind.EXTENSION:
+        subject = _("Voting is extended: %(event)s")
+        news = _("The vote has been extended.")
     event = elections[0].event
     subject %= {"event": event}
     if signs_in_by_link() and link != current_vote().url:

@@ -10,48 +10,44 @@ from django.core.exceptions import ValidationError
 from django.http import Http404, HttpRequest, HttpResponse
 from django.shortcuts import redirect, render
 from django.urls import reverse
-from django.utils import timezone
 from django.utils.translation import gettext as _
-from django.utils.translation import gettext_lazy
 from django.views.decorators.http import require_http_methods
 
 from evote.tables.people.email_addresses import mail_address
 from evote.web._hosting.screens.time_formatting import duration
 from voting_site.accounts.models import sends_texts
 from voting_site.accounts.rate_limits import MAX_TEST_MESSAGES, within_limit
-from voting_site.mailings import control, reach, scheduling, wording
+from voting_site.mailings import control, reach, retries, scheduling, summary, wording
 from voting_site.mailings.forms import MailingForm
+from voting_site.mailings.progress import progress_of
 from voting_site.office.officer_sign_in import bureau_or_organiser
 from voting_site.outbox import status as outbox
 from voting_site.outbox.letterhead import as_test
 from voting_site.outbox.messaging import send_and_wait
-from voting_site.outbox.models import NOT_WRITTEN, PENDING, TEXT, Mailing, State
+from voting_site.outbox.models import PENDING, TEXT, Mailing, State
 from voting_site.providers.texts import can_receive_texts, text_parts
 from voting_site.unfinished_work import unfinished_notice
 from voting_site.votes import current_vote
 
-TITLES: Final = {
-    "invitation": gettext_lazy("Invitation"),
-    "reminder": gettext_lazy("Reminder"),
-    "resumption": gettext_lazy("Announcement of the resumption"),
-    "results": gettext_lazy("Announcement of the results"),
-}
-SMALLEST_TOTAL: Final = 10
-"""Failed reminders are counted in tens: one failure would tell that the voter with a known bad address abstains."""
+_WRITTEN_KINDS: Final = ("invitation", "reminder", "extension", "resumption", "results")
+"""The site sends the other kinds by itself."""
 
 
 @require_http_methods(["GET", "POST"])
 @bureau_or_organiser
 def mailings(request: HttpRequest) -> HttpResponse:
-    """List the vote's mailings with their totals; stop one, or try the providers again."""
+    """List the vote's mailings with their totals; stop or retry one, or try the providers again."""
     if request.method == "POST":
         if "resume" in request.POST:
             outbox.resume_all()
         if "repeat" in request.POST:
             control.repeat_invitations(bounced=request.POST["repeat"] == "bounced")
         for mailing in Mailing.objects.filter(vote=current_vote().key):
-            if str(mailing.pk) == request.POST.get("stop") and _describe(mailing)["is_pending"]:
+            if str(mailing.pk) == request.POST.get("stop") and progress_of(mailing).is_pending:
                 control.recall(mailing)
+            if str(mailing.pk) == request.POST.get("retry") and retries.can_retry(mailing):
+                outbox.resume_all()
+                retries.retry(mailing)
         return redirect("mailings")
     context = {
         "problems": list(outbox.problems()),
@@ -59,40 +55,28 @@ def mailings(request: HttpRequest) -> HttpResponse:
         "invitation": _describe(control.invitation()),
         "totals": reach.totals(),
         "reminders": [*map(_describe, control.vote_mailings(Mailing.Kind.REMINDER))],
-        "resumptions": [*map(_describe, control.vote_mailings(Mailing.Kind.RESUMPTION))],
-        "offers_resumption": scheduling.is_resumption_unannounced(),
-        "restores": [*map(_describe, control.vote_mailings(Mailing.Kind.RESTORE))],
-        "closings": [*map(_describe, control.vote_mailings(Mailing.Kind.CLOSING))],
-        "endings": [*map(_describe, control.vote_mailings(Mailing.Kind.NO_RESULT))],
+        "untold": scheduling.untold_news(),
+        "news": [
+            _describe(mailing)
+            for kind in ("restore", "closing", "no-result", "extension", "resumption")
+            for mailing in control.vote_mailings(kind)
+        ],
         "announcements": [*map(_describe, control.vote_mailings(Mailing.Kind.RESULTS))],
     }
     return render(request, "office/mailings.html", context)
 
 
 def _describe(mailing: Mailing) -> dict[str, Any]:
-    is_scheduled = mailing.stage == Mailing.Stage.SCHEDULED
-    pending = mailing.messages.filter(state__in=PENDING)
-    addressed, unconfirmed = mailing.addressed, mailing.unconfirmed
-    # Staying unfinished for one known bad address would tell that its owner abstains.
-    if mailing.is_confidential:
-        retried = pending.filter(attempts__gt=0).exclude(status=NOT_WRITTEN)
-        pending, count = pending.exclude(pk__in=retried), retried.count()
-        addressed, unconfirmed = addressed + count, (unconfirmed + count) // SMALLEST_TOTAL * SMALLEST_TOTAL
-    return {
-        "mailing": mailing,
-        "is_pending": is_scheduled or pending.exists(),
-        "is_future": is_scheduled and mailing.start > timezone.now(),
-        "is_held": is_scheduled and scheduling.when_allowed(mailing.kind) != "now",
-        "addressed": addressed,
-        "unconfirmed": unconfirmed,
-    }
+    shown, missed = summary.describe(mailing), summary.voters_without(mailing)
+    unlisted = shown["progress"].unconfirmed + shown["progress"].unreachable - len(missed)
+    return shown | {"can_retry": retries.can_retry(mailing), "missed": missed, "unlisted": unlisted}
 
 
 @require_http_methods(["GET", "POST"])
 @bureau_or_organiser
 def compose(request: HttpRequest, kind: str) -> HttpResponse:
     """Write a mailing beside its preview, try it on oneself, and send it now or at a date."""
-    if kind not in TITLES:
+    if kind not in _WRITTEN_KINDS:
         raise Http404
     mailing = control.draft(kind)
     unsaved = f"mailing {mailing.vote} {kind}"  # what was previewed outlasts a change of language
@@ -101,7 +85,12 @@ def compose(request: HttpRequest, kind: str) -> HttpResponse:
     if form.is_valid():
         request.session[unsaved] = {field: form.data.get(field, "") for field in form.fields}
     recipient = request.POST.get("recipient", name if "@" in name else "").strip()[:254]
-    context: dict[str, Any] = {"form": form, "kind": kind, "title": TITLES[kind], "recipient": recipient}
+    context: dict[str, Any] = {
+        "form": form,
+        "kind": kind,
+        "title": summary.TITLES[kind],
+        "recipient": recipient,
+    }
     if form.is_valid() and "test" in request.POST:
         context["is_sent"], context["test"] = _send_test(mailing, recipient, name)
     elif form.is_valid() and not {"send", "save"}.isdisjoint(request.POST):

@@ -15,6 +15,8 @@ EMAIL, TEXT = "email", "text"
 """The channels."""
 NOT_WRITTEN = "not written"
 """The status of a mailing's message whose vote could not be read."""
+UNREACHABLE = "unreachable"
+"""The status of an announcement for a voter who is blocked, or has no working address."""
 
 
 class Priority(models.IntegerChoices):
@@ -61,10 +63,12 @@ class Mailing(models.Model):
         is_update: Whether that has happened.
         gives_number: Whether the desk assigned the voters' numbers, which nobody is then asked for.
         letters_need_number: Whether a letter's password needs that number all the same, as in earlier releases.
-        amendment: After a restore, the digest of the amendment or the loss that it announces.
+        amendment: After a restore, the digest of the amendment or the loss that it announces; likewise
+            for an extension.
         cursor: How far a reminder or an announcement has been put into the outbox.
         addressed: How many voters a reminder or an announcement has concerned so far, reachable or not.
         unconfirmed: For how many of them the provider did not say that it accepted the message.
+        sent: For how many it did; None for a mailing of a release that did not count them.
     """
 
     class Kind(models.TextChoices):
@@ -77,6 +81,7 @@ class Mailing(models.Model):
         NO_RESULT = "no-result"
         CLOSING = "closing"
         RESTORE = "restore"
+        EXTENSION = "extension"
 
     class Stage(models.TextChoices):
         """A STARTED mailing has all its messages in the outbox, or had them."""
@@ -102,6 +107,7 @@ class Mailing(models.Model):
     cursor = models.CharField(max_length=64, blank=True)
     addressed = models.PositiveIntegerField(default=0)
     unconfirmed = models.PositiveIntegerField(default=0)
+    sent = models.PositiveIntegerField(null=True, default=0)
     messages: models.Manager[Message]
 
     class Meta:
@@ -123,6 +129,8 @@ class Mailing(models.Model):
 
 class Message(models.Model):
     """A message until it has left; if `is_tracked`, its outcome afterwards.
+
+    A reminder or an announcement that did not leave stays too, with its content, so that it can be tried again.
 
     Attributes:
         was_repeated: Whether it was queued again although it may have left.

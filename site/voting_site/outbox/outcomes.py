@@ -17,7 +17,7 @@ from voting_site.accounts.models import SignInCode
 from voting_site.accounts.rate_limits import hour_of, refund_attempt, this_hour
 from voting_site.outbox import channels
 from voting_site.outbox.content import Content
-from voting_site.outbox.models import EMAIL, PENDING, TEXT, Mailing, Message, Priority, State
+from voting_site.outbox.models import EMAIL, PENDING, TEXT, UNREACHABLE, Mailing, Message, Priority, State
 from voting_site.outbox.queue import LIFETIMES
 from voting_site.providers.outcomes import (
     Deferred,
@@ -34,6 +34,8 @@ MAX_DEFERRALS: Final = 16
 """About six hours of them."""
 SILENT_GATEWAY_SECONDS: Final = 30
 OUTCOME_LIFETIME: Final = timedelta(days=366)
+REMINDER_LIFETIME: Final = timedelta(days=1)
+"""How long a reminder that did not leave is kept: it names somebody who had not voted."""
 _News = SignInCode.DeliveryStatus
 
 
@@ -134,7 +136,9 @@ def record_delay(message: Message, status: str, *, longest: int = 0) -> None:
 @transaction.atomic
 def finish(message: Message, state: State, status: str = "") -> None:
     """Erase a message's content, and record its outcome where it is wanted. Repeating this changes nothing."""
-    _lock_mailing(message)
+    if message.mailing and not message.account_id:
+        _finish_for_mailing(message, message.mailing, state, status)
+        return
     content, now = content_of(message), timezone.now()
     expires = None if message.account_id else now + OUTCOME_LIFETIME
     is_kept = message.is_tracked and _pending(message).filter(is_tracked=True).update(
@@ -146,18 +150,33 @@ def finish(message: Message, state: State, status: str = "") -> None:
         _settle_code(message, content, state)
     elif content.limit_key and state != State.SENT:
         refund_attempt(content.limit_key)
-    if message.mailing_id and not message.account_id:
-        Mailing.objects.filter(pk=message.mailing_id).update(
-            addressed=F("addressed") + 1, unconfirmed=F("unconfirmed") + int(state != State.SENT)
+
+
+def _finish_for_mailing(message: Message, mailing: Mailing, state: State, status: str) -> None:
+    """Count a reminder or an announcement, and keep it if it did not leave. Its content is only the account's key."""
+    # The mailing before its message, as when it is stopped; the other order could deadlock.
+    totals = Mailing.objects.filter(pk=mailing.pk)
+    totals.select_for_update().exists()
+    is_sent, is_unreachable = state == State.SENT, status == UNREACHABLE
+    if is_sent or (mailing.is_confidential and (is_unreachable or state == State.BOUNCED)):
+        is_new = _delete_pending(message)
+    else:
+        expires = timezone.now() + (REMINDER_LIFETIME if mailing.is_confidential else OUTCOME_LIFETIME)
+        is_new = bool(_pending(message).update(state=state, status=status, expires=expires))
+    if is_new:
+        totals.update(
+            addressed=F("addressed") + 1,
+            sent=F("sent") + int(is_sent),
+            unconfirmed=F("unconfirmed") + int(not (is_sent or is_unreachable)),
         )
 
 
-@transaction.atomic
-def skip(message: Message, *, is_addressed: bool) -> None:
-    """Drop a mailing's message for a voter whom it does not concern, or cannot reach."""
-    _lock_mailing(message)
-    if _delete_pending(message) and is_addressed:
-        Mailing.objects.filter(pk=message.mailing_id).update(addressed=F("addressed") + 1)
+def skip(message: Message, state: State | None, status: str) -> None:
+    """Drop a mailing's message, or record why it was not sent. A voter whose invitation is dropped is uninvited."""
+    if state and not message.account_id:
+        finish(message, state, status)
+    else:
+        _delete_pending(message)
 
 
 def _settle_code(message: Message, content: Content, state: State) -> None:
@@ -189,12 +208,6 @@ def _void(code: SignInCode, limit_key: str) -> None:
     is_untried = SignInCode.objects.filter(pk=code.pk, trials=0).exists()
     if limit_key and is_untried and hour_of(code.made.timestamp()) == this_hour():
         refund_attempt(limit_key)
-
-
-def _lock_mailing(message: Message) -> None:
-    """Lock a mailing before its message, as stopping it does; the other order could deadlock."""
-    if message.mailing_id and not message.account_id:
-        Mailing.objects.select_for_update().filter(pk=message.mailing_id).exists()
 
 
 def _delete_pending(message: Message) -> bool:

@@ -84,7 +84,7 @@ def _route_of(message: Message) -> Route | None:
             return content.routes[0] if content.routes else route_when_due(message, content.account)
         outcomes.finish(message, State.FAILED, "the site's secret has changed")
     except Skipped as skipped:
-        outcomes.skip(message, is_addressed=skipped.is_addressed)
+        outcomes.skip(message, skipped.state, skipped.status)
     except Exception as error:  # noqa: BLE001 - one vote's fault must not hold up the others' messages
         log_for_operator(f"A mailing's message could not be written: {type(error).__name__}")
         outcomes.record_failure(message, Deferred(NOT_WRITTEN))

@@ -148,6 +148,9 @@ def _render(request: HttpRequest, status: ElectionStatus, **more: Any) -> HttpRe
     # Totals of half a roll would mislead.
     if "invite" in offered and status.vote and not context["unfinished"]:
         context |= voter_invitations.summary(status.vote)
+    if status.vote and not notes.away:
+        with suppress(*DISPLAYED_ERRORS):  # as for the turnout
+            context["mailings"] = voter_invitations.other_mailings(status.vote)
     if "languages" in offered:
         context |= language_form.page_context(status, request.POST)
     if "contact" in offered:

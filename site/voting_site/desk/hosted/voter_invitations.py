@@ -20,6 +20,8 @@ from voting_site.desk.roll import voter_import
 from voting_site.desk.roll.provider_warning import describe_unmatched
 from voting_site.desk.status import ElectionStatus
 from voting_site.mailings import control, reach, scheduling
+from voting_site.mailings.progress import progress_of
+from voting_site.mailings.summary import describe, latest_mailings
 from voting_site.models import HelpDeskAction
 from voting_site.office import corrections
 from voting_site.outbox.models import EMAIL, Mailing, Message, Priority, State
@@ -92,21 +94,28 @@ def set_inviting(vote: Vote, *, wanted: bool) -> None:
             control.recall(control.invitation())
         elif control.invitation().stage == Mailing.Stage.STOPPED:
             control.change_invitation(stage=Mailing.Stage.SCHEDULED, start=timezone.now())
+        else:
+            control.invite_newcomers()
 
 
 def summary(vote: Vote) -> dict[str, Any]:
     """Return what the election's overview says of the invitations."""
     with using_vote(vote):
-        invitation = control.invitation()
-        is_on = invitation.stage != Mailing.Stage.STOPPED
+        invitation = describe(control.invitation())
         return {
             "totals": reach.totals(),
             "counts": reach.channel_counts(),
             "unmatched": describe_unmatched(unmatched_accounts()),
-            "offers_resumption": scheduling.is_resumption_unannounced(),
-            "is_inviting": is_on,
-            "invitation_date": is_on and invitation.start > timezone.now() and invitation.start,
+            "untold": scheduling.untold_news(),
+            "invitation": invitation,
+            "is_inviting": invitation["progress"].is_pending,
         }
+
+
+def other_mailings(vote: Vote) -> list[dict[str, Any]]:
+    """Return what the election's overview says of its reminders and announcements."""
+    with using_vote(vote):
+        return [*map(describe, latest_mailings())]
 
 
 def are_results_announced(vote: Vote) -> bool:
@@ -121,10 +130,12 @@ def last_change(vote: Vote) -> object:
     A long queue changes for hours without a pause, so it is followed by the clock and not message by message.
     """
     invitations = Message.objects.filter(vote=vote.key, account__isnull=False)
-    is_long = invitations.filter(state=State.QUEUED)[_LONG_QUEUE:].exists()
+    is_long = Message.objects.filter(vote=vote.key, state=State.QUEUED)[_LONG_QUEUE:].exists()
     by_state = invitations.values_list("state").annotate(Count("pk")).order_by("state")
+    with using_vote(vote):
+        mailings = latest_mailings()
     return (
-        time.time() // _LONG_QUEUE_SECONDS if is_long else list(by_state),
+        time.time() // _LONG_QUEUE_SECONDS if is_long else (list(by_state), [*map(progress_of, mailings)]),
         list(Mailing.objects.filter(vote=vote.key).order_by("pk").values_list("stage", "start")),
         HelpDeskAction.objects.filter(vote=vote.key).count(),
         unfinished_notice(vote),

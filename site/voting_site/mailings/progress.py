@@ -1,0 +1,77 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""What became of a mailing, as far as that may be shown. It reads only the site's database."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+from typing import Final
+
+from django.db.models import QuerySet
+
+from voting_site.outbox import channels
+from voting_site.outbox.models import EMAIL, NOT_WRITTEN, PENDING, TEXT, Mailing, Message, Priority, State
+
+SMALLEST_TOTAL: Final = 10
+"""Failed reminders are counted in tens: one failure would tell that the voter with a known bad address abstains."""
+
+
+@dataclass(frozen=True)
+class Progress:
+    """A mailing's totals. Those of invitations are in `reach`.
+
+    Attributes:
+        is_pending: Whether it is scheduled, or has messages to send.
+        is_stalled: Whether those wait for a provider that fails, or is at its daily limit.
+        has_failed: Whether it was tried for everybody, and the provider confirmed nothing.
+        addressed: How many voters it has concerned so far.
+        sent: For how many of them the provider accepted it; None if that is secret or unknown.
+        unconfirmed: For how many it refused, also for now, or did not answer.
+        unreachable: How many are blocked, or have no working address; 0 if that is secret or unknown.
+    """
+
+    is_pending: bool
+    is_stalled: bool
+    has_failed: bool
+    addressed: int
+    sent: int | None
+    unconfirmed: int
+    unreachable: int
+
+
+def progress_of(mailing: Mailing) -> Progress:
+    """Return a mailing's totals."""
+    is_scheduled = mailing.stage == Mailing.Stage.SCHEDULED
+    pending = mailing.messages.filter(state__in=PENDING)
+    retried = pending.filter(attempts__gt=0).exclude(status=NOT_WRITTEN)
+    untried, retries = pending.exclude(pk__in=retried), retried.count()
+    addressed, unconfirmed = mailing.addressed + retries, mailing.unconfirmed + retries
+    has_failed = (
+        mailing.kind != Mailing.Kind.INVITATION
+        and mailing.sent == 0
+        and unconfirmed > 0
+        and not (is_scheduled or untried.exists())
+    )
+    sent = mailing.sent
+    if mailing.is_confidential:
+        sent, unconfirmed = None, unconfirmed // SMALLEST_TOTAL * SMALLEST_TOTAL
+        if not has_failed:  # staying unfinished for one known bad address would tell that its owner abstains
+            pending = untried
+    return Progress(
+        is_pending=is_scheduled or pending.exists(),
+        is_stalled=any(_is_held(name) and pending.filter(channel=name).exists() for name in (EMAIL, TEXT)),
+        has_failed=has_failed,
+        addressed=addressed,
+        sent=sent,
+        unconfirmed=unconfirmed,
+        unreachable=0 if sent is None else addressed - sent - unconfirmed,
+    )
+
+
+def unsent_messages(mailing: Mailing) -> QuerySet[Message]:
+    """Return a reminder's or an announcement's messages that were tried, and are not known to have left."""
+    return mailing.messages.exclude(state=State.SENDING).exclude(state=State.QUEUED, attempts=0)
+
+
+def _is_held(channel: str) -> bool:
+    health = channels.health_of(channel)
+    return bool(health.failures) or channels.lowest_priority(health) < Priority.BULK
