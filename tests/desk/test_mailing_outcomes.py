@@ -3,6 +3,7 @@
 
 from __future__ import annotations
 
+import logging
 from collections.abc import Iterator
 from importlib import import_module
 from pathlib import Path
@@ -26,7 +27,10 @@ FAILURES = [UNKNOWN_USER, FILTERED, "554 5.7.1 Relay access denied", LATER, "421
 
 
 @pytest.fixture
-def smtp() -> Iterator[SmtpServer]:
+def smtp(monkeypatch: pytest.MonkeyPatch) -> Iterator[SmtpServer]:
+    """The mail server. Its failures are logged for the operator; any other error still fails the test."""
+    expected = [lambda record: not record.getMessage().startswith("A message could not be sent")]
+    monkeypatch.setattr(logging.getLogger("voting_site"), "filters", expected)
     with smtp_server() as server:
         yield server
 
