@@ -16,6 +16,7 @@ from support.desk_client import Desk
 from support.hosted_desk import CLOSES, OPENS, Site, hosting
 from support.outbox import send_due
 from support.smtp_server import ACCEPT, DROP_AFTER, STALL, SmtpServer, smtp_server
+from support.waiting import wait_until
 
 pytestmark = pytest.mark.e2e
 
@@ -42,7 +43,7 @@ def site(tmp_path: Path, smtp: SmtpServer) -> Iterator[Site]:
 
 
 def open_vote(site: Site) -> Desk:
-    prepare_meeting(site.desk).press(SUBMIT)
+    prepare_meeting(site.desk).step("hours/").save({"early_closing": True}).step("review/").press(SUBMIT)
     site.tick()
     return site.return_at(OPENS)
 
@@ -63,6 +64,8 @@ def deliver(site: Site, smtp: SmtpServer, answer: str = ACCEPT, to: list[str] = 
             status.channels.resume("email")
             site.clock.shift(0.1)
             send_due()
+    if answer == STALL:  # the site may have left before the server has read the last one
+        wait_until(lambda: len(smtp.accepted) >= len(to))
     taken = (mail.recipient.partition("@")[0] for mail in smtp.accepted)
     return sorted(name for name in taken if name in EVERYBODY and not (answer and name in to))
 
