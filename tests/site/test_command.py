@@ -271,6 +271,7 @@ def test_commands_preview_and_schedule_mailings_and_write_letters(copy: Path, tm
     assert "already passed" in evote_site("announce", copy, "--at", "2020-01-01 09:00", status=1)
     assert "Rappel" in evote_site("remind", copy, "--all", "--preview")
     assert "Reprise du vote" in evote_site("remind", copy, "--resumed", "--preview")
+    assert "is extended" in evote_site("remind", copy, "--extended", "--preview", "--language", "en")
     (table := tmp_path / "accounts.csv").write_text(VOTERS, encoding="utf-8")
     evote_site("load-accounts", copy, table)
     assert "add --all" in evote_site("letters", copy, pdf := tmp_path / "letters.pdf", status=1)
