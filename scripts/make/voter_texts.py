@@ -33,6 +33,7 @@ STAFF_ONLY = (
     "mailings/forms.py",
     "mailings/reach.py",
     "mailings/scheduling.py",
+    "mailings/summary.py",
     "management/*",
     "models.py",
     "office/*",
