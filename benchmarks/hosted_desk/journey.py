@@ -334,6 +334,12 @@ class Journey:
         self._press(text_of(form.button))
 
     def close_file(self) -> None:
+        tab = self._visit("archive/").fill({"keeper-1": "Ada", "keeper-2": "Bea"})
+        with self._step("make and download the archive"):
+            link = tab.press("Make the archive").page.select_one("a[href$='.tar']")["href"]
+            with tab.http.stream("GET", link) as answer:
+                for _block in answer.raise_for_status().iter_raw():
+                    pass
         self._visit("close/").fill(confirm=True)
         with self._step("close the file", until_idle=True):
             self._press("Close the file for good")

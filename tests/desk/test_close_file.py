@@ -3,13 +3,11 @@
 
 from __future__ import annotations
 
-import shlex
 from contextlib import suppress
 from pathlib import Path
 from unittest.mock import patch
 
 import pytest
-from tests.cli.conftest import succeed
 
 from desk.test_hosted_election import SUBMIT, TWO_LISTS, deal_key, prepare_meeting, site  # noqa: F401 - a fixture
 from evote import BallotBox, Choice, audit_record, encrypt_ballot
@@ -17,6 +15,7 @@ from evote._folder.file_closure_markers import record_provisional_result
 from evote.errors import StateError
 from evote.manifest.templates import referendum, sample_key_policy
 from evote.office.remote.file_closure import FileClosure
+from support.desk_archive import verify_archive
 from support.folders import copy_folder
 from support.form_client import Tab
 from support.hosted import HostedElection, hosted_draft
@@ -56,9 +55,7 @@ def test_trustees_are_asked_and_shown_and_a_hold_keeps_everything(
         desk = running.desk.go("elections/club/close/")
         assert "text/csv" in desk.press("Download the attendance list").response.headers["Content-Type"]
         assert "no archive can be made" in desk.go("elections/club/close/").text
-        _, *command, out = shlex.split(desk.page.select_one("#archive code").text)
-        (codes := tmp_path / "codes").write_text("Ada\tdauphin bleu cuivre\nBea\tsept carafes vides\n")
-        succeed(*command, tmp_path / out, "--codes", codes, "--workers", 1)
+        desk.fetch_archive()
         assert "Tick the box" in desk.press(CLOSE).alert
         desk.fill(reason="Case 12").press("Keep everything for now")
         assert "during a hold: Case 12" in desk.post("close/", action="close", confirm="on").alert
@@ -77,7 +74,7 @@ def test_trustees_are_asked_and_shown_and_a_hold_keeps_everything(
 @pytest.mark.e2e
 @pytest.mark.parametrize("ending", ["counted", "cancelled", "abandoned"])
 def test_no_byte_of_voters_data_stays_and_the_record_is_unchanged(
-    site: Site, tmp_path: Path, ending: str
+    site: Site, tmp_path: Path, tmp_path_factory: pytest.TempPathFactory, ending: str
 ) -> None:
     from voting_site.accounts.models import Account
     from voting_site.desk.election_folders import DeskElection, write_json
@@ -114,10 +111,12 @@ def test_no_byte_of_voters_data_stays_and_the_record_is_unchanged(
         desk.visit(election.url)
     assert ("have its key destroyed" in site.look().text) == (ending == "abandoned")
     assert not list(election.folder.glob("private/exchange/server-key/*"))
-    command = f"evote archive {election.folder} --out"
-    assert (command in desk.text) == (ending == "counted")
-    assert command in desk.follow("Close the file").text
-    assert "no archive can be made" in desk.text
+    assert "Get the archive" in desk.text
+    assert CLOSE not in desk.follow("Close the file").text
+    assert "First download the archive" in desk.post("close/", action="close", confirm="on").alert
+    archive, codes = desk.fetch_archive()
+    assert VOTERS[0][0].encode() in verify_archive(archive, codes, tmp_path_factory.mktemp("kept"))
+    personal += codes
     site.look()
     record = election.folder / "record"
     before = {file: file.read_bytes() for file in record.rglob("*") if file.is_file()}
@@ -128,6 +127,7 @@ def test_no_byte_of_voters_data_stays_and_the_record_is_unchanged(
     site.scheduler = type(site.scheduler)()  # as after a restart
     assert site.look().alert == ""
     assert holding(tmp_path, personal) == set()
+    assert holding(tmp_path, ["evote/sealed-roll"]) == set()  # nor does the archive's encrypted roll stay
     assert before == {file: file.read_bytes() for file in record.rglob("*") if file.is_file()}
     if ending != "abandoned":
         assert audit_record(record)
@@ -206,6 +206,7 @@ def test_interrupted_closing_is_finished_and_leaves_another_vote_alone(site: Sit
     site.tick()
     site.return_at(OPENS).follow("Conseil").fill({"cancel-reason": "Wrong lists"}).press("Cancel this vote")
     assert "civil service" not in site.look().follow("Close the file").text
+    desk.fetch_archive()
 
     def remove_until_the_register(file: Path) -> None:
         file.unlink()

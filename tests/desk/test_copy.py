@@ -122,7 +122,7 @@ def test_cancelled_vote_is_held_again_also_after_its_file_is_closed(sealed: Site
     old = DeskElection(desk.office.folder)
     old.exchange.cancel_vote(reason="Wrong candidates")
     assert "all 7 electors" in sealed.look().follow("Hold it again").text
-    sealed.return_at(CLOSES).follow("Close the file").fill(confirm=True).press("Close the file for good")
+    sealed.return_at(CLOSES).follow("Close the file").close_file()
     assert desk.step("electors/print/").path == old.url
     assert "You will be asked for their spreadsheet" in desk.go().follow("Copy this election").text
     assert desk.fill(NEXT_YEAR).press("Make the copy").path.endswith("/club-2099/electors/")

@@ -110,6 +110,7 @@ def test_early_closing_checking_period_abandonment_and_a_late_count(scheduled: t
     assert "The result is ready" in mails_to("claire@home.example")[-1]
     assert "This result is provisional" in voters_read(site, "club/results/")
     assert "can then never be signed" in desk.follow("Close the file").text
+    assert "Without signed minutes, no archive can be made" in desk.text
     assert "was erased" in desk.fill(confirm=True).press("Close the file for good").text
     assert "stays provisional" in next_step(site.look())
     assert not desk.alert

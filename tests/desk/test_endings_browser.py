@@ -70,11 +70,11 @@ def return_at(site: BrowserSite, moment: int, stage: str) -> str:
     return site.address + site.organiser.page.locator("#address").get_attribute("href")
 
 
-def cast_ballot(site: BrowserSite) -> str:
+def cast_ballot(site: BrowserSite, answer: str = "oui") -> str:
     """Cast one ballot, and return its reference."""
     with BallotBox.open(site.election) as box:
         [contest] = box.public.manifest.contests
-        choice = Choice.from_text("comptes=oui comite=ada-roy", contest)
+        choice = Choice.from_text(f"comptes={answer} comite=ada-roy", contest)
         return str(
             box.cast(
                 "1001", encrypt_ballot(box.public, box.slot("1001", contest.id), choice).to_bytes()

@@ -313,7 +313,6 @@ def test_desk_serves_result_documents_but_returns_404_for_other_files_and_key_sh
         (at.go(general_meeting.PAGE).office.folder / "published" / "other.txt").touch()
         assert "Di Val" in at.text
         assert at.page.find("a", string="Download the minutes (PDF)")["href"].endswith("/minutes-en.pdf")
-        assert "evote archive " in at.text
         assert at.step("files/other.txt").response.status_code == 404
         for file, shown in (("minutes-fr.html", "inline"), ("results.csv", "attachment")):
             assert at.step(f"files/{file}").response.headers["Content-Disposition"].startswith(shown)

@@ -64,7 +64,7 @@ def test_upgraded_site_on_postgresql_holds_a_vote_and_forgets_only_its_voters(
         assert "are published" in site.return_at(CLOSES).text
         assert desk.http.get("/e/club/bureau/").status_code == 200
         assert cluster.sql("SELECT count(*) FROM accounts_account", database="site") == [(8,)]
-        site.look().follow("Close the file").fill(confirm=True).press("Close the file for good")
+        site.look().follow("Close the file").close_file()
         assert "was erased from this site" in desk.text
         assert cluster.sql("SELECT count(*) FROM accounts_account", database="site") == [(1,)]
         call_command("forget_voters", vote="club", stdout=StringIO())

@@ -104,7 +104,7 @@ def close_file(vote: Vote) -> None:
         return any(str(FIRST).encode() in path.read_bytes() for path in files)
 
     assert names_a_voter()
-    assert "was erased from this site" in desk.fill(confirm=True).press("Close the file for good").text
+    assert "was erased from this site" in desk.close_file().text
     assert "write-ahead log" in desk.text
     assert not names_a_voter()
     assert schemas(site) == [0, 0]

@@ -109,6 +109,21 @@ class Desk(Tab):
             self.http.get(self._address(self._named("a[href]", link)[0]["href"])).raise_for_status().content
         )
 
+    def fetch_archive(self) -> tuple[bytes, list[str]]:
+        """Make and download the archive that this page offers, and come back; return it and its codes."""
+        here = self.path
+        self.follow("Get the archive").fill({"keeper-1": "Ada", "keeper-2": "Bea"}).press("Make the archive")
+        codes = [code.text for code in self.page.select("#archive-codes dd")]
+        archive = self.download("Download the archive")
+        self.visit(here)
+        return archive, codes
+
+    def close_file(self) -> Self:
+        """On the page "Close the file", download the archive if it is asked for, and close."""
+        if "First download the archive" in self.text:
+            self.fetch_archive()
+        return self.fill(confirm=True).press("Close the file for good")
+
     def hand_over(self, button: str) -> tuple[bytes, str]:
         """Return the parcel and its password."""
         self.press(button)

@@ -5,7 +5,6 @@ from __future__ import annotations
 
 import json
 import secrets
-import shlex
 from collections.abc import Iterator
 from dataclasses import asdict, dataclass, field, fields, replace
 from itertools import chain, count
@@ -260,11 +259,6 @@ class DeskElection:
         from voting_site.accounts.signed_in_voters import signed_in_to  # a laptop has no sessions
 
         connect_voters(box, signed_in_to(self.folder, box.public.timetable.closes))
-
-    @property
-    def archive_command(self) -> str:
-        """The command with which the operator makes this election's archive."""
-        return shlex.join(["evote", "archive", str(self.folder), "--out", f"{self.name}.tar"])
 
     def desk_path(self, name: str) -> Path:
         """Return the path of a private file that the admin app (the desk) keeps inside this election's folder."""

@@ -24,6 +24,7 @@ from evote.manifest.regime import council_contests
 from evote.tables.people.names import whole_name
 from evote.web._hosting.screens.counting_notices import period_in_words
 from evote.web._hosting.screens.rendering import TEXT_SIZES
+from voting_site.desk.archive import is_archive_awaited, may_be_archived
 from voting_site.desk.backend import backend
 from voting_site.desk.election_folders import DeskElection, find_election
 from voting_site.desk.ids_to_titles_in_messages import with_names
@@ -42,6 +43,8 @@ register.filter(council_contests)
 register.filter(with_names)
 register.filter(period_in_words)
 register.filter(server_rehearsal_of)
+register.filter(may_be_archived)
+register.filter(is_archive_awaited)
 
 
 @register.filter

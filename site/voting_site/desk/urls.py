@@ -5,7 +5,7 @@ from __future__ import annotations
 
 from typing import Any
 
-from voting_site.desk import rendering, transfer_views, views
+from voting_site.desk import archive_page, rendering, transfer_views, views
 from voting_site.desk.paper import views as paper_views
 from voting_site.desk.prepare import (
     ballot_editor_page,
@@ -51,6 +51,8 @@ COMMON_ROUTES: list[tuple[str, Any, str]] = [
     ("elections/<slug:name>/paper/review/", paper_views.review_page, "paper-review"),
     ("elections/<slug:name>/paper/withdraw/", paper_views.withdraw, "paper-withdraw"),
     ("elections/<slug:name>/paper/sheets/", paper_views.sheets, "paper-sheets"),
+    ("elections/<slug:name>/archive/", archive_page.archive_page, "archive"),
+    ("elections/<slug:name>/archive/<slug:digest>.tar", archive_page.download_archive, "archive-file"),
     ("elections/<slug:name>/delete/", views.delete, "delete"),
     ("elections/<slug:name>/files/<str:file>", views.file, "file"),
     ("elections/<slug:name>/receive/", transfer_views.receive, "receive"),

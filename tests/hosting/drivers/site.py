@@ -160,8 +160,7 @@ class SiteHost(Host):
         return desk
 
     def close_file(self) -> None:
-        desk = self._overview().follow("Close the file").fill(confirm=True)
-        assert not desk.press("Close the file for good").alert
+        assert not self._overview().follow("Close the file").close_file().alert
 
     def delete(self) -> None:
         from voting_site.desk.election_folders import DeskElection

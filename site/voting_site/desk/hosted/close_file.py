@@ -18,6 +18,7 @@ from evote.office.remote.file_closure import FileClosure
 from evote.web._hosting.result_publishing import is_published
 from evote.web._hosting.screens.time_formatting import from_timestamp
 from voting_site.backup_state import record_erasure
+from voting_site.desk.archive import archive_lock, has_archive_failed, is_archive_awaited
 from voting_site.desk.hosted import file_closing, trustee_mail
 from voting_site.desk.hosted.election import HostedElection
 from voting_site.desk.hosted.scheduler import jobs_paused
@@ -70,7 +71,8 @@ def close_file_page(request: HttpRequest, status: ElectionStatus) -> HttpRespons
         kept_until=max(now, closure.closable_at) < closure.purgeable_at
         and from_timestamp(closure.purgeable_at),
         offers_attendance=_offers_attendance(status, closure),
-        offers_archive=_offers_archive(status, closure),
+        awaits_archive=is_archive_awaited(desk_election),
+        archive_failed=has_archive_failed(desk_election),
         purged=closure.purged_at and from_timestamp(closure.purged_at),
         trustees=[
             (member, contacts.get(member.id, trustee_mail.Contact()).notice_state)
@@ -96,13 +98,6 @@ def _offers_attendance(status: ElectionStatus, closure: FileClosure) -> bool:
     return is_due and not (desk_election.is_purged or is_published(desk_election.folder))
 
 
-def _offers_archive(status: ElectionStatus, closure: FileClosure) -> bool:
-    """A vote without a result can be archived too (ARC-4). That holds its attendance list, so it waits as long."""
-    if status.progress.stage == "cancelled" or status.progress.abandoned:
-        return _offers_attendance(status, closure)
-    return status.progress.stage == "ended"
-
-
 def _attendance(status: ElectionStatus) -> HttpResponse:
     with BallotBox.open(status.desk_election.folder) as box:
         data = box.export_attendance(actor="organiser", reason=_("Before closing the file."))
@@ -115,7 +110,10 @@ def _act(request: HttpRequest, status: ElectionStatus, closure: FileClosure) -> 
         case "close":
             if "confirm" not in form:
                 raise FormError(_("Tick the box to confirm."), "confirm")
-            with jobs_paused(status.desk_election):
+            with archive_lock(status.desk_election), jobs_paused(status.desk_election):
+                is_given_up = "without_archive" in form and has_archive_failed(status.desk_election)
+                if is_archive_awaited(status.desk_election) and not is_given_up:
+                    raise FormError(_("First download the archive."))
                 file_closing.close(status, closure, by=request.user.get_username())
         case "hold" if not closure.purged_at:
             closure.set_hold(

@@ -12,8 +12,8 @@ addEventListener("pagehide", () => {
 });
 addEventListener("pageshow", ({ persisted }) => persisted && location.reload());
 
-// Reloading must not send the form again, which would replace the link that was just passed on.
-if (one("#link[data-secret]")) history.replaceState(null, "", location.href);
+// Reloading must not send the form again, which would replace the link or the codes that were just passed on.
+if (one(":is(#link, #archive-codes)[data-secret]")) history.replaceState(null, "", location.href);
 
 // After Back, a form that made a draft keeps its id, so that sending it again replaces that draft.
 for (const field of all("[name=form_id]")) {
