@@ -9,6 +9,7 @@ from support.desk_client import Desk, Laptop
 from support.hosted_desk import HOURS
 
 FILES = Path(__file__).parents[2] / "examples" / "hospital"
+OPTIONS = {"small": "publish", "ballot_audit": "off"}
 TRUSTEES = {name.lower(): name for name in ("Valette", "Ollivier", "Kessler", "Navarro", "Tissot", "Weiss")}
 """Id -> name: the president, the secretary and four delegates. Each has the address `ID@home.example`."""
 
@@ -32,7 +33,7 @@ def name_bureau(desk: Desk, count: int = 6) -> Desk:
     if not isinstance(desk, Laptop):
         fields |= {f"email-{row}": f"{trustee}@home.example" for row, trustee in enumerate(TRUSTEES)}
         fields["key_holder"] = "trustees"
-    return desk.save(fields | {"small": "publish", "ballot_audit": "off"})
+    return desk.save(fields | OPTIONS)
 
 
 def prepare(desk: Desk, personnel: bytes | None = None, title: str = "Praticiens") -> Desk:

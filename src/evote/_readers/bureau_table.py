@@ -10,7 +10,7 @@ import re
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, replace
 from itertools import pairwise
-from typing import Final
+from typing import Final, NamedTuple
 
 from evote._readers.table_input import Table, table_reader
 from evote.encoding.text_decoding import name_key, plain_words
@@ -20,7 +20,7 @@ from evote.params import MAX_GROUP_SIZE
 from evote.phrases import Phrase
 from evote.record.quorum_text import role_name
 from evote.tables.cell_shapes import cell_at
-from evote.tables.common_columns import FIRST_NAME, LAST_NAME
+from evote.tables.common_columns import EMAIL, FIRST_NAME, LAST_NAME
 from evote.tables.header import Column, heading_words
 from evote.tables.people.names import whole_name
 from evote.tables.people.reader import PeopleReader
@@ -71,6 +71,14 @@ _FILLERS: Final = frozenset({
 })  # fmt: skip
 
 
+class BureauLine(NamedTuple):
+    """A member of the bureau. The address is untrusted, and empty if it was not read."""
+
+    name: str
+    role: Role
+    address: str
+
+
 @dataclass(frozen=True, slots=True)
 class _Entry:
     """A person's line. `replaced` holds its cells that name somebody to replace, and `union` those that name a list."""
@@ -81,6 +89,7 @@ class _Entry:
     role_cell: str
     replaced: str
     union: str
+    address: str
 
     @property
     def stated(self) -> str:
@@ -123,8 +132,18 @@ def read_bureau(table: Table) -> list[tuple[str, Role]]:
     Raises:
         ParameterError: There are bad lines, which the message names (MAN-7).
     """
-    faults = Faults("The committee's table was not read: {reason}.", "MAN-7", "bureau")
-    entries = _read_entries(table_reader(table, MAX_BUREAU_BYTES), faults)
+    return [(line.name, line.role) for line in read_bureau_lines(table, bureau_faults(), addresses=False)]
+
+
+def bureau_faults() -> Faults:
+    """Return an empty collector for the bad lines of the bureau's table."""
+    return Faults("The committee's table was not read: {reason}.", "MAN-7", "bureau")
+
+
+def read_bureau_lines(table: Table, faults: Faults, *, addresses: bool) -> list[BureauLine]:
+    """Like `read_bureau`, for a front end that shows the `faults` itself, and may need the email addresses."""
+    columns = (*_COLUMNS, EMAIL) if addresses else _COLUMNS
+    entries = _read_entries(table_reader(table, MAX_BUREAU_BYTES), columns, faults)
     faults.refuse_if_any()  # beside a bad line, nobody's place is known
     for above, entry in pairwise(entries):
         if entry.role == "substitute":
@@ -133,11 +152,11 @@ def read_bureau(table: Table) -> list[tuple[str, Role]]:
     faults.refuse_if_any()
     for entry in entries:
         _doubt_own_share(entry, entries)
-    return [(entry.name, entry.role) for entry in entries]
+    return [BureauLine(entry.name, entry.role, entry.address) for entry in entries]
 
 
-def _read_entries(reader: TableReader, faults: Faults) -> list[_Entry]:
-    people = PeopleReader(reader, _COLUMNS, faults, MAX_BUREAU_BYTES, doubles=False)
+def _read_entries(reader: TableReader, columns: Sequence[Column], faults: Faults) -> list[_Entry]:
+    people = PeopleReader(reader, columns, faults, MAX_BUREAU_BYTES, doubles=False)
     reader.verify_encoding(faults, has_option=True)  # the committee is read before a folder exists
     headings = list(enumerate(map(heading_words, people.header.headings)))
     of_replaced = [place for place, heading in headings if _REPLACED_HEADING.search(heading)]
@@ -154,7 +173,8 @@ def _read_entries(reader: TableReader, faults: Faults) -> list[_Entry]:
                 raise BadLine("{name} is already on line {first}", name=name, first=first)
             replaced = " ".join(cell_at(cells[line], place) for place in of_replaced).strip()
             union = " ".join(cell_at(cells[line], place) for place in of_unions).strip()
-            entries.append(_Entry(line, name, _role_in(row["role"]), row["role"], replaced, union))
+            role, address = _role_in(row["role"]), row.get("email", "")
+            entries.append(_Entry(line, name, role, row["role"], replaced, union, address))
         if len(entries) > _MAX_MEMBERS:
             raise faults.error(Phrase("it names more than {most} people", most=_MAX_MEMBERS))
     people.finish(strict=False)

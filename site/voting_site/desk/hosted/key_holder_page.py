@@ -16,7 +16,7 @@ from voting_site.desk.hosted import (
     trustee_mail,
 )
 from voting_site.desk.hosted.election import HostedElection
-from voting_site.desk.prepare import key_policy_form, voter_options
+from voting_site.desk.prepare import bureau_upload, key_policy_form, voter_options
 from voting_site.desk.prepare.optimistic_locking import verify_current
 from voting_site.desk.prepare.setup_step_decorator import setup_step
 from voting_site.desk.status import ElectionStatus
@@ -30,8 +30,14 @@ def bureau_page(request: HttpRequest, status: ElectionStatus, context: dict[str,
     typed = key_holder_form.from_form(request.POST) if request.POST else key_holder_form.saved_form(status)
     context |= key_policy_form.page_context(typed.bureau, policy, hidden_role="technician")
     context |= {"holder": typed, "may_be_server": key_holder_form.may_server_hold_key(status)}
-    context |= voter_options.page_context(status, request.POST)
-    if "more" in request.POST:
+    context |= voter_options.page_context(status, request.POST) | bureau_upload.page_context(request)
+    if bureau_upload.is_asked(request):
+        if lines := bureau_upload.read(request, context, addresses=True):
+            # An address that was typed stays, unless the table has one.
+            known = dict(zip((name for name, _role in typed.bureau.people), typed.emails, strict=True))
+            typed.bureau.people = [(line.name, line.role) for line in lines]
+            typed.emails = [line.address or known.get(line.name, "") for line in lines]
+    elif "more" in request.POST:
         context["focus"] = typed.bureau.add_person(status.notes.example)
         typed.emails.append("")
     elif request.POST:
@@ -40,6 +46,7 @@ def bureau_page(request: HttpRequest, status: ElectionStatus, context: dict[str,
             partial(voter_options.verify_answered, status, request.POST),
         )
         save_key_holder(request, status, typed, parsed, "bureau")
+        bureau_upload.save(request, status.desk_election.folder, typed.bureau, is_changed=parsed[0] != policy)
         # Trustees who are named before the candidates come to make the key first, which the overview offers.
         context["to_overview"] = "ballots" in status.to_do and typed.key_holder != SERVER
         return True

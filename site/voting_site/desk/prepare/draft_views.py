@@ -35,6 +35,7 @@ from voting_site.desk.election_templates import (
     with_mode,
 )
 from voting_site.desk.prepare import (
+    bureau_upload,
     candidates_table,
     contest_summary,
     key_policy_form,
@@ -207,7 +208,11 @@ def bureau_page(request: HttpRequest, status: ElectionStatus, context: dict[str,
     else:
         bureau = key_policy_form.from_policy(policy)
     context |= key_policy_form.page_context(bureau, policy) | voter_options.page_context(status, request.POST)
-    if "more" in request.POST:
+    context |= bureau_upload.page_context(request)
+    if bureau_upload.is_asked(request):
+        if lines := bureau_upload.read(request, context, addresses=False):
+            bureau.people = [(line.name, line.role) for line in lines]
+    elif "more" in request.POST:
         context["focus"] = bureau.add_person(status.notes.example)
     elif request.POST:
         policy, _answered = collect_errors(
@@ -217,7 +222,9 @@ def bureau_page(request: HttpRequest, status: ElectionStatus, context: dict[str,
         changed = voter_options.with_options(status, office.draft.replace(policy=policy), request.POST)
         if changed != office.draft:
             verify_current(request, status.desk_election, "bureau")
+        is_changed = policy != office.draft.policy
         voter_options.save(status.desk_election, changed, request.POST)
+        bureau_upload.save(request, office.folder, bureau, is_changed=is_changed)
         return True
     return False
 
