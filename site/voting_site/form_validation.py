@@ -20,6 +20,7 @@ from evote.tables.row_errors import BadLine, Faults
 from evote.web._hosting.screens.page_locale import language
 
 MAX_TEXT_LENGTH: Final = 200
+_RULE_ID: Final = re.compile(r" \[[A-Z]{3}-\d+\]$")
 _LETTERS_FILE: Final = re.compile(rb"\W*voter_id\W+name\W+code\b.*\b\w{4}-\w{4}-\w{4}\b", re.DOTALL)
 
 
@@ -63,7 +64,12 @@ def collect_errors(*parsers: Callable[[], Any]) -> list[Any]:
 
 def translated(text: object) -> str:
     """Return a translatable message or an exception as a string in the reader's language; `str()` of anything else."""
-    return translate(language(), text) if isinstance(text, Phrase | Exception) else str(text)
+    return without_rule_id(translate(language(), text)) if isinstance(text, Phrase | Exception) else str(text)
+
+
+def without_rule_id(message: str) -> str:
+    """Drop the specification's id with which `describe_error` ends an error. It tells an organiser nothing."""
+    return _RULE_ID.sub("", message)
 
 
 def as_sentence(text: object) -> str:

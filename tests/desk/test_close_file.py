@@ -59,6 +59,7 @@ def test_trustees_are_asked_and_shown_and_a_hold_keeps_everything(
         assert "Tick the box" in desk.press(CLOSE).alert
         desk.fill(reason="Case 12").press("Keep everything for now")
         assert "during a hold: Case 12" in desk.post("close/", action="close", confirm="on").alert
+        assert "ARC-5" not in desk.alert
         assert ERASED in desk.press("The challenge is over").fill(confirm=True).press(CLOSE).text
         send_due()
         seat = election.exchange.seat(first)

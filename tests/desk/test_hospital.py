@@ -11,6 +11,7 @@ from pathlib import Path
 
 import httpx
 import pytest
+from tests.cli.conftest import succeed
 
 from desk.test_hosted_election import site  # noqa: F401
 from evote import BallotBox, Choice, encrypt_ballot
@@ -19,11 +20,12 @@ from evote._readers.roll.prepared_roll import PreparedRoll
 from evote._readers.roll.reading import read_roll
 from evote.manifest.hospital_election_drafts import hospital_draft
 from evote.record.roll import Roll
+from support.desk_archive import verify_archive
 from support.desk_client import NOW, Laptop
 from support.desk_data import text_of_pdf
 from support.django_in_process import site_environment
 from support.form_client import Tab
-from support.hospital_desk import FILES, TRUSTEES, name_bureau, read_candidates, read_electors
+from support.hospital_desk import FILES, OPTIONS, name_bureau, read_candidates, read_electors
 from support.hosted_desk import CLOSES, HOUR, HOURS, OPENS, Bureau, Site, hosting
 from support.openid_provider import ISSUER, Crooked, onward
 from voting_site.desk.election_folders import DeskElection
@@ -267,10 +269,15 @@ def test_hospital_election_goes_from_the_example_files_to_destroyed_shares(
 
     read_electors(desk.save(HOURS))
     assert all(words in desk.text for words in ("CSN, Médecine (Hospitalo-universitaires)", "Disponibilité"))
-    name_bureau(desk.press("Continue")).press("Submit the election")
+    desk.press("Continue").read((FILES / "bureau.csv").read_bytes()).save(
+        OPTIONS | {"key_holder": "trustees"}
+    )
+    assert ", ".join(person.name for person in imported.contests[0].lists[0].candidates) in desk.text
+    desk.press("Submit the election")
     bureau = Bureau(desk.office.folder, tmp_path / "bureau")
+    trustees = [member.id for _group, member in desk.office.draft.policy.members]
     bureau.join()
-    bureau.sign_all(*TRUSTEES)
+    bureau.sign_all(*trustees)
     address = site.look().page.find(id="address").text
     provider.changes = {"SubjectNameID": "899900001613", "acr": "eidas1"}
     doctor = Tab(desk.application).visit(f"{address}sign-in/").press("Use Pro Santé Connect")
@@ -287,15 +294,18 @@ def test_hospital_election_goes_from_the_example_files_to_destroyed_shares(
             ballot = encrypt_ballot(box.public, box.slot(voter, contest.id), Choice.list(contest.lists[0].id))
             box.cast(voter, ballot.to_bytes())
     site.move_to(CLOSES + HOUR)
-    bureau.sign_all(*TRUSTEES)
+    bureau.sign_all(*trustees)
     site.return_at(CLOSES + 2 * HOUR)
     assert "Results of the 24 ballots" in desk.text
     assert "Prepare the second round" not in desk.text  # although seats are vacant
     assert contest.lists[0].candidates[0].name in text_of_pdf(desk.download("Download the minutes"))
 
+    assert voters[0].encode() in verify_archive(*desk.fetch_archive(), tmp_path)
+    succeed("verify", tmp_path / "archive.tar")
+
     desk.follow("Close the file").fill(confirm=True).press("Close the file")
-    bureau.play(*TRUSTEES, steps=("destroy",))
-    assert desk.step("close/").text.count("destroyed") == len(TRUSTEES)
+    bureau.play(*trustees, steps=("destroy",))
+    assert desk.step("close/").text.count("destroyed") == len(trustees)
 
 
 def test_rules_of_a_body_are_changed_on_the_hosted_desk(site: Site) -> None:

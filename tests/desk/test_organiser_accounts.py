@@ -90,6 +90,26 @@ def test_sign_in_leads_on_to_a_linked_election_of_this_site_only(site: Site, hos
     assert tab.path == (HOME if host else wanted)
 
 
+def test_sign_in_leads_back_to_any_page_of_this_site_and_to_no_other(site: Site) -> None:
+    def lands_at(wanted: str) -> str:
+        answer = site.desk.http.get("/office/", params={"next": wanted}, follow_redirects=False)
+        return answer.headers["Location"]
+
+    for wanted in (f"{HOME}elections/club/ballots/?ballot=a", "/e/club/bureau/messages/reminder/"):
+        assert lands_at(wanted) == wanted
+    for wanted in (
+        "https://localhost:1/",
+        "/\\localhost:1",
+        "///localhost:1",
+        "/\t/localhost:1",
+        "sign-out",
+        HOME,
+    ):
+        assert lands_at(wanted) == f"{HOME}?signed-in"
+    # A button's address leads to its election.
+    assert site.desk.begin("lists").step("second-round/").path == f"{HOME}elections/essai/"
+
+
 def is_dead(site: Site, link: str) -> bool:
     return tab_at(site, link).response.status_code == 404
 

@@ -3,7 +3,6 @@
 
 from __future__ import annotations
 
-import re
 from typing import cast
 
 from django.contrib.auth import update_session_auth_hash
@@ -13,6 +12,7 @@ from django.contrib.auth.models import User
 from django.http import HttpRequest, HttpResponse
 from django.shortcuts import redirect, render
 from django.urls import reverse
+from django.utils.http import url_has_allowed_host_and_scheme
 from django.views.decorators.http import require_http_methods
 
 from voting_site.backup_state import request_backup
@@ -26,20 +26,26 @@ from voting_site.pages.vote_list import listed_votes
 def office(request: HttpRequest) -> HttpResponse:
     """Make a new officer choose a password, and redirect other officers to the page for their role."""
     officer = cast("User", request.user)
+    wanted = _wanted_page(request)
     if officer.has_usable_password() or not officer.is_staff:
         if officer.has_perm(ORGANISER):
             recovery_codes.show_if_missing(request)
-            desk, wanted = reverse("desk:index"), request.GET.get("next", "")
-            # Emails link to an election's overview. Nothing else is followed, so no link can lead off the site.
-            is_overview = re.fullmatch(re.escape(desk) + "elections/[a-z0-9-]+/", wanted)
-            return redirect(wanted if is_overview else f"{desk}?signed-in")
+            desk = reverse("desk:index")
+            return redirect(wanted if wanted not in ("", desk) else f"{desk}?signed-in")
         return _choose_vote(request, officer)
     form = SetPasswordForm(officer, request.POST or None)
     if not form.is_valid():
         return render(request, "office/password.html", {"form": form})
     update_session_auth_hash(request, form.save())
     request_backup()
-    return redirect("office")
+    return redirect(reverse("office", query={"next": wanted} if wanted else None))
+
+
+def _wanted_page(request: HttpRequest) -> str:
+    """Return the page that sent the officer to the sign-in; only a path, so that no link can lead off the site."""
+    wanted = request.GET.get("next", "")
+    is_path = wanted.startswith("/") and wanted.isprintable()
+    return wanted if is_path and url_has_allowed_host_and_scheme(wanted, allowed_hosts=None) else ""
 
 
 def _choose_vote(request: HttpRequest, officer: User) -> HttpResponse:

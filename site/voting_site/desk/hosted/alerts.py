@@ -21,7 +21,7 @@ from evote.web._hosting.screens.page_locale import language
 from voting_site.desk.hosted.restore_summary import describe_backup
 from voting_site.desk.roll import voter_import
 from voting_site.desk.status import ElectionStatus
-from voting_site.form_validation import translated
+from voting_site.form_validation import translated, without_rule_id
 from voting_site.outbox import status as outbox
 from voting_site.support import support_for
 
@@ -85,7 +85,7 @@ def alerts_of(status: ElectionStatus, offered: set[str]) -> Iterator[DeskAlert]:
 def _with_detail(alert: Alert) -> str:
     failing = _("The server could not take the next step, and keeps trying.")
     text = failing if alert.kind == "failure" else translated(alert.text)
-    return f"{text} {alert.detail(language())}".strip()
+    return f"{text} {without_rule_id(alert.detail(language()))}".strip()
 
 
 def _sign_in_warning(status: ElectionStatus) -> str:

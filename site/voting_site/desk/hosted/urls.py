@@ -3,8 +3,11 @@
 
 from __future__ import annotations
 
+from http import HTTPStatus
+
 from django.conf import settings
 from django.http import Http404, HttpRequest, HttpResponse
+from django.shortcuts import redirect
 from django.urls import path
 from django.views.decorators.csrf import csrf_exempt, csrf_protect
 
@@ -38,7 +41,11 @@ def _for_organisers(view: View) -> View:
         if not settings.DESK:
             raise Http404
         request.upload_handlers = organiser_upload_handlers(request)
-        return csrf_protect(view)(request, **kwargs)  # type: ignore[return-value]
+        response = csrf_protect(view)(request, **kwargs)
+        # A button that was pressed after the session had ended comes back from the sign-in as a GET.
+        if response.status_code == HTTPStatus.METHOD_NOT_ALLOWED and request.method == "GET":
+            return redirect("desk:election", kwargs["name"])
+        return response  # type: ignore[return-value]
 
     return wrapper
 

@@ -58,8 +58,11 @@ def role_in_policy(policy: KeyPolicy, member: Member) -> str:
 
 
 def quorum_in_words(policy: KeyPolicy) -> str:
-    """Say how many trustees can decrypt. Groups are named only if there are several."""
+    """Say how many trustees can decrypt. Groups have names in one language, so roles are used where they suffice."""
     group, *others = policy.groups
+    if others and is_expressible(policy) and {member.role for member in group.members} >= {*_OFFICERS}:
+        words = _("the chair or the secretary, and %(needed)s of the %(all)s other trustees")
+        return words % {"needed": others[0].threshold, "all": others[0].size}
     if others:
         return translated(describe_quorum(policy))
     return _("%(needed)s of the %(all)s trustees") % {"needed": group.threshold, "all": group.size}

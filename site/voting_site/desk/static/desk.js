@@ -12,6 +12,50 @@ addEventListener("pagehide", () => {
 });
 addEventListener("pageshow", ({ persisted }) => persisted && location.reload());
 
+// A form that was sent after the session had ended is put back after the sign-in. It comes back whole, with any lines
+// that were added and the revision that it showed, so this runs before anything else looks at the page.
+const formName = (form) => {
+  const first = form.querySelector("input:not([type=hidden], [type=file], [type=password]), textarea, select");
+  return first && `${new URL(form.getAttribute("action") ?? "", location.href).pathname} ${first.name}`;
+};
+
+/** Return a form's content with what was typed, but for passwords. */
+function asTyped(form) {
+  const copy = form.cloneNode(true);
+  const chosen = [...form.querySelectorAll("option")].map(({ selected }) => selected); // a copy forgets these
+  copy.querySelectorAll("option").forEach((option, at) => option.toggleAttribute("selected", chosen[at]));
+  for (const area of copy.querySelectorAll("textarea")) area.textContent = area.value;
+  for (const input of copy.querySelectorAll("input:not([type=file], [type=password])")) {
+    input.setAttribute("value", input.value);
+    input.toggleAttribute("checked", input.checked);
+  }
+  for (const notice of copy.querySelectorAll("[data-unsent]")) notice.remove();
+  return copy.innerHTML;
+}
+
+function putBack({ name, content }) {
+  const form = all("main form").find((each) => formName(each) === name);
+  if (!form) return;
+  const token = form.elements.csrfmiddlewaretoken.value;
+  form.innerHTML = content; // the desk's own markup, in which the browser has escaped what was typed
+  form.elements.csrfmiddlewaretoken.value = token;
+  form.prepend(one("#unsent").content.cloneNode(true));
+  if ("guarded" in form.dataset) form.dataset.guarded = "changed";
+  form.closest("[data-live]")?.setAttribute("data-filled", "");
+  for (const folded of all("details")) folded.open ||= folded.contains(form);
+  form.querySelector("[data-unsent]").focus();
+}
+
+try {
+  const sent = JSON.parse(sessionStorage.getItem("sent"));
+  sessionStorage.removeItem("sent");
+  if (sent && document.referrer.includes("/office/sign-in/")) putBack(sent);
+  const keep = ({ target: form }) => formName(form) && sessionStorage.setItem("sent", JSON.stringify({ name: formName(form), content: asTyped(form) }));
+  if (one("#unsent")) one("main").addEventListener("submit", keep, { capture: true });
+} catch {
+  // The browser allows no storage.
+}
+
 // Reloading must not send the form again, which would replace the link or the codes that were just passed on.
 if (one(":is(#link, #archive-codes)[data-secret]")) history.replaceState(null, "", location.href);
 
@@ -105,7 +149,8 @@ for (const form of all("[data-kept-in-tab]")) {
   try {
     const kept = JSON.parse(sessionStorage.getItem(location.pathname));
     const isUnsentDraft = form.elements.form_id && kept && !kept.isSent; // such a form has a new id at each visit
-    if (kept?.revision === revision || isUnsentDraft) for (const field of fields) field[stateOf(field)] = kept.values[keyOf(field)] ?? field[stateOf(field)];
+    if ("posted" in form.dataset) keep({ type: "answer" }); // the desk may have filled it from a table
+    else if (kept?.revision === revision || isUnsentDraft) for (const field of fields) field[stateOf(field)] = kept.values[keyOf(field)] ?? field[stateOf(field)];
     else sessionStorage.removeItem(location.pathname);
     if (one("[role=alert]")) keep({ type: "refusal" }); // what was refused counts as not sent
     for (const event of ["input", "submit"]) form.addEventListener(event, keep);

@@ -1,0 +1,54 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""An organiser whose session has ended signs in, and finds the form that they had sent."""
+
+from __future__ import annotations
+
+from pathlib import Path
+
+import pytest
+from playwright.sync_api import Browser, expect
+
+from desk.test_endings_browser import examine
+from support.desk import upload
+from support.hospital_desk import FILES
+from support.hosted_browser import BrowserSite, browser_site
+
+pytestmark = pytest.mark.e2e
+
+
+def save_while_signed_out(site: BrowserSite) -> None:
+    page = site.organiser.page
+    page.context.clear_cookies(name="sessionid")
+    site.organiser.press(page.get_by_role("button", name="Save and continue"))
+    page.fill("[name=username]", "organiser")
+    page.fill("[name=password]", "chosen at the first sign-in")
+    site.organiser.press(page.locator("main button"))
+    expect(page.locator("[data-unsent]")).to_be_focused()
+
+
+def test_typed_forms_come_back_after_the_sign_in(browser: Browser, axe: Path, tmp_path: Path) -> None:
+    with browser_site(browser, tmp_path) as site:
+        page, title = site.prepare().page, 'Praticiens "<b>"'
+        page.fill("#title", title)
+        page.check("[value=hospital]")
+        save_while_signed_out(site)
+        expect(page.locator("#title")).to_have_value(title)
+        site.organiser.press(page.get_by_role("button", name="Save and continue"))
+        expect(page.locator("[data-unsent]")).to_have_count(0)
+
+        # This table has a line more than the empty form.
+        page.goto(page.url.replace("/ballots/", "/bureau/"))
+        page.check("[name=key_holder][value=trustees]")
+        table = (FILES / "bureau.csv").read_bytes() + b"ROY;Ada;Delegate;ada@bureau.example\n"
+        with page.expect_navigation():
+            page.set_input_files("#table", upload("bureau.csv", table))
+        expect(page.locator("#name-0")).to_have_value("Hortense VALETTE")
+        page.fill("#name-6", "Ada Roy")
+        page.check("[name=small][value=publish]")
+        page.check("[name=ballot_audit][value=off]")
+        save_while_signed_out(site)
+        examine(page, axe, "come-back")
+        site.organiser.press(page.get_by_role("button", name="Save and continue"))
+        page.goto(f"{site.address}/office/desk/elections/{site.election.name}/review/")
+        expect(page.locator("main")).to_contain_text("Ada Roy delegate, ada@bureau.example")
+        assert site.organiser.broken == []
