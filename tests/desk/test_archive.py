@@ -7,10 +7,12 @@ from __future__ import annotations
 import io
 import tracemalloc
 from collections.abc import Iterator
+from datetime import timedelta
 from pathlib import Path
 from unittest.mock import patch
 
 import pytest
+from django.utils import timezone
 from tests.cli.conftest import succeed
 
 from desk import general_meeting
@@ -96,6 +98,17 @@ def test_download_takes_little_memory_and_counts_only_when_whole(desk: Desk) -> 
     assert sent == size
     assert peak < size / 16
     assert not archive.is_archive_awaited(election)
+
+
+def test_session_outlasts_a_slow_archive(desk: Desk) -> None:
+    from django.contrib.sessions.models import Session
+
+    def outlast_the_idle_timeout(*_arguments: object) -> tuple[dict[str, bytes], bool]:
+        Session.objects.filter(expire_date__lt=timezone.now() + timedelta(minutes=20)).delete()
+        return {}, True
+
+    with patch("evote.documents.render.render_documents", outlast_the_idle_timeout):
+        assert "Write down the archive codes" in desk.fill(KEEPERS).press("Make the archive").text
 
 
 def test_archive_can_be_given_up_only_after_it_has_failed(desk: Desk) -> None:

@@ -55,7 +55,7 @@ def test_desk_tally_produces_results_and_minutes_without_absent_trustee(stage) -
     assert f"Your turn, {FORGETFUL}" in heard
     assert f"Signed by {ABSENT}" not in heard
     assert "Nobody else signs" in heard
-    assert "KEY-9" in heard
+    assert "The code is wrong" in heard
     verify_nothing_in_clear(machine)
     with laptop(machine) as at:
         assert "Past elections" in at.text
@@ -233,7 +233,7 @@ def test_trustee_can_supply_key_share_by_upload_path_or_usb_drive(stage) -> None
         assert at.press("Yes").field("secret")
         at.press("Back").press("Claire Petit")
         at.give_share(("other.share", next(at.sticks.glob("ANNE/*.share")).read_bytes()))
-        assert "KEY-8" in at.alert
+        assert "share of another key" in at.alert
         at.press("Try again").fill(path="Downloads/mine.share").press_enter()
         assert "Signed by Claire Petit" in at.reply(".button", secret=HOLDERS["Claire Petit"]).text
         assert "Next to sign: Paul Garnier" in at.text

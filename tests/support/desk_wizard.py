@@ -48,7 +48,7 @@ class Room:
         self.heard.append(whole)
         assert len(self.heard) < 2000, whole
         failure = page.find(role="alert")
-        assert not failure or "KEY-9" in failure.text, whole
+        assert not failure or "The code is wrong" in failure.text, whole
         self.at.look(f"{'count' if self.counting else 'ceremony'}-{kind}")
         who = next((name for name in HOLDERS if name in text_of(page.h1)), "")
         getattr(self, f"_{kind}")(who, text_of(form), form)
