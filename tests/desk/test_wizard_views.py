@@ -233,7 +233,7 @@ def test_trustee_can_supply_key_share_by_upload_path_or_usb_drive(stage) -> None
         assert at.press("Yes").field("secret")
         at.press("Back").press("Claire Petit")
         at.give_share(("other.share", next(at.sticks.glob("ANNE/*.share")).read_bytes()))
-        assert "share of another key" in at.alert
+        assert "is the share file of Anne Lefèvre, not of Claire Petit" in at.alert
         at.press("Try again").fill(path="Downloads/mine.share").press_enter()
         assert "Signed by Claire Petit" in at.reply(".button", secret=HOLDERS["Claire Petit"]).text
         assert "Next to sign: Paul Garnier" in at.text

@@ -42,6 +42,9 @@ class BrowserSite:
 
     def sign_in(self) -> None:
         page = self.organiser.page
+        # An overview that was polling while the clock leapt may have kept the session alive.
+        page.goto("about:blank")
+        page.context.clear_cookies(name="sessionid")
         page.goto(f"{self.address}/office/desk/")
         page.locator("[name=username]").fill("organiser")
         page.locator("[name=password]").fill("chosen at the first sign-in")

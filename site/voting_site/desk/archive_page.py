@@ -83,7 +83,7 @@ def download_archive(request: HttpRequest, status: ElectionStatus, digest: str) 
     desk_election = status.desk_election
     made = last_archive(desk_election) if may_be_archived(desk_election) else None
     if not (made and made.digest == digest and is_file(path := archive_path(desk_election, made))):
-        raise FormError(_("This archive is no longer here, and its codes open no other."))
+        raise FormError(_("This archive is no longer here, and its archive codes open no other."))
     headers = {
         "Content-Disposition": f'attachment; filename="{archive_name(desk_election)}"',
         "Content-Length": str(path.stat().st_size),
