@@ -185,6 +185,24 @@ def test_retry_of_a_reminder_does_not_show_whether_one_address_failed(
     assert desk.visit(LIST).text == shown
 
 
+def test_retry_does_not_write_twice_to_a_voter_whose_message_is_on_its_way(
+    site: Site, smtp: SmtpServer
+) -> None:
+    from voting_site.mailings import retries
+    from voting_site.outbox.models import Mailing, Message
+
+    open_vote(site)
+    order(site, "reminder")
+    deliver(site, smtp, LATER)
+    mailing = Mailing.objects.get(kind="reminder")
+    on_its_way = Message.objects.filter(pk=mailing.messages.first().pk)
+    on_its_way.update(state="sending")
+    retries.retry(mailing)
+    on_its_way.update(state="queued")
+    site.clock.shift(10)
+    assert deliver(site, smtp) == EVERYBODY
+
+
 @pytest.mark.exhaustive
 def test_reminder_that_nobody_got_can_be_reworded_at_once(site: Site, smtp: SmtpServer) -> None:
     desk = open_vote(site)

@@ -35,7 +35,9 @@ def can_retry(mailing: Mailing) -> bool:
 def retry(mailing: Mailing) -> None:
     """Queue a mailing again for those who did not get it, or may not have."""
     # A reminder keeps no trace of an address that was refused as wrong, which a faulty server says of every address.
-    if progress_of(mailing).has_failed:
+    # So it starts afresh, but not while the sender may deliver one of its messages, which would then go twice.
+    progress = progress_of(mailing)
+    if progress.has_failed and not progress.is_pending:
         control.delete_messages(mailing, unsent_messages(mailing))
         started = Mailing.objects.filter(pk=mailing.pk, stage=Mailing.Stage.STARTED)
         started.update(stage=Mailing.Stage.SCHEDULED, cursor="", addressed=0, unconfirmed=0, sent=0)
