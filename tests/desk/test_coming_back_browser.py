@@ -16,14 +16,29 @@ from support.hosted_browser import BrowserSite, browser_site
 pytestmark = pytest.mark.e2e
 
 
-def save_while_signed_out(site: BrowserSite) -> None:
+def save_and_sign_in(site: BrowserSite, name: str) -> None:
     page = site.organiser.page
     page.context.clear_cookies(name="sessionid")
     site.organiser.press(page.get_by_role("button", name="Save and continue"))
-    page.fill("[name=username]", "organiser")
+    page.fill("[name=username]", name)
     page.fill("[name=password]", "chosen at the first sign-in")
     site.organiser.press(page.locator("main button"))
-    expect(page.locator("[data-unsent]")).to_be_focused()
+
+
+def save_while_signed_out(site: BrowserSite) -> None:
+    save_and_sign_in(site, "organiser")
+    expect(site.organiser.page.locator("[data-unsent]")).to_be_focused()
+
+
+def add_colleague() -> None:
+    from django.contrib.auth.models import User
+
+    first = User.objects.get(username="organiser")
+    colleague = User.objects.create(
+        username="colleague", password=first.password, is_staff=True, last_login=first.last_login
+    )
+    colleague.groups.set(first.groups.all())
+    colleague.user_permissions.set(first.user_permissions.all())
 
 
 def test_typed_forms_come_back_after_the_sign_in(browser: Browser, axe: Path, tmp_path: Path) -> None:
@@ -52,3 +67,13 @@ def test_typed_forms_come_back_after_the_sign_in(browser: Browser, axe: Path, tm
         page.goto(f"{site.address}/office/desk/elections/{site.election.name}/review/")
         expect(page.locator("main")).to_contain_text("Ada Roy delegate, ada@bureau.example")
         assert site.organiser.broken == []
+
+
+def test_typed_form_does_not_come_back_for_another_organiser(browser: Browser, tmp_path: Path) -> None:
+    with browser_site(browser, tmp_path) as site:
+        page = site.prepare().page
+        page.fill("#title", "Not yet announced")
+        add_colleague()
+        save_and_sign_in(site, "colleague")
+        assert page.input_value("#title") == ""
+        assert "Not yet announced" not in page.evaluate("JSON.stringify(sessionStorage)")

@@ -49,9 +49,10 @@ function putBack({ name, content }) {
 try {
   const sent = JSON.parse(sessionStorage.getItem("sent"));
   sessionStorage.removeItem("sent");
-  if (sent && document.referrer.includes("/office/sign-in/")) putBack(sent);
-  const keep = ({ target: form }) => formName(form) && sessionStorage.setItem("sent", JSON.stringify({ name: formName(form), content: asTyped(form) }));
-  if (one("#unsent")) one("main").addEventListener("submit", keep, { capture: true });
+  const organiser = one("#unsent")?.dataset.organiser; // somebody else may sign in at this tab
+  if (sent && sent.organiser === organiser && document.referrer.includes("/office/sign-in/")) putBack(sent);
+  const keep = ({ target: form }) => formName(form) && sessionStorage.setItem("sent", JSON.stringify({ organiser, name: formName(form), content: asTyped(form) }));
+  if (organiser) one("main").addEventListener("submit", keep, { capture: true });
 } catch {
   // The browser allows no storage.
 }
