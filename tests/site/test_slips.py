@@ -86,6 +86,21 @@ def test_held_key_casts_nothing(served: LocalSite, browser: Browser, size: dict)
     casts_only_now(anna)
 
 
+def test_slow_press_of_the_space_bar_casts(served: LocalSite, browser: Browser, size: dict) -> None:
+    """Many switches send a space, and their users may hold it until it repeats."""
+    anna = at_the_choice(served, browser, size)
+    button, keys = anna.page.locator(".confirm"), anna.page.keyboard
+    anna.click("Continue")
+    expect(button).to_be_visible()
+    button.focus()
+    expect(button).to_be_enabled()
+    for _ in range(3):
+        keys.down("Space")
+    keys.up("Space")
+    assert anna.run("return 'keep' in document.body.dataset")
+    anna.heading("You have voted!")
+
+
 def test_button_that_shifts_under_a_press_casts_nothing(
     served: LocalSite, browser: Browser, size: dict
 ) -> None:

@@ -1583,12 +1583,14 @@ function onDeliberatePress(button, act) {
   let place = "";
   let timer;
   let frame = 0;
+  let isKeyMeant = false;
   const isWaiting = () => button.hasAttribute("aria-disabled") || placeOf(button) !== place;
   function wait() {
     const { left, right, top, bottom } = button.getBoundingClientRect();
     const { clientX: x, clientY: y } = pressed;
     const isUnderFinger = Math.max(left - x, x - right, top - y, y - bottom) < PIXELS_OF_DRIFT;
     place = placeOf(button);
+    isKeyMeant = false;
     button.setAttribute("aria-disabled", "true");
     clearTimeout(timer);
     timer = setTimeout(() => button.removeAttribute("aria-disabled"), isUnderFinger ? MILLISECONDS_UNDER_A_FINGER : MILLISECONDS_TO_SEE_IT);
@@ -1601,8 +1603,10 @@ function onDeliberatePress(button, act) {
   }
   addEventListener("pointerdown", (event) => pressed = event, { capture: true, passive: true });
   button.addEventListener("pointerdown", () => isWaiting() && wait());
-  button.addEventListener("keydown", (event) => {
-    if (["Enter", " "].includes(event.key) && (event.repeat || isWaiting())) wait();
+  button.addEventListener("keydown", ({ key, repeat }) => {
+    if (!["Enter", " "].includes(key)) return;
+    if (isWaiting() || repeat && !isKeyMeant) wait();
+    else isKeyMeant = true;
   });
   button.addEventListener("click", ({ detail }) => isWaiting() || detail > 1 ? wait() : act());
   return () => {

@@ -21,6 +21,8 @@ export function onDeliberatePress(button, act) {
   /** @type {ReturnType<typeof setTimeout> | undefined} */
   let timer;
   let frame = 0;
+  /** Whether a key went down on the ready button. A slow hand, or a switch, may hold it until it repeats. */
+  let isKeyMeant = false;
   const isWaiting = () => button.hasAttribute("aria-disabled") || placeOf(button) !== place;
 
   function wait() {
@@ -28,6 +30,7 @@ export function onDeliberatePress(button, act) {
     const { clientX: x, clientY: y } = pressed;
     const isUnderFinger = Math.max(left - x, x - right, top - y, y - bottom) < PIXELS_OF_DRIFT;
     place = placeOf(button);
+    isKeyMeant = false;
     button.setAttribute("aria-disabled", "true"); // unlike `disabled`, it keeps the focus and hears presses
     clearTimeout(timer);
     timer = setTimeout(() => button.removeAttribute("aria-disabled"), isUnderFinger ? MILLISECONDS_UNDER_A_FINGER : MILLISECONDS_TO_SEE_IT);
@@ -44,8 +47,10 @@ export function onDeliberatePress(button, act) {
   addEventListener("pointerdown", (event) => (pressed = event), { capture: true, passive: true });
   // A press that began too early must not count when it ends, and nor must the next of an impatient series.
   button.addEventListener("pointerdown", () => isWaiting() && wait());
-  button.addEventListener("keydown", (event) => {
-    if (["Enter", " "].includes(event.key) && (event.repeat || isWaiting())) wait();
+  button.addEventListener("keydown", ({ key, repeat }) => {
+    if (!["Enter", " "].includes(key)) return;
+    if (isWaiting() || (repeat && !isKeyMeant)) wait();
+    else isKeyMeant = true;
   });
   button.addEventListener("click", ({ detail }) => (isWaiting() || detail > 1 ? wait() : act()));
 
