@@ -73,6 +73,7 @@ def test_typed_form_does_not_come_back_for_another_organiser(browser: Browser, t
     with browser_site(browser, tmp_path) as site:
         page = site.prepare().page
         page.fill("#title", "Not yet announced")
+        page.evaluate("sessionStorage.setItem('/the/page/of/another/step/', 'Not yet announced')")
         add_colleague()
         save_and_sign_in(site, "colleague")
         assert page.input_value("#title") == ""

@@ -7,14 +7,14 @@ import re
 from datetime import timedelta
 from email import message_from_bytes, policy
 from smtplib import SMTPAuthenticationError
-from unittest.mock import patch
+from unittest.mock import Mock, patch
 
 import pypdfium2
 import pytest
 from django.core import mail
 
 from support import site_stages
-from support.django_in_process import texts
+from support.django_in_process import start_django, texts
 from support.outbox import refusing, send_due
 from support.site_browser import LARGE, PEOPLE
 from support.site_client import Stranger, officer
@@ -229,3 +229,23 @@ def test_invitation_that_is_still_refused_is_shown_and_fails_at_the_closing(site
     site.clock.move_to(site_stages.CLOSES)
     send_due()
     assert "Could not be sent 1 Sent 3" in officer(site, "member").visit(LIST).text
+
+
+def test_extension_is_not_news_again_when_one_of_its_elections_closes(
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
+    start_django()
+    from voting_site.mailings import scheduling
+
+    def extended(digest: bytes) -> Mock:
+        act = Mock(change=Mock(spec=scheduling.HoursChange), **{"digest.return_value": digest})
+        return Mock(public=Mock(amendments=[act]), phase="open", closed_early=None)
+
+    first, second = extended(b"1"), extended(b"2")
+    monkeypatch.setattr(scheduling, "served_elections", lambda: [first, second])
+    monkeypatch.setattr(scheduling, "vote_status_of", lambda served: served)
+    told = scheduling.last_extension()
+    first.phase = "closed"
+    assert scheduling.last_extension() == told != ""
+    second.phase = "closed"
+    assert scheduling.last_extension() == ""

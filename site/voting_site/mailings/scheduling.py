@@ -74,14 +74,17 @@ def last_resumption() -> datetime | None:
 
 
 def last_extension() -> str:
-    """Return a digest of the extensions that set the closing times of the current vote's open elections; or ""."""
-    digests = []
+    """Return a digest of the current vote's last extensions, while one of their elections is not over; or "".
+
+    It stays the same when another of them closes, so that voters who were told are not owed the news again.
+    """
+    digests, is_running = [], False
     for served in served_elections():
-        changes = [act for act in served.public.amendments if isinstance(act.change, HoursChange)]
-        status = vote_status_of(served)
-        if changes and status.phase in ("before", "open") and not status.closed_early:
+        if changes := [act for act in served.public.amendments if isinstance(act.change, HoursChange)]:
             digests.append(changes[-1].digest())
-    return hashlib.sha256(b"".join(digests)).hexdigest() if digests else ""
+            status = vote_status_of(served)
+            is_running |= status.phase in ("before", "open") and not status.closed_early
+    return hashlib.sha256(b"".join(digests)).hexdigest() if is_running else ""
 
 
 def untold_news() -> dict[str, bool]:

@@ -47,11 +47,16 @@ function putBack({ name, content }) {
 }
 
 try {
+  // Somebody else may sign in at this tab, and must find nothing that the last organiser typed.
+  const organiser = one("#unsent")?.dataset.organiser;
+  if (organiser && sessionStorage.getItem("organiser") !== organiser) {
+    sessionStorage.clear();
+    sessionStorage.setItem("organiser", organiser);
+  }
   const sent = JSON.parse(sessionStorage.getItem("sent"));
   sessionStorage.removeItem("sent");
-  const organiser = one("#unsent")?.dataset.organiser; // somebody else may sign in at this tab
-  if (sent && sent.organiser === organiser && document.referrer.includes("/office/sign-in/")) putBack(sent);
-  const keep = ({ target: form }) => formName(form) && sessionStorage.setItem("sent", JSON.stringify({ organiser, name: formName(form), content: asTyped(form) }));
+  if (sent && document.referrer.includes("/office/sign-in/")) putBack(sent);
+  const keep = ({ target: form }) => formName(form) && sessionStorage.setItem("sent", JSON.stringify({ name: formName(form), content: asTyped(form) }));
   if (organiser) one("main").addEventListener("submit", keep, { capture: true });
 } catch {
   // The browser allows no storage.
