@@ -102,7 +102,7 @@ MIDDLEWARE = [
     "voting_site.vote_routing.select_vote",
     "voting_site.serving.page_compression.PageCompression",
     "voting_site.serving.middleware.headers_and_preferences",
-    "django.contrib.sessions.middleware.SessionMiddleware",
+    "voting_site.sign_in.session_middleware.SessionMiddleware",
     "voting_site.serving.middleware.select_language",
     "django.middleware.common.CommonMiddleware",
     "django.middleware.csrf.CsrfViewMiddleware",

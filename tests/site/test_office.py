@@ -207,6 +207,15 @@ def kiosk(serve_site: Callable[..., LocalSite]) -> LocalSite:
 
 
 @pytest.mark.e2e
+def test_kiosk_session_ends_after_two_minutes_without_its_page(kiosk: LocalSite) -> None:
+    anna = signed_in(kiosk, LINA)
+    kiosk.clock.shift(110)
+    assert anna.visit("/scrutins/").path == "/scrutins/"
+    kiosk.clock.shift(125)
+    assert anna.visit("/scrutins/").path == "/sign-in/"
+
+
+@pytest.mark.e2e
 def test_kiosk_browser_keeps_no_voter_data_after_sign_out(kiosk: LocalSite, browser: Browser) -> None:
     with browser.new_context(locale="en-GB") as context:
         person = Person(context, kiosk, "lina", "en")

@@ -181,3 +181,31 @@ def test_check_follows_a_change_of_language_and_no_receipt_is_offered_after_the_
     expect(anna.page.locator("[data-fact=title] dd")).to_have_text(title)
     anna.visit("/scrutins/")
     anna.reads("Check my ballot")
+
+
+@on_both_hosts
+def test_choice_leaves_with_its_voter(served: LocalSite, browser: Browser) -> None:
+    context = browser.new_context(**LARGE)
+    context.clock.install()
+    anna = served.person(context, "anna", "en")
+    anna.sign_in()
+    anna.visit(f"/scrutins/{served.place}/{CONTEST}/")
+    anna.choose(CHOICES["a"])
+    served.person(context, "paul", "en").sign_in()
+    context.clock.fast_forward(6000)
+    has_left(anna, "Lemaire")
+
+
+def test_sign_out_without_a_network_ends_the_session(served: LocalSite, browser: Browser) -> None:
+    anna, _reference = voted(served, browser, LARGE)
+    context, api = anna.page.context, anna.run("return JSON.parse(settings.textContent).api")
+    anna.click("Sign out")
+    context.set_offline(True)
+    with anna.page.expect_event("framenavigated"):
+        anna.click("Sign out without saving")
+    context.set_offline(False)
+    paul = served.person(context, "paul", "en")
+    paul.visit("/proof/")
+    assert paul.run("return fetch(`${arguments[0]}/voter`).then(({ status }) => status)", api) == 401
+    paul.visit("/scrutins/")
+    assert "/sign-in/" in paul.page.url

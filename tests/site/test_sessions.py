@@ -86,3 +86,27 @@ def test_new_secret_ends_sessions() -> None:
     cookie = new_cookie()
     with override_settings(SECRET_KEY="another"):
         assert not SessionStore().exists(cookie)
+
+
+def test_request_that_a_sign_out_overtakes_is_answered_and_revives_nothing() -> None:
+    from django.conf import settings
+    from django.http import HttpResponse
+    from django.test import RequestFactory
+
+    from voting_site.sign_in.session_middleware import SessionMiddleware
+    from voting_site.sign_in.sessions import SessionStore
+
+    session = SessionStore()
+    session["voter"] = 1
+    session.save()
+
+    def view(request):
+        assert request.session["voter"] == 1
+        SessionStore().delete(session.session_key)
+        return HttpResponse("the page")
+
+    request = RequestFactory().get("/")
+    request.COOKIES[settings.SESSION_COOKIE_NAME] = session.session_key
+    response = SessionMiddleware(view)(request)
+    assert (response.content, list(response.cookies)) == (b"the page", [])
+    assert not SessionStore().exists(session.session_key)

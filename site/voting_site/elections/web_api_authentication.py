@@ -20,6 +20,7 @@ from voting_site.accounts.session_user import signed_in_user
 from voting_site.accounts.voter_usernames import voter_id
 from voting_site.officer_permissions import BUREAU, has_permission
 from voting_site.overload.outages import DATABASE_OUTAGES
+from voting_site.sign_in.session_middleware import has_signed_out
 from voting_site.votes import Vote
 
 
@@ -44,10 +45,10 @@ def _session_user(request: Request, cookie: str) -> Iterator[User | AnonymousUse
     """Yield the user whom a session cookie identifies, and afterwards give the database connection back."""
     close_old_connections()
     try:
-        django_request = HttpRequest()
-        django_request.session = import_module(settings.SESSION_ENGINE).SessionStore(
-            request.cookies.get(cookie)
-        )
+        django_request, session_key = HttpRequest(), request.cookies.get(cookie)
+        if has_signed_out(request.cookies, session_key):
+            session_key = None
+        django_request.session = import_module(settings.SESSION_ENGINE).SessionStore(session_key)
         yield signed_in_user(django_request)
     except DATABASE_OUTAGES:
         log_for_operator("The site's database does not answer.")

@@ -12,7 +12,6 @@ from django.conf import settings
 from django.contrib.auth.models import User
 from django.http import HttpRequest
 from django.template.loader import render_to_string
-from django.utils.crypto import salted_hmac
 from django.utils.html import format_html
 from django.utils.timezone import get_current_timezone_name
 
@@ -33,10 +32,11 @@ from voting_site.bilingual_settings import in_language
 from voting_site.elections.registry import served_elections
 from voting_site.presentation.accessibility_status import accessibility_status
 from voting_site.setting_dependent_phrases import organiser_name, provider_name, support_contact
+from voting_site.sign_in.session_middleware import sign_in_label
+from voting_site.sign_in.sessions import KIOSK_SECONDS
 from voting_site.support import support_for
 from voting_site.votes import current_vote
 
-KIOSK_SECONDS = 120
 """Idle time after which a kiosk signs the voter out, since somebody else may be standing there."""
 
 _HOME_PAGE_TOPICS = 8
@@ -180,7 +180,7 @@ def base_context(request: HttpRequest) -> dict[str, Any]:
         "support": support_for(vote),
         "assistance": _assistance(),
         **voter_context(voter_contests(request)),
-        "who": salted_hmac("page", request.session.session_key or "").hexdigest()[:16],
+        "who": sign_in_label(request.session.session_key),
         "openid": settings.OPENID
         and not vote.rehearsal
         and {"name": provider_name(), "cps": settings.PRO_SANTE_CONNECT},

@@ -51,6 +51,7 @@ from voting_site.sign_in.codes import is_code_queued, is_out_of_attempts, last_v
 from voting_site.sign_in.forms import CodeForm, NumberForm, SignInForm
 from voting_site.sign_in.links import account_with_secret
 from voting_site.sign_in.requirements import asks_number, letters_need_number, signs_in_by_link
+from voting_site.sign_in.sessions import AT_KIOSK_KEY
 from voting_site.votes import current_vote
 
 LOGOUT_URL_KEY = "leave"
@@ -225,6 +226,8 @@ def complete_sign_in(request: HttpRequest, account: Account, *, mailed: bool = F
     login(request, account.user, backend="django.contrib.auth.backends.ModelBackend")
     request.session[JUST_SIGNED_IN_KEY] = True
     request.session[SIGNED_IN_AT_KEY] = int(time.time())
+    if settings.KIOSK:
+        request.session[AT_KIOSK_KEY] = True
     if logout_url:
         request.session[LOGOUT_URL_KEY] = logout_url
     with preferring(account.language):  # rather than the language that an intruder chose

@@ -57,9 +57,15 @@ export class IdleTimer {
     this.#asked = Date.now();
   }
 
-  /** The page is being left. If that is for a sign-out, the other tabs follow, whatever the server answers. */
+  /**
+   * The page is being left. If that is for a sign-out, the other tabs follow, whatever the server answers.
+   *
+   * @returns {boolean} Whether it is.
+   */
   left() {
-    if (Math.abs(Date.now() - this.#asked) < MILLISECONDS_TO_SIGN_OUT && this.#last[0] === this.#who) this.#storage.removeItem(this.#entry);
+    const isSigningOut = Math.abs(Date.now() - this.#asked) < MILLISECONDS_TO_SIGN_OUT;
+    if (isSigningOut && this.#last[0] === this.#who) this.#storage.removeItem(this.#entry);
+    return isSigningOut;
   }
 
   /** Call this every second. */

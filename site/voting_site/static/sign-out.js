@@ -38,6 +38,8 @@ if (session) stayOrLeave();
 function stayOrLeave() {
   const button = find("#sign-out");
   const signedOut = () => dispatchEvent(new Event("signedout")); // see vote.js
+  // The network may be down, so the next request that arrives ends the session: see session_middleware.py.
+  const noteSignOut = () => (document.cookie = `signed-out-${body.dataset.who}=1; path=/; max-age=${body.dataset.session}; samesite=lax`);
   const reloaded = performance.getEntriesByType("navigation")[0]?.type === "reload";
   const timer = new IdleTimer({ who: body.dataset.who, length: session, reloaded, prefix }, kept, {
     isHeld: () => keeps() && !find("#receipt:not([hidden])"), // a receipt leaves with its voter
@@ -51,7 +53,7 @@ function stayOrLeave() {
     signOutInPlace() {
       const fields = new FormData(button.form);
       fields.set("idle", "");
-      return fetch(button.form.action, { method: "POST", body: fields });
+      return fetch(button.form.action, { method: "POST", body: fields }).finally(noteSignOut);
     },
     signedOut() { // what cannot be had again stays on the page: not who was there, nor their choice
       body.classList.add("left");
@@ -64,7 +66,7 @@ function stayOrLeave() {
     },
   });
   addEventListener("submit", ({ target }) => target.action === button.form.action && timer.asked());
-  addEventListener("pagehide", () => timer.left());
+  addEventListener("pagehide", () => timer.left() && noteSignOut());
   for (const event of ["pointerdown", "click", "keydown", "wheel", "input"])
     addEventListener(event, ({ isTrusted }) => isTrusted && timer.renew());
   addEventListener("news", () => timer.news());

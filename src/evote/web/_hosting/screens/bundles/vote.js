@@ -1571,7 +1571,7 @@ function watchSignIn(settings2, leave2) {
   stop2.signal.addEventListener("abort", () => clearInterval(timer));
   listen("signedout", () => stop2.abort());
   addEventListener("submit", ({ defaultPrevented }) => defaultPrevented || stop2.abort());
-  ask();
+  return ask;
 }
 
 // src/evote/web/_hosting/screens/static/slips.js
@@ -1687,6 +1687,7 @@ var controller = new Controller({ ...settings, label: find5("#opened")?.dataset.
   pause: (milliseconds) => new Promise((go) => (setTimeout(go, milliseconds), addEventListener("online", go, { once: true }))),
   reportCopy: () => fetch(`${document.body.dataset.path}copied/`, { method: "POST", headers: { "X-CSRFToken": find5("[name=csrfmiddlewaretoken]").value } })
 });
+var askSignIn = document.body.dataset.who ? void 0 : watchSignIn(settings, leave);
 addEventListener("signedout", signedOut);
 addEventListener("pagehide", () => controller.left());
 find5("#evidence a").addEventListener("click", () => controller.taken());
@@ -1705,6 +1706,7 @@ function signedOut() {
 }
 function leave() {
   signedOut();
+  if (controller.view.held) return;
   find5("main").hidden = true;
   location.replace(document.body.dataset.path);
 }
@@ -1791,7 +1793,7 @@ async function render() {
 function receiptShown() {
   order.forget();
   if (controller.state.taken) markTaken();
-  watchSignIn(settings, leave);
+  (askSignIn ??= watchSignIn(settings, leave))();
   addEventListener("pagehide", erase);
   addEventListener("pageshow", ({ persisted }) => persisted && location.reload());
 }

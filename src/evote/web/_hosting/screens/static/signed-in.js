@@ -25,10 +25,11 @@ async function isSignedOut({ api, voter, holder }) {
 }
 
 /**
- * Ask at once, since a receipt can come late. Then ask at intervals, and whenever somebody comes back to the page.
+ * Ask at intervals, and whenever somebody comes back to the page.
  *
  * @param {Settings} settings
  * @param {() => void} leave Called once the voter is signed out.
+ * @returns {() => Promise<unknown>} Asks at once.
  */
 export function watchSignIn(settings, leave) {
   const { body } = document;
@@ -60,5 +61,5 @@ export function watchSignIn(settings, leave) {
   // The voting site's own sign-out leads to a page of its own, and must not be interrupted on its way.
   listen("signedout", () => stop.abort());
   addEventListener("submit", ({ defaultPrevented }) => defaultPrevented || stop.abort());
-  ask();
+  return ask;
 }

@@ -76,6 +76,9 @@ const controller = new Controller({ ...settings, label: find("#opened")?.dataset
   reportCopy: () => fetch(`${document.body.dataset.path}copied/`, { method: "POST", headers: { "X-CSRFToken": find("[name=csrfmiddlewaretoken]").value } }),
 });
 
+/** A choice must leave with its voter too. The voting site tells its own pages of a sign-out, which a host does not. */
+let askSignIn = document.body.dataset.who ? undefined : watchSignIn(settings, leave);
+
 addEventListener("signedout", signedOut);
 addEventListener("pagehide", () => controller.left());
 find("#evidence a").addEventListener("click", () => controller.taken());
@@ -99,6 +102,7 @@ function signedOut() {
 /** Take the receipt away from a voter who is signed out, and then the page, which names them. */
 function leave() {
   signedOut();
+  if (controller.view.held) return; // it names nobody, and has yet to tell what became of a ballot
   find("main").hidden = true;
   location.replace(document.body.dataset.path);
 }
@@ -193,7 +197,7 @@ async function render() {
 function receiptShown() {
   order.forget();
   if (controller.state.taken) markTaken();
-  watchSignIn(settings, leave);
+  (askSignIn ??= watchSignIn(settings, leave))(); // a receipt can come late
   // A browser may keep a page for its «back» button, and the next voter may press that.
   addEventListener("pagehide", erase);
   addEventListener("pageshow", ({ persisted }) => persisted && location.reload());
