@@ -208,7 +208,7 @@ def kiosk(serve_site: Callable[..., LocalSite]) -> LocalSite:
 
 @pytest.mark.e2e
 def test_kiosk_session_ends_after_two_minutes_without_its_page(kiosk: LocalSite) -> None:
-    anna = signed_in(kiosk, LINA)
+    anna = signed_in(kiosk, PEOPLE["anna"])
     kiosk.clock.shift(110)
     assert anna.visit("/scrutins/").path == "/scrutins/"
     kiosk.clock.shift(125)
