@@ -8,10 +8,12 @@ from pathlib import Path
 import pytest
 from playwright.sync_api import Browser, expect
 
-from desk.test_endings_browser import examine
+from desk.test_endings_browser import examine, return_at
 from support.desk import upload
 from support.hospital_desk import FILES
-from support.hosted_browser import BrowserSite, browser_site
+from support.hosted_browser import OPENS, BrowserSite, browser_site
+from support.hosted_preparation import wait_for_stage
+from support.waiting import wait_until
 
 pytestmark = pytest.mark.e2e
 
@@ -20,6 +22,11 @@ def save_and_sign_in(site: BrowserSite, name: str) -> None:
     page = site.organiser.page
     page.context.clear_cookies(name="sessionid")
     site.organiser.press(page.get_by_role("button", name="Save and continue"))
+    sign_in(site, name)
+
+
+def sign_in(site: BrowserSite, name: str) -> None:
+    page = site.organiser.page
     page.fill("[name=username]", name)
     page.fill("[name=password]", "chosen at the first sign-in")
     site.organiser.press(page.locator("main button"))
@@ -78,3 +85,45 @@ def test_typed_form_does_not_come_back_for_another_organiser(browser: Browser, t
         save_and_sign_in(site, "colleague")
         assert page.input_value("#title") == ""
         assert "Not yet announced" not in page.evaluate("JSON.stringify(sessionStorage)")
+
+
+@pytest.mark.parametrize("language", ["en", pytest.param("fr", marks=pytest.mark.exhaustive)])
+def test_typed_message_comes_back_until_it_is_sent(
+    browser: Browser, axe: Path, tmp_path: Path, language: str, caplog: pytest.LogCaptureFixture
+) -> None:
+    with browser_site(browser, tmp_path, language) as site:
+        from voting_site.outbox.models import Mailing
+
+        page, text = site.organiser.page, "Vote </textarea> today"
+        site.prepare(real=True).general_meeting(with_trustees=False)
+        wait_for_stage(page, "scheduled")
+        messages = return_at(site, OPENS + 60, "voting") + "bureau/messages/"
+        for kind in ("results", "reminder"):
+            page.goto(f"{messages}{kind}/")
+            page.fill("#id_text", text)
+            page.context.clear_cookies(name="sessionid")
+            site.organiser.press(page.locator("[name=send]"))
+            sign_in(site, "organiser")
+            expect(page.locator("[data-unsent]")).to_be_focused()
+            expect(page.locator("#id_text")).to_have_value(text)
+        examine(page, axe, f"message-back-{language}")
+
+        # The page is left alone, and signs out by itself.
+        with page.expect_navigation():
+            page.evaluate("localStorage.setItem('active', `${document.body.dataset.who} 0`)")
+        site.sign_in()
+        page.goto(f"{messages}reminder/")
+        expect(page.locator("[data-unsent]")).to_be_focused()
+        site.organiser.press(page.locator("[name=send]"))
+        assert [mailing.text for mailing in Mailing.objects.exclude(kind="invitation")] == [text]
+
+        page.context.clear_cookies(name="sessionid")
+        page.goto(f"{messages}reminder/")
+        sign_in(site, "organiser")
+        expect(page.locator("#id_text")).to_have_value("")
+        wait_until(lambda: page.goto(messages) and page.locator("[name=retry]").count())
+        site.organiser.press(page.locator("[name=retry]"))
+        examine(page, axe, f"message-retried-{language}")
+        assert site.organiser.broken == []
+    records = caplog.get_records("call")
+    records[:] = [record for record in records if "clock has leapt" not in record.getMessage()]

@@ -24,6 +24,8 @@ SEND, RETRY, LIST = "Send to the voters", "Try again for any who did not get it"
 NOBODY, UNTOLD = "Nobody is known to have got it", "extended, and the voters have not been told"
 EVERYBODY = [f"m{number}" for number in range(1, 8)]
 UNKNOWN_USER, FILTERED, LATER = "550 5.1.1 No such user", "550 Mail rejete. ofr_506", "450 4.2.0 Later"
+SMALLEST_TOTAL = "voting_site.mailings.progress.SMALLEST_TOTAL"
+WAKE_SENDER = "voting_site.outbox.queue.wake_sender"
 FAILURES = [UNKNOWN_USER, FILTERED, "554 5.7.1 Relay access denied", LATER, "421 4.3.0 Closing", STALL]
 
 
@@ -169,7 +171,9 @@ def test_announcement_names_who_did_not_get_it_and_is_retried_for_them_alone(
     assert "Sent 5 Blocked, or without a working address 2" in desk.visit(LIST).text
 
 
-@pytest.mark.parametrize("answer", [FILTERED, pytest.param(LATER, marks=pytest.mark.exhaustive)])
+@pytest.mark.parametrize(
+    "answer", [FILTERED, UNKNOWN_USER, pytest.param(LATER, marks=pytest.mark.exhaustive)]
+)
 def test_retry_of_a_reminder_does_not_show_whether_one_address_failed(
     site: Site, smtp: SmtpServer, answer: str
 ) -> None:
@@ -178,11 +182,87 @@ def test_retry_of_a_reminder_does_not_show_whether_one_address_failed(
     deliver(site, smtp, answer, ["m2", "m3"])
     shown = desk.visit(LIST).text
     assert "Voters concerned: 7" in shown
+    assert "Sent to those who can be reached. Fewer than ten messages failed, if any." in shown
     assert "M2" not in shown
     overview(site)
     site.cast({"3": "comptes=yes comite=ada-roy"})
     assert retry(site, smtp) == ["m2"]
+    assert "put back in the queue" in desk.text
     assert desk.visit(LIST).text == shown
+
+
+def test_retry_of_a_reminder_reaches_a_voter_who_could_not_be_written_to(
+    site: Site, smtp: SmtpServer, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    from django.contrib.auth.models import User
+
+    monkeypatch.setattr(SMALLEST_TOTAL, 2)
+    desk = open_vote(site)
+    for voter in ("m5", "m6", "m7"):
+        block(voter)
+    order(site, "reminder")
+    deliver(site, smtp)
+    shown = desk.visit(LIST).text
+    monkeypatch.setattr(WAKE_SENDER, lambda: None)
+    assert desk.press(RETRY).visit(LIST).text == shown
+    assert deliver(site, smtp) == []
+    assert desk.visit(LIST).text == shown
+    User.objects.filter(email="m6@example.org").update(is_active=True)
+    assert retry(site, smtp) == ["m6"]
+    assert desk.visit(LIST).text == shown
+
+
+def test_retry_that_comes_too_late_says_that_it_did_nothing(site: Site, smtp: SmtpServer) -> None:
+    from voting_site.outbox.models import Mailing
+
+    desk = open_vote(site)
+    order(site, "reminder")
+    deliver(site, smtp, FILTERED, ["m2"])
+    desk.visit(LIST)
+    Mailing.objects.filter(kind="reminder").update(stage="stopped")
+    assert "Nothing was sent again" in desk.press(RETRY).text
+    assert deliver(site, smtp) == []
+
+
+def test_reminder_with_many_failures_shows_that_its_retry_runs(
+    site: Site, smtp: SmtpServer, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(SMALLEST_TOTAL, 3)
+    desk = open_vote(site)
+    order(site, "reminder")
+    deliver(site, smtp, FILTERED, EVERYBODY[:4])
+    assert "Sent, but not to everybody." in desk.visit(LIST).text
+    assert "Stop sending" not in desk.text
+    monkeypatch.setattr(WAKE_SENDER, lambda: None)
+    desk.press(RETRY)
+    assert all(words in desk.text for words in ("still trying", "at least 3", "Stop sending"))
+    assert deliver(site, smtp) == EVERYBODY[:4]
+    assert "Sent to those who can be reached" in overview(site)
+
+
+@pytest.mark.parametrize(
+    ("kind", "smallest", "is_shown"), [("everybody", 10, True), ("reminder", 7, True), ("reminder", 8, False)]
+)
+def test_mailing_that_nobody_got_gives_its_cause_unless_that_could_name_a_voter(
+    site: Site, smtp: SmtpServer, monkeypatch: pytest.MonkeyPatch, kind: str, smallest: int, is_shown: bool
+) -> None:
+    monkeypatch.setattr(SMALLEST_TOTAL, smallest)
+    desk = open_vote(site)
+    order(site, kind)
+    deliver(site, smtp, "550 5.7.1 Not allowed")
+    for text in (desk.visit(LIST).text, overview(site)):
+        assert ("Most frequent cause: 550 5.7.1." in text) == is_shown
+        assert "provider checked. Settings" in text
+
+
+def test_second_reminder_is_refused_with_the_time_of_the_first_and_the_rule(site: Site) -> None:
+    from evote.web._hosting.screens.time_formatting import from_timestamp
+
+    desk = open_vote(site)
+    order(site, "reminder")
+    order(site, "reminder")
+    refusal = desk.text.partition("will not be sent: there is already one of this kind for ")[2]
+    assert str(from_timestamp(OPENS).year) in refusal.partition("at least an hour from that one")[0]
 
 
 def test_retry_does_not_write_twice_to_a_voter_whose_message_is_on_its_way(
@@ -211,7 +291,7 @@ def test_reminder_that_nobody_got_can_be_reworded_at_once(site: Site, smtp: Smtp
     desk.visit(f"{LIST}reminder/").fill(text="Other words").press(SEND)
     site.clock.shift(10)
     assert deliver(site, smtp) == EVERYBODY
-    assert "within an hour" in desk.visit(f"{LIST}reminder/").press(SEND).text
+    assert "at least an hour from that one" in desk.visit(f"{LIST}reminder/").press(SEND).text
 
 
 def test_each_extension_offers_its_mailing(site: Site, smtp: SmtpServer) -> None:

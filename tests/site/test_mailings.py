@@ -15,7 +15,7 @@ from django.core import mail
 
 from support import site_stages
 from support.django_in_process import start_django, texts
-from support.outbox import refusing, send_due
+from support.outbox import at_once, refusing, send_due
 from support.site_browser import LARGE, PEOPLE
 from support.site_client import Stranger, officer
 from voting_site.providers.outcomes import Deferred
@@ -108,14 +108,15 @@ def test_reminder_goes_to_those_who_have_not_voted_when_its_turn_comes(site) -> 
     assert "#id=" not in mail.outbox[0].body  # their identifiers came another way
     assert recipients() == ["hugo", "paul"]
     assert "Voters concerned: 2" in page.visit(LIST).text
-    assert "within an hour" in page.follow("Write a reminder").press(SEND).text
+    assert "at least an hour from that one" in page.follow("Write a reminder").press(SEND).text
 
 
 @pytest.mark.e2e
-def test_reminder_leaves_no_trace_of_a_voter_even_if_it_bounces(site, caplog) -> None:
+def test_reminder_that_bounces_shows_no_voter_and_leaves_no_trace_after_a_day(site, caplog) -> None:
     from django.contrib.auth.models import User
 
     from voting_site.outbox.models import Message
+    from voting_site.sending.dispatcher import Dispatcher
 
     page, helper = writing(site, "invitation").press(SEND), officer(site, "helper")
     recipients()
@@ -125,7 +126,7 @@ def test_reminder_leaves_no_trace_of_a_voter_even_if_it_bounces(site, caplog) ->
         return (
             helper.visit("/help-desk/identifiers/").text,
             page.visit("/bureau/").text,
-            list(Message.objects.values()),
+            list(Message.objects.exclude(mailing__kind="reminder").values()),
         )
 
     before = traces()
@@ -135,6 +136,11 @@ def test_reminder_leaves_no_trace_of_a_voter_even_if_it_bounces(site, caplog) ->
     assert (traces(), [record for record in caplog.records if record.name == "voting_site"]) == (before, [])
     assert "Voters concerned: 4" in page.visit(LIST).text
     assert "did not confirm" not in page.text
+    kept = Message.objects.filter(mailing__kind="reminder")
+    assert list(kept.values_list("account", "provider")) == [(None, "")] * 2
+    site.clock.shift(24 * 3600 + 1)
+    Dispatcher("email", at_once).tidy()
+    assert list(Message.objects.values()) == before[2]
 
 
 @pytest.mark.e2e

@@ -11,6 +11,7 @@ from django.db.models import QuerySet
 from django.utils import timezone
 from django.utils.translation import gettext as _
 
+from evote.web._hosting.screens.time_formatting import time_with_zone
 from voting_site.batches import rows_in_batches
 from voting_site.mailings.progress import progress_of
 from voting_site.outbox.models import Mailing, Message, State
@@ -81,9 +82,11 @@ def _add(mailing: Mailing, since: datetime | None) -> None:
     others = vote_mailings(mailing.kind).exclude(stage=Mailing.Stage.STOPPED)
     for other in others.filter(amendment=mailing.amendment, **near):
         if not progress_of(other).has_failed:
-            raise MailingRefused(
-                _("Another such message is sent within an hour of this time, so this one was not added.")
+            words = _(
+                "This message will not be sent: there is already one of this kind for %(time)s. Choose a time at "
+                "least an hour from that one."
             )
+            raise MailingRefused(words % {"time": time_with_zone(other.start)})
         recall(other)  # a filter may have refused its wording
     mailing.stage = Mailing.Stage.SCHEDULED
     mailing.save()

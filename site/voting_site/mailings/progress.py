@@ -6,10 +6,20 @@ from __future__ import annotations
 from dataclasses import dataclass
 from typing import Final
 
-from django.db.models import QuerySet
+from django.db.models import Count, QuerySet
 
 from voting_site.outbox import channels
-from voting_site.outbox.models import EMAIL, NOT_WRITTEN, PENDING, TEXT, Mailing, Message, Priority, State
+from voting_site.outbox.models import (
+    EMAIL,
+    NOT_WRITTEN,
+    PENDING,
+    TEXT,
+    UNREACHABLE,
+    Mailing,
+    Message,
+    Priority,
+    State,
+)
 
 SMALLEST_TOTAL: Final = 10
 """Failed reminders are counted in tens: one failure would tell that the voter with a known bad address abstains."""
@@ -23,6 +33,7 @@ class Progress:
         is_pending: Whether it is scheduled, or has messages to send.
         is_stalled: Whether those wait for a provider that fails, or is at its daily limit.
         has_failed: Whether it was tried for everybody, and the provider confirmed nothing.
+        cause: If so, the most frequent status of its messages; empty if that is secret or unknown.
         addressed: How many voters it has concerned so far.
         sent: For how many of them the provider accepted it; None if that is secret or unknown.
         unconfirmed: For how many it refused, also for now, or did not answer.
@@ -32,6 +43,7 @@ class Progress:
     is_pending: bool
     is_stalled: bool
     has_failed: bool
+    cause: str
     addressed: int
     sent: int | None
     unconfirmed: int
@@ -43,8 +55,8 @@ def progress_of(mailing: Mailing) -> Progress:
     is_scheduled = mailing.stage == Mailing.Stage.SCHEDULED
     pending = mailing.messages.filter(state__in=PENDING)
     retried = pending.filter(attempts__gt=0).exclude(status=NOT_WRITTEN)
-    untried, retries = pending.exclude(pk__in=retried), retried.count()
-    addressed, unconfirmed = mailing.addressed + retries, mailing.unconfirmed + retries
+    untried, retries = pending.exclude(pk__in=retried), retried.exclude(status=UNREACHABLE).count()
+    addressed, unconfirmed = mailing.addressed + retried.count(), mailing.unconfirmed + retries
     has_failed = (
         mailing.kind != Mailing.Kind.INVITATION
         and mailing.sent == 0
@@ -54,12 +66,14 @@ def progress_of(mailing: Mailing) -> Progress:
     sent = mailing.sent
     if mailing.is_confidential:
         sent, unconfirmed = None, unconfirmed // SMALLEST_TOTAL * SMALLEST_TOTAL
-        if not has_failed:  # staying unfinished for one known bad address would tell that its owner abstains
+        # Staying unfinished for one known bad address would tell that its owner abstains.
+        if not has_failed and retries < SMALLEST_TOTAL:
             pending = untried
     return Progress(
         is_pending=is_scheduled or pending.exists(),
         is_stalled=any(_is_held(name) and pending.filter(channel=name).exists() for name in (EMAIL, TEXT)),
         has_failed=has_failed,
+        cause=_main_cause(mailing) if has_failed else "",
         addressed=addressed,
         sent=sent,
         unconfirmed=unconfirmed,
@@ -70,6 +84,14 @@ def progress_of(mailing: Mailing) -> Progress:
 def unsent_messages(mailing: Mailing) -> QuerySet[Message]:
     """Return a reminder's or an announcement's messages that were tried, and are not known to have left."""
     return mailing.messages.exclude(state=State.SENDING).exclude(state=State.QUEUED, attempts=0)
+
+
+def _main_cause(mailing: Mailing) -> str:
+    """Return the most frequent status. In a reminder, a rare one could be recognised as one voter's."""
+    failed = unsent_messages(mailing).exclude(status__in=("", NOT_WRITTEN, UNREACHABLE))
+    counted = failed.values("status").annotate(count=Count("pk")).order_by("-count", "status")
+    shown = counted.filter(count__gte=SMALLEST_TOTAL if mailing.is_confidential else 1)
+    return next((row["status"] for row in shown[:1]), "")
 
 
 def _is_held(channel: str) -> bool:

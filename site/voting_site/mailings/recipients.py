@@ -42,18 +42,18 @@ def route_when_due(message: Message, account_key: int) -> Route:
         # A retry is already in the totals that were shown, and must change neither them nor the mailing's stage.
         is_retry = mailing.is_confidential and message.attempts > 0 and message.status != NOT_WRITTEN
         if is_retry and scheduling.when_allowed(mailing.kind) != "now":
-            raise Skipped(State.FAILED)
+            raise Skipped(State.FAILED, message.status)
         _verify_still_wanted(mailing)
         account = active_accounts().filter(pk=account_key).first()
         if account is None or (mailing.is_confidential and not _is_reminded(mailing, voter_id(account.user))):
-            raise Skipped(State.FAILED if is_retry else None)
+            raise Skipped(State.FAILED if is_retry else None, message.status)
         invited = Message.objects.filter(account=account).values_list("state", flat=True).first()
         routes = wording.routes_for(mailing, account, is_personal=invited is not None)
         if (
             not (routes and routes[0].channel == message.channel and account.user.is_active)
             or invited == State.BOUNCED
         ):
-            raise Skipped(State.FAILED, "" if is_retry else UNREACHABLE)
+            raise Skipped(State.FAILED, message.status if is_retry else UNREACHABLE)
         return routes[0]
 
 

@@ -28,14 +28,15 @@ def can_retry(mailing: Mailing) -> bool:
     if progress.has_failed:
         return True
     if mailing.is_confidential:
-        return not progress.is_pending and timezone.now() < mailing.start + REMINDER_LIFETIME
+        is_worth_it = progress.unconfirmed > 0 or not progress.is_pending
+        return is_worth_it and timezone.now() < mailing.start + REMINDER_LIFETIME
     return unsent_messages(mailing).exists()
 
 
 def retry(mailing: Mailing) -> None:
     """Queue a mailing again for those who did not get it, or may not have."""
-    # A reminder keeps no trace of an address that was refused as wrong, which a faulty server says of every address.
-    # So it starts afresh, but not while the sender may deliver one of its messages, which would then go twice.
+    # Failed messages are not in backups, and those of a reminder expire. So a mailing that nobody got starts
+    # afresh, but not while the sender may deliver one of its messages, which would then go twice.
     progress = progress_of(mailing)
     if progress.has_failed and not progress.is_pending:
         control.delete_messages(mailing, unsent_messages(mailing))
@@ -62,8 +63,12 @@ def _queue_again(mailing: Mailing, batch: QuerySet[Message]) -> None:
         if key in accounts:  # their address may have been corrected
             message.channel = channel_of(accounts[key])
     Message.objects.bulk_update(messages, ["channel"])
-    # With an attempt to its name, a confidential message stays in the totals that were shown.
+    # With its status and an attempt to its name, a confidential message stays in the totals that were shown.
     Message.objects.filter(pk__in=[message.pk for message in messages]).update(
-        state=State.QUEUED, status="", attempts=int(mailing.is_confidential), due=timezone.now(), expires=None
+        state=State.QUEUED,
+        status=F("status") if mailing.is_confidential else "",
+        attempts=int(mailing.is_confidential),
+        due=timezone.now(),
+        expires=None,
     )
     transaction.on_commit(queue.wake_sender)

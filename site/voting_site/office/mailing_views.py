@@ -42,13 +42,15 @@ def mailings(request: HttpRequest) -> HttpResponse:
             outbox.resume_all()
         if "repeat" in request.POST:
             control.repeat_invitations(bounced=request.POST["repeat"] == "bounced")
+        outcome = "?not-retried" if "retry" in request.POST else ""
         for mailing in Mailing.objects.filter(vote=current_vote().key):
             if str(mailing.pk) == request.POST.get("stop") and progress_of(mailing).is_pending:
                 control.recall(mailing)
             if str(mailing.pk) == request.POST.get("retry") and retries.can_retry(mailing):
                 outbox.resume_all()
                 retries.retry(mailing)
-        return redirect("mailings")
+                outcome = "?retried"
+        return redirect(reverse("mailings") + outcome)
     context = {
         "problems": list(outbox.problems()),
         "unfinished": unfinished_notice(),

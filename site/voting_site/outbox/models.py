@@ -16,7 +16,7 @@ EMAIL, TEXT = "email", "text"
 NOT_WRITTEN = "not written"
 """The status of a mailing's message whose vote could not be read."""
 UNREACHABLE = "unreachable"
-"""The status of an announcement for a voter who is blocked, or has no working address."""
+"""The status of a reminder or an announcement for a voter who is blocked, or has no working address."""
 
 
 class Priority(models.IntegerChoices):

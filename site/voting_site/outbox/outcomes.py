@@ -158,7 +158,7 @@ def _finish_for_mailing(message: Message, mailing: Mailing, state: State, status
     totals = Mailing.objects.filter(pk=mailing.pk)
     totals.select_for_update().exists()
     is_sent, is_unreachable = state == State.SENT, status == UNREACHABLE
-    if is_sent or (mailing.is_confidential and (is_unreachable or state == State.BOUNCED)):
+    if is_sent:
         is_new = _delete_pending(message)
     else:
         expires = timezone.now() + (REMINDER_LIFETIME if mailing.is_confidential else OUTCOME_LIFETIME)

@@ -12,56 +12,6 @@ addEventListener("pagehide", () => {
 });
 addEventListener("pageshow", ({ persisted }) => persisted && location.reload());
 
-// A form that was sent after the session had ended is put back after the sign-in. It comes back whole, with any lines
-// that were added and the revision that it showed, so this runs before anything else looks at the page.
-const formName = (form) => {
-  const first = form.querySelector("input:not([type=hidden], [type=file], [type=password]), textarea, select");
-  return first && `${new URL(form.getAttribute("action") ?? "", location.href).pathname} ${first.name}`;
-};
-
-/** Return a form's content with what was typed, but for passwords. */
-function asTyped(form) {
-  const copy = form.cloneNode(true);
-  const chosen = [...form.querySelectorAll("option")].map(({ selected }) => selected); // a copy forgets these
-  copy.querySelectorAll("option").forEach((option, at) => option.toggleAttribute("selected", chosen[at]));
-  for (const area of copy.querySelectorAll("textarea")) area.textContent = area.value;
-  for (const input of copy.querySelectorAll("input:not([type=file], [type=password])")) {
-    input.setAttribute("value", input.value);
-    input.toggleAttribute("checked", input.checked);
-  }
-  for (const notice of copy.querySelectorAll("[data-unsent]")) notice.remove();
-  return copy.innerHTML;
-}
-
-function putBack({ name, content }) {
-  const form = all("main form").find((each) => formName(each) === name);
-  if (!form) return;
-  const token = form.elements.csrfmiddlewaretoken.value;
-  form.innerHTML = content; // the desk's own markup, in which the browser has escaped what was typed
-  form.elements.csrfmiddlewaretoken.value = token;
-  form.prepend(one("#unsent").content.cloneNode(true));
-  if ("guarded" in form.dataset) form.dataset.guarded = "changed";
-  form.closest("[data-live]")?.setAttribute("data-filled", "");
-  for (const folded of all("details")) folded.open ||= folded.contains(form);
-  form.querySelector("[data-unsent]").focus();
-}
-
-try {
-  // Somebody else may sign in at this tab, and must find nothing that the last organiser typed.
-  const organiser = one("#unsent")?.dataset.organiser;
-  if (organiser && sessionStorage.getItem("organiser") !== organiser) {
-    sessionStorage.clear();
-    sessionStorage.setItem("organiser", organiser);
-  }
-  const sent = JSON.parse(sessionStorage.getItem("sent"));
-  sessionStorage.removeItem("sent");
-  if (sent && document.referrer.includes("/office/sign-in/")) putBack(sent);
-  const keep = ({ target: form }) => formName(form) && sessionStorage.setItem("sent", JSON.stringify({ name: formName(form), content: asTyped(form) }));
-  if (organiser) one("main").addEventListener("submit", keep, { capture: true });
-} catch {
-  // The browser allows no storage.
-}
-
 // Reloading must not send the form again, which would replace the link or the codes that were just passed on.
 if (one(":is(#link, #archive-codes)[data-secret]")) history.replaceState(null, "", location.href);
 
@@ -170,7 +120,6 @@ for (const block of all("details.block").reverse()) {
   if (isFilled || block.nextElementSibling?.open) block.open = true;
   block.querySelector("summary").addEventListener("click", () => setTimeout(() => block.querySelector("input, textarea").focus()));
 }
-one("form[action$='/sign-out/']")?.addEventListener("submit", () => sessionStorage.clear());
 one("[name=discard]")?.addEventListener("click", () => sessionStorage.clear());
 for (const field of all("[data-saved-as-typed]")) {
   let saving = Promise.resolve();
