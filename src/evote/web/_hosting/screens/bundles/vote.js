@@ -1553,8 +1553,7 @@ function watchSignIn(settings2, leave2) {
   const stop2 = new AbortController();
   const listen = (event, handle) => addEventListener(event, handle, { capture: true, passive: true, signal: stop2.signal });
   const end = () => {
-    if (!stop2.signal.aborted) leave2();
-    stop2.abort();
+    if (!stop2.signal.aborted && leave2()) stop2.abort();
   };
   const ask = async () => await isSignedOut(settings2) && end();
   listen("visibilitychange", async () => {
@@ -1706,9 +1705,10 @@ function signedOut() {
 }
 function leave() {
   signedOut();
-  if (controller.view.held) return;
+  if (controller.view.held) return false;
   find5("main").hidden = true;
   location.replace(document.body.dataset.path);
+  return true;
 }
 async function listenToChoice() {
   form.addEventListener("submit", async (event) => {

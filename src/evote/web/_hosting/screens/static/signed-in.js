@@ -28,7 +28,7 @@ async function isSignedOut({ api, voter, holder }) {
  * Ask at intervals, and whenever somebody comes back to the page.
  *
  * @param {Settings} settings
- * @param {() => void} leave Called once the voter is signed out.
+ * @param {() => boolean} leave Called once the voter is signed out, and again until it says that it could leave.
  * @returns {() => Promise<unknown>} Asks at once.
  */
 export function watchSignIn(settings, leave) {
@@ -37,8 +37,7 @@ export function watchSignIn(settings, leave) {
   /** @type {(event: string, handle: (event: Event) => unknown) => void} */
   const listen = (event, handle) => addEventListener(event, handle, { capture: true, passive: true, signal: stop.signal });
   const end = () => {
-    if (!stop.signal.aborted) leave();
-    stop.abort();
+    if (!stop.signal.aborted && leave()) stop.abort();
   };
   const ask = async () => (await isSignedOut(settings)) && end();
 

@@ -102,9 +102,10 @@ function signedOut() {
 /** Take the receipt away from a voter who is signed out, and then the page, which names them. */
 function leave() {
   signedOut();
-  if (controller.view.held) return; // it names nobody, and has yet to tell what became of a ballot
+  if (controller.view.held) return false; // it names nobody, and has yet to tell what became of a ballot
   find("main").hidden = true;
   location.replace(document.body.dataset.path);
+  return true;
 }
 
 async function listenToChoice() {
