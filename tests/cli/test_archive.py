@@ -110,6 +110,12 @@ def test_archive_contains_no_secret_in_plaintext(made) -> None:
     }  # fmt: skip
 
 
+def test_readme_names_the_check_in_a_browser_and_promises_no_statements(made) -> None:
+    readme = (made["folder"] / "README.txt").read_text("utf-8")
+    assert readme.count("trustee.html") == 2  # in English and in French
+    assert ", if " in next(line for line in readme.splitlines() if line.startswith("statements/"))
+
+
 @pytest.mark.parametrize("kind", ["folder", "tar"])
 @pytest.mark.parametrize("code", [CODE, "another good code"])
 def test_either_archive_code_decrypts_archived_roll(made, kind: str, code: str) -> None:

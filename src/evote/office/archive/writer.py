@@ -66,16 +66,20 @@ This is what is kept of one election until two years after its closing.
 
 record/      the public record: anybody can verify it (evote verify record)
 documents/   the minutes as printed, if they were made
-statements/  what the trustees signed of their key shares
+statements/  what the trustees signed of their key shares, if they had signed anything
 operations/  the log of operations, with what came after the end of the record
 election/    the election's folder as people edited it, and the key ceremony
 sealed/      the roll with the attendance marks, under the codes of those whom sealed/roll.json names
 contents.json  SHA-256 of every file, signed
 
+To verify the count without a terminal, open evote's trustee.html in a browser, press "Verify an election's record",
+and choose this archive. Get that page from somebody whom you trust and who did not run the vote.
 evote archive verify BUNDLE compares every file with the list. evote purge BUNDLE says what must be destroyed when.
 
 Ceci est ce qui est conserv\u00e9 d'une \u00e9lection pendant deux ans apr\u00e8s sa cl\u00f4ture. evote archive verify
 compare chaque fichier \u00e0 la liste sign\u00e9e ; evote purge dit ce qui doit \u00eatre d\u00e9truit, et quand.
+Pour v\u00e9rifier le d\u00e9pouillement sans terminal, ouvrez la page trustee.html d'evote dans un navigateur, et
+donnez-lui cette archive. Demandez cette page \u00e0 une personne de confiance, qui n'a pas organis\u00e9 le vote.
 """
 
 
