@@ -256,6 +256,13 @@ def test_setup_gives_no_other_election_the_civil_services_quorum() -> None:
     assert Office("e").draft == before
 
 
+def test_president_is_first_trustee_whatever_the_order_of_the_table() -> None:
+    heading, *lines = BUREAU.splitlines()
+    policy = civil_service_policy(read_bureau("\n".join([heading, *reversed(lines)]).encode()))
+    assert policy.groups[0] == civil_service_policy(read_bureau(BUREAU.encode())).groups[0]
+    assert policy.members[0][1].role == "president"
+
+
 def test_substitute_shares_index_of_person_above() -> None:
     table = BUREAU.replace("Quatre;", "Sept;Gil;Délégué suppléant\nQuatre;").encode()
     delegates = civil_service_policy(read_bureau(table)).groups[1].members
@@ -369,8 +376,8 @@ def test_unread_column_of_the_committee_is_noted() -> None:
     [
         ("Présidente", "Vice-présidente", "is no role"),
         ("Présidente", "Présidente et secrétaire", "is no role"),
-        ("Secrétaire", "Président", "one president and one secretary"),
-        ("Six;Flo;Déléguée\n", "", "from 4 to 20 of them, not 3"),
+        ("Secrétaire", "Président", r"one chair \(president\) and one secretary"),
+        ("Six;Flo;Déléguée\n", "", "at least 4 of them, not 3"),
         ("Un;Ada", "Sept;Gil;Suppléant\nUn;Ada", "Put a substitute below"),
         ("Fonction", "Service", "role"),
     ],

@@ -32,7 +32,7 @@ def test_each_bad_line_is_named_and_the_form_stays(at: Laptop) -> None:
     wrong = TABLE.replace("Secrétaire", "Trésorier").replace("AMRANI;Leïla", "KESSLER;Maud")
     at.begin("hospital").step("bureau/").fill({"name-0": "Ada Roy"}).read(wrong.encode())
     first, second = (fault.text for fault in at.page.select("[role=alert] p"))
-    assert first.startswith("Line 3: 'Trésorier' is no role")
+    assert first.startswith("Line 3: 'Trésorier' is no role on the committee; write chair")
     assert second.startswith("Line 6: Maud KESSLER is already on line 4")
     assert at.field("name-0")["value"] == "Ada Roy"
     assert "First choose a file" in at.press("Read the file").alert
@@ -60,3 +60,12 @@ def test_unknown_column_is_asked(at: Laptop) -> None:
     assert "No column was recognised as “Role”" in read(at, TABLE.replace("Fonction", "Quoi")).alert
     at.fill({"column-2": "role"}).press("Use these columns")
     assert at.field("name-5")["value"] == "Romain PRÉVOST"
+
+
+def test_roll_chosen_by_mistake_is_refused_in_one_sentence(at: Laptop) -> None:
+    roll = (FILES / "personnel.csv").read_text("utf-8-sig")
+    (fault,) = read(at, roll).page.select("[role=alert] p")
+    assert "it may be the wrong file" in fault.text
+    staff = "Nom;Fonction\nRoy;Secrétaire médicale\n" + "".join(f"Duc {n};Poste {n}\n" for n in range(99))
+    (fault,) = at.read(staff.encode()).page.select("[role=alert] p")
+    assert "more than 60 people" in fault.text

@@ -158,6 +158,24 @@ def test_invalid_bureau_error_names_form_field(bureau: BureauForm, place: str, w
     assert wrong.value.field_id == place
 
 
+@pytest.mark.parametrize("rule", ["any", "officer"])
+def test_typed_chair_becomes_first_trustee_and_keeps_their_substitute(rule: str) -> None:
+    chair, secretary, *others = people(5)
+    deputy = ("Deputy", "substitute")
+    typed = BureauForm([others[0], secretary, chair, ("", "trustee"), deputy, *others[1:]], rule)
+    policy = key_policy_form.to_policy(typed, POLICY)
+    assert [(one.name, one.role) for _, one in policy.members] == [chair, deputy, secretary, *others]
+    assert [one.index for _, one in policy.members][:3] == [1, 1, 2]
+
+
+def test_stored_committee_that_begins_with_its_secretary_is_kept_when_saved_unchanged() -> None:
+    policy = key_policy_form.to_policy(BureauForm(people(5), "officer"), POLICY)
+    officers, others = policy.groups
+    swapped = [one.replace(index=index) for index, one in enumerate(reversed(officers.members), 1)]
+    stored = policy.replace(groups=[officers.replace(members=swapped), others])
+    assert key_policy_form.to_policy(key_policy_form.from_policy(stored), stored) == stored
+
+
 def test_bureau_form_round_trips_through_key_policy() -> None:
     named = [*people(2), ("Deputy", "substitute"), *people(6)[2:]]
     policy = key_policy_form.to_policy(BureauForm(named, "officer", "2", rivals=True), POLICY)

@@ -236,7 +236,7 @@ def test_civil_service_election_starts_from_its_own_table(site: Site) -> None:
     assert not desk.step("bureau/").page.select("[name=ballot_audit][checked]")
     assert "cannot test that their device encrypts" in desk.text
     assert "Choose whether voters are offered" in desk.save().alert
-    assert "from 4 to" in name_bureau(desk, count=5).alert
+    assert "at least 4 of them, not 3" in name_bureau(desk, count=5).alert
     policy = name_bureau(desk).office.draft.policy
     assert [(group.threshold, group.size) for group in policy.groups] == [(1, 2), (2, 4)]
     assert "delegates-two-thirds" in policy.shape_rules

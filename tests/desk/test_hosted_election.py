@@ -293,7 +293,9 @@ def test_bureau_page_refuses_bad_trustees_and_keeps_what_was_typed(site: Site) -
     desk = site.desk.begin("works-council").step("bureau/")
     assert "A committee of two adds a third person" in desk.save(BUREAU | {"name-2": ""}).alert
     desk.save({"name-2": "Claire", "email-1": "paul", "email-2": "ANNE@home.example"})
-    assert all(words in desk.alert for words in ("private email address of Paul.", "an address of their own"))
+    assert "The email address of Paul is not valid." in desk.alert
+    assert "Claire has the same address as Anne" in desk.alert
+    assert "Enter the private email address of Paul." in desk.save({"email-1": ""}).alert
     assert desk.press("Add a person").field("email-0")["value"] == "anne@home.example"
     ten = {f"{field}-{row}": f"p{row}@example.org" for row in range(10) for field in ("name", "email")}
     assert "At most nine" in desk.post("bureau/", key_holder="trustees", **ten).alert

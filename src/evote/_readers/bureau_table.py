@@ -9,7 +9,7 @@ from __future__ import annotations
 import re
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, replace
-from itertools import pairwise
+from itertools import islice, pairwise
 from typing import Final, NamedTuple
 
 from evote._readers.table_input import Table, table_reader
@@ -164,7 +164,9 @@ def _read_entries(reader: TableReader, columns: Sequence[Column], faults: Faults
     cells = dict(UnreadColumns(reader, of_replaced + of_unions).watching(people.rows(), CHANGES_NO_RIGHT))
     entries: list[_Entry] = []
     lines: dict[tuple[str, ...], int] = {}
-    for line, row in reader.clean_rows(iter(cells.items()), faults):
+    rows = list(islice(reader.clean_rows(iter(cells.items()), faults), _MAX_MEMBERS + 1))
+    _verify_is_committee([row["role"] for _line, row in rows], faults)
+    for line, row in rows:
         name = whole_name(row.get("first_name", ""), row["name"])
         with faults.on_line(line):
             if len(name) > _MAX_NAME_LENGTH:
@@ -175,10 +177,23 @@ def _read_entries(reader: TableReader, columns: Sequence[Column], faults: Faults
             union = " ".join(cell_at(cells[line], place) for place in of_unions).strip()
             role, address = _role_in(row["role"]), row.get("email", "")
             entries.append(_Entry(line, name, role, row["role"], replaced, union, address))
-        if len(entries) > _MAX_MEMBERS:
-            raise faults.error(Phrase("it names more than {most} people", most=_MAX_MEMBERS))
     people.finish(strict=False)
     return entries
+
+
+def _verify_is_committee(role_cells: Sequence[str], faults: Faults) -> None:
+    """Refuse another table, such as the roll, in one sentence: the faults of its lines would only hide the mistake."""
+    words = {word for cell in role_cells for word in plain_words(cell)}
+    if role_cells and all(map(words.isdisjoint, _ROLES.values())):
+        reason = Phrase(
+            "no line names a chair (president), a secretary or a delegate, so it may be the wrong file"
+        )
+    elif len(role_cells) > _MAX_MEMBERS:
+        reason = Phrase("it names more than {most} people", most=_MAX_MEMBERS)
+    else:
+        return
+    faults.forget(faults.bad_lines)
+    raise faults.error(reason)
 
 
 def _verify_place(substitute: _Entry, above: _Entry, entries: Sequence[_Entry]) -> None:
@@ -250,6 +265,6 @@ def _role_in(cell: str) -> Role:
     if found and words.isdisjoint(_DEPUTY) and (found[0] == "substitute" or len(found) == 1):
         return found[0]
     raise BadLine(
-        "{cell!r} is no role on the committee; write president, secretary, delegate or substitute",
+        "{cell!r} is no role on the committee; write chair (president), secretary, delegate or substitute",
         cell=cell[:100],
     )

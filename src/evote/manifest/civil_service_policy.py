@@ -10,6 +10,7 @@ from collections.abc import Sequence
 from typing import Final, get_args
 
 from evote.errors import ParameterError
+from evote.manifest._committee_order import officers_first
 from evote.manifest.ids_from_names import option_ids
 from evote.manifest.trustee_threshold_policy import Group, KeyPolicy, Member, Role, ShapeRule, verify_policy
 from evote.params import MAX_GROUP_SIZE
@@ -23,6 +24,7 @@ def civil_service_policy(people: Sequence[tuple[str, Role]]) -> KeyPolicy:
 
     Args:
         people: Each trustee's name, which is unique, and role. A substitute follows the person whom they stand in for.
+            Wherever they are listed, the president becomes the first trustee, who chairs the meetings.
 
     Raises:
         ParameterError: The committee is not composed as R211-545 of the civil service code requires (MAN-8).
@@ -32,7 +34,7 @@ def civil_service_policy(people: Sequence[tuple[str, Role]]) -> KeyPolicy:
     officers: list[Member] = []
     delegates: list[Member] = []
     group = officers
-    for name, role in people:
+    for name, role in officers_first(people, lambda person: person[1]):
         if role == "substitute":
             index = group[-1].index
         else:
@@ -57,20 +59,21 @@ def policy_of_groups(officers: Sequence[Member], delegates: Sequence[Member]) ->
 def _verify_roles(roles: Sequence[Role]) -> None:
     """Say in the bureau's own terms what the shape rules would refuse."""
     if not all(roles.count(role) == 1 for role in _OFFICERS):
-        raise ParameterError("The committee needs one president and one secretary.", check="MAN-8")
+        raise ParameterError("The committee needs one chair (president) and one secretary.", check="MAN-8")
     if set(roles) - {*_OFFICERS, "delegate", "substitute"}:
         raise ParameterError(
-            "Only the president, the secretary, delegates and substitutes hold shares.", check="MAN-8"
+            "Only the chair (president), the secretary, delegates and substitutes hold shares.", check="MAN-8"
         )
     if roles[0] == "substitute":
         raise ParameterError("Put a substitute below the person whom they stand in for.", check="MAN-7")
     least = 2 * len(_OFFICERS)
-    if not least <= roles.count("delegate") <= MAX_GROUP_SIZE:
+    if roles.count("delegate") < least:
         raise ParameterError(
-            "Delegates hold at least two thirds of the shares, so the committee needs from {least} to {most} of them, "
+            "Delegates hold at least two thirds of the shares, so the committee needs at least {least} of them, "
             "not {number}.",
             least=least,
-            most=MAX_GROUP_SIZE,
             number=roles.count("delegate"),
             check="MAN-8",
         )
+    if roles.count("delegate") > MAX_GROUP_SIZE:
+        raise ParameterError("At most {most} delegates can hold shares.", most=MAX_GROUP_SIZE, check="MAN-8")

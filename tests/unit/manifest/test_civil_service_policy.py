@@ -11,7 +11,11 @@ from evote.manifest.civil_service_policy import civil_service_policy
 
 @pytest.mark.parametrize(
     ("secretary", "delegates", "words"),
-    [("Bo", 3, "from 4 to 20 of them, not 3"), ("Ada", 4, "the secretary, who is not the president")],
+    [
+        ("Bo", 3, "at least 4 of them, not 3"),
+        ("Bo", 21, "At most 20"),
+        ("Ada", 4, "the secretary, who is not the president"),
+    ],
 )
 def test_too_few_delegates_or_one_person_in_both_offices_is_refused(secretary, delegates, words) -> None:
     others = [(f"Delegate {number}", "delegate") for number in range(delegates)]

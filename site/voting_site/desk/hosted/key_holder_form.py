@@ -3,7 +3,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Mapping
+from collections.abc import Mapping
 from dataclasses import dataclass
 from functools import partial
 from typing import Any, Final
@@ -111,20 +111,30 @@ def _verify_number(typed: KeyHolderForm, rows: list[int]) -> None:
 
 
 def _address(typed: KeyHolderForm, row: int, rows: list[int]) -> str:
-    earlier, name = (typed.emails[other] for other in rows if other < row), typed.bureau.people[row][0]
-    return parse_address(typed.emails[row], f"email-{row}", name, earlier, typed.key_holder)
+    people = typed.bureau.people
+    earlier = {people[other][0]: typed.emails[other] for other in rows if other < row}
+    return parse_address(typed.emails[row], f"email-{row}", people[row][0], earlier, typed.key_holder)
 
 
-def parse_address(typed: str, field_id: str, name: str, taken: Iterable[str], key_holder: str) -> str:
-    """Validate a trustee's address. No two may share one, since whoever reads it could take both seats (RMT-19)."""
-    text = clean_line(typed)
+def parse_address(typed: str, field_id: str, name: str, taken: Mapping[str, str], key_holder: str) -> str:
+    """Validate a trustee's address. No two may share one, since whoever reads it could take both seats (RMT-19).
+
+    `taken` holds the other trustees' addresses, by name.
+    """
+    text, name = clean_line(typed), clean_line(name)
     if not text and key_holder == LAPTOP:
         return ""
+    if not text:
+        raise FormError(_("Enter the private email address of %(name)s.") % {"name": name}, field_id)
     try:
         address = mail_address(text)
     except (ValueError, ValidationError):
-        words = _("Enter the private email address of %(name)s.")
-        raise FormError(words % {"name": clean_line(name)}, field_id) from None
-    if text.casefold() in {clean_line(other).casefold() for other in taken}:
-        raise FormError(_("Each trustee needs an address of their own."), field_id)
+        words = _("The email address of %(name)s is not valid. Write it like name@example.org.")
+        raise FormError(words % {"name": name}, field_id) from None
+    for other, known in taken.items():
+        if clean_line(known).casefold() == text.casefold():
+            words = _(
+                "%(name)s has the same address as %(other)s. Each trustee needs an address of their own."
+            )
+            raise FormError(words % {"name": name, "other": clean_line(other)}, field_id)
     return address

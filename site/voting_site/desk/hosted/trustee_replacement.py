@@ -53,7 +53,7 @@ def _parse(status: ElectionStatus, old: Member, form: Form) -> tuple[Member, str
     name = parse_name(form.get("name", ""), "name", missing=_("Enter the trustee’s name."))
     if any(name_key(member.name) == name_key(name) for member in members if member != old):
         raise FormError(_("%(name)s appears twice.") % {"name": name}, "name")
-    taken = [address for trustee, address in notes.trustee_emails.items() if trustee != old.id]
+    taken = {member.name: notes.trustee_emails.get(member.id, "") for member in members if member != old}
     address, reason = collect_errors(
         partial(parse_address, form.get("email", ""), "email", name, taken, notes.key_holder),
         lambda: parse_reason(form, "replace") if name != old.name and _needs_reason(status) else "",

@@ -14,6 +14,7 @@ from django.utils.translation import gettext as _
 from evote._readers.bureau_table import MAX_BUREAU_BYTES, BureauLine, bureau_faults, read_bureau_lines
 from evote._readers.doubts import collect_doubts
 from evote.errors import ParameterError
+from evote.manifest._committee_order import officers_first
 from evote.notices import collect_notices, notice
 from evote.office.setup.doubts import save_doubts
 from evote.tables.reading import TableReader
@@ -53,6 +54,7 @@ def read(request: HttpRequest, context: dict[str, Any], *, addresses: bool) -> l
     notice("{remark}", remark=_("The table has filled in the trustees below. Check them, and save."))
     for remark in noticed.sentences.values():
         notice("{remark}", remark=remark)
+    lines = officers_first(lines, lambda line: line.role)  # as they will be saved
     people = [(line.name, line.role) for line in lines]
     context["table_doubts"] = _sign("table_doubts", {"people": people, "doubts": doubts})
     return lines

@@ -15,6 +15,7 @@ from evote.documents.bureau_members_text import describe_quorum
 from evote.encoding.allowed_characters import without_joiners
 from evote.encoding.text_decoding import name_key
 from evote.manifest import Group, KeyPolicy, Member
+from evote.manifest._committee_order import officers_first
 from evote.manifest.civil_service_policy import civil_service_policy
 from evote.manifest.templates import sample_key_policy
 from evote.params import MAX_GROUP_SIZE
@@ -193,9 +194,9 @@ def _members(bureau: BureauForm, old: KeyPolicy) -> tuple[list[Member], list[Mem
     officers: list[Member] = []
     others: list[Member] = []
     group: list[Member] = []
-    for row, (typed, role) in enumerate(bureau.people):
-        if not typed.strip():
-            continue
+    rows = (row for row, (typed, _role) in enumerate(bureau.people) if typed.strip())
+    for row in officers_first(rows, lambda row: bureau.people[row][1]):
+        typed, role = bureau.people[row]
         name = clean_line(without_joiners(typed))
         if role != "substitute":
             group = officers if bureau.rule == "officer" and role in _OFFICERS else others
