@@ -126,6 +126,16 @@ def order(site: Site, kind: str) -> None:
         desk.visit(f"{LIST}{kind}/").press(SEND)
 
 
+def test_reminder_that_reached_nobody_is_among_what_comes_next(site: Site, smtp: SmtpServer) -> None:
+    open_vote(site)
+    order(site, "everybody")
+    deliver(site, smtp, FILTERED)
+    overview(site)
+    assert "may have reached no voter" in site.desk.page.select_one("#next a[href='#voters']").text
+    retry(site, smtp)
+    assert "may have reached no voter" not in overview(site)
+
+
 KINDS = ["everybody", "extension", "resumption", "results", "closing", "no-result"]
 
 

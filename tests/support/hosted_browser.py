@@ -19,7 +19,7 @@ from playwright.sync_api import Browser, expect
 
 from evote import BallotBox, Choice, Office, encrypt_ballot
 from support.desk import Organiser
-from support.desk_client import server
+from support.desk_client import Desk, server
 from support.hosted_desk import DAY, HOUR, START, Bureau
 from support.hosted_preparation import VOTERS, Preparation, download_minutes, wait_for_stage
 from support.site_browser import LARGE
@@ -39,6 +39,8 @@ class BrowserSite:
     address: str
     folder: Path
     clock: time_machine.Traveller
+    desk: Desk
+    """The same site without a browser, for the steps that a test is not about."""
 
     def sign_in(self) -> None:
         page = self.organiser.page
@@ -101,7 +103,7 @@ def browser_site(
         serve(desk.application) as address,
         browser.new_context(**LARGE | {"locale": language}) as context,
     ):
-        site = BrowserSite(Organiser(context, language, seen), address, folder, clock)
+        site = BrowserSite(Organiser(context, language, seen), address, folder, clock, desk)
         site.sign_in()
         yield site
 
