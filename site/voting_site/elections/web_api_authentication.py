@@ -16,11 +16,11 @@ from starlette.requests import Request
 
 from evote.box.stores.throttled_problem_logging import log_for_operator
 from evote.web import BureauOnly, NotSignedIn
+from voting_site.accounts.session_ends import has_signed_out
 from voting_site.accounts.session_user import signed_in_user
 from voting_site.accounts.voter_usernames import voter_id
 from voting_site.officer_permissions import BUREAU, has_permission
 from voting_site.overload.outages import DATABASE_OUTAGES
-from voting_site.sign_in.session_middleware import has_signed_out
 from voting_site.votes import Vote
 
 

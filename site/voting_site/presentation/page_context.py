@@ -26,14 +26,13 @@ from evote.web._hosting.screens.time_formatting import zone_words
 from evote.web._hosting.screens.vote_status import PHASES, VOTING_PHASES, VoteStatus, vote_status_of
 from evote.web._hosting.screens.voter_contests import VoterContest, is_closing_near
 from voting_site import site_settings
+from voting_site.accounts.session_ends import KIOSK_SECONDS, sign_in_label
 from voting_site.accounts.signed_in_voters import signed_in_at
 from voting_site.accounts.voter_usernames import voter_id
 from voting_site.bilingual_settings import in_language
 from voting_site.elections.registry import served_elections
 from voting_site.presentation.accessibility_status import accessibility_status
 from voting_site.setting_dependent_phrases import organiser_name, provider_name, support_contact
-from voting_site.sign_in.session_middleware import sign_in_label
-from voting_site.sign_in.sessions import KIOSK_SECONDS
 from voting_site.support import support_for
 from voting_site.votes import current_vote
 

@@ -3,23 +3,12 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
-
 from django.conf import settings
 from django.contrib.sessions import middleware
 from django.contrib.sessions.exceptions import SessionInterrupted
 from django.http import HttpRequest, HttpResponse
-from django.utils.crypto import salted_hmac
 
-
-def sign_in_label(session_key: str | None) -> str:
-    """Return what stands for a sign-in in its pages. It gives away neither the session's cookie nor a name."""
-    return salted_hmac("page", session_key or "").hexdigest()[:16]
-
-
-def has_signed_out(cookies: Mapping[str, str], session_key: str | None) -> bool:
-    """Tell whether `sign-out.js` has noted this session's end, of which the site may not have heard."""
-    return bool(session_key) and f"signed-out-{sign_in_label(session_key)}" in cookies
+from voting_site.accounts.session_ends import has_signed_out
 
 
 class SessionMiddleware(middleware.SessionMiddleware):
