@@ -211,6 +211,14 @@ def test_office_sees_why_sending_stopped_and_repeats_only_unconfirmed_invitation
     assert recipients() == ["hugo"]
 
 
+def test_reminder_is_tried_again_only_for_who_did_not_get_it(site) -> None:
+    page = writing(site, "reminder", to_everybody="1").press(SEND)
+    with refusing(HUGO["email"]):
+        assert recipients() == ["anna", "lina", "paul"]
+    page.visit(LIST).press("Try again for any who did not get it")
+    assert recipients() == ["hugo"]
+
+
 @pytest.mark.e2e
 def test_retries_for_one_address_do_not_show_in_a_reminders_status(site) -> None:
     page = writing(site, "reminder").press(SEND)

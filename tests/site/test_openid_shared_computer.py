@@ -64,6 +64,14 @@ def test_reused_sign_in_and_number_admit_nobody_without_the_sign_in_code(
     assert tab.enters(message)
 
 
+def test_cancelling_at_the_sign_in_code_forgets_the_identity(
+    site: LocalSite, at_provider: httpx.Client
+) -> None:
+    tab = ask_for_code(Stranger(site), at_provider).press("Cancel signing in")
+    assert not tab.is_signed_in()
+    assert tab.visit("/sign-in/openid/number/").path == "/sign-in/"
+
+
 def test_sign_in_codes_after_the_provider_share_the_voters_rate_limit(
     site: LocalSite, at_provider: httpx.Client, monkeypatch: pytest.MonkeyPatch
 ) -> None:

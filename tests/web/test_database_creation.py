@@ -10,7 +10,7 @@ import pytest
 
 from evote import KeyPolicy, ParameterError, StateError
 from evote._sql_board.database import Database
-from evote._sql_board.named_votes import VoteRows
+from evote._sql_board.named_votes import VoteRows, read_entry, vote_list
 from evote.errors import CouldNotCheck, TooEarly
 from evote.testing.simulated_trustees import SimulatedTrustees
 from evote.web import Elections
@@ -263,3 +263,13 @@ def test_deleted_vote_frees_its_name_for_every_server(host) -> None:
     assert {row["part"] for row in dump(host.address)} <= {"keys", "clock"}
     host.open(draft=hosted_draft(KeyPolicy.server_held("The club")))
     assert other.votes["agm"].election_id != former_id
+
+
+def test_entry_of_an_unknown_layout_could_not_be_checked(host: DatabaseHost, tmp_path: Path) -> None:
+    host.create(draft=hosted_draft())
+    database = Database(f"sqlite:///{tmp_path}/votes.db", create=False)
+    with database.begin():
+        vote_list(database)["agm"] = b'{"version":99}'
+    with pytest.raises(CouldNotCheck) as raised:
+        read_entry(database, "agm")
+    assert raised.value.check == "BBD-20"
