@@ -209,3 +209,16 @@ def test_sign_out_without_a_network_ends_the_session(served: LocalSite, browser:
     assert paul.run("return fetch(`${arguments[0]}/voter`).then(({ status }) => status)", api) == 401
     paul.visit("/scrutins/")
     assert "/sign-in/" in paul.page.url
+
+
+def test_page_does_not_pile_up_questions_to_a_silent_site(served: LocalSite, browser: Browser) -> None:
+    anna, _reference = voted(served, browser, LARGE)
+    held = []
+    anna.page.route("**/v1/voter", lambda route: held.append(route))  # noqa: PLW0108 - no builtin
+    anna.wait_for(lambda: anna.page.clock.run_for(5000) or held)
+    anna.page.clock.run_for(30_000)
+    anna.run("return fetch('/proof/').then(() => true)")  # any further question has been noted by then
+    assert len(held) == 1
+    held.pop().abort()
+    anna.wait_for(lambda: anna.page.clock.run_for(5000) or held)
+    held.pop().abort()

@@ -1566,7 +1566,13 @@ function watchSignIn(settings2, leave2) {
   let used = Date.now();
   for (const event of ["pointerdown", "keydown", "wheel"]) listen(event, () => used = Date.now());
   const isAbandoned = () => !body.dataset.who && Date.now() - used > 1e3 * Number(body.dataset.session);
-  const timer = setInterval(() => isAbandoned() ? end() : ask(), MILLISECONDS_BETWEEN_QUESTIONS);
+  let isAsking = false;
+  const timer = setInterval(() => {
+    if (isAbandoned()) return end();
+    if (isAsking) return;
+    isAsking = true;
+    ask().finally(() => isAsking = false);
+  }, MILLISECONDS_BETWEEN_QUESTIONS);
   stop2.signal.addEventListener("abort", () => clearInterval(timer));
   listen("signedout", () => stop2.abort());
   addEventListener("submit", ({ defaultPrevented }) => defaultPrevented || stop2.abort());

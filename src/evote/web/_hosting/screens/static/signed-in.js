@@ -54,7 +54,14 @@ export function watchSignIn(settings, leave) {
   let used = Date.now();
   for (const event of ["pointerdown", "keydown", "wheel"]) listen(event, () => (used = Date.now()));
   const isAbandoned = () => !body.dataset.who && Date.now() - used > 1000 * Number(body.dataset.session);
-  const timer = setInterval(() => (isAbandoned() ? end() : ask()), MILLISECONDS_BETWEEN_QUESTIONS);
+  // One at a time: questions to a slow site would take up the connections that the ballot needs.
+  let isAsking = false;
+  const timer = setInterval(() => {
+    if (isAbandoned()) return end();
+    if (isAsking) return;
+    isAsking = true;
+    ask().finally(() => (isAsking = false));
+  }, MILLISECONDS_BETWEEN_QUESTIONS);
   stop.signal.addEventListener("abort", () => clearInterval(timer));
 
   // The voting site's own sign-out leads to a page of its own, and must not be interrupted on its way.
