@@ -251,6 +251,31 @@ def test_results_command_exports_json_csv_and_excel_csv(record, tmp_path) -> Non
     assert (tmp_path / "results.csv").read_bytes().startswith(b"\xef\xbb\xbfelection;")
 
 
+def test_only_results_in_the_offices_folder_rely_on_the_count(stages, tmp_path, monkeypatch) -> None:
+    """REC-7"""
+    folder = copy(stages["quorum"], tmp_path / "election")
+    succeed("tally", "finish", folder)
+    received = shutil.copytree(folder, tmp_path / "received", ignore=shutil.ignore_patterns("private"))
+    expected = succeed("results", received)
+    drills = []
+    monkeypatch.setattr("evote.verify.audit.verify_drill", lambda *_, trusting: drills.append(trusting))
+    assert (succeed("results", folder), drills) == (expected, [])
+    succeed("results", received)
+    succeed("results", folder / "record")
+    succeed("minutes", folder, "--out", tmp_path / "out", "--html")
+    assert drills == [False] * 3
+
+
+def test_results_in_the_offices_folder_still_verify_the_count(stages, tmp_path) -> None:
+    folder = copy(stages["quorum"], tmp_path / "election")
+    succeed("tally", "finish", folder)
+    file = folder / "record" / paths.minutes_path("one")
+    minutes = Minutes.from_bytes(file.read_bytes())
+    file.write_bytes(minutes.replace(registered=minutes.registered + 1).to_bytes())
+    result = run("results", folder)
+    assert (result.exit_code, json.loads(result.stdout)["verified"]) == (1, False)
+
+
 def test_spreadsheet_export_of_results_has_human_readable_headings(record) -> None:
     lines = succeed("--lang", "en", "results", record, "--table").lstrip("\ufeff").splitlines()
     assert lines[0].startswith('"Contest","College","Question","Registered","Voters","Blank votes"')

@@ -4,7 +4,7 @@
 from __future__ import annotations
 
 import sys
-from collections.abc import Mapping, Sequence
+from collections.abc import Callable, Mapping, Sequence
 from pathlib import Path
 from zoneinfo import ZoneInfo
 
@@ -28,7 +28,14 @@ from evote.documents.formatting import LocaleFormatter
 from evote.documents.minutes import minutes_printout
 from evote.documents.missing_font_check import missing_fonts
 from evote.documents.record_reader import RecordContents
-from evote.documents.render import as_unverified, find_record, read_verified, render, would_replace
+from evote.documents.render import (
+    as_unverified,
+    find_record,
+    read_counted,
+    read_verified,
+    render,
+    would_replace,
+)
 from evote.documents.results_export import results_csv, results_json
 from evote.documents.results_spreadsheet import results_table
 from evote.documents.template_context import LayoutData, compose
@@ -37,6 +44,7 @@ from evote.errors import NoRecord
 from evote.languages import DEFAULT_ZONE, Language, zone_by_name
 from evote.manifest.regime import is_second_round
 from evote.storage.files import paths_in, write_durably
+from evote.verify.log_audit import Progress
 
 record_argument = click.argument("folder", metavar="RECORD|DIR", type=FILE_OR_FOLDER_PATH)
 _out_option = click.option(
@@ -58,12 +66,16 @@ _format_options = combined(
 )  # fmt: skip
 
 
-def _verify_and_read(folder: Path, workers: int | None) -> RecordContents:
+def _verify_and_read(
+    folder: Path,
+    workers: int | None,
+    read: Callable[[Path, int | None, Progress], RecordContents] = read_verified,
+) -> RecordContents:
     """Verify a record behind a progress bar, and return its contents with the verification report."""
     verify_exist(folder)
     try:
         with progress_bar("Verifying the record first") as progress:
-            return read_verified(folder, workers, progress)
+            return read(folder, workers, progress)
     except NoRecord as error:
         raise Misuse(error) from error
 
@@ -199,11 +211,12 @@ def council_sheets(
 def results(folder: Path, form: str, out: Path | None, workers: int | None, *, excel: bool) -> None:
     """Verify a record and print its results, for other programs or for a spreadsheet.
 
-    Exit status 1 if the record is not verified: the results are still printed, and say so.
+    In the folder where you counted, the ballots that you verified then are not verified again. Exit status 1 if the
+    record is not verified: the results are still printed, and say so.
 
     Example: evote results election --table --out results.csv
     """
-    reading = _verify_and_read(folder, workers)
+    reading = _verify_and_read(folder, workers, read_counted)
     if form == "cerfa":
         data = cerfa_csv(reading)
     elif form == "table":

@@ -67,6 +67,22 @@ def read_verified(
     return _with_proposed_remarks(reading, as_location(folder))
 
 
+def read_counted(
+    folder: RecordSource, workers: int | None = None, progress: Progress = no_progress
+) -> RecordContents:
+    """Do `read_verified`; in the office's own folder, skip the keys and ballots that this user has verified before.
+
+    A record that was received, alone or in a copy of the folder, is verified in full.
+
+    Spec: REC-7
+    """
+    if not ElectionFolder(as_location(folder)).is_office:
+        return read_verified(folder, workers, progress)
+    record = find_record(folder)
+    with options_with_cache(record, workers) as options:
+        return read_record(record, verify_so_far(record, progress, options))
+
+
 def _with_proposed_remarks(reading: RecordContents, directory: Location) -> RecordContents:
     """Add the remarks of the minutes that await signatures in an election folder, but none of the signatures."""
     acts = ActsFolder(directory)

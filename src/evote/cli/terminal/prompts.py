@@ -25,7 +25,6 @@ from evote.cli.terminal.console import console, say
 from evote.cli.terminal.i18n import translated
 from evote.cli.terminal.raw_keyboard_input import Echo, keyboard, signal_handler
 from evote.errors import REFUSALS, StorageError
-from evote.keys.activation_codes import as_new_code, random_code, readings_of
 from evote.phrases import Phrase, printable
 from evote.storage.files import exists
 from evote.wizard.ui import GoBack
@@ -219,6 +218,9 @@ def ask_new_code(
 
     Spec: KEY-13
     """
+    # Every command loads this module, and few need `evote.keys`.
+    from evote.keys.activation_codes import as_new_code, random_code, readings_of
+
     can_hide = _has_second_screen()
     if can_hide:
         tell("A random code is best: just press Enter to get one, and write it down.")
