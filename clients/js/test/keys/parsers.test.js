@@ -10,11 +10,11 @@ import { Refused } from "../../src/errors.js";
 import { Transcript, decodeBody, encodeBody } from "../../trustee/keys/dkg/transcript.js";
 import {
   ERROR_CODES, InputError, openShare, randomCode, readInvitation, readKeyRecord, readShareHeader, verifyCircle,
-  verifyDecryptionShare, verifyDrill, verifyKeyRecord,
+  verifyDrill, verifyKeyRecord,
 } from "../../trustee/keys/index.js"; // prettier-ignore
 import { range, toNumber } from "../../trustee/keys/numbers.js";
 import { sealShare } from "../../trustee/keys/share-file.js";
-import { circleOf, elections, keysOf, seeded, vectors, work } from "./support.js";
+import { circleOf, elections, keysOf, seeded, vectors, verifyDecryptionShare, work } from "./support.js";
 
 const ROUNDS = Number(process.env.EVOTE_FUZZ_ROUNDS ?? 40);
 const first = (name) => vectors(name).accepted[0];
@@ -121,7 +121,7 @@ const TARGETS = {
   "keys.json without a plan": [(bytes) => verifyKeyRecord(bytes, undefined, work), KEYS.document, false],
   "circle.json": [(bytes) => verifyCircle(CIRCLE_KEYS, bytes), CIRCLE.circle, true],
   "drill.json": [(bytes) => verifyDrill(KEYS, bytes, work), first("drills").given.drill, true],
-  "decryption share": [(bytes) => verifyDecryptionShare(KEYS, bytes, CLOSING, OWN_SUM, work), SHARE, true],
+  "decryption share": [(bytes) => verifyDecryptionShare(KEYS, bytes, CLOSING, OWN_SUM), SHARE, true],
   "share file": [(bytes) => openShare(bytes, CODE, KEYS, withoutArgon2), FILE, true],
 };
 for (const [name, [read, document, strict]] of Object.entries(TARGETS))

@@ -6,7 +6,7 @@ import { readFileSync } from "node:fs";
 
 import { readBase64url } from "../../src/bytes.js";
 import { canonicalBytes } from "../../src/documents.js";
-import { readInvitation, readKeyRecord } from "../../trustee/keys/index.js";
+import { readClaim, readInvitation, readKeyRecord, verifyClaims } from "../../trustee/keys/index.js";
 import { WorkerPool } from "../../trustee/workers.js";
 
 const VECTORS = new URL("../../../../tests/vectors/", import.meta.url);
@@ -16,6 +16,12 @@ export const parse = (bytes) => JSON.parse(new TextDecoder().decode(bytes));
 
 export const elections = new Map(vectors("elections").accepted.map(({ name, given }) => [name, given]));
 export const keysOf = (election) => readKeyRecord(canonicalBytes(elections.get(election).keys));
+
+/** Verify one published decryption share, and return it. */
+export async function verifyDecryptionShare(keys, bytes, closing, sum) {
+  await verifyClaims(keys, [await readClaim(keys, bytes, closing, sum)], work);
+  return parse(bytes);
+}
 
 /** Return what a rejected vector gives. */
 export function changed(file, rejected) {

@@ -12,7 +12,7 @@ import * as keys from "../../trustee/keys/index.js";
 import { toNumber } from "../../trustee/keys/numbers.js";
 import { foldCase } from "../../trustee/keys/policy.js";
 import { normalizeCode } from "../../trustee/keys/share-file.js";
-import { parse, seeded, work } from "./support.js";
+import { parse, seeded, verifyDecryptionShare, work } from "./support.js";
 
 const options = { ...work, sleep: () => new Promise((resolve) => setTimeout(resolve, 20)) };
 const apiOf = (link) => new Api(readLink(link));
@@ -91,7 +91,7 @@ const COMMANDS = {
     await keys.verifyDrill(key, await read(api, "record/drill.json"), work);
     const [closed, trustees] = [closedOf(sum), []];
     for (const name of Object.keys(await api.files()).filter((file) => file.startsWith(`record/shares/${sum.unit}/`)))
-      trustees.push((await keys.verifyDecryptionShare(key, await read(api, name), closed, closed.sums[0], work)).trustee);
+      trustees.push((await verifyDecryptionShare(key, await read(api, name), closed, closed.sums[0])).trustee);
     return { keys: base64url(key.digest), trustees: trustees.sort(), quorum: key.isQuorum(trustees) };
   },
 

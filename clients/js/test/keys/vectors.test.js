@@ -13,7 +13,7 @@ import { decodeBody } from "../../trustee/keys/dkg/transcript.js";
 import { drillContexts, drillSeed } from "../../trustee/keys/drill.js";
 import { framedDigest } from "../../trustee/keys/hashing.js";
 import {
-  openShare, readKeyRecord, verifyCircle, verifyDecryptionShare, verifyDrill, verifyKeyRecord,
+  openShare, readKeyRecord, verifyCircle, verifyDrill, verifyKeyRecord,
 } from "../../trustee/keys/index.js"; // prettier-ignore
 import { KeyShare } from "../../trustee/keys/key-share.js";
 import { commitmentTo, formatNumber, meetingNumber, readTypedNumber } from "../../trustee/keys/meeting-number.js";
@@ -21,7 +21,7 @@ import { toNumber } from "../../trustee/keys/numbers.js";
 import { decryptShareFile, sealShare } from "../../trustee/keys/share-file.js";
 import { SigningKey } from "../../trustee/keys/signing.js";
 import { sha256 } from "../../trustee/vendor/noble.js";
-import { Rounds, changed, circleOf, elections, keysOf, parse, vectors, work } from "./support.js";
+import { Rounds, changed, circleOf, elections, keysOf, parse, vectors, verifyDecryptionShare, work } from "./support.js";
 
 const number = (text) => toNumber(readBase64url(text));
 const digestOf = (bytes) => base64url(sha256(bytes));
@@ -126,7 +126,7 @@ const ANSWERS = {
   },
   "decryption-shares": async ({ election, sum, share }) => {
     const closed = closedOf(sum);
-    return { signed: base64url(shareStatement(await verifyDecryptionShare(keysOf(election), canonicalBytes(share), closed, closed.sums[0], work))) };
+    return { signed: base64url(shareStatement(await verifyDecryptionShare(keysOf(election), canonicalBytes(share), closed, closed.sums[0]))) };
   },
 };
 

@@ -38,21 +38,33 @@ const CALLS = {
   preview: async (context) => (await verifier.previewCount(share, context, new verifier.Answers())).subject,
 };
 
+/** Notes the size of each batch of decryption shares, apart from those of the drill. */
+class CountingPool extends WorkerPool {
+  batches = [];
+
+  run(task, args, options) {
+    if (task === "verifyDecryptions") this.batches.push(args[1].length);
+    return super.run(task, args, options);
+  }
+}
+
 const browsers = new Map();
 let latest = new Storage();
 const outcomes = [];
 for (const { folder, prefix, call, browser, now } of JSON.parse(await text(process.stdin))) {
   const memory = (latest = browsers.get(browser) ?? latest.keyChecks());
   if (browser) browsers.set(browser, memory);
-  const context = contextOf(readFolder(folder, prefix), { memory, pool: new WorkerPool(undefined, 2), now: () => now });
+  const pool = new CountingPool(undefined, 2);
+  const context = contextOf(readFolder(folder, prefix), { memory, pool, now: () => now });
   const sign = async () => perform(await verifier.prepareSigning(call, share, context, new verifier.Answers()));
   try {
     const result = await (CALLS[call] ?? sign)(context);
     const check = result.disagreements?.[0]?.check;
-    outcomes.push({ outcome: check ? "disagrees" : "right", check, result, bundles: context.reads.filter((name) => name.startsWith("record/ballots/")) });
+    const bundles = context.reads.filter((name) => name.startsWith("record/ballots/"));
+    outcomes.push({ outcome: check ? "disagrees" : "right", check, result, bundles, batches: pool.batches });
   } catch (error) {
     if (!error.code || error.code === "device") throw error;
-    outcomes.push({ outcome: error.name, check: error.check ?? "", code: error.code });
+    outcomes.push({ outcome: error.name, check: error.check ?? "", code: error.code, subject: error.subject, batches: pool.batches });
   }
 }
 const plain = (_, value) => (typeof value === "bigint" ? value.toString(16) : value instanceof Uint8Array ? hex(value) : value);

@@ -17,6 +17,7 @@ import { isUnit, randomBytes, toBytes, toNumber } from "./numbers.js";
  * @typedef {{domain: string, items: Uint8Array[], value: bigint}} Context X, and the tally or drill that it belongs to.
  * @typedef {{share: bigint, t1: bigint, t2: bigint, z: bigint}} Proof With its decryption share.
  * @typedef {{holder: Holder, context: Context, proof: Proof}} Claim
+ * @typedef {{check: string, subject: string, left: [bigint, bigint][], right: [bigint, bigint][]}} Equation
  * @typedef {import("./key-record.js").KeyRecord} KeyRecord
  */
 
@@ -75,8 +76,26 @@ export function proveDecryptions(key, holder, secret, jobs) {
   });
 }
 
+/** A refusal's subject is the position, as "group.member". @param {Holder} holder */
+const subjectOf = ({ group, member }) => `${group}.${member}`;
+
 /**
- * Verify decryption shares. A refusal's subject is the position, as "group.member".
+ * Check all of a decryption share but its equations.
+ *
+ * Spec: DEC-1, DEC-2
+ *
+ * @param {ProofKey} key
+ * @param {Claim} claim The proof is untrusted.
+ * @throws {import("../../src/errors.js").Refused}
+ */
+export function verifyRanges({ n, shareBits }, { holder, proof: { share, t1, t2, z } }) {
+  const inRange = [share, t1, t2].every((value) => value < n) && !(z >> BigInt(maskBits(shareBits) + 1));
+  ensure(inRange && isUnit((share * t1 * t2) % n, n), "DEC-1", "invalid", subjectOf(holder));
+  ensure(2n * share < n, "DEC-2", "invalid", subjectOf(holder));
+}
+
+/**
+ * Verify decryption shares in one batch.
  *
  * Spec: DEC-1 to DEC-5
  *
@@ -85,23 +104,35 @@ export function proveDecryptions(key, holder, secret, jobs) {
  * @throws {import("../../src/errors.js").Refused}
  */
 export function verifyDecryptions(key, claims) {
-  const { n, delta, base } = key;
-  const modulus = new Modulus(n);
-  /** @type {{check: string, subject: string, left: [bigint, bigint][], right: [bigint, bigint][]}[]} */
-  const equations = [];
-  for (const { holder, context, proof } of claims) {
-    const [{ share, t1, t2, z }, subject] = [proof, `${holder.group}.${holder.member}`];
-    const inRange = [share, t1, t2].every((value) => value < n) && !(z >> BigInt(maskBits(key.shareBits) + 1));
-    ensure(inRange && isUnit(modulus.product([share, t1, t2]), n), "DEC-1", "invalid", subject);
-    ensure(2n * share < n, "DEC-2", "invalid", subject);
-    const e = challenge(key, holder, context, proof);
-    equations.push(
-      { check: "DEC-3", subject, left: [[context.value, 4n * delta * z]], right: [[t1, 1n], [share, 2n * e]] },
-      { check: "DEC-4", subject, left: [[base, z]], right: [[t2, 1n], [holder.verificationKey, e]] },
-    ); // prettier-ignore
+  for (const claim of claims) verifyRanges(key, claim);
+  verifyEquations(new Modulus(key.n), claims.map((claim) => equationsOf(key, claim)));
+}
+
+/** @param {ProofKey} key @param {Claim} claim @returns {Equation[]} */
+function equationsOf(key, { holder, context, proof }) {
+  const { share, t1, t2, z } = proof;
+  const subject = subjectOf(holder);
+  const e = challenge(key, holder, context, proof);
+  return [
+    { check: "DEC-3", subject, left: [[context.value, 4n * key.delta * z]], right: [[t1, 1n], [share, 2n * e]] },
+    { check: "DEC-4", subject, left: [[key.base, z]], right: [[t2, 1n], [holder.verificationKey, e]] },
+  ]; // prettier-ignore
+}
+
+/**
+ * Refuse the first proof whose equations do not hold. A batch that fails is halved down to single proofs, for which the rule decides.
+ *
+ * @param {Modulus} modulus
+ * @param {Equation[][]} proofs
+ */
+function verifyEquations(modulus, proofs) {
+  if (proofs.length > 1) {
+    if (batchHolds(modulus, proofs.flat())) return;
+    verifyEquations(modulus, proofs.slice(0, proofs.length >> 1));
+    verifyEquations(modulus, proofs.slice(proofs.length >> 1));
+    return;
   }
-  if (claims.length > 1 && batchHolds(modulus, equations)) return;
-  for (const { check, subject, left, right } of equations) {
+  for (const { check, subject, left, right } of proofs.flat()) {
     const [one, other] = [left, right].map((terms) => modulus.power(modulus.multiPower(terms), 2n));
     ensure(one === other || areEqualUpToSmallOrder(modulus, one, other), check, "invalid", subject);
   }
@@ -111,7 +142,7 @@ export function verifyDecryptions(key, claims) {
  * Test a random combination of equations (DEC-5). Each gets its own exponent: with a common one, two errors could cancel.
  *
  * @param {Modulus} modulus
- * @param {{left: [bigint, bigint][], right: [bigint, bigint][]}[]} equations
+ * @param {Equation[]} equations
  */
 function batchHolds(modulus, equations) {
   const weights = equations.map(() => toNumber(randomBytes(16)) + 1n);

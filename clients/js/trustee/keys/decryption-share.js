@@ -4,7 +4,7 @@
 import { base64url, readBase64url, u64be, utf8 } from "../../src/bytes.js";
 import { canonicalBytes, readDocument } from "../../src/documents.js";
 import { verifySignature } from "../../src/ed25519.js";
-import { holderOf, proofKeyOf, readProof } from "./decryption-proof.js";
+import { holderOf, proofKeyOf, readProof, verifyRanges } from "./decryption-proof.js";
 import { DECRYPTION_SHARE } from "./documents.js";
 import { ensure } from "./errors.js";
 import { framedDigest } from "./hashing.js";
@@ -13,6 +13,7 @@ import { toBytes } from "./numbers.js";
 /**
  * @typedef {{electionId: Uint8Array, size: number, root: Uint8Array}} Closing The election and its closing checkpoint.
  * @typedef {{name: string, version: 1 | 2, ciphertext: bigint}} Sum Computed on this device, from verified ballots.
+ * @typedef {import("./decryption-proof.js").Claim} Claim
  * @typedef {import("./key-record.js").KeyRecord} KeyRecord
  */
 
@@ -43,18 +44,18 @@ export const sumFields = ({ electionId, size, root }, { name, version }) => ({
 export const shareStatement = (share) => framedDigest("evote/v1/share", [canonicalBytes({ ...share, signature: "" })]);
 
 /**
- * Verify a published decryption share, and return it.
+ * Check all of a published decryption share but the equations of its proof, and return what is left for `verifyClaims`.
  *
- * Spec: SHR-1 to SHR-3, DEC-1 to DEC-4
+ * Spec: SHR-1 to SHR-3, DEC-1, DEC-2
  *
  * @param {KeyRecord} keys Verified.
  * @param {Uint8Array} bytes Untrusted.
  * @param {Closing} closing
  * @param {Sum} sum
- * @param {import("./work.js").Work} work
+ * @returns {Promise<Claim>}
  * @throws {import("../../src/errors.js").Refused}
  */
-export async function verifyDecryptionShare(keys, bytes, closing, sum, { pool, signal }) {
+export async function readClaim(keys, bytes, closing, sum) {
   const share = readDocument(bytes, DECRYPTION_SHARE);
   const named = Object.entries(sumFields(closing, sum));
   ensure(named.every(([field, value]) => Reflect.get(share, field) === value), "SHR-1", "invalid", share.trustee);
@@ -62,6 +63,20 @@ export async function verifyDecryptionShare(keys, bytes, closing, sum, { pool, s
   ensure(trustee, "SHR-2", "invalid", share.trustee);
   ensure(await verifySignature(trustee.key, shareStatement(share), readBase64url(share.signature)), "SHR-3", "invalid", trustee.id);
   const claim = { holder: holderOf(keys, trustee), context: tallyContext(keys, closing, sum), proof: readProof(keys, share.proven) };
-  await pool.run("verifyDecryptions", [proofKeyOf(keys), [claim]], { signal });
-  return share;
+  verifyRanges(proofKeyOf(keys), claim);
+  return claim;
+}
+
+/**
+ * Verify the proofs of decryption shares, of any sums, in one batch. A refusal is that of the first wrong one.
+ *
+ * Spec: DEC-3 to DEC-5
+ *
+ * @param {KeyRecord} keys Verified.
+ * @param {Claim[]} claims From `readClaim`.
+ * @param {import("./work.js").Work} work
+ * @throws {import("../../src/errors.js").Refused}
+ */
+export async function verifyClaims(keys, claims, { pool, signal }) {
+  if (claims.length > 0) await pool.run("verifyDecryptions", [proofKeyOf(keys), claims], { signal });
 }

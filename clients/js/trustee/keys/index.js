@@ -4,7 +4,7 @@
 // Long operations take a `Work`. They reject with `Refused` if data breaks a rule, with `InputError` after a slip of the user,
 // and with `WorkerFailure` or `CouldNotCheck` if a machine fails. Nothing here touches the DOM.
 
-export { verifyDecryptionShare } from "./decryption-share.js";
+export { readClaim, verifyClaims } from "./decryption-share.js";
 export { readInvitation } from "./dkg/invitation.js";
 export { CIRCLE, DECRYPTION_SHARE, DRILL, SHARE_FILE } from "./documents.js";
 export { verifyDrill } from "./drill.js";

@@ -1,15 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 // The published count: sums, decryption shares and openings (SUM-3, SHR, OPN, RES; steps 10 to 12 of verifying.md).
 
-import { base64url, equal, hex, readBase64url, readNumber, writeNumber } from "../../src/bytes.js";
-import { canonicalBytes, readDocument } from "../../src/documents.js";
+import { base64url, equal, readBase64url, readNumber, writeNumber } from "../../src/bytes.js";
+import { canonicalBytes } from "../../src/documents.js";
 import { isPreferential, isRanked, questionsOf, scaleOf } from "../../src/questions.js";
-import { DECRYPTION_SHARE, readKeyRecord, verifyDecryptionShare } from "../keys/index.js";
+import { split } from "../keys/work.js";
 import { AT_ONCE, digestOf, mapBounded } from "./files.js";
-import { RESULT, isDistinct, isSame, total } from "./kinds.js";
-import { checking, ensure } from "./outcomes.js";
-import { verifyOnce } from "./saved-work.js";
+import { RESULT, isSame, total } from "./kinds.js";
+import { ensure } from "./outcomes.js";
 import { belongsTo } from "./setup.js";
+import { ShareBatch } from "./shares.js";
 import { sumNames } from "./sums.js";
 
 /** @typedef {import("./index.js").Context} Context */
@@ -18,6 +18,9 @@ import { sumNames } from "./sums.js";
 /** @typedef {import("./manifest.js").Counting} Counting */
 /** @typedef {import("./record.js").VerifiedRecord} VerifiedRecord */
 /** @typedef {{ size: number, root: Uint8Array }} Checkpoint */
+
+/** A batch of the shares of more sums would gain little, and a reload would lose more. */
+const SUMS_PER_BATCH = 32;
 
 /**
  * Verify the count of a closed record against sums that were computed here.
@@ -37,15 +40,24 @@ export async function verifyCount(record, closed, sums, context) {
   for (const name of files.below("record/shares/")) ensure(opened.has(name.split("/")[2]), "SHR-1", name);
 
   let done = 0;
-  const verified = await mapBounded(sums, context.pool.size, async (sum) => {
-    const counting = /** @type {Counting} */ (countings.find(({ contest }) => contest.id === sum.contest));
-    const found = {
-      shares: await verifyShares(record, closed, sum, context),
-      result: await verifyResult(record, counting, sum, context),
-    };
-    context.onProgress?.({ step: "count", done: ++done, total: sums.length });
+  /** @param {Sum[]} part */
+  const verifyPart = async (part) => {
+    const batch = new ShareBatch(record, closed, context);
+    const found = [];
+    try {
+      for (const sum of part) {
+        const counting = /** @type {Counting} */ (countings.find(({ contest }) => contest.id === sum.contest));
+        found.push({ shares: await batch.add(sum), result: await verifyResult(record, counting, sum, context) });
+        context.onProgress?.({ step: "count", done: ++done, total: sums.length });
+      }
+    } finally {
+      // Also after a fault: a wrong proof that was read before it is the first fault, and so the one to name.
+      await batch.verify();
+    }
     return found;
-  });
+  };
+  const parts = split(sums, Math.max(context.pool.size, Math.ceil(sums.length / SUMS_PER_BATCH)));
+  const verified = (await mapBounded(parts, context.pool.size, verifyPart)).flat();
   const shares = verified.flatMap((found) => found.shares);
   verifyLogged(log, "share", shares);
   verifyLogged(log, "result", verified.map((found) => found.result));
@@ -83,35 +95,6 @@ async function verifyPublishedSum({ files, election }, closed, { name: unit, cip
 }
 
 /**
- * Spec: SHR-1 to SHR-4, DEC, RES-3
- *
- * @param {VerifiedRecord} record
- * @param {Checkpoint} closed
- * @param {Sum} sum
- * @param {Context} context
- */
-async function verifyShares({ files, election, keysBytes }, { size, root }, sum, context) {
-  const { pool, signal } = context;
-  const [keys, folder] = [readKeyRecord(keysBytes), `record/shares/${sum.name}/`];
-  const shares = [];
-  for (const name of files.below(folder)) {
-    const bytes = await files.bytes(name, DECRYPTION_SHARE.limit);
-    const { trustee, machine } = await checking(name, () => readDocument(bytes, DECRYPTION_SHARE));
-    ensure(name === `${folder}${trustee}.json`, "SHR-1", name);
-    const digest = await digestOf(bytes);
-    // The closing's root fixes the ballots, and so the sum. Each new remark proposes the minutes again.
-    await verifyOnce(context, "share", [hex(election.id), hex(root), sum.name, digest], () =>
-      checking(name, () => verifyDecryptionShare(keys, bytes, { electionId: election.id, size, root }, sum, { pool, signal })),
-    );
-    shares.push({ trustee, machine, digest });
-  }
-  const positions = shares.map(({ trustee }) => `${keys.trustee(trustee)?.group} ${keys.trustee(trustee)?.member}`);
-  ensure(isDistinct(positions), "SHR-4", folder);
-  ensure(sum.ballots === 0 || keys.isQuorum(shares.map(({ trustee }) => trustee)), "RES-3", folder);
-  return shares;
-}
-
-/**
  * Check the opening of a sum, and return its counters.
  *
  * Spec: RES-1, RES-2, OPN-1 to OPN-4
@@ -134,7 +117,7 @@ export async function verifyResult(record, { plan }, sum, { pool, signal }) {
   ensure(value >> BigInt(plan.digitBits * labels.length) === 0n, "OPN-3", name);
   const digits = labels.map((_, i) => Number(BigInt.asUintN(plan.digitBits, value >> BigInt(plan.digitBits * i))));
   ensure(sum.version === 2 || total(digits) === sum.weight, "OPN-4", name);
-  const mask = await pool.run("multiplyPowers", [[[nonce, key.n]], key.n], { signal });
+  const mask = await pool.run("maskOf", [nonce, key.n], { signal });
   ensure((key.messagePower(value) * mask) % key.square === sum.ciphertext, "OPN-2", name);
   ensure(isSame(digits, result.counts), "RES-2", name);
   return { digest, counters: labels.map((label, i) => ({ label, count: digits[i] })) };

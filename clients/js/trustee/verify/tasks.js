@@ -28,6 +28,9 @@ async function readElection(files, proposed) {
 const multiplyPowers = (terms, n) =>
   powerProduct(terms.map(([base, exponent]) => (exponent < 0n ? [inverse(base, n), -exponent] : [base, exponent])), n);
 
+/** Return Rⁿ modulo n² (OPN-2). @param {bigint} nonce R. @param {bigint} n */
+const maskOf = (nonce, n) => new PairRing(n).power(nonce, n);
+
 /** Return the seconds that one multiplication modulo n² takes here. @param {bigint} base @param {bigint} n */
 function timeMultiplication(base, n) {
   const ring = new PairRing(n);
@@ -37,4 +40,4 @@ function timeMultiplication(base, n) {
   return (performance.now() - start) / 1000 / count;
 }
 
-export const TASKS = { readElection, verifyBundles, multiplyPowers, timeMultiplication, verifyList, readNotes, findForged };
+export const TASKS = { readElection, verifyBundles, multiplyPowers, maskOf, timeMultiplication, verifyList, readNotes, findForged };
