@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The benchmark of the trustee's page runs, and Chromium's workers agree with Python."""
+"""The benchmarks of the trustee's page run, and Chromium's workers agree with Python."""
 
 from __future__ import annotations
 
@@ -7,6 +7,7 @@ from pathlib import Path
 
 import pytest
 from benchmarks.browser import chromium
+from benchmarks.browser_verifier import finished_record, in_chromium, in_python
 from benchmarks.trustee import measure, row
 
 from support.node import missing
@@ -20,3 +21,11 @@ def test_trustee_benchmark_times_both_computations(tmp_path: Path) -> None:
     assert all(min(one.python, one.chromium, one.seconds, one.workers) > 0 for one in found.values())
     assert found["ballots"].updates >= 3
     assert row("ballots", found["ballots"]).startswith("| ballots | ")
+
+
+@pytest.mark.timing
+def test_both_verifiers_accept_the_finished_record_and_are_timed(tmp_path: Path) -> None:
+    if chromium() is None:
+        missing("NO CHROMIUM: install it (Debian: apt-get install chromium) to run this test")
+    record = finished_record(tmp_path, "toy-512", 3, 7)
+    assert min(in_python(record), in_chromium(record)) > 0

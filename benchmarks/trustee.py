@@ -21,7 +21,7 @@ from functools import partial
 from http.server import SimpleHTTPRequestHandler, ThreadingHTTPServer
 from pathlib import Path
 from threading import Thread
-from typing import Any
+from typing import TYPE_CHECKING, Any
 
 sys.path.insert(0, str(Path(__file__).resolve().parent.parent / "tests"))
 
@@ -33,6 +33,9 @@ from evote import RecordFolder
 from evote.demo.crypto_benchmarks import machine
 from evote.record import Drill
 from support.simulator import World, audit_ballots, contest, draft, sealed_manifest
+
+if TYPE_CHECKING:
+    from playwright.sync_api import CDPSession
 
 ROOT = Path(__file__).resolve().parent.parent
 CACHE = ROOT / "build" / "benchmarks"
@@ -125,13 +128,19 @@ class _Files(SimpleHTTPRequestHandler):
 
 
 @contextmanager
-def _served(record: Path) -> Iterator[str]:
+def served(record: Path) -> Iterator[str]:
+    """Serve the client and a record on loopback, and yield the address of the benchmarks' page."""
     with ThreadingHTTPServer(("127.0.0.1", 0), partial(_Files, record)) as server:
         Thread(target=server.serve_forever).start()
         try:
             yield f"http://127.0.0.1:{server.server_port}/bench/trustee.html"
         finally:
             server.shutdown()
+
+
+def processor_time(session: CDPSession) -> float:
+    """Return the seconds that all the browser's processes have used."""
+    return sum(one["cpuTime"] for one in session.send("SystemInfo.getProcessInfo")["processInfo"])
 
 
 def measure(parameters: str, ballots: int, cache: Path = CACHE) -> dict[str, Comparison]:
@@ -142,21 +151,17 @@ def measure(parameters: str, ballots: int, cache: Path = CACHE) -> dict[str, Com
         "ballots": partial(add_ballots, record),
     }
     found = {}
-    with _served(record) as address, open_browser() as browser:
+    with served(record) as address, open_browser() as browser:
         page, session = browser.new_page(), browser.new_browser_cdp_session()
         page.goto(address)
-
-        def processor_time() -> float:
-            return sum(one["cpuTime"] for one in session.send("SystemInfo.getProcessInfo")["processInfo"])
-
         for name, compute in computations.items():
             began = time.process_time()
             expected = compute()
-            python, began = time.process_time() - began, processor_time()
+            python, began = time.process_time() - began, processor_time(session)
             figures = page.evaluate(f"async (set) => (await import('./trustee.js')).{name}(set)", parameters)
             if figures.pop("result") != expected:
                 raise SystemExit(f"Chromium and Python disagree on the {name}.")
-            found[name] = Comparison(python, processor_time() - began, **figures)
+            found[name] = Comparison(python, processor_time(session) - began, **figures)
     return found
 
 
