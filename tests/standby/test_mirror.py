@@ -18,7 +18,15 @@ import pytest
 
 from evote.errors import CouldNotCheck, StateError
 from evote.standby import Mirror, MirrorConflict, SharedFolder
-from evote.storage.files import make_folder, move, overwrite, remove_file, remove_tree, write_durably
+from evote.storage.files import (
+    append_durably,
+    make_folder,
+    move,
+    overwrite,
+    remove_file,
+    remove_tree,
+    write_durably,
+)
 from evote.storage.mirror import rows
 from evote.storage.mirror.disk import Disk
 from evote.storage.mirror.names import is_mirrored
@@ -42,6 +50,14 @@ class TestMirroredStorage(StorageSuite):
         yield MirroredStorage(pair.a)
         (pair.a / "other").unlink(missing_ok=True)  # one of the suite's locks
         pair.assert_identical()
+
+
+@slow
+def test_appended_bytes_reach_the_other_server(pair: Pair) -> None:
+    write_durably(pair.a / "notes", b"first", mode=0o600)
+    append_durably(pair.a / "notes", b", second")
+    pair.assert_identical()
+    assert (pair.b / "notes").read_bytes() == b"first, second"
 
 
 def test_only_a_servers_own_files_stay_local() -> None:

@@ -25,6 +25,7 @@ from evote.notices import leave_alone
 from evote.phrases import printable
 from evote.storage.file_location_type import Location, LocationLike, as_location, locate, name_below
 from evote.storage.interface import AcquireLock, FileInfo, FileKind, Storage
+from evote.storage.mirror.lookup import FileSystem
 
 _TEMPORARY: Final = re.compile(r"\.(?!_).*\.tmp")
 _SMALL_FILE: Final = 8192  # bytes
@@ -265,6 +266,12 @@ def write_durably(path: LocationLike, data: bytes, *, mode: int = 0o644) -> None
         storage.write(name, data, mode=mode)
     except (OSError, ValueError) as error:
         raise _failed(path, error, "{path}: cannot be written ({reason}).") from None
+
+
+def append_durably(path: Path, data: bytes) -> None:
+    """Add bytes to an existing private file on a disk. A crash can leave a part of them."""
+    with storing(path):
+        FileSystem().append(str(path), data)
 
 
 def overwrite(path: Location, data: bytes, *, sync: bool) -> None:

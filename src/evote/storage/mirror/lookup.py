@@ -12,7 +12,7 @@ from contextlib import AbstractContextManager, suppress
 from errno import EXDEV
 from typing import TYPE_CHECKING, Final
 
-from evote.storage.folder import FolderStorage
+from evote.storage.folder import FolderStorage, sync_descriptor
 from evote.storage.interface import AcquireLock
 from evote.storage.mirror.lookup_cache import is_marked, remembered, storages
 
@@ -32,6 +32,19 @@ class FileSystem(FolderStorage):
         """Replace a file atomically."""
         storage, name = _route(name)
         storage.write(name, data, mode=mode)
+
+    def append(self, name: str, data: bytes) -> None:
+        """Add bytes to an existing private file, durably."""
+        if shared_name(name):  # a mirror holds whole files
+            with self.read(name) as file:
+                self.write(name, file.read() + data, mode=0o600)
+            return
+        with os.fdopen(
+            os.open(name, os.O_WRONLY | os.O_APPEND | os.O_NOFOLLOW | os.O_NONBLOCK), "ab"
+        ) as file:
+            file.write(data)
+            file.flush()
+            sync_descriptor(file.fileno())
 
     def make_folder(self, name: str, *, mode: int = 0o755) -> None:
         """Create the missing folders."""

@@ -11,16 +11,17 @@ from abc import ABC, abstractmethod
 from collections.abc import Collection, Mapping
 from contextlib import suppress
 from pathlib import Path
-from typing import Final, NamedTuple
+from typing import Any, Final, NamedTuple
 
 from evote.errors import EvoteError
-from evote.storage.files import is_folder, read_bounded, write_durably
+from evote.storage.files import append_durably, change_stamp, is_folder, read_bounded, write_durably
 from evote.web._hosting.notifications import Message
 
 _QUIET_SECONDS: Final = 3600
 """A state that ends and comes back within this time of its message is not told again."""
 _BEGUN: Final = "begun"
 _MAX_BYTES: Final = 64 << 20
+_MALFORMED: Final = (ValueError, TypeError, OverflowError, RecursionError)
 
 
 class _Entry(NamedTuple):
@@ -30,6 +31,13 @@ class _Entry(NamedTuple):
     is_told: bool = False
     time: float = 0
     is_event: bool = False
+
+
+def _entries_from(rows: Mapping[str, Any]) -> dict[str, _Entry]:
+    return {
+        key: _Entry(int(endings), bool(is_told), float(time), bool(is_event))
+        for key, (endings, is_told, time, is_event) in dict(rows).items()
+    }
 
 
 class StoredDeliveries(ABC):
@@ -48,20 +56,31 @@ class StoredDeliveries(ABC):
     def _write(self) -> bool:
         """Store `_to_bytes`; return False if the vote is gone."""
 
+    def _may_have_changed(self) -> bool:
+        """Tell whether somebody else may have written since the last `load`."""
+        return True
+
+    def _save_one(self, _key: str) -> None:
+        """Make a new entry survive a crash, if that is possible."""
+        self.save()
+
     def _to_bytes(self) -> bytes:
         return json.dumps([self._salt, self._entries], sort_keys=True).encode()
 
     def load(self) -> bool:
-        """Take in what other processes have saved, and tell whether `begin` was ever called."""
-        with suppress(  # what is in memory is used
-            EvoteError, OSError, ValueError, TypeError, OverflowError, RecursionError
-        ):
-            salt, rows = json.loads(self._read())
-            saved = {
-                key: _Entry(int(endings), bool(is_told), float(time), bool(is_event))
-                for key, (endings, is_told, time, is_event) in dict(rows).items()
-            }
-            newer = {key: entry for key, entry in self._unsaved.items() if entry > saved.get(key, _Entry())}
+        """Take in what other processes have saved, and tell whether `begin` was ever called.
+
+        The first line is `[salt, {key: entry}]` in JSON. Each further one is a `{key: entry}` that was appended.
+        """
+        with suppress(EvoteError, OSError, *_MALFORMED):  # what is in memory is used
+            first, *appended = self._read().split(b"\n")
+            salt, rows = json.loads(first)
+            saved = _entries_from(rows)
+            later = list(self._unsaved.items())
+            for line in appended:
+                with suppress(*_MALFORMED):  # a crash has torn it
+                    later += _entries_from(json.loads(line)).items()
+            newer = {key: entry for key, entry in sorted(later) if entry > saved.get(key, _Entry())}
             self._salt, self._entries, self._unsaved = str(salt), saved | newer, newer
         return _BEGUN in self._entries
 
@@ -71,7 +90,7 @@ class StoredDeliveries(ABC):
         self._update(entries | {_BEGUN: _Entry(is_told=True, is_event=True)})
 
     def save(self) -> None:
-        """Write what the file lacks, if that is possible."""
+        """Write all entries as one line, if some are new and that is possible."""
         with suppress(EvoteError, OSError):  # they stay in memory
             if self._unsaved and self._write():
                 self._unsaved = {}
@@ -92,21 +111,27 @@ class StoredDeliveries(ABC):
     def note(self, message: Message, now: float) -> None:
         """Remember that a message has been delivered, unless the callback has given the name to a new vote."""
         salt = self._salt
-        self.load()
+        if self._may_have_changed():
+            self.load()
         if salt == self._salt:
             endings = self._entries.get(message.key, _Entry()).endings
             time = 0 if message.is_event else now  # when a voter revoked a proxy must not be kept
-            self._update({message.key: _Entry(endings, is_told=True, time=time, is_event=message.is_event)})
+            entry = _Entry(endings, is_told=True, time=time, is_event=message.is_event)
+            self._entries[message.key] = self._unsaved[message.key] = entry
+            self._save_one(message.key)
 
     def forget_ended(self, present: Collection[str], now: float) -> float:
         """Forget the states that have ended, and return when the next may be forgotten."""
         soonest = math.inf
-        for key, entry in list(self._entries.items()):
+        ended = {}
+        for key, entry in self._entries.items():
             if entry.is_told and not entry.is_event and key not in present:
                 if now >= entry.time + _QUIET_SECONDS:
-                    self._update({key: _Entry(entry.endings + 1)})
+                    ended[key] = _Entry(entry.endings + 1)
                 else:
                     soonest = min(soonest, entry.time + _QUIET_SECONDS)
+        if ended:
+            self._update(ended)
         return soonest
 
     def _update(self, entries: Mapping[str, _Entry]) -> None:
@@ -116,17 +141,34 @@ class StoredDeliveries(ABC):
 
 
 class Deliveries(StoredDeliveries):
-    """Those of a vote in a folder."""
+    """Those of a vote in a folder. A run may deliver thousands, so each is appended, and `save` merges the lines."""
 
     def __init__(self, folder: Path, name: str = "notified.json") -> None:
         super().__init__(secrets.token_hex(16))
         self._file = folder / "private" / name
+        self._stamp = ""  # of the file as it was last read or written; "" if there was none
 
     def _read(self) -> bytes:
+        self._stamp = change_stamp(self._file)
         return read_bounded(self._file, _MAX_BYTES)
 
     def _write(self) -> bool:
         if not is_folder(self._file.parent):  # a callback may have deleted the vote
             return False
         write_durably(self._file, self._to_bytes(), mode=0o600)
+        self._stamp = change_stamp(self._file)
         return True
+
+    def _may_have_changed(self) -> bool:
+        with suppress(EvoteError):
+            return change_stamp(self._file) != self._stamp
+        return True
+
+    def _save_one(self, key: str) -> None:
+        if not self._stamp:
+            self.save()
+            return
+        with suppress(EvoteError):  # it stays in memory
+            # The line break comes first, so that a torn line spoils no other.
+            append_durably(self._file, b"\n" + json.dumps({key: self._entries[key]}).encode())
+            self._stamp = change_stamp(self._file)

@@ -85,8 +85,11 @@ class AnnounceJob(NotifyJob):
         if served.is_finished:
             return
         keys = _ProxyKeys(served, deliveries)
-        for change in proxy_changes(served, keys.announced()):
-            party, roll = change.party, voter_names(served.box)
+        if not (changes := proxy_changes(served, keys.announced())):
+            return
+        roll = voter_names(served.box)
+        for change in changes:
+            party = change.party
             if party.voter in roll:
                 kind = "proxy-revoked" if change.is_revoked else "proxy-recorded"
                 named = ProxyParty(*(voter if voter in roll else "…" for voter in party))
