@@ -8,6 +8,7 @@ from collections.abc import Callable, Iterator
 from contextlib import closing
 from datetime import timedelta
 from pathlib import Path
+from unittest.mock import patch
 
 import httpx
 import pytest
@@ -18,6 +19,7 @@ from evote.testing import Sandbox
 from evote.web import Notification
 from evote.web.elections.database.votes import DatabaseVotes
 from evote.web.elections.folder_votes import FolderVotes
+from evote.web.elections.proof_by_mail import request_proof
 from evote.web.elections.proof_queue import ProofFile
 from support.embedded import Host, page_of
 from support.hosted import hosted_draft
@@ -242,3 +244,19 @@ def test_torn_line_of_the_file_loses_no_other_entry(tmp_path: Path) -> None:
     assert queue.read() == {"proof/0b": b"\x12"}
     queue.erase()
     assert not queue.file.exists()
+
+
+def test_backlog_rewrites_the_queue_a_bounded_number_of_times(tmp_path: Path) -> None:
+    club = Club(tmp_path)
+    members = [f"m{number}" for number in range(30)]
+    with club.sandbox:
+        club.votes.create("agm", DRAFT, voters=dict.fromkeys(members, ""))
+        club.sandbox.open("agm")
+        for member in members:
+            club.sandbox.cast("agm", member, Choice.list("together"))
+            assert request_proof(club.votes._votes.sealed("agm"), member, "council") == "queued"
+        with patch.object(ProofFile, "_write", autospec=True, side_effect=ProofFile._write) as write:
+            club.votes.tick()
+            club.second_scheduler().tick()
+    assert sorted(proof.recipients[0] for proof in club.offered) == sorted(members)
+    assert write.call_count <= 20

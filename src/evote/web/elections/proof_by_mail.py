@@ -13,8 +13,8 @@ import json
 import logging
 import math
 import traceback
-from collections.abc import Callable, Mapping
-from contextlib import AbstractContextManager, nullcontext
+from collections.abc import Callable, Iterable, Iterator, Mapping
+from contextlib import AbstractContextManager, contextmanager, nullcontext
 from typing import Final, Literal, NamedTuple
 
 from evote.crypto.key_wrapping import WrappingKey
@@ -33,6 +33,8 @@ from evote.web.elections.trustee_accounts import TrusteeAccounts
 
 log = logging.getLogger("evote.web")
 _LIMIT_SECONDS: Final = 3600
+_MAX_BATCHES: Final = 20
+"""A folder's whole queue is rewritten after each batch. A crash repeats at most one batch, with the same ids."""
 _MINUTE_BYTES: Final = 4
 _PADDED_BYTES: Final = 256  # so that an entry's length does not tell the lengths of the ids
 
@@ -120,16 +122,33 @@ class ProofSender:
         errors: list[Exception] = []
         with holding() as is_ours:
             # They are read again, since the last holder may have delivered some.
-            for name, entry in self._due(served, in_background=in_background) if is_ours else ():
-                try:
-                    self._deliver(served, name, entry)
-                    self._failed_at.pop(name, None)
-                except Exception as error:  # noqa: BLE001 - a failing proof delays no other
-                    self._failed_at[name] = served.clock()
-                    errors.append(error)
+            due = self._due(served, in_background=in_background) if is_ours else []
+            size = len(due) // _MAX_BATCHES + 1
+            for start in range(0, len(due), size):
+                batch = dict(due[start : start + size])
+                for name, entry in batch.items():
+                    with self._collecting(served, errors, [name]):
+                        self._deliver(served, name, entry)
+                if sent := {name: entry for name, entry in batch.items() if (name, entry) in self._delivered}:
+                    with self._collecting(served, errors, sent):
+                        _mark_delivered(served, sent)
         if errors:
             raise errors[0]
         return not self._failed_at
+
+    @contextmanager
+    def _collecting(
+        self, served: MountedElection, errors: list[Exception], names: Iterable[str]
+    ) -> Iterator[None]:
+        """Note whether a step for these entries fails, and add its exception to `errors`."""
+        try:
+            yield
+        except Exception as error:  # noqa: BLE001 - a failing proof delays no other
+            self._failed_at |= dict.fromkeys(names, served.clock())
+            errors.append(error)
+        else:
+            for name in names:
+                self._failed_at.pop(name, None)
 
     def _delete_expired(self, served: MountedElection) -> None:
         now, stored = served.clock(), served.proof_queue.read()
@@ -155,9 +174,6 @@ class ProofSender:
         if (name, entry) not in self._delivered and (notification := self._notification(served, name, entry)):
             self._call_notify(notification)
         self._delivered.add((name, entry))
-        with served.proof_queue.locked() as entries:
-            if entries.get(name) == entry.to_bytes():  # or the queue was erased meanwhile
-                entries[name] = _Entry(entry.minute).to_bytes()
 
     def _notification(self, served: MountedElection, name: str, entry: _Entry) -> Notification | None:
         """Return None if the entry is damaged, or a restore has lost the voter's mark."""
@@ -186,6 +202,13 @@ class ProofSender:
                 "".join(traceback.format_tb(error.__traceback__)),
             )
             raise NotifyFailedError from None
+
+
+def _mark_delivered(served: MountedElection, sent: Mapping[str, _Entry]) -> None:
+    with served.proof_queue.locked() as entries:
+        for name, entry in sent.items():
+            if entries.get(name) == entry.to_bytes():  # or the queue was erased meanwhile
+                entries[name] = _Entry(entry.minute).to_bytes()
 
 
 def _text(served: MountedElection, note: AttendanceNote, signed: bytes) -> str:
