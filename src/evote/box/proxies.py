@@ -139,7 +139,13 @@ class ProxyChecker:
 def verify_proxies(context: BoxContext, election: Election) -> None:
     """Raise `StateError` if the roll or the limit has changed so that a proxy could no longer be given (PRX-2)."""
     if proxies := read_proxies(context.private):
-        ProxyChecker(context.register.voters(), election.proxy_limit or 0).add_stored(proxies.values())
+        voters = context.voters_among(parties_to(proxies))
+        ProxyChecker(voters, election.proxy_limit or 0).add_stored(proxies.values())
+
+
+def parties_to(proxies: Mapping[str, Proxy]) -> set[str]:
+    """Return the ids of all givers and holders."""
+    return {*proxies, *(proxy.holder for proxy in proxies.values())}
 
 
 def holder_of(proxies: Mapping[str, Proxy], voter: str, contest: str) -> str | None:

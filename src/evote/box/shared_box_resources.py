@@ -368,6 +368,13 @@ class BoxContext:
             raise ParameterError("Pass the voter id as a str, exactly as on the roll.", check="BOX-7")
         return {} if _is_unstorable(voter) else self.register.rights(voter)
 
+    def voters_among(self, ids: Iterable[str]) -> list[RegisteredVoter]:
+        """Return the voters who have these ids. The library's own register does not read the whole roll for it."""
+        wanted = {voter for voter in ids if not _is_unstorable(voter)}
+        if read := getattr(self.register, "voters_among", None):
+            return list(read(wanted))
+        return [voter for voter in self.register.voters() if voter.id in wanted]
+
     def entitlement(self, voter: str, contest: str) -> Entitlement:
         """Return a voter's right to vote in a contest, or raise `NotEligible` or `UnknownContest` (BOX-7)."""
         found = self.rights(voter).get(contest)

@@ -77,6 +77,7 @@ _SALTS: Final = sa.Table(
     sqlite_with_rowid=False,
 )
 _VOTERS_PER_INSERT: Final = 2000  # a statement's parameters take far more memory than the roll
+_IDS_PER_QUERY: Final = 900  # an old SQLite takes 999 parameters
 _READING: Final = Phrase("Reading the roll")
 _ROLL_SALT: Final = "roll"
 _SALT_OF_ROLL: Final = sa.select(_SALTS.c.salt).where(_SALTS.c.name == _ROLL_SALT)
@@ -169,6 +170,15 @@ class SqlRegister(Database):
         return bytes(row.salt) if row else b""
 
     def voters(self) -> Iterator[RegisteredVoter]:
+        yield from self._read_voters(_WHOLE_ROLL)
+
+    def voters_among(self, ids: Iterable[str]) -> Iterator[RegisteredVoter]:
+        """Return those of `voters` who have these ids, and read no other. Other registers need not have it."""
+        wanted = iter(sorted(set(ids)))
+        while batch := list(islice(wanted, _IDS_PER_QUERY)):
+            yield from self._read_voters(_WHOLE_ROLL.where(_RIGHTS.c.voter.in_(batch)))
+
+    def _read_voters(self, statement: sa.Select[Any]) -> list[RegisteredVoter]:
         # Most voters have the same few, and sharing them saves both time and memory.
         @lru_cache(1 << 14)
         def slot(
@@ -183,12 +193,11 @@ class SqlRegister(Database):
         right_of = itemgetter(slice(2, None))
         # Holding all rows at once would take much memory, and keep the garbage collector busy.
         with self._converting_errors(), self._readers.connect() as connection:
-            by_voter = groupby(connection.execute(_WHOLE_ROLL).yield_per(100), itemgetter(0, 1))
-            voters = [
+            by_voter = groupby(connection.execute(statement).yield_per(100), itemgetter(0, 1))
+            return [
                 RegisteredVoter(voter, name, slots(*map(right_of, rows)))
                 for (voter, name), rows in with_progress(_READING, by_voter)
             ]
-        yield from voters
 
     def roll_rows(self) -> list[RollRow]:
         """Return what `voters` and `attendance` would, without names or objects. Other registers need not have it."""

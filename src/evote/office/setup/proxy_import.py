@@ -6,7 +6,7 @@ Spec: PRX-2
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Collection, Iterator
 from contextlib import contextmanager
 
 from evote._folder.manifest_draft_file import read_draft
@@ -16,7 +16,7 @@ from evote._readers.proxies.voter_index import VoterIndex
 from evote._readers.table_input import Table, table_reader
 from evote.box import locks
 from evote.box.election_phase import Phase
-from evote.box.proxies import Proxy, ProxyChecker, read_proxies, write_proxies
+from evote.box.proxies import Proxy, ProxyChecker, parties_to, read_proxies, write_proxies
 from evote.box.shared_box_resources import BoxContext
 from evote.errors import ParameterError, StateError
 from evote.office.setup.doubts import save_doubts
@@ -25,8 +25,11 @@ from evote.tables.row_errors import BadLine, Faults
 
 
 @contextmanager
-def _registering(context: BoxContext, actor: str) -> Iterator[ProxyChecker]:
-    """Yield a checker that has the election's proxies, and then store what it has accepted."""
+def _registering(context: BoxContext, actor: str, named: Collection[str] = ()) -> Iterator[ProxyChecker]:
+    """Yield a checker that has the election's proxies, and then store what it has accepted.
+
+    If the electors are `named` beforehand, and all by id, it knows only them and the parties to those proxies.
+    """
     with locks.all_locks(context.private):
         # Later, a refusal would tell who has voted, and abstainers' ballots could be handed out at the last minute.
         if context.phase not in (Phase.DRAFT, Phase.SEALED):
@@ -38,8 +41,12 @@ def _registering(context: BoxContext, actor: str) -> Iterator[ProxyChecker]:
             )
         if not (limit := draft.proxy_limit):
             raise StateError("This election allows no proxies; first set their limit.", check="PRX-1")
-        checker = ProxyChecker(context.register.voters(), limit)
-        checker.add_stored(read_proxies(context.private).values())
+        stored = read_proxies(context.private)
+        if named and all(map(context.rights, named)):
+            checker = ProxyChecker(context.voters_among({*named, *parties_to(stored)}), limit)
+        else:
+            checker = ProxyChecker(context.register.voters(), limit)
+        checker.add_stored(stored.values())
         yield checker
         write_proxies(context, list(checker.accepted.values()), actor)
 
@@ -56,7 +63,7 @@ def _add(checker: ProxyChecker, giver: str, holder: str) -> Proxy:
 
 def add_proxy(context: BoxContext, giver: str, holder: str, actor: str) -> Proxy:
     """Register one proxy; see `Office.add_proxy`."""
-    with _registering(context, actor) as checker:
+    with _registering(context, actor, (giver, holder)) as checker:
         index = VoterIndex({voter.id: voter.name for voter in checker.voters.values()})
         try:
             return _add(checker, index.find(giver).voter, index.find(holder).voter)

@@ -8,6 +8,7 @@ from __future__ import annotations
 
 from evote._folder.manifest_draft_file import is_frozen
 from evote.box.proxies import Proxy
+from evote.box.shared_box_resources import BoxContext
 from evote.errors import ParameterError, StateError
 from evote.office.organiser_api import Office
 from evote.storage.file_location_type import Location
@@ -25,7 +26,8 @@ def allow_proxies(office: Office[Location], limit: int) -> None:
 
 def add_proxy(office: Office[Location], giver: str, holder: str) -> Proxy:
     """Register a proxy by exact ids. `Office` would take an unknown id for another member's name or number."""
-    roll = {voter.id for voter in office.voters()}
+    with BoxContext.open(office.folder) as context:
+        roll = {voter.id for voter in context.voters_among((giver, holder))}
     for argument, voter in (("giver", giver), ("holder", holder)):
         if voter not in roll:
             raise ParameterError(
