@@ -7,6 +7,7 @@ Spec: BBD-5, BBD-17
 from __future__ import annotations
 
 from collections.abc import Callable, Mapping
+from contextlib import nullcontext
 from types import MappingProxyType
 from typing import Literal, NamedTuple
 
@@ -35,6 +36,7 @@ from evote.board.tables import State
 from evote.board.ties import follow_count
 from evote.errors import StateError
 from evote.manifest.lot_drawing_model import Drawing
+from evote.protocol.ballot_verification import verifying_proofs_once
 from evote.protocol.record_building.acts import MAX_CLOCK_SKEW, make_opening, verify_can_open
 from evote.protocol.record_building.log import last_slot
 from evote.record import paths
@@ -76,8 +78,10 @@ def run_pass(board: Context, given: Pass) -> Outcome:
         return outcome
 
     try:
-        while not (outcome := board.tables.retrying(step)):
-            pass
+        # The server's key signs the closing, decrypts and signs the minutes in one pass, and verifies before each.
+        with verifying_proofs_once() if is_server_held(board) else nullcontext():
+            while not (outcome := board.tables.retrying(step)):
+                pass
     except Exception as error:
         if not (given.drawings or given.remarks):  # then it may be the caller's mistake
             note_failure(board, error)

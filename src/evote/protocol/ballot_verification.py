@@ -9,6 +9,8 @@ from __future__ import annotations
 import hashlib
 from collections import Counter
 from collections.abc import Callable, Iterable, Iterator
+from contextlib import contextmanager
+from contextvars import ContextVar
 from dataclasses import dataclass
 from typing import Final
 from weakref import WeakValueDictionary
@@ -34,6 +36,8 @@ _SQUARE_BYTES: Final = _INDEX_BYTES + 32
 _SQUARES_AT_ONCE: Final = 1 << 18  # per pass of the search for duplicates
 _verified: Final = WeakValueDictionary[int, Ballot]()
 """What `verify_ballot` has returned, by `id`; a copy or a changed ballot is another object."""
+_proved: Final = ContextVar[set[bytes] | None]("proved", default=None)
+"""Within `verifying_proofs_once`, the digests of the ballots whose proofs have passed."""
 
 
 def square_digest(election: PublicElection, ciphertext: mpz) -> bytes:
@@ -102,6 +106,21 @@ class BallotFinding:
         return str(self.phrase)
 
 
+@contextmanager
+def verifying_proofs_once() -> Iterator[None]:
+    """Within this block, a `BallotAuditor` skips the proof of a ballot whose very bytes have passed in it.
+
+    Those bytes name the election, whose id fixes the manifest and the key. Every other check is repeated.
+
+    Spec: BBD-17
+    """
+    token = _proved.set(set())
+    try:
+        yield
+    finally:
+        _proved.reset(token)
+
+
 class BallotAuditor:
     """Takes ballots one by one, verifies them in batches of bounded memory, and adds up the valid ones.
 
@@ -116,7 +135,8 @@ class BallotAuditor:
         self._verify_election(election)
         self._election = election
         self._batch_bytes = batch_bytes
-        self._pending: list[tuple[int, SelectionItem]] = []
+        self._proved = _proved.get()
+        self._pending: list[tuple[int, bytes, SelectionItem]] = []
         self._pending_bytes = 0
         self.tallies = empty_tallies(election)
         self.squares = bytearray()
@@ -138,7 +158,11 @@ class BallotAuditor:
             return
         square = square_digest(self._election, item[0].ciphertext)
         self.squares += index.to_bytes(_INDEX_BYTES, "big") + square
-        self._pending.append((index, item))
+        digest = b"" if self._proved is None else hashlib.sha256(data).digest()
+        if self._proved and digest in self._proved:
+            self._add_to_tally(item[0])
+            return
+        self._pending.append((index, digest, item))
         self._pending_bytes += len(data)
         if self._pending_bytes >= self._batch_bytes:
             self.finish()
@@ -148,12 +172,14 @@ class BallotAuditor:
         pending = self._pending
         self._pending = []
         self._pending_bytes = 0
-        invalid = find_invalid_selections([item for _, item in pending])
-        for position, (index, (statement, _)) in enumerate(pending):
+        invalid = find_invalid_selections([item for _, _, item in pending])
+        for position, (index, digest, (statement, _)) in enumerate(pending):
             if position in invalid:
                 self._add_finding(index, invalid[position])
             else:
                 self._add_to_tally(statement)
+                if self._proved is not None:
+                    self._proved.add(digest)
 
     def _add_finding(self, index: int, error: EvoteError) -> None:
         """Record that the ballot at this index of the public log is invalid."""
