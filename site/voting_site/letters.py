@@ -6,12 +6,9 @@ from __future__ import annotations
 import io
 import json
 import re
-import shutil
 from collections.abc import Sequence
 from dataclasses import dataclass, field
-from pathlib import Path
-from tempfile import TemporaryDirectory
-from typing import Final
+from typing import Final, cast
 
 import segno
 import typst
@@ -19,6 +16,7 @@ from django.conf import settings
 from django.utils import timezone
 from django.utils.translation import gettext as _
 
+from evote.documents.pdf_joining import join_pdfs
 from evote.web._hosting.screens.page_locale import active_language
 from evote.web._hosting.screens.time_formatting import day_and_time
 from voting_site.bilingual_settings import in_language
@@ -28,7 +26,7 @@ from voting_site.support import help_line
 from voting_site.votes import current_vote
 
 _BATCH_SIZE: Final = 20
-"""Letters typeset at once. Typst needs almost a megabyte for each, and far less to join finished pages."""
+"""Letters typeset at once. Typst needs almost a megabyte for each."""
 _BREAKS_AND_CONTROLS: Final = re.compile(r"[\x00-\x20\x7f-\x9f\u2028-\u202e\u2066-\u2069\ud800-\udfff]+")
 
 
@@ -102,35 +100,23 @@ def letters_pdf(
             _one_line(help_line()),
         ],
     }
-    # Typst reads a PDF only from a file. Only this user can read the folder.
-    with TemporaryDirectory() as folder:
-        parts = []
-        for start in range(0, len(letters), _BATCH_SIZE):
-            pages = [_page(letter, vote.url, number_name) for letter in letters[start : start + _BATCH_SIZE]]
-            Path(folder, f"{start}.pdf").write_bytes(
-                _compile("letters.typ", {**data, "letters": pages}, folder)
-            )
-            parts.append((f"/{start}.pdf", len(pages)))
-        return _compile("joined.typ", {"title": data["event"], "parts": parts}, folder)
+    layout = (PACKAGE / "documents" / "letters.typ").read_bytes()
+
+    def typeset(batch: Sequence[Letter]) -> tuple[bytes, int]:
+        pages = [_page(letter, vote.url, number_name) for letter in batch]
+        compiler = typst.Compiler(layout, sys_inputs={"data": json.dumps({**data, "letters": pages})})
+        return cast("bytes", compiler.compile(format="pdf", pdf_tags=False)), len(pages)
+
+    return join_pdfs(
+        typeset(letters[start : start + _BATCH_SIZE]) for start in range(0, len(letters), _BATCH_SIZE)
+    )
 
 
-def joined_pdf(documents: Sequence[tuple[bytes, int]], title: str) -> bytes:
+def joined_pdf(documents: Sequence[tuple[bytes, int]]) -> bytes:
     """Join PDFs of letters, each given with its number of pages."""
     if not documents:
         raise ValueError("There is no letter to print.")
-    if len(documents) == 1:
-        return documents[0][0]
-    with TemporaryDirectory() as folder:
-        parts = []
-        for index, (pdf, pages) in enumerate(documents):
-            Path(folder, f"{index}.pdf").write_bytes(pdf)
-            parts.append((f"/{index}.pdf", pages))
-        return _compile("joined.typ", {"title": _one_line(title), "parts": parts}, folder)
-
-
-def _compile(template: str, data: object, folder: str) -> bytes:
-    layout = shutil.copyfile(PACKAGE / "documents" / template, Path(folder, template))
-    return typst.compile(str(layout), root=folder, sys_inputs={"data": json.dumps(data)})
+    return documents[0][0] if len(documents) == 1 else join_pdfs(documents)
 
 
 def _page(letter: Letter, url: str, number_name: str) -> dict[str, object]:

@@ -59,7 +59,6 @@ _EXCEPTIONS = {  # reason -> file -> number of direct writes
         "evote/box/stores/connect.py": 1,
         "evote/issuer/printing.py": 2,
         "evote/tables/formats/xlsx.py": 1,
-        "voting_site/letters.py": 3,
         "voting_site/office/logo_form.py": 2,
     },
 }

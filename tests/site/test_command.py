@@ -23,6 +23,7 @@ from evote.manifest.hospital_election_drafts import demonstration_draft
 from evote.office.setup.election_folder_creation import create_election_folder
 from evote.web._hosting.screens import theme_colour_contrast
 from evote.web._hosting.screens.number_formatting import grouped_hex
+from support.desk_data import pages_of_pdf
 from support.django_in_process import configured, site_application
 from support.form_client import Tab
 from support.french import english_words
@@ -277,6 +278,20 @@ def test_commands_preview_and_schedule_mailings_and_write_letters(copy: Path, tm
     assert "add --all" in evote_site("letters", copy, pdf := tmp_path / "letters.pdf", status=1)
     assert ": 4. The file is secret" in evote_site("letters", copy, pdf, "--all", "--vote", "")
     assert (pdf.read_bytes()[:4], pdf.stat().st_mode & 0o777) == (b"%PDF", 0o600)
+
+
+def test_many_letters_are_written_to_numbered_files(copy: Path, tmp_path: Path, monkeypatch) -> None:
+    (table := tmp_path / "accounts.csv").write_text(VOTERS, encoding="utf-8")
+    evote_site("load-accounts", copy, table)
+    monkeypatch.setattr("voting_site.command.mailing_commands._LETTERS_PER_FILE", 3)
+    monkeypatch.setattr("voting_site.letters._BATCH_SIZE", 2)
+    said = evote_site("letters", copy, tmp_path / "letters.pdf", "--all")
+    assert re.findall(r"(letters[-\d]*\.pdf): (\d)", said) == [
+        ("letters-001.pdf", "3"),
+        ("letters-002.pdf", "1"),
+    ]
+    pages = [page for path in tmp_path.glob("letters*.pdf") for page in pages_of_pdf(path.read_bytes())]
+    assert len(set(pages)) == len(pages) == 4
 
 
 def test_site_commands_add_replace_export_and_erase_accounts(copy: Path, tmp_path: Path) -> None:

@@ -3,6 +3,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from pathlib import Path
 from typing import Final
 
@@ -15,6 +16,7 @@ from evote.encoding.text_decoding import decode_text_file
 from evote.frontend.files import write_durably
 from evote.storage.files import read_bounded
 from evote.web._hosting.screens.time_formatting import time_with_zone
+from voting_site.accounts.models import Account
 from voting_site.mailings import control, individual, reach, scheduling, wording
 from voting_site.mailings.forms import MailingForm
 from voting_site.management.terminal_progress import showing_progress
@@ -26,6 +28,7 @@ from voting_site.unfinished_work import unfinished_notice
 from voting_site.votes import Vote, using_vote
 
 _MAX_TEXT_BYTES: Final = 1 << 16
+_LETTERS_PER_FILE: Final = 2000  # a file takes about 50 kB of memory for each
 
 
 def order_mailing(
@@ -83,23 +86,30 @@ def order_mailing(
 
 
 def write_letters(file: Path, *, vote: str, everybody: bool) -> None:
-    """Write voters' letters to a PDF that only its owner can read."""
+    """Write voters' letters to a PDF that only its owner can read; if they are many, to numbered files beside it."""
     with using_vote(_online_vote(vote)) as chosen:
         if notice := unfinished_notice(language=language_in_use()):
             raise click.ClickException(notice)
-        if not (accounts := list(individual.letter_accounts(everybody=everybody))):
+        accounts = individual.letter_accounts(everybody=everybody)
+        if not (keys := list(accounts.values_list("pk", flat=True))):
             advice = (
                 translated("No voter has an account.")
                 if everybody
                 else translated("No voter needs a letter. For everybody, add --all.")
             )
             raise click.ClickException(advice)
-        with showing_progress(translated("Making the letters")):
-            write_durably(file, individual.letters_of(accounts), mode=0o600)
-        HelpDeskAction.objects.create(
-            vote=chosen.key, deed=HelpDeskAction.Kind.LETTERS, detail=str(len(accounts))
-        )
-        individual.mark_letters_made(accounts)
+        for number, start in enumerate(range(0, len(keys), _LETTERS_PER_FILE), 1):
+            path = file.with_stem(f"{file.stem}-{number:03}") if len(keys) > _LETTERS_PER_FILE else file
+            _write_letter_file(
+                path, list(accounts.filter(pk__in=keys[start : start + _LETTERS_PER_FILE])), chosen
+            )
+
+
+def _write_letter_file(file: Path, accounts: Sequence[Account], vote: Vote) -> None:
+    with showing_progress(translated("Making the letters")):
+        write_durably(file, individual.letters_of(accounts), mode=0o600)
+    HelpDeskAction.objects.create(vote=vote.key, deed=HelpDeskAction.Kind.LETTERS, detail=str(len(accounts)))
+    individual.mark_letters_made(accounts)
     click.echo(
         translated(
             "Letters in {file}: {count}. The file is secret; delete it once it is printed.",

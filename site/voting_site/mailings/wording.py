@@ -254,7 +254,7 @@ def letters_for(invitation: Mailing, accounts: Sequence[Account]) -> bytes:
     for account in accounts:
         groups.setdefault(if_offered(account.language), []).append(account)
     documents = [(_letters_in_one_language(invitation, group), len(group)) for group in groups.values()]
-    return joined_pdf(documents, Letterhead.current().event)
+    return joined_pdf(documents)
 
 
 def _letters_in_one_language(invitation: Mailing, accounts: Sequence[Account]) -> bytes:

@@ -14,6 +14,7 @@ from evote.documents.building_blocks import (
     DateTime,
     Paragraph,
     Printout,
+    RollRows,
     Section,
     Signatures,
     Table,
@@ -117,11 +118,8 @@ def _chapter(
         Column(Phrase("Attendance"), width=1),
         Column(Phrase("Time of voting")),
     )
-    sections = [
-        Section(
-            Phrase("Electors"), [Table(Phrase("Electors"), columns, [tuple(cells(line)) for line in lines])]
-        )
-    ]
+    rows = RollRows(lines, lambda line: tuple(cells(line)))
+    sections = [Section(Phrase("Electors"), [Table(Phrase("Electors"), columns, rows)])]
     sections.append(Section(Phrase("Signatures"), [bureau_signatures(manifest)]))
     title = Phrase("Attendance list")
     return Chapter(

@@ -7,13 +7,15 @@ Spec: DOC-1
 from __future__ import annotations
 
 import fractions
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
 from dataclasses import dataclass
-from typing import Literal, LiteralString, TypeAlias
+from typing import Any, Literal, LiteralString, TypeAlias, TypeVar, overload
 
 from evote.phrases import Phrase
 from evote.record.sealed_election_data import PublicElection
 from evote.record.signed_acts import TurnoutCell
+
+_Row = TypeVar("_Row")
 
 
 @dataclass(frozen=True, slots=True)
@@ -97,6 +99,26 @@ class Column:
     title: Phrase | str
     number: bool = False
     width: int = 0
+
+
+@dataclass(frozen=True, slots=True)
+class RollRows(Sequence[_Row]):
+    """The rows of a list that grows with the roll, each made when it is read. A chapter has at most one such list."""
+
+    electors: Sequence[Any]
+    row_of: Callable[[Any], _Row]
+
+    def __len__(self) -> int:
+        return len(self.electors)
+
+    @overload
+    def __getitem__(self, index: int) -> _Row: ...
+    @overload
+    def __getitem__(self, index: slice) -> list[_Row]: ...
+    def __getitem__(self, index: int | slice) -> _Row | list[_Row]:
+        if isinstance(index, slice):
+            return [self.row_of(elector) for elector in self.electors[index]]
+        return self.row_of(self.electors[index])
 
 
 @dataclass(frozen=True, slots=True)

@@ -25,6 +25,7 @@ from evote.documents.building_blocks import (
     Items,
     Paragraph,
     Printout,
+    RollRows,
     Table,
     ZoneName,
     mode_cautions,
@@ -196,7 +197,7 @@ def _attendance_chapter(
         Column(Phrase("No. on the roll"), width=6),
         *(Column(head, width=8) for head in heads),
     )
-    form = Form(Phrase("Electors"), columns, [row(elector) for elector in electors], tall=True)
+    form = Form(Phrase("Electors"), columns, RollRows(electors, row), tall=True)
     title = ", ".join(filter(None, colleges)) or manifest.title
     return Chapter(Phrase("Attendance list"), title, (), [form, *_signatures(manifest)], ())
 

@@ -11,8 +11,9 @@ import json
 import subprocess
 import sys
 from base64 import b64decode
-from collections.abc import Sequence
+from collections.abc import Collection, Sequence
 from contextlib import suppress
+from dataclasses import dataclass
 from importlib.resources import as_file, files
 from pathlib import PurePath
 from typing import Literal
@@ -48,12 +49,27 @@ def render_png(document: LayoutData, pixels_per_inch: int = PIXELS_PER_INCH) -> 
     return _render(document, "png", pixels_per_inch)
 
 
-def _with_font_warning(document: LayoutData) -> LayoutData:
-    """Add a warning to a document's first page if this machine lacks a font for some of its characters.
+@dataclass(frozen=True, slots=True)
+class TypesetPart:
+    """Some pages of a long document. `page_of_row` omits the rows that may be divided between pages."""
+
+    pdf: bytes
+    pages: int
+    page_of_row: dict[int, int]
+
+
+def render_part(layout: LayoutData) -> TypesetPart:
+    """Render a part of a long document as untagged PDF."""
+    pdf, places = _typeset(layout, "part")
+    pages, rows = json.loads(places)
+    return TypesetPart(pdf, pages, dict(rows))
+
+
+def with_font_warning(document: LayoutData, packages: Collection[str]) -> LayoutData:
+    """Add a warning to a document's first page if this machine lacks some `packages` of fonts for it.
 
     The warning is in the document itself, because its reader may not be the person who made it.
     """
-    packages = missing_packages(printed_texts(document))
     if not packages:
         return document
     warning = Phrase(
@@ -69,6 +85,13 @@ def _with_font_warning(document: LayoutData) -> LayoutData:
 def _render(
     document: LayoutData, form: Literal["pdf", "png"], pixels_per_inch: int = PIXELS_PER_INCH
 ) -> list[bytes]:
+    packages = missing_packages(printed_texts(document))
+    return _typeset(with_font_warning(document, packages), form, pixels_per_inch)
+
+
+def _typeset(
+    document: LayoutData, form: typesetter.Form, pixels_per_inch: int = PIXELS_PER_INCH
+) -> list[bytes]:
     try:
         import typst
     except ImportError:
@@ -76,7 +99,7 @@ def _render(
             "PDF and images need typst, which is not installed; to install it: pip install typst",
             check="DOC-3",
         ) from None
-    data = json.dumps(_with_font_warning(document))
+    data = json.dumps(document)
     with as_file(files("evote.documents") / "templates") as folder:
         job = (str(folder), data, form, pixels_per_inch)
         return _typeset_in_child(job, typst.__file__) or typesetter.typeset(*job)

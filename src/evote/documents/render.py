@@ -20,6 +20,7 @@ from evote._folder.record_folder import ElectionFolder
 from evote.documents.building_blocks import Printout
 from evote.documents.candidate_lists import lists_printout
 from evote.documents.formatting import LocaleFormatter
+from evote.documents.long_pdf import is_long, render_long_pdf
 from evote.documents.minutes import minutes_printout
 from evote.documents.missing_font_check import missing_fonts
 from evote.documents.pdf import render_pdf, render_png
@@ -162,7 +163,10 @@ def render_candidate_lists(
 def render_printout(paper: Printout, language: Language | None, *, pdf: bool) -> bytes:
     """Return a document as one PDF or HTML file, by default in the election's first language."""
     language = language or paper.election.manifest.languages[0]
-    document = compose(paper, LocaleFormatter(language, display_zone()))
+    wording = LocaleFormatter(language, display_zone())
+    if pdf and is_long(paper):
+        return render_long_pdf(paper, wording)
+    document = compose(paper, wording)
     return render_pdf(document) if pdf else render_html(document)
 
 

@@ -146,7 +146,8 @@ class _Composer:
 
     def table(self, table: building_blocks.Table) -> LayoutData:
         # A cell that stands in many rows, as in an attendance list, is worded and stored once.
-        cells = {id(cell): cell for row in table.rows for cell in row}
+        rows = list(table.rows)
+        cells = {id(cell): cell for row in rows for cell in row}
         composed = {key: self.cell(cell) for key, cell in cells.items()}
         return {
             "type": "table",
@@ -156,7 +157,7 @@ class _Composer:
                 {"title": self.write(column.title), "number": column.number, "width": column.width}
                 for column in table.columns
             ],
-            "rows": [[composed[id(cell)] for cell in row] for row in table.rows],
+            "rows": [[composed[id(cell)] for cell in row] for row in rows],
             "total": table.total,
             "wide": table.wide,
         }

@@ -10,14 +10,28 @@ import json
 import sys
 from base64 import b64encode
 from importlib import import_module
-from typing import Final, Literal
+from typing import Final, Literal, cast
 
 STARTED: Final = b"typesetting:"
+Form = Literal["pdf", "png", "part"]
+_PLACES: Final = (
+    "(query(<end>).last().location().page(), query(<row>).map(row => (row.value, row.location().page())))"
+)
 
 
-def typeset(folder: str, data: str, form: Literal["pdf", "png"], pixels_per_inch: int) -> list[bytes]:
-    """Return one PDF file, or a PNG file for each page. `folder` holds the layout."""
+def typeset(folder: str, data: str, form: Form, pixels_per_inch: int) -> list[bytes]:
+    """Return one PDF file, or a PNG file for each page. `folder` holds the layout.
+
+    For a part, return an untagged PDF, and then as JSON its number of pages and the page of each row.
+    """
     import typst
+
+    if form == "part":
+        compiler = typst.Compiler(f"{folder}/document.typ", root=folder, sys_inputs={"data": data})
+        return [
+            cast("bytes", compiler.compile(format="pdf", pdf_tags=False)),
+            compiler.eval(_PLACES).encode(),
+        ]
 
     def compiled(standard: Literal["ua-1", "1.7"]) -> bytes | list[bytes]:
         return typst.compile(

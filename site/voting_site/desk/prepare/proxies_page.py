@@ -24,7 +24,6 @@ from voting_site.form_validation import FormError, as_form_error, clean_line, pa
 from voting_site.serving.downloads import download
 
 _PAGE_SIZE: Final = 200
-_MAX_LINES_AS_PDF: Final = 5000  # a longer list takes too much memory to typeset, and is given as HTML
 
 
 @get_or_post
@@ -95,6 +94,5 @@ def attendance_list(request: HttpRequest, status: ElectionStatus) -> HttpRespons
     if not is_published(status.desk_election.folder):
         raise FormError(_("The attendance list is available once the results are published."))
     office = status.desk_election.office
-    pdf = sum(unit.voters for unit in office.election.manifest.roll) <= _MAX_LINES_AS_PDF
-    data = office.attendance_list(reason=_("To print and sign."), language=language(), pdf=pdf)
-    return download(data, f"attendance.{'pdf' if pdf else 'html'}")
+    data = office.attendance_list(reason=_("To print and sign."), language=language(), pdf=True)
+    return download(data, "attendance.pdf")

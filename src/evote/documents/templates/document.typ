@@ -3,6 +3,8 @@
 
 #let data = json(bytes(sys.inputs.data))
 #let compact = data.at("compact", default: false)
+// Of a long document: "front", "chapter", "continued" or "footers". See long_pdf.py.
+#let part = data.at("part", default: none)
 #let soft = luma(30%)
 #let hair = 0.4pt + luma(55%)
 #let fine = 0.3pt + luma(80%)
@@ -36,11 +38,27 @@
 )
 #set text(font: "Libertinus Serif", size: if compact { 9.5pt } else { 10.5pt }, lang: data.language, hyphenate: true, overhang: false)
 #set par(justify: true, leading: 0.62em, spacing: 0.9em)
+#let footer(number, pages) = {
+  set text(size: 8.5pt, fill: soft)
+  line(length: 100%, stroke: hair)
+  v(-2mm)
+  grid(
+    columns: (1fr, auto),
+    {
+      [#data.electionLabel ]
+      let is-whole = data.at("wholeFingerprint", default: false)
+      if is-whole { linebreak() }
+      text(font: "DejaVu Sans Mono", size: 7pt, if is-whole { data.fingerprint } else { data.fingerprint.slice(0, 19) + " …" })
+      if data.stamp != "" { text(fill: warn, weight: "bold", "   " + data.stamp) }
+    },
+    data.page.at(0) + str(number) + data.page.at(1) + str(pages) + data.page.at(2),
+  )
+}
 #set page(
   paper: "a4",
   margin: (x: 21mm, top: if compact { 20mm } else { 24mm }, bottom: 22mm),
   header-ascent: 8mm,
-  header: context if here().page() > 1 {
+  header: context if here().page() > 1 or part in ("chapter", "continued") {
     set text(size: 8.5pt, fill: soft)
     let here-page = here().page()
     let before = query(<chapter>).filter(one => one.location().page() <= here-page)
@@ -49,22 +67,7 @@
     v(-2mm)
     line(length: 100%, stroke: hair)
   },
-  footer: context {
-    set text(size: 8.5pt, fill: soft)
-    line(length: 100%, stroke: hair)
-    v(-2mm)
-    grid(
-      columns: (1fr, auto),
-      {
-        [#data.electionLabel ]
-        let is-whole = data.at("wholeFingerprint", default: false)
-        if is-whole { linebreak() }
-        text(font: "DejaVu Sans Mono", size: 7pt, if is-whole { data.fingerprint } else { data.fingerprint.slice(0, 19) + " …" })
-        if data.stamp != "" { text(fill: warn, weight: "bold", "   " + data.stamp) }
-      },
-      data.page.at(0) + counter(page).display() + data.page.at(1) + str(counter(page).final().first()) + data.page.at(2),
-    )
-  },
+  footer: if part == none { context footer(here().page(), counter(page).final().first()) },
   foreground: if data.stamp != "" {
     place(center + horizon, rotate(-52deg, pdf.artifact(box(width: 24cm, align(center, par(justify: false, text(
       size: 44pt, weight: "bold", hyphenate: false, fill: rgb(138, 18, 18, 34), data.stamp,
@@ -91,6 +94,9 @@
   if cell.strong { strong(body) } else { body }
 }
 
+// Lets a query find the page of a row that is never divided between pages.
+#let row-mark(is-located, y) = if is-located [#metadata(y)<row>]
+
 #let longest-whole = 300 // bytes of a text that is never divided between pages
 // Whether a table is set on one page: a long one is divided, and its head repeated.
 #let is-short(table) = {
@@ -110,6 +116,7 @@
   set text(size: size, number-width: "tabular", number-type: "lining", hyphenate: false)
   set par(justify: false, leading: 0.5em)
   let last = one.rows.len()
+  let is-located = one.at("located", default: false)
   let longest-cell = longest-whole * if one.columns.len() == 2 { 3 } else { 1 } // wide columns hold more
   block(breakable: not is-short(one), width: 100%, above: 1em, below: 1.4em, {
   if one.captioned { block(below: 0.5em, sticky: true, text(style: "italic", fill: soft, one.caption)) }
@@ -131,7 +138,8 @@
       let body = cell-body(cell)
       if one.total and y == last - 1 { body = strong(body) }
       let fill = if one.wide and cell.strong { rgb("#e3eaed") } else { auto }
-      table.cell(fill: fill, breakable: row.any(cell => cell.text.len() >= longest-cell), body)
+      let breakable = row.any(cell => cell.text.len() >= longest-cell)
+      table.cell(fill: fill, breakable: breakable, if x == 0 and not breakable { row-mark(is-located, y) } + body)
     })).flatten(),
   )
   })
@@ -143,10 +151,13 @@
   let square = box(width: 2mm, height: 2mm, stroke: 0.4pt)
   let words(cell) = if cell.strong { strong(cell.text) } else { cell.text }
   let note(cell) = text(size: 7.5pt, cell.note)
+  let is-located = one.at("located", default: false)
+  // Columns do not widen, and the later ones are narrow.
+  let long-words = (regex("\\p{Latin}{18,}"), regex("[!-~]{11,}"))
   // Rows of more lines than a page may hold have to be divided.
-  let label(cell, x, lines) = table.cell(rowspan: lines, breakable: lines > 8, {
-    // Columns do not widen, and the later ones are narrow.
-    show regex(if x == 0 { "\\p{Latin}{18,}" } else { "[!-~]{11,}" }): word => word.text.clusters().map(box).join()
+  let label(cell, x, y, lines) = table.cell(rowspan: lines, breakable: lines > 8, {
+    if x == 0 and lines <= 8 { row-mark(is-located, y) }
+    show long-words.at(calc.min(x, 1)): word => word.text.clusters().map(box).join()
     if cell.indented { pad(left: 5mm, words(cell)) } else { words(cell) }
     if cell.note != "" { linebreak(); note(cell) }
   })
@@ -160,7 +171,7 @@
   block(above: 1em, below: 1.2em, table(
     columns: one.columns.map(width-of), align: left + horizon, stroke: 0.4pt + soft, inset: (x: 1.5mm, y: 1mm),
     table.header(..one.columns.map(column => table.cell(inset: 1.5mm, text(size: 8.5pt, weight: "bold", hyphenate: true, column.title)))),
-    ..one.rows.map(row => (row.labels.enumerate().map(((x, cell)) => label(cell, x, row.lines.len())), row.lines.flatten().map(field))).flatten(),
+    ..one.rows.enumerate().map(((y, row)) => (row.labels.enumerate().map(((x, cell)) => label(cell, x, y, row.lines.len())), row.lines.flatten().map(field))).flatten(),
   ))
 }
 
@@ -293,6 +304,7 @@
     )
   }
   else if one.type == "paragraph" { block(width: 100%, below: 1.1em, sticky: one.leads, par(one.text)) }
+  else if one.type == "section" { heading(level: 2, one.text) }
   else if one.type == "heading" { minor-heading(one.text) }
   else if one.type == "contents" { contents(one) }
   else if one.type == "strong" { block(width: 100%, above: 1.4em, below: 1.1em, par(justify: false, strong(one.text))) }
@@ -314,36 +326,46 @@
 
 #let small-caps-line(body) = align(center, block(below: 0.8em, text(size: 10pt, fill: soft, tracking: 0.06em, breaking(smallcaps(body)))))
 
-// First page
-
 #show heading: breaking
 #show title: breaking
-#if data.event != data.election { small-caps-line(data.event) }
-#align(center, block(below: 1.1em, title(text(size: 21pt, hyphenate: false, data.title))))
-#align(center, breaking(data.election))
-#v(0.3em)
-#line(length: 100%, stroke: rule)
-#v(-0.75em)
-#line(length: 100%, stroke: 0.4pt)
-#if data.stamp != "" {
-  block(width: 100%, stroke: 1pt + warn, inset: 3mm, above: 1.2em, below: 1.2em, {
-    set text(fill: warn)
-    text(weight: "bold", data.cautionTitle + " – " + data.stamp)
-    for sentence in data.cautions { parbreak(); par(sentence) }
-  })
+
+#let first-page() = {
+  if data.event != data.election { small-caps-line(data.event) }
+  align(center, block(below: 1.1em, title(text(size: 21pt, hyphenate: false, data.title))))
+  align(center, breaking(data.election))
+  v(0.3em)
+  line(length: 100%, stroke: rule)
+  v(-0.75em)
+  line(length: 100%, stroke: 0.4pt)
+  if data.stamp != "" {
+    block(width: 100%, stroke: 1pt + warn, inset: 3mm, above: 1.2em, below: 1.2em, {
+      set text(fill: warn)
+      text(weight: "bold", data.cautionTitle + " – " + data.stamp)
+      for sentence in data.cautions { parbreak(); par(sentence) }
+    })
+  }
+  set-blocks(data.lead)
 }
-#set-blocks(data.lead)
+
+#if part in (none, "front") { first-page() }
 
 #for chapter in data.chapters {
-  pagebreak()
-  small-caps-line(chapter.kind)
+  if part == none { pagebreak() }
+  // If a table stood alone on its pages, typst would apply its styles to their headers.
+  if part == "continued" { place[] } else { small-caps-line(chapter.kind) }
   [#metadata(chapter.header) <chapter>]
-  heading(level: 1, chapter.title)
-  for line in chapter.subtitle { align(center, block(above: 0.5em, below: 0.5em, breaking(line))) }
-  v(0.9em)
+  if part != "continued" {
+    heading(level: 1, chapter.title)
+    for line in chapter.subtitle { align(center, block(above: 0.5em, below: 0.5em, breaking(line))) }
+    v(0.9em)
+  }
   set-blocks(chapter.lead)
   for section in chapter.sections {
     heading(level: 2, section.title)
     set-blocks(section.blocks)
   }
 }
+
+#if part == "footers" {
+  for number in data.numbers { page(header: none, foreground: none, footer: footer(number, data.pages))[#metadata(none)<end>] }
+} else if part != none [#metadata(none)<end>]
