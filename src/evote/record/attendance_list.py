@@ -82,7 +82,8 @@ def read_attendance_list(data: bytes) -> tuple[AttendanceLine, ...]:
         optional = [name for name in _OPTIONAL_COLUMNS if name in header]
         if header not in (_COLUMNS + optional, _CREDENTIAL_COLUMNS + optional):
             raise ParameterError("the first line must be {columns}", columns=",".join(_COLUMNS))
-        return tuple(_read_row(row, header) for row in reader)
+        kept: dict[str, str] = {}  # ids and names recur on many lines, which share one copy
+        return tuple(_read_row(row, header, kept) for row in reader)
     except (ValueError, csv.Error) as error:
         raise _refuse(
             "Not an attendance list: line {line}: {error}.", line=max(reader.line_num, 1), error=error
@@ -94,7 +95,7 @@ def _refuse(sentence: LiteralString, /, **values: object) -> EncodingError:
     return EncodingError(sentence, check="ATT-7", subject="list", **values)
 
 
-def _read_row(row: list[str], header: list[str]) -> AttendanceLine:
+def _read_row(row: list[str], header: list[str], kept: dict[str, str]) -> AttendanceLine:
     """Parse one CSV row of the attendance list; raise `ParameterError` with the reason if it is malformed."""
     if len(row) != len(header):
         raise ParameterError(
@@ -105,7 +106,8 @@ def _read_row(row: list[str], header: list[str]) -> AttendanceLine:
                 expected=len(header),
             )
         )
-    voter, name, contest, section, weight, minute, salt, *rest = row
+    voter, name, contest, section = (kept.setdefault(text, text) for text in row[:4])
+    weight, minute, salt, *rest = row[4:]
     last_name = rest.pop() if "last_name" in header else ""
     holder = rest.pop() if "holder" in header else ""
     if not 0 < len(voter) <= MAX_VOTER_ID_LENGTH:
