@@ -164,10 +164,12 @@ class _Composer:
 
     def form(self, form: building_blocks.Form) -> LayoutData:
         rows = []
+        kept: dict[tuple[object, ...], LayoutData] = {}  # equal boxes are stored once
         for row in form.rows:
             width = len(form.columns) - len(row.labels)
             unused = [building_blocks.FormCell(closed=True)] * (-len(row.boxes) % width)
             boxes = [self.form_cell(box) for box in (*row.boxes, *unused)]
+            boxes = [kept.setdefault(tuple(box.values()), box) for box in boxes]
             lines = [boxes[start : start + width] for start in range(0, len(boxes), width)]
             rows.append({"labels": [self.form_cell(label) for label in row.labels], "lines": lines})
         return {
