@@ -146,7 +146,8 @@ class _Composer:
 
     def table(self, table: building_blocks.Table) -> LayoutData:
         # A cell that stands in many rows, as in an attendance list, is worded and stored once.
-        cells = {id(cell): cell for row in table.rows for cell in row}
+        rows = list(table.rows)
+        cells = {id(cell): cell for row in rows for cell in row}
         composed = {key: self.cell(cell) for key, cell in cells.items()}
         return {
             "type": "table",
@@ -156,17 +157,19 @@ class _Composer:
                 {"title": self.write(column.title), "number": column.number, "width": column.width}
                 for column in table.columns
             ],
-            "rows": [[composed[id(cell)] for cell in row] for row in table.rows],
+            "rows": [[composed[id(cell)] for cell in row] for row in rows],
             "total": table.total,
             "wide": table.wide,
         }
 
     def form(self, form: building_blocks.Form) -> LayoutData:
         rows = []
+        kept: dict[tuple[object, ...], LayoutData] = {}  # equal boxes are stored once
         for row in form.rows:
             width = len(form.columns) - len(row.labels)
             unused = [building_blocks.FormCell(closed=True)] * (-len(row.boxes) % width)
             boxes = [self.form_cell(box) for box in (*row.boxes, *unused)]
+            boxes = [kept.setdefault(tuple(box.values()), box) for box in boxes]
             lines = [boxes[start : start + width] for start in range(0, len(boxes), width)]
             rows.append({"labels": [self.form_cell(label) for label in row.labels], "lines": lines})
         return {
