@@ -175,8 +175,8 @@ class Journey:
         answers = {"invite": False, "ballot_audit": "on", "small": "publish"}
         _answer(self._visit("bureau/").fill(bureau, key_holder="laptop"), **answers)
         self._press(_SAVE)
-        if tab.page.select("a[href$='/invitation/']"):
-            _answer(self._visit("invitation/"), **answers)
+        if tab.visit(f"/office/desk/elections/{self._name}/invitation/").response.is_success:
+            _answer(tab, **answers)
             self._press(_SAVE)
         with self._step("the review"):
             self._visit("review/")
@@ -251,6 +251,8 @@ class Journey:
 
     def invite(self) -> None:
         server = self._server
+        if early := server.links_sent(export.DOMAIN):
+            raise SystemExit(f"{len(early)} invitations left early, so their cost is in the earlier steps.")
         with self._step("queue the invitations"):  # the first ones leave meanwhile
             self._post("do/invite/")
             _wait(
