@@ -19,6 +19,7 @@ from sqlalchemy import make_url
 
 from evote import Choice, CouldNotCheck, KeyPolicy, ParameterError, StateError, encrypt_ballot
 from evote.box.shared_box_resources import BoxContext
+from evote.office.election_snapshot import load_snapshot
 from evote.storage import read_files
 from evote.web import Elections
 from evote.web._hosting.backup.schedule import BackupSchedule
@@ -91,6 +92,15 @@ def counted(host: Host) -> tuple[int, ...]:
 
 def leftovers(host: Host) -> list[str]:
     return [sentence for sentence in host.votes.check() if sentence.startswith("A restore")]
+
+
+@pytest.mark.parametrize("dry_run", [True, False])
+def test_sound_backup_is_tried_only_once(machines: Machines, dry_run: bool) -> None:
+    machines.voting()
+    machines.lose_folder()
+    with patch("evote.web._hosting.backup.rehearsal.load_snapshot", wraps=load_snapshot) as load:
+        assert machines.host().votes.restore("agm", dry_run=dry_run) == "halted"
+    assert load.call_count == 1
 
 
 def test_live_vote_is_untouched_by_a_dry_run_and_by_refusals(machines: Machines) -> None:

@@ -51,10 +51,10 @@ class OtherFiles:
         if not election.problem and has_ended(old.site / election.name):
             return election
         try:
-            trial = self._rehearsal(old, election).choose([self._file, *self._older])
+            with self._rehearsal(old, election).choosing([self._file, *self._older]) as trial:
+                if trial.file == self._file:
+                    return election
         except StateError:  # an older file does not open; the restore goes on to report the damage
-            return election
-        if trial.file == self._file:
             return election
         remove_tree(old.site / election.name)
         self._unpack(election.name, trial.file, old.site)

@@ -6,7 +6,7 @@ Spec: BAK-36, BAK-37
 
 from __future__ import annotations
 
-from contextlib import suppress
+from contextlib import ExitStack, suppress
 from dataclasses import dataclass, field, replace
 from itertools import takewhile
 from operator import ge
@@ -111,26 +111,28 @@ def plan_restore(
             check="BAK-36",
         )
     rehearsal = Rehearsal(files.unpack, survivors, scratch)
-    chosen = rehearsal.choose([file] if file else files.scheduled)
-    original = files.originals.get(chosen.file)
-    if (
-        dry_run
-        or not (original and holds_vote(original))
-        or real_path(original) == real_path(settings.folder_of(name))
-    ):
-        original = None
-    else:
-        rehearsal = replace(rehearsal, survivors=replace(survivors, found=[*survivors.found, original]))
-    former = files.databases[chosen.file]
-    plan = Plan(
-        chosen.file,
-        settings.databases or former,
-        original,
-        losses=[still_there(original)] if original else [],
-    )
-    if not dry_run and chosen.file not in files.originals:
-        plan.losses.append(_UNKNOWN_ORIGINAL)
-    with rehearsal.trying(chosen.file) as trial:
+    with ExitStack() as copy:
+        trial = copy.enter_context(rehearsal.choosing([file] if file else files.scheduled))
+        original = files.originals.get(trial.file)
+        if (
+            dry_run
+            or not (original and holds_vote(original))
+            or real_path(original) == real_path(settings.folder_of(name))
+        ):
+            original = None
+        else:  # that folder may change the outcome, so the backup is tried again with it
+            copy.close()
+            rehearsal = replace(rehearsal, survivors=replace(survivors, found=[*survivors.found, original]))
+            trial = copy.enter_context(rehearsal.trying(trial.file))
+        former = files.databases[trial.file]
+        plan = Plan(
+            trial.file,
+            settings.databases or former,
+            original,
+            losses=[still_there(original)] if original else [],
+        )
+        if not dry_run and trial.file not in files.originals:
+            plan.losses.append(_UNKNOWN_ORIGINAL)
         verify_mounted(settings.spare, trial.folder)
         if file and is_sealed(trial.folder) and not has_ended(trial.folder):
             newer = takewhile(lambda one: one != file, files.scheduled)
