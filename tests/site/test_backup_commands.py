@@ -19,6 +19,7 @@ import time_machine
 
 from evote import BallotBox
 from evote.frontend.files import write_durably
+from evote.office.election_snapshot import load_snapshot
 from evote.web._hosting.backup.encrypted_frames import TRANSFER_MAGIC
 from evote.web._hosting.backup.file import SITE_FORMAT, BackupWriter, read_backup
 from support import honest_server
@@ -71,6 +72,17 @@ def contents(file: Path) -> dict[str, bytes]:
 def sql(database: Path, query: str) -> list[tuple]:
     with closing(sqlite3.connect(database)) as connection:
         return connection.execute(query).fetchall()
+
+
+def test_site_is_not_decrypted_again_to_try_each_of_its_votes(site, tmp_path) -> None:
+    evote_site("backup", site, tmp_path / "older.evote-backup")
+    evote_site("backup", site, tmp_path / "file")
+    with (
+        patch("voting_site.backup.other_files.read_backup", wraps=read_backup) as read_again,
+        patch("evote.web._hosting.backup.rehearsal.load_snapshot", wraps=load_snapshot) as tried,
+    ):
+        assert "halted. Ballots kept: 2" in restore(tmp_path, "--spare", site, "--accept-loss")
+    assert (tried.call_count, read_again.call_count) == (1, 0)
 
 
 def test_interrupted_restore_of_open_vote_is_no_site_until_repeated(site, tmp_path) -> None:

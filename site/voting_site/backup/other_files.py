@@ -15,7 +15,7 @@ import click
 from evote.errors import StateError
 from evote.frontend.files import remove_tree, write_durably
 from evote.storage.files import open_plain, paths_in
-from evote.web._hosting.backup.file import SUFFIX, read_backup, write_members
+from evote.web._hosting.backup.file import SUFFIX, folder_members, read_backup, write_members
 from evote.web._hosting.backup.rehearsal import Rehearsal, newer_backup_error
 from evote.web._hosting.backup.survivors import has_ended
 from voting_site.backup.index import INDEX_FILE, IndexedElection
@@ -62,7 +62,17 @@ class OtherFiles:
         return election.model_copy(update={"time": trial.time, "ballots": trial.ballots, "problem": ""})
 
     def _rehearsal(self, old: OldSite, election: IndexedElection) -> Rehearsal:
-        return Rehearsal(partial(self._unpack, election.name), old.survivors(election), self._scratch)
+        return Rehearsal(partial(self._copy_or_unpack, old, election), old.survivors(election), self._scratch)
+
+    def _copy_or_unpack(
+        self, old: OldSite, election: IndexedElection, file: Path, into: Path
+    ) -> tuple[Path, int]:
+        name = election.name
+        if file != self._file or election.problem:
+            return self._unpack(name, file, into)
+        # This file is unpacked already. To read it again would decrypt the whole site once for each election.
+        write_members(folder_members(old.site / name, f"{name}/"), into)
+        return into / name, election.time
 
     def _unpack(self, name: str, file: Path, into: Path) -> tuple[Path, int]:
         wanted = (INDEX_FILE, "" if name == "." else f"{name}/")

@@ -18,7 +18,7 @@ from typing import IO, Final
 
 from evote.errors import EvoteError
 from evote.phrases import Phrase
-from evote.storage.files import is_file, move, open_plain, remove_file
+from evote.storage.files import entries_of, is_file, move, open_plain, remove_file
 from evote.web._hosting.backup.encrypted_frames import (
     CHUNK_BYTES,
     DamagedFrame,
@@ -142,6 +142,22 @@ def read_backup(file: IO[bytes], key: bytes, kind: bytes = SITE_FORMAT) -> Itera
             yield safe_name(os.fsdecode(name)), chunk
     except DamagedFrame:
         raise BackupError(DAMAGED) from None
+
+
+def folder_members(folder: Path, prefix: str) -> Iterator[tuple[str, bytes]]:
+    """Yield an unpacked folder as `read_backup` would, with names that begin with `prefix`."""
+    yield prefix, b""
+    for entry in entries_of(folder, leftovers=True):
+        name = prefix + entry.name
+        if entry.kind == "folder":
+            yield from folder_members(entry.path, f"{name}/")
+        elif entry.kind == "file":
+            yield name, b""
+            with open_plain(entry.path) as file:
+                while chunk := file.read(CHUNK_BYTES):
+                    yield name, chunk
+        else:  # a link in the record would publish whatever it leads to
+            raise BackupError(DAMAGED)
 
 
 def write_members(members: Iterable[tuple[str, bytes]], folder: Path) -> None:

@@ -3,14 +3,12 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
 from pathlib import Path
 
 from evote.errors import ParameterError, StateError
 from evote.phrases import printable
-from evote.storage.files import entries_of, is_file, is_folder, open_plain, read_bounded, storing
-from evote.web._hosting.backup.encrypted_frames import CHUNK_BYTES
-from evote.web._hosting.backup.file import DAMAGED, BackupError, write_members
+from evote.storage.files import is_file, is_folder, read_bounded, storing
+from evote.web._hosting.backup.file import DAMAGED, BackupError, folder_members, write_members
 from evote.web._hosting.backup.vote_file import USED_KEYS, VOTE, list_backups, unpack_vote_backup
 from evote.web.elections.database_urls import Urls, saved_urls
 from evote.web.elections.settings import Settings
@@ -62,20 +60,5 @@ def _copy_folder(backup: Path, into: Path) -> int:
         raise BackupError(DAMAGED)
     with storing(into):
         for part in (VOTE, USED_KEYS):
-            write_members(_members(backup / part, f"{part}/"), into)
+            write_members(folder_members(backup / part, f"{part}/"), into)
     return int(time)
-
-
-def _members(folder: Path, prefix: str) -> Iterator[tuple[str, bytes]]:
-    yield prefix, b""
-    for entry in entries_of(folder, leftovers=True):
-        name = prefix + entry.name
-        if entry.kind == "folder":
-            yield from _members(entry.path, f"{name}/")
-        elif entry.kind == "file":
-            yield name, b""
-            with open_plain(entry.path) as file:
-                while chunk := file.read(CHUNK_BYTES):
-                    yield name, chunk
-        else:  # a link in the record would publish whatever it leads to
-            raise BackupError(DAMAGED)
