@@ -74,3 +74,29 @@ def test_note_does_not_reach_a_new_vote_of_the_same_name(tmp_path: Path, file: P
     Deliveries(tmp_path).begin({})
     former.note(event("result"), 0)
     assert loaded(tmp_path).told_keys() == {"begun"}
+
+
+@pytest.mark.parametrize("is_last_noted", [True, False], ids=["delivered", "raised"])
+def test_earlier_notes_of_a_run_do_not_reach_a_new_vote(tmp_path: Path, file: Path, is_last_noted) -> None:
+    former = loaded(tmp_path)
+    former.note(event("result"), 0)
+    file.unlink()
+    Deliveries(tmp_path).begin({})
+    if is_last_noted:
+        former.note(event("last"), 0)
+    former.save()
+    assert loaded(tmp_path).told_keys() == {"begun"}
+
+
+def test_erased_file_is_not_written_again_to_merge_its_lines(tmp_path: Path, file: Path) -> None:
+    deliveries = loaded(tmp_path)
+    deliveries.note(event("result"), 0)
+    file.unlink()
+    deliveries.save()
+    assert not file.exists()
+
+
+def test_torn_line_is_removed_although_nothing_is_new(tmp_path: Path, file: Path) -> None:
+    file.write_bytes(file.read_bytes() + b'\n{"to')
+    loaded(tmp_path).save()
+    assert json.loads(file.read_text())[1].keys() == {"begun", "old"}

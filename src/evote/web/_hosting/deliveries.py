@@ -40,6 +40,10 @@ def _entries_from(rows: Mapping[str, Any]) -> dict[str, _Entry]:
     }
 
 
+def _newer(entries: Mapping[str, _Entry], saved: Mapping[str, _Entry]) -> dict[str, _Entry]:
+    return {key: entry for key, entry in entries.items() if entry > saved.get(key, _Entry())}
+
+
 class StoredDeliveries(ABC):
     """The deliveries of one vote. No method raises because of a disk or a database."""
 
@@ -47,6 +51,7 @@ class StoredDeliveries(ABC):
         self._salt = salt  # tells apart the votes that have had one name
         self._entries: dict[str, _Entry] = {}
         self._unsaved: dict[str, _Entry] = {}
+        self._has_appended_lines = False
 
     @abstractmethod
     def _read(self) -> bytes:
@@ -72,16 +77,17 @@ class StoredDeliveries(ABC):
 
         The first line is `[salt, {key: entry}]` in JSON. Each further one is a `{key: entry}` that was appended.
         """
+        self._has_appended_lines = False
         with suppress(EvoteError, OSError, *_MALFORMED):  # what is in memory is used
             first, *appended = self._read().split(b"\n")
             salt, rows = json.loads(first)
             saved = _entries_from(rows)
-            later = list(self._unsaved.items())
             for line in appended:
                 with suppress(*_MALFORMED):  # a crash has torn it
-                    later += _entries_from(json.loads(line)).items()
-            newer = {key: entry for key, entry in sorted(later) if entry > saved.get(key, _Entry())}
+                    saved |= _newer(_entries_from(json.loads(line)), saved)
+            newer = _newer(self._unsaved, saved)
             self._salt, self._entries, self._unsaved = str(salt), saved | newer, newer
+            self._has_appended_lines = bool(appended)
         return _BEGUN in self._entries
 
     def begin(self, told: Mapping[str, float], events: Collection[str] = ()) -> None:
@@ -90,10 +96,12 @@ class StoredDeliveries(ABC):
         self._update(entries | {_BEGUN: _Entry(is_told=True, is_event=True)})
 
     def save(self) -> None:
-        """Write all entries as one line, if some are new and that is possible."""
+        """Write all entries as one line, if some are new or were appended, and that is possible."""
+        if self._has_appended_lines and self._may_have_changed():
+            self.load()  # a callback may have erased the file, or given the name to a new vote
         with suppress(EvoteError, OSError):  # they stay in memory
-            if self._unsaved and self._write():
-                self._unsaved = {}
+            if (self._unsaved or self._has_appended_lines) and self._write():
+                self._unsaved, self._has_appended_lines = {}, False
 
     def is_told(self, message: Message) -> bool:
         """Tell whether a message has been delivered."""
@@ -171,4 +179,6 @@ class Deliveries(StoredDeliveries):
         with suppress(EvoteError):  # it stays in memory
             # The line break comes first, so that a torn line spoils no other.
             append_durably(self._file, b"\n" + json.dumps({key: self._entries[key]}).encode())
+            del self._unsaved[key]
+            self._has_appended_lines = True
             self._stamp = change_stamp(self._file)
