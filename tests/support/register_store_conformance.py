@@ -83,6 +83,12 @@ class RegisterStoreSuite:
         )
         require_equal(_contents(found), _contents(expected), "voters must return names and slots unchanged.")
 
+    def test_only_the_named_voters_are_returned(self, register: RegisterStore) -> None:
+        """`voters_among` returns each named voter once, and skips an unknown id."""
+        register.import_roll(_ROLL, _SALT)
+        found = list(register.voters_among(["zoé", "nobody", "zoé"]))
+        require_equal(_contents(found), _contents(_ROLL[:1]), "voters_among must return the named voters.")
+
     def test_import_replaces_previous_roll(self, register: RegisterStore) -> None:
         """`import_roll` removes the previous voters, entitlements and salt."""
         register.import_roll(_ROLL, _SALT)

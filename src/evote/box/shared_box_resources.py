@@ -369,11 +369,8 @@ class BoxContext:
         return {} if _is_unstorable(voter) else self.register.rights(voter)
 
     def voters_among(self, ids: Iterable[str]) -> list[RegisteredVoter]:
-        """Return the voters who have these ids. The library's own register does not read the whole roll for it."""
-        wanted = {voter for voter in ids if not _is_unstorable(voter)}
-        if read := getattr(self.register, "voters_among", None):
-            return list(read(wanted))
-        return [voter for voter in self.register.voters() if voter.id in wanted]
+        """Return the voters who have these ids."""
+        return list(self.register.voters_among(voter for voter in ids if not _is_unstorable(voter)))
 
     def entitlement(self, voter: str, contest: str) -> Entitlement:
         """Return a voter's right to vote in a contest, or raise `NotEligible` or `UnknownContest` (BOX-7)."""

@@ -97,6 +97,9 @@ class RegisterStore(Protocol):
     def voters(self) -> Iterable[RegisteredVoter]:
         """Return the roll in ascending order of voter ids (by code points)."""
 
+    def voters_among(self, ids: Iterable[str]) -> Iterable[RegisteredVoter]:
+        """Return those of `voters` who have these ids, and read no other."""
+
     def assign_units(self, units: Sequence[Unit]) -> None:
         """Record the counting unit of each section of each contest."""
 

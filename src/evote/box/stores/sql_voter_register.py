@@ -173,7 +173,6 @@ class SqlRegister(Database):
         yield from self._read_voters(_WHOLE_ROLL)
 
     def voters_among(self, ids: Iterable[str]) -> Iterator[RegisteredVoter]:
-        """Return those of `voters` who have these ids, and read no other. Other registers need not have it."""
         wanted = iter(sorted(set(ids)))
         while batch := list(islice(wanted, _IDS_PER_QUERY)):
             yield from self._read_voters(_WHOLE_ROLL.where(_RIGHTS.c.voter.in_(batch)))
