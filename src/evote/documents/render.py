@@ -73,7 +73,7 @@ def read_counted(
 ) -> RecordContents:
     """Do `read_verified`; in the office's own folder, skip the keys and ballots that this user has verified before.
 
-    A record that was received, alone or in a copy of the folder, is verified in full.
+    Any folder with a `private` subfolder counts as the office's. A record alone is verified in full.
 
     Spec: REC-7
     """
