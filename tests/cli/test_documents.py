@@ -276,16 +276,15 @@ def test_results_in_the_offices_folder_still_verify_the_count(stages, tmp_path) 
     assert (result.exit_code, json.loads(result.stdout)["verified"]) == (1, False)
 
 
-def test_ballot_damaged_after_the_count_is_found_in_the_record_alone(stages, tmp_path) -> None:
+def test_ballot_damaged_after_the_count_is_found_despite_the_cache(stages, tmp_path) -> None:
     folder = copy(stages["quorum"], tmp_path / "election")
     succeed("tally", "finish", folder)
-    expected = succeed("results", folder)
     (file,) = folder.glob("record/ballots/*/*")
     data = bytearray(file.read_bytes())
     data[len(data) // 2] ^= 1
     file.write_bytes(data)
-    assert succeed("results", folder) == expected
-    assert run("results", folder / "record").exit_code == 1
+    result = run("results", folder)
+    assert (result.exit_code, json.loads(result.stdout)["verified"]) == (1, False)
 
 
 def test_spreadsheet_export_of_results_has_human_readable_headings(record) -> None:

@@ -16,7 +16,7 @@ from jinja2 import Environment, PackageLoader, StrictUndefined, Template
 
 from evote._folder.acts_awaiting_signatures import MINUTES, ActsFolder
 from evote._folder.packed_record import open_if_packed
-from evote._folder.record_folder import ElectionFolder
+from evote._folder.record_folder import ElectionFolder, RecordFolder
 from evote.documents.building_blocks import Printout
 from evote.documents.candidate_lists import lists_printout
 from evote.documents.formatting import LocaleFormatter
@@ -29,7 +29,7 @@ from evote.documents.results_export import results_csv, results_json
 from evote.documents.results_spreadsheet import results_table
 from evote.documents.template_context import LayoutData, compose
 from evote.documents.works_council_form_figures import cerfa_csv
-from evote.errors import ParameterError, StateError
+from evote.errors import REFUSALS, ParameterError, StateError
 from evote.languages import Language, display_zone
 from evote.notices import notice
 from evote.phrases import Phrase, printable
@@ -71,17 +71,25 @@ def read_verified(
 def read_counted(
     folder: RecordSource, workers: int | None = None, progress: Progress = no_progress
 ) -> RecordContents:
-    """Do `read_verified`; in the office's own folder, skip the keys and ballots that this user has verified before.
-
-    Any folder with a `private` subfolder counts as the office's. A record alone is verified in full.
+    """Do `read_verified`; in the office's own folder, skip the proofs that this user has verified before.
 
     Spec: REC-7
     """
-    if not ElectionFolder(as_location(folder)).is_office:
-        return read_verified(folder, workers, progress)
     record = find_record(folder)
+    if not (ElectionFolder(as_location(folder)).is_office and _has_intact_log(record)):
+        return read_verified(folder, workers, progress)
     with options_with_cache(record, workers) as options:
         return read_record(record, verify_so_far(record, progress, options))
+
+
+def _has_intact_log(record: Location) -> bool:
+    """Tell whether every entry and ballot has the hash that the log gives it; the cache would not read them again."""
+    folder = RecordFolder(record)
+    try:
+        folder.log(folder.election()).verify_log()
+    except REFUSALS:
+        return False
+    return True
 
 
 def _with_proposed_remarks(reading: RecordContents, directory: Location) -> RecordContents:
