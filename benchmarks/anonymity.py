@@ -12,7 +12,7 @@ from pathlib import Path
 
 from benchmarks.report import markdown_table, write_page
 
-from evote.manifest.sample_election_figures import apportion, turnout_2024
+from evote._core.manifest.sample_election_figures import apportion, turnout_2024
 
 PAGE = Path(__file__).resolve().parent.parent / "docs" / "explanation" / "security.md"
 SLOTS = 8  # the vote of 2024 lasted eight days: one publication a day, the last one at closing

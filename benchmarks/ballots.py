@@ -33,13 +33,13 @@ sys.path.insert(0, str(Path(__file__).resolve().parent.parent / "tests"))
 from benchmarks.browser import bench_election, open_browser, served
 
 from evote import Slot
+from evote._core.crypto.fixed_base_exponentiation import PowerOfBase
+from evote._core.manifest.contests import AnyContest
+from evote._core.proofs.ballot_validity import verify_selections
+from evote._core.record.ballot import Ballot
 from evote.ballot import base_table, encrypt_ballot
-from evote.crypto.fixed_base_exponentiation import PowerOfBase
-from evote.demo.crypto_benchmarks import machine, time_interleaved
 from evote.encoding import decode_base64url
-from evote.manifest.contests import AnyContest
-from evote.proofs.ballot_validity import verify_selections
-from evote.record.ballot import Ballot
+from evote.testing.demo.crypto_benchmarks import machine, time_interleaved
 from support.questions import KINDS, choice_of, contest, judgment, random_answers, ranking
 
 if TYPE_CHECKING:

@@ -19,9 +19,9 @@ from threading import Thread
 from typing import TYPE_CHECKING
 
 from evote import PublicElection
-from evote.demo.crypto_benchmarks import Bench
-from evote.encoding.base64url import encode_base64url
-from evote.manifest.contests import AnyContest
+from evote._core.encoding.base64url import encode_base64url
+from evote._core.manifest.contests import AnyContest
+from evote.testing.demo.crypto_benchmarks import Bench
 
 if TYPE_CHECKING:
     from playwright.sync_api import Browser

@@ -30,10 +30,10 @@ from benchmarks.report import format_number, markdown_table
 from benchmarks.synthetic import BallotFactory
 
 from evote import RecordFolder
+from evote._core.proofs.ballot_validity import verify_selections
+from evote._core.record.ballot import Ballot
 from evote.ballot import base_table
 from evote.box import BallotBox
-from evote.proofs.ballot_validity import verify_selections
-from evote.record.ballot import Ballot
 from support.honest_server import Clock, open_office
 from support.postgres import Servers, find_programs
 from support.simulator import contest, draft

@@ -23,13 +23,13 @@ from dataclasses import dataclass, field
 from pathlib import Path
 
 from evote import Office, Trustee
+from evote._core.manifest.hospital_election_drafts import replay_2024
+from evote._core.params import DEFAULT_PARAMETERS, PARAMETER_NAMES
 from evote.box import BallotBox
-from evote.demo.scripted_bureau import QUORUM
-from evote.demo.synthetic_voters import cast_all, plan_2024
-from evote.manifest.hospital_election_drafts import replay_2024
 from evote.office.setup.election_folder_creation import import_roll
 from evote.office.setup.sealing import seal_election
-from evote.params import DEFAULT_PARAMETERS, PARAMETER_NAMES
+from evote.testing.demo.scripted_bureau import QUORUM
+from evote.testing.demo.synthetic_voters import cast_all, plan_2024
 from evote.verify import local_engine
 
 _COUNTS = "counts.json"

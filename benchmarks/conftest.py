@@ -9,7 +9,7 @@ import pytest
 from benchmarks.crypto_timings import BenchWithBallots
 from pytest_benchmark.fixture import BenchmarkFixture
 
-from evote.demo.crypto_benchmarks import TimingComparison, time_interleaved
+from evote.testing.demo.crypto_benchmarks import TimingComparison, time_interleaved
 
 PARAMETERS, LISTS, BALLOTS = "evote-2048", 10, 60
 _ROUNDS = 5

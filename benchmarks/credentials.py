@@ -22,10 +22,10 @@ from pathlib import Path
 from benchmarks.synthetic import BallotFactory
 
 from evote import BallotBox
+from evote._core.record.attendance_list import read_attendance_list
 from evote.credentials import Credential
-from evote.credentials.credential import new_voting_code
-from evote.credentials.files import VoterKeys, read_notes, write_notes
-from evote.record.attendance_list import read_attendance_list
+from evote.storage.credentials.credential import new_voting_code
+from evote.storage.credentials.files import VoterKeys, read_notes, write_notes
 from evote.verify.claims.credential_checks import verify_credentials
 from support.credentials import Issuer
 from support.full_attendance import everybody_voted

@@ -24,13 +24,13 @@ from typing import TypeVar
 from benchmarks.synthetic import BallotFactory
 from gmpy2 import mpz
 
+from evote._core.crypto.big_integer_arithmetic import random_bits
+from evote._core.crypto.modular_multiplication import PlainResidues, Residues, SquareResidues
+from evote._core.crypto.multi_exponentiation import plan_product
+from evote._core.crypto.paillier_public_key import PublicKey
+from evote._core.proofs.ballot_validity import SelectionProof, SelectionStatement
 from evote.ballot import base_table
-from evote.crypto.big_integer_arithmetic import random_bits
-from evote.crypto.modular_multiplication import PlainResidues, Residues, SquareResidues
-from evote.crypto.multi_exponentiation import plan_product
-from evote.crypto.paillier_public_key import PublicKey
-from evote.demo.crypto_benchmarks import Bench, TimingComparison, table_memory, time_interleaved
-from evote.proofs.ballot_validity import SelectionProof, SelectionStatement
+from evote.testing.demo.crypto_benchmarks import Bench, TimingComparison, table_memory, time_interleaved
 
 Element = TypeVar("Element")
 _LOOP = 2000  # multiplications whose time is taken at once

@@ -21,10 +21,10 @@ from statistics import fmean
 
 sys.path.insert(0, str(Path(__file__).resolve().parent.parent / "tests"))
 
-from evote.demo.crypto_benchmarks import machine
 from evote.errors import ProtocolError
 from evote.keys.dkg.participant import DkgParticipant
 from evote.keys.dkg.session_parameters import Invitation
+from evote.testing.demo.crypto_benchmarks import machine
 from support.dkg import bureau_of
 
 MOST_SECONDS = {"evote-2048": 15, "evote-3072": 60}

@@ -6,7 +6,7 @@ from __future__ import annotations
 import hashlib
 
 from evote import KeyPolicy
-from evote.crypto.signing import SigningKey
+from evote._core.crypto.signing import SigningKey
 from evote.keys.dkg.participant import DkgParticipant
 from evote.keys.dkg.session_parameters import Invitation
 

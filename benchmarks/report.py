@@ -32,7 +32,7 @@ from benchmarks.crypto_timings import (
     measure_worker,
 )
 
-from evote.demo.crypto_benchmarks import TimingComparison, machine
+from evote.testing.demo.crypto_benchmarks import TimingComparison, machine
 
 PAGE = Path(__file__).resolve().parent.parent / "docs" / "explanation" / "measurements.md"
 _SIZES = ("evote-3072", "evote-2048")

@@ -43,7 +43,7 @@ HEADINGS = (
 
 READING = """
 import pathlib, sys, time
-from evote.manifest.templates import QUESTION_TEMPLATES
+from evote._core.manifest.templates import QUESTION_TEMPLATES
 from evote.notices import collect_notices
 from evote.office import read_roll
 draft, data = QUESTION_TEMPLATES["board"](2_000_000_000), pathlib.Path(sys.argv[1]).read_bytes()

@@ -24,15 +24,15 @@ sys.path.insert(0, str(Path(__file__).resolve().parent.parent / "tests"))
 from gmpy2 import mpz
 
 from evote import KeyRecord, PublicElection
-from evote._folder.log_writer import LogWriter
-from evote.crypto.big_integer_arithmetic import random_bits
-from evote.crypto.fixed_base_exponentiation import plain_power
-from evote.crypto.merkle import leaf_hash
+from evote._core.crypto.big_integer_arithmetic import random_bits
+from evote._core.crypto.fixed_base_exponentiation import plain_power
+from evote._core.crypto.merkle import leaf_hash
+from evote._core.proofs.ballot_validity import SelectionProof, SelectionStatement, selection_challenge
+from evote._core.record.ballot import Ballot
+from evote._core.record.log_entry import Entry, Kind
 from evote.manifest import Manifest
-from evote.proofs.ballot_validity import SelectionProof, SelectionStatement, selection_challenge
 from evote.record import Seal
-from evote.record.ballot import Ballot
-from evote.record.log_entry import Entry, Kind
+from evote.storage.election.log_writer import LogWriter
 from support.simulator import World, contest, draft, sealed_manifest
 
 _POOL = 48

@@ -10,8 +10,8 @@ from benchmarks.conftest import Compare
 from benchmarks.crypto_timings import BenchWithBallots
 from pytest_benchmark.fixture import BenchmarkFixture
 
+from evote._core.crypto.fixed_base_exponentiation import plain_power
 from evote.ballot import base_table
-from evote.crypto.fixed_base_exponentiation import plain_power
 
 pytestmark = [pytest.mark.timing, pytest.mark.benchmark(group="encryption with proof")]
 

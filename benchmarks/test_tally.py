@@ -9,7 +9,7 @@ import pytest
 from benchmarks.conftest import Compare
 from benchmarks.crypto_timings import BenchWithBallots, measure_worker, product
 
-from evote.proofs.decryption import find_invalid_decryptions, verify_decryption
+from evote._core.proofs.decryption import find_invalid_decryptions, verify_decryption
 
 pytestmark = pytest.mark.timing
 

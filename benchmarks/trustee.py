@@ -30,8 +30,8 @@ from benchmarks.key_candidates import candidate_batch
 from benchmarks.synthetic import BallotFactory
 
 from evote import RecordFolder
-from evote.demo.crypto_benchmarks import machine
 from evote.record import Drill
+from evote.testing.demo.crypto_benchmarks import machine
 from support.simulator import World, audit_ballots, contest, draft, sealed_manifest
 
 if TYPE_CHECKING:

@@ -8,8 +8,8 @@ import sys
 from pathlib import Path
 
 from evote import KeyRecord, PublicElection
+from evote._core.protocol.ballot_verification import BallotAuditor
 from evote.manifest import Manifest
-from evote.protocol.ballot_verification import BallotAuditor
 from evote.record import Seal
 
 

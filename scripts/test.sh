@@ -9,8 +9,8 @@
 #   --coverage          as --full, and report the line coverage of library and site
 #   --install-programs  as root on Debian, install the programs that the tests need, such as PostgreSQL and Chromium
 # Other arguments go to pytest. Paths, which start at the clone, and options such as -k select from the whole tier.
-QUICK='unit/encoding unit/crypto unit/proofs unit/manifest unit/record unit/seats unit/protocol unit/keys unit/ballot
-    unit/tally unit/core unit/verify property vectors adversarial records/test_selftest_archive.py web/test_elections.py
+QUICK='unit/core unit/keys unit/ballot unit/tally unit/verify unit/test_five_parts.py unit/test_forged_setup.py
+    unit/test_real_election.py property vectors adversarial records/test_selftest_archive.py web/test_elections.py
     architecture/test_readme.py'
 quick=1 rest= tiers= timing= checks=1 complete=--complete coverage= install= before=
 for argument; do

@@ -25,7 +25,7 @@ from support.tiers import DEFAULT, selected_tiers, tier_of
 from support.unverified_setup import toy_key_in_real_mode  # noqa: F401 - a fixture
 
 _UNCACHED = (
-    *("vectors/", "fuzz/", "property/", "unit/encoding/", "unit/record/"),
+    *("vectors/", "fuzz/", "property/", "unit/core/encoding/", "unit/core/record/"),
     *("adversarial/test_a05_", "adversarial/test_a30_", "adversarial/test_a41_"),
     *("adversarial/test_a38_", "cli/test_large_bundles", "records/test_memory"),
 )

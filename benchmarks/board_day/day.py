@@ -19,14 +19,14 @@ from benchmarks.board_day import ROOT
 from benchmarks.board_day.workers import Workers
 
 from evote import Board, Choice, Reference, SqlBoard, TrusteeDevice, encrypt_ballot, keys, tally, verify
+from evote._core.crypto.merkle import leaf_hash
+from evote._core.record.ballot import Ballot
+from evote._core.record.log_entry import Entry, Kind
 from evote.ballot import base_table
 from evote.board.api import context_of
 from evote.board.log import published_ballots
 from evote.board.tables import State
-from evote.crypto.merkle import leaf_hash
 from evote.manifest import Contest, toy_draft
-from evote.record.ballot import Ballot
-from evote.record.log_entry import Entry, Kind
 from evote.storage import copy_files
 from evote.testing import play_trustees
 from evote.web._board.box import BoardBox

@@ -35,10 +35,10 @@ from benchmarks.first_hour.voter import Voter, VoterError
 from benchmarks.synthetic import BallotFactory
 
 from evote import Receipt, RecordFolder, Reference
+from evote._core.proofs.ballot_validity import verify_selections
+from evote._core.record.ballot import Ballot
 from evote.ballot import base_table
 from evote.box import BallotBox
-from evote.proofs.ballot_validity import verify_selections
-from evote.record.ballot import Ballot
 from voting_site.serve import raise_open_file_limit
 
 WARM_UP = 40

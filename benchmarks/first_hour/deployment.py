@@ -19,7 +19,7 @@ import httpx
 import psutil
 from benchmarks.first_hour import ROOT
 
-from evote.manifest.hospital_election_drafts import demonstration_draft
+from evote._core.manifest.hospital_election_drafts import demonstration_draft
 from support.honest_server import open_office
 from support.known_primes import known_primes
 from support.ports import reserved_port

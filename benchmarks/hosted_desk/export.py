@@ -10,7 +10,7 @@ from itertools import cycle, islice
 
 from benchmarks.hosted_desk import EXAMPLE
 
-from evote.manifest.hospital_election_drafts import replay_2024
+from evote._core.manifest.hospital_election_drafts import replay_2024
 from evote.notices import collect_notices
 from evote.office import EligibilityRules, read_roll
 

@@ -9,25 +9,25 @@ from random import Random
 from typing import Final, NamedTuple
 
 from evote import Choice
-from evote.crypto.big_integer_arithmetic import mpz, power
-from evote.crypto.signed_notes import NoteSigner
-from evote.crypto.signing import SigningKey
-from evote.manifest import toy_draft
-from evote.manifest.contests import AnyContest
-from evote.manifest.explicit_rule_defaults import complete_draft
-from evote.proofs.ballot_validity import SelectionWitness, encrypt_selection, prove_selection
-from evote.protocol.drill_verification import drill_contexts, drill_seed
-from evote.protocol.manifest_and_seal_building import (
+from evote._core.crypto.big_integer_arithmetic import mpz, power
+from evote._core.crypto.signed_notes import NoteSigner
+from evote._core.crypto.signing import SigningKey
+from evote._core.manifest.contests import AnyContest
+from evote._core.manifest.explicit_rule_defaults import complete_draft
+from evote._core.proofs.ballot_validity import SelectionWitness, encrypt_selection, prove_selection
+from evote._core.protocol.drill_verification import drill_contexts, drill_seed
+from evote._core.protocol.manifest_and_seal_building import (
     UNSPECIFIED_SOFTWARE,
     ServiceKeys,
     commit_to_roll,
     make_manifest,
     make_seal,
 )
-from evote.record.ballot import Ballot
-from evote.record.keys import DrillContribution, KeyRecord
-from evote.record.roll import Roll
-from evote.record.sealed_election_data import PublicElection
+from evote._core.record.ballot import Ballot
+from evote._core.record.keys import DrillContribution, KeyRecord
+from evote._core.record.roll import Roll
+from evote._core.record.sealed_election_data import PublicElection
+from evote.manifest import toy_draft
 
 from .game import BallotRequest, Box, Coalition, KeyView
 

@@ -4,15 +4,15 @@
 from __future__ import annotations
 
 from evote import Choice
-from evote.crypto.big_integer_arithmetic import mpz, power
-from evote.manifest.ballot_encoding_plan import BallotPlan
-from evote.proofs.ballot_validity import (
+from evote._core.crypto.big_integer_arithmetic import mpz, power
+from evote._core.manifest.ballot_encoding_plan import BallotPlan
+from evote._core.proofs.ballot_validity import (
     SelectionProof,
     SelectionStatement,
     SelectionWitness,
     selection_challenge,
 )
-from evote.record.ballot import Ballot
+from evote._core.record.ballot import Ballot
 
 from .game import BallotRequest
 from .oracle import Oracle, Query, query_of

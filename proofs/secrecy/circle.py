@@ -13,22 +13,22 @@ from itertools import count, islice
 from random import Random
 from typing import Generic, NamedTuple
 
-from evote.crypto.big_integer_arithmetic import is_prime, mpz
-from evote.crypto.fiat_shamir_transcript import framed_digest
-from evote.crypto.hybrid_encryption import EncryptionKey
-from evote.crypto.replicated_sharing import (
+from evote._core.crypto.big_integer_arithmetic import is_prime, mpz
+from evote._core.crypto.fiat_shamir_transcript import framed_digest
+from evote._core.crypto.hybrid_encryption import EncryptionKey
+from evote._core.crypto.replicated_sharing import (
     PrimeCandidates,
     ReplicatedShares,
     ToleratedSet,
     without_small_factors,
 )
-from evote.crypto.signing import SigningKey
+from evote._core.crypto.signing import SigningKey
+from evote._core.record.keys import KeyRecord
 from evote.keys.dkg.broadcast_rounds import Result, Steps, sum_at
 from evote.keys.dkg.joint_modulus_generation import _TRIAL_BOUNDS, Candidate, find_modulus
 from evote.keys.dkg.messages import Items, RoundItems, encode_body, next_chain
 from evote.keys.dkg.protocol import _Session
 from evote.keys.dkg.session_parameters import Invitation
-from evote.record.keys import KeyRecord
 
 from .circle_rounds import GiveUp, PlantedCandidate, Rounds, all_shares, without
 from .key import ProgrammedUnits

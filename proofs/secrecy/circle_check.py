@@ -15,21 +15,21 @@ from random import Random
 from typing import Final
 from unittest.mock import patch
 
-from evote.crypto.big_integer_arithmetic import inverse, is_prime, mpz, power
-from evote.crypto.paillier_public_key import PublicKey
-from evote.crypto.replicated_sharing import (
+from evote._core.crypto.big_integer_arithmetic import inverse, is_prime, mpz, power
+from evote._core.crypto.paillier_public_key import PublicKey
+from evote._core.crypto.replicated_sharing import (
     AdditiveShares,
     PrimeCandidates,
     PseudorandomFunction,
     ToleratedSet,
 )
-from evote.crypto.signing import SIGNATURE_BYTES, SigningKey
+from evote._core.crypto.signing import SIGNATURE_BYTES, SigningKey
+from evote._core.record.keys import KeyRecord
 from evote.errors import ProtocolError
 from evote.keys.dkg.messages import RoundItems, decode_body, encode_body, max_items, sign_message
 from evote.keys.dkg.participant import DkgParticipant
 from evote.keys.dkg.protocol import _derive_polynomials, participant_steps
 from evote.keys.dkg.session_parameters import Invitation
-from evote.record.keys import KeyRecord
 
 from .circle import CircleSimulator, Machine
 from .circle_rounds import GiveUp, PlantedCandidate, all_shares, without

@@ -11,10 +11,20 @@ from fractions import Fraction
 from itertools import count, islice
 from random import Random
 
-from evote.crypto.big_integer_arithmetic import encode_number, inverse, is_unit, jacobi, mpz, power, product
-from evote.crypto.fiat_shamir_transcript import challenge
-from evote.crypto.paillier_public_key import PublicKey
-from evote.crypto.replicated_sharing import PUBLIC, AdditiveShares, ReplicatedShares, ToleratedSet
+from evote._core.crypto.big_integer_arithmetic import (
+    encode_number,
+    inverse,
+    is_unit,
+    jacobi,
+    mpz,
+    power,
+    product,
+)
+from evote._core.crypto.fiat_shamir_transcript import challenge
+from evote._core.crypto.paillier_public_key import PublicKey
+from evote._core.crypto.replicated_sharing import PUBLIC, AdditiveShares, ReplicatedShares, ToleratedSet
+from evote._core.params import MOD_ROOTS, MOD_SQUARES
+from evote._core.record.keys import KeyRecord
 from evote.errors import ProtocolError
 from evote.keys.dkg.broadcast_rounds import Result, encode_numbers, item_to_number, numbers_at, sum_at
 from evote.keys.dkg.joint_modulus_generation import Candidate, _JointSquareRoots
@@ -27,8 +37,6 @@ from evote.keys.dkg.protocol import (
     subshare_context,
 )
 from evote.keys.dkg.session_parameters import Invitation
-from evote.params import MOD_ROOTS, MOD_SQUARES
-from evote.record.keys import KeyRecord
 
 from .game import NotCovered, SimulationError
 from .key import ProgrammedUnits

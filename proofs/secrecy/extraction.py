@@ -5,9 +5,9 @@ from __future__ import annotations
 
 from collections.abc import Callable, Mapping
 
-from evote.crypto.big_integer_arithmetic import inverse, mpz, power, product
-from evote.proofs.ballot_validity import SelectionItem, SelectionProof, SelectionStatement
-from evote.proofs.small_order_and_bisection import SMALL_ORDERS
+from evote._core.crypto.big_integer_arithmetic import inverse, mpz, power, product
+from evote._core.proofs.ballot_validity import SelectionItem, SelectionProof, SelectionStatement
+from evote._core.proofs.small_order_and_bisection import SMALL_ORDERS
 
 from .game import SimulationError
 from .oracle import Fork, Query

@@ -9,12 +9,12 @@ from math import factorial
 from typing import Literal, NamedTuple, Protocol
 
 from evote import Choice
-from evote.crypto.signing import SigningKey
+from evote._core.crypto.signing import SigningKey
+from evote._core.record.ballot import Ballot
+from evote._core.record.key_share import KeyShare
+from evote._core.record.keys import Drill, DrillContribution, KeyRecord
+from evote._core.record.sealed_election_data import PublicElection
 from evote.manifest import Group, KeyPolicy
-from evote.record.ballot import Ballot
-from evote.record.key_share import KeyShare
-from evote.record.keys import Drill, DrillContribution, KeyRecord
-from evote.record.sealed_election_data import PublicElection
 
 Case = Literal["a", "b", "c"]
 

@@ -9,20 +9,20 @@ from fractions import Fraction
 from itertools import count, islice
 from random import Random
 
-from evote.crypto.big_integer_arithmetic import jacobi, mpz, power
-from evote.crypto.paillier_public_key import PublicKey, verification_base
-from evote.crypto.signing import SigningKey
-from evote.params import INTEGER_SHARE_EXTRA_BITS, MOD_ROOTS, MOD_SQUARES
-from evote.proofs.decryption import (
+from evote._core.crypto.big_integer_arithmetic import jacobi, mpz, power
+from evote._core.crypto.paillier_public_key import PublicKey, verification_base
+from evote._core.crypto.signing import SigningKey
+from evote._core.params import INTEGER_SHARE_EXTRA_BITS, MOD_ROOTS, MOD_SQUARES
+from evote._core.proofs.decryption import (
     DecryptionContext,
     DecryptionProof,
     DecryptionStatement,
     decryption_challenge,
 )
-from evote.protocol.drill_verification import drill_contexts, drill_seed
-from evote.protocol.sum_verification import sum_context
-from evote.record.key_share import KeyShare, prove_share
-from evote.record.keys import (
+from evote._core.protocol.drill_verification import drill_contexts, drill_seed
+from evote._core.protocol.sum_verification import sum_context
+from evote._core.record.key_share import KeyShare, prove_share
+from evote._core.record.keys import (
     CertificateRecord,
     Drill,
     DrillContribution,
@@ -32,8 +32,8 @@ from evote.record.keys import (
     ProvenShare,
     TrusteeRecord,
 )
-from evote.record.sealed_election_data import PublicElection
-from evote.record.tally import DecryptionShare, Sum
+from evote._core.record.sealed_election_data import PublicElection
+from evote._core.record.tally import DecryptionShare, Sum
 
 from .game import Coalition
 from .oracle import Oracle, query_of

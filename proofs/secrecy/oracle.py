@@ -10,13 +10,13 @@ from random import Random
 from typing import Final, NamedTuple
 from unittest.mock import patch
 
-from evote.crypto import fiat_shamir_transcript, fixed_base_exponentiation
-from evote.crypto.big_integer_arithmetic import mpz
-from evote.crypto.fiat_shamir_transcript import framed_digest, u32
-from evote.crypto.paillier_public_key import PublicKey, verification_base
-from evote.encoding import recent_documents
-from evote.protocol import drill_verification
-from evote.record import key_verification, setup_verification
+from evote._core.crypto import fiat_shamir_transcript, fixed_base_exponentiation
+from evote._core.crypto.big_integer_arithmetic import mpz
+from evote._core.crypto.fiat_shamir_transcript import framed_digest, u32
+from evote._core.crypto.paillier_public_key import PublicKey, verification_base
+from evote._core.encoding import recent_documents
+from evote._core.protocol import drill_verification
+from evote._core.record import key_verification, setup_verification
 
 from .game import SimulationError
 

@@ -8,7 +8,7 @@ from fractions import Fraction
 from random import Random
 from typing import NamedTuple
 
-from evote.params import COEFFICIENT_EXTRA_BITS, INTEGER_SHARE_EXTRA_BITS
+from evote._core.params import COEFFICIENT_EXTRA_BITS, INTEGER_SHARE_EXTRA_BITS
 
 from .game import Case, Coalition, SimulationError, TrusteeGroup
 

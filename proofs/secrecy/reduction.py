@@ -7,12 +7,12 @@ from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from itertools import groupby
 
-from evote.crypto.big_integer_arithmetic import mpz, power, product
-from evote.crypto.paillier_public_key import PublicKey
+from evote._core.crypto.big_integer_arithmetic import mpz, power, product
+from evote._core.crypto.paillier_public_key import PublicKey
+from evote._core.params import PARAMETER_NAMES, parameter_set
+from evote._core.proofs.ballot_validity import verify_selection
+from evote._core.record.tally import DecryptionShare, Sum
 from evote.errors import InvalidBallot, VerificationError
-from evote.params import PARAMETER_NAMES, parameter_set
-from evote.proofs.ballot_validity import verify_selection
-from evote.record.tally import DecryptionShare, Sum
 from evote.tally import add_ballots
 
 from .ballots import HonestDevices, ballot_query

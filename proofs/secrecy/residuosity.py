@@ -7,7 +7,7 @@ from dataclasses import dataclass
 from random import Random
 from typing import Self
 
-from evote.crypto.big_integer_arithmetic import gcd, inverse, is_prime, mpz, power, primorial
+from evote._core.crypto.big_integer_arithmetic import gcd, inverse, is_prime, mpz, power, primorial
 
 
 @dataclass(frozen=True)

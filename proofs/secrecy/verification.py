@@ -3,10 +3,10 @@
 
 from __future__ import annotations
 
+from evote._core.protocol.drill_verification import verify_drill
+from evote._core.protocol.tally import TallyResult, add_ballots, verify_tally
+from evote._core.record.sealed_election_data import PublicElection
 from evote.keys.share_encryption import verify_key_share
-from evote.protocol.drill_verification import verify_drill
-from evote.protocol.tally import TallyResult, add_ballots, verify_tally
-from evote.record.sealed_election_data import PublicElection
 from evote.tally import open_sums
 
 from .reduction import Simulation

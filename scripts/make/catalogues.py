@@ -30,7 +30,7 @@ from babel.messages.pofile import read_po, write_po
 ROOT = Path(__file__).parents[2]
 SOURCES = ROOT / "src" / "evote"
 SITE = ROOT / "site" / "voting_site"
-LOCALE = SOURCES / "locale"
+LOCALE = SOURCES / "_internal" / "locale"
 TRANSLATED = {"fr": (2, "(n > 1)")}
 """Language -> how many forms a word has, and the rule that chooses one: ours, since Babel's differ by version."""
 _HELP = ("help", "short_help", "metavar")

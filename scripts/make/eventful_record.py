@@ -13,8 +13,8 @@ import tempfile
 from collections import Counter
 from pathlib import Path
 
-from evote.manifest.sealed_manifest import Software
-from evote.record.amendments import HoursChange, ResumeChange, SoftwareChange, SuspendChange
+from evote._core.manifest.sealed_manifest import Software
+from evote._core.record.amendments import HoursChange, ResumeChange, SoftwareChange, SuspendChange
 from evote.verify import verify_record
 from records.honest import sealed, small_bureau
 from support.simulator import CLOSES, OPENS, contest, drawn

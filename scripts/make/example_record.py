@@ -18,9 +18,15 @@ from pathlib import Path
 import time_machine
 
 from evote import Office, verify_record
-from evote.demo.scripted_bureau import adopt_minutes, hold_ceremony, hold_tally, plan_answers, run_signed
-from evote.demo.synthetic_voters import cast_all
-from evote.manifest.hospital_election_drafts import demonstration_with_hospital_rules
+from evote._core.manifest.hospital_election_drafts import demonstration_with_hospital_rules
+from evote.testing.demo.scripted_bureau import (
+    adopt_minutes,
+    hold_ceremony,
+    hold_tally,
+    plan_answers,
+    run_signed,
+)
+from evote.testing.demo.synthetic_voters import cast_all
 from evote.verify import Engine
 
 RECORD = Path(__file__).parents[2] / "examples" / "record"

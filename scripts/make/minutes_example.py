@@ -26,12 +26,12 @@ COLOURS = 128
 def main() -> None:
     """Write the three files."""
     sys.path[:0] = [str(ROOT / "tests")]
-    from evote.documents.formatting import LocaleFormatter
-    from evote.documents.minutes import minutes_printout
-    from evote.documents.pdf import render_png
-    from evote.documents.render import read_verified, render_html, render_printout
-    from evote.documents.template_context import compose
     from evote.languages import DEFAULT_ZONE, zone_by_name
+    from evote.office.documents.formatting import LocaleFormatter
+    from evote.office.documents.minutes import minutes_printout
+    from evote.office.documents.pdf import render_png
+    from evote.office.documents.render import read_verified, render_html, render_printout
+    from evote.office.documents.template_context import compose
     from support import club, sample_results
 
     document = compose(

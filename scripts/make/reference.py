@@ -28,8 +28,8 @@ from evote.cli import main
 
 FOLDER = Path(__file__).parents[2] / "docs" / "reference"
 MAIN_API = tomllib.loads(Path(__file__).with_name("main_api.toml").read_text(encoding="utf-8"))
-MODULES = ("evote.errors", "evote.frontend.files", "evote.notices")
-"""The public modules that are not top-level packages."""
+MODULES = ("evote.frontend.files",)
+"""The public modules that do not stand at the top."""
 FIVE_PACKAGES = ("evote.keys", "evote.ballot", "evote.board", "evote.tally", "evote.verify")
 """The packages to start from, in the order of an election."""
 LONGEST_VALUE = 300
@@ -110,7 +110,7 @@ def commands_help() -> Iterator[str]:
 
 def modules() -> dict[str, list[str]]:
     """Return the public modules, each with the names that are documented on its page."""
-    packages = [module.name for module in iter_modules(evote.__path__, "evote.") if module.ispkg]
+    packages = [module.name for module in iter_modules(evote.__path__, "evote.") if "._" not in module.name]
     found = {"evote": list(evote.__all__)}
     for module in sorted([*packages, *MODULES]):
         if names := getattr(import_module(module), "__all__", ()):

@@ -17,11 +17,9 @@ from typing import Any
 from pydantic.json_schema import GenerateJsonSchema, JsonSchemaValue
 from pydantic_core.core_schema import BeforeValidatorFunctionSchema, BytesSchema, ModelSchema, NullableSchema
 
-from evote.encoding.canonical_document_base import Document
-from evote.keys.dkg.session_parameters import AbsentTrusteeKeys, Invitation
-from evote.manifest import Draft, Manifest
-from evote.manifest.lot_drawing_model import Drawing
-from evote.record import (
+from evote._core.encoding.canonical_document_base import Document
+from evote._core.manifest.lot_drawing_model import Drawing
+from evote._core.record import (
     amendments,
     attendance,
     ballot,
@@ -33,8 +31,10 @@ from evote.record import (
     signed_acts,
     tally,
 )
-from evote.record import key_share as share_statements
-from evote.record.paper import PaperAct
+from evote._core.record import key_share as share_statements
+from evote._core.record.paper import PaperAct
+from evote.keys.dkg.session_parameters import AbsentTrusteeKeys, Invitation
+from evote.manifest import Draft, Manifest
 
 FOLDER = Path(__file__).parents[2] / "docs" / "spec" / "schemas"
 DIALECT = "https://json-schema.org/draft/2020-12/schema"

@@ -32,8 +32,8 @@ def small(image: Image.Image) -> Image.Image:
 
 def election_of_questions(folder: Path) -> None:
     """Make an election for a works council and a board, with a crowd that has voted."""
-    from evote.demo.scripted_bureau import plan_answers
-    from evote.manifest.templates import board, sample_key_policy, template_draft, works_council
+    from evote._core.manifest.templates import board, sample_key_policy, template_draft, works_council
+    from evote.testing.demo.scripted_bureau import plan_answers
     from voting_site.demo import make_from_draft
 
     contests = (works_council(0).contests[0], *board(0).contests)

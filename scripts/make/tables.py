@@ -14,7 +14,7 @@ from dataclasses import fields
 from inspect import getdoc
 from pathlib import Path
 
-from evote.manifest.regime import REGIMES, Regime
+from evote._core.manifest.regime import REGIMES, Regime
 from evote.office.lifecycle import PROJECTIONS, ElectionStage
 from evote.office.review.checks import CHECKS
 

@@ -94,9 +94,11 @@ def outputs(language: str, catalogue: Catalog, root: Path = ROOT) -> dict[Path, 
     return {
         root / f"translations/{language}.po": po_bytes(catalogue),
         root / f"site/voting_site/locale/{language}/LC_MESSAGES/django.mo": mo_bytes(part("site/")),
-        root / f"src/evote/locale/{language}/LC_MESSAGES/evote.mo": mo_bytes(part("src/", without=_SCREENS)),
-        root / f"src/evote/locale/{language}/LC_MESSAGES/screens.mo": mo_bytes(part(_SCREENS)),
-        root / f"src/evote/locale/{language}/checker.json": as_json("clients/js/checker/"),
+        root / f"src/evote/_internal/locale/{language}/LC_MESSAGES/evote.mo": mo_bytes(
+            part("src/", without=_SCREENS)
+        ),
+        root / f"src/evote/_internal/locale/{language}/LC_MESSAGES/screens.mo": mo_bytes(part(_SCREENS)),
+        root / f"src/evote/_internal/locale/{language}/checker.json": as_json("clients/js/checker/"),
         root / f"clients/js/locales/{language}.json": as_json("clients/js/src/"),
     }
 

@@ -83,7 +83,7 @@ def _of_library(site_files: list[Path]) -> Found:
     """Yield the phrases of the functions that those files import for their sentences, and of whatever these use."""
     modules = {
         ".".join(path.relative_to(SOURCES.parent).with_suffix("").parts).removesuffix(".__init__"): path
-        for path in (*SOURCES.glob("documents/*.py"), SOURCES / "languages.py")
+        for path in (*SOURCES.glob("office/documents/*.py"), SOURCES / "languages.py")
     }
     trees: dict[str, tuple[dict[str, tuple[str, str]], dict[str, ast.stmt]]] = {}
     sources = {path: path.read_text(encoding="utf-8") for path in site_files if path.suffix == ".py"}
@@ -92,7 +92,7 @@ def _of_library(site_files: list[Path]) -> Found:
         for path, source in sources.items()
         if path.is_relative_to(SITE) or "page_locale" in source
         for module, name in _imports(ast.parse(source)).values()
-        if module != "evote.documents.render"
+        if module != "evote.office.documents.render"
         and not name.startswith("render_")  # documents are in English and French
     ]
     seen, texts = set(), Texts()

@@ -30,7 +30,7 @@ PAIRS, MAX_RATIO = 3, 0.5
 # That is why it is not among the benchmarks, which use only public names.
 ROOTS = """
 import pathlib, sys, time
-from evote.box import vote_opening_and_closing as acts
+from evote.office.box import vote_opening_and_closing as acts
 
 with acts.BoxContext.open(pathlib.Path(sys.argv[1])) as context:
     election, start = context.election.id, time.process_time()

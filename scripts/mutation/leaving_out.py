@@ -182,7 +182,7 @@ class Schemata(ast.NodeTransformer):
 
     def __init__(self, module: str, mutants: list[Mutant]) -> None:
         self.scope = [module.removeprefix("evote.")]
-        self.proving = self.scope[0].startswith(("verify.", "protocol.", "proofs."))
+        self.proving = self.scope[0].startswith(("verify.", "_core.protocol.", "_core.proofs."))
         self.mutants = mutants
         self.names: Counter[str] = Counter()
         self.hashing = self.judging = False

@@ -4,7 +4,7 @@
     python scripts/mutation/mutants.py                     # all; some minutes
     python scripts/mutation/mutants.py --write             # and update the counts in docs/explanation/measurements.md
     python scripts/mutation/mutants.py --hashed            # transcripts alone, against the vectors; a minute
-    python scripts/mutation/mutants.py --only open_note tests/unit/crypto   # some mutants, against some tests
+    python scripts/mutation/mutants.py --only open_note tests/unit/core/crypto   # some mutants, against some tests
 
 Exit status 0 only if the survivors are those in survivors.toml. Every test runs once to learn which mutants make a
 difference to it; then every mutant is tried in a process of its own, by these tests alone. Needs a system that forks.
@@ -38,9 +38,13 @@ from leaving_out import Finder, Mutant, Question
 ROOT = Path(__file__).parents[2]
 PAGE = ROOT / "docs" / "explanation" / "measurements.md"
 SURVIVORS = Path(__file__).with_name("survivors.toml")
-PACKAGES = ("verify", "protocol", "proofs", "record", "manifest", "_folder", "crypto", "seats", "encoding")
+PACKAGES = (
+    "verify", "_core.protocol", "_core.proofs", "_core.record", "_core.manifest", "storage.election",
+    "_core.crypto", "_core.seats", "_core.encoding",
+)  # fmt: skip
 SERVICES = (
-    "verify/test_engine", "folder/test_monitor", "folder/test_witness_server", "folder/test_writer",
+    "verify/test_engine", "storage/election/test_monitor", "storage/election/test_witness_server",
+    "storage/election/test_writer",
 )  # fmt: skip
 """Tests of whole services: slow, and none says much of a single check."""
 REAL_KEYS = ("test_real_example_refuses", "test_core_tutorial_code")
@@ -48,17 +52,17 @@ REAL_KEYS = ("test_real_example_refuses", "test_core_tutorial_code")
 TIERS = ("default", "e2e", "resilience")
 """Those that run on every merge."""
 UNTOUCHED = (
-    "_folder.ballot_bundle_reader",
-    "_folder.operations_journal",
-    "_folder.acts_awaiting_signatures",
-    "_folder.packed_record",
-    "_folder.trustee_inbox",
-    "protocol.manifest_and_seal_building",
-    "protocol.casting_rules",
-    *(f"protocol.record_building.{name}" for name in ("acts", "count", "log")),
-    "protocol.slot_key",
-    "record.ballot_bundles",
-    "record.remarks",
+    "storage.election.ballot_bundle_reader",
+    "storage.election.operations_journal",
+    "storage.election.acts_awaiting_signatures",
+    "storage.election.packed_record",
+    "storage.election.trustee_inbox",
+    "_core.protocol.manifest_and_seal_building",
+    "_core.protocol.casting_rules",
+    *(f"_core.protocol.record_building.{name}" for name in ("acts", "count", "log")),
+    "_core.protocol.slot_key",
+    "_core.record.ballot_bundles",
+    "_core.record.remarks",
     "verify.claims.proposed_acts",
     "verify.claims.remaining_key_shares_check",
     "verify.worked_equation_examples",
@@ -70,11 +74,13 @@ UNTOUCHED = (
 TESTS = (
     "tests/vectors/test_vectors.py",
     "tests/records/test_selftest_archive.py",
-    *(f"tests/unit/{package.lstrip('_')}" for package in PACKAGES),
-    "tests/unit/core",
+    *(f"tests/unit/{package.lstrip('_').replace('.', '/')}" for package in PACKAGES),
+    "tests/unit/test_five_parts.py",
+    "tests/unit/test_forged_setup.py",
+    "tests/unit/test_real_election.py",
     "tests/unit/keys/test_ceremony.py",
     "tests/unit/tally",
-    "tests/unit/box/test_device_roll_check.py",
+    "tests/unit/office/box/test_device_roll_check.py",
     "tests/unit/office/test_election_from_bytes.py",
     "tests/unit/office/test_list_rules.py",
     "tests/records/test_format_version_3.py",
@@ -94,15 +100,15 @@ TESTS = (
 EXACT = (
     "tests/vectors/test_vectors.py",
     "tests/records/test_selftest_archive.py",
-    "tests/unit/manifest/test_announcements.py",
-    "tests/unit/record/test_archive_digests.py",
+    "tests/unit/core/manifest/test_announcements.py",
+    "tests/unit/core/record/test_archive_digests.py",
 )
 """Prover and verifier hash the same list: that an item is gone from it shows only where bytes were written down."""
 NO_TRANSCRIPTS = (
-    "_folder.ballot_lookup",
-    "_folder.spare_folder",
-    "_folder.verified_log_cache",
-    "protocol.sum_verification",
+    "storage.election.ballot_lookup",
+    "storage.election.spare_folder",
+    "storage.election.verified_log_cache",
+    "_core.protocol.sum_verification",
     "verify.event_chain_check",
     "verify.file_inventory",
 )
@@ -253,7 +259,7 @@ def hunt(chosen: Callable[[Mutant], bool], tests: Sequence[str]) -> Hunt:
     question, finder = Question(), Finder(PACKAGES, UNTOUCHED)
     builtins.__mutant__ = question  # type: ignore[attr-defined]
     sys.meta_path.insert(0, finder)
-    for package in ("evote.verify", "evote.protocol"):
+    for package in ("evote.verify", "evote._core.protocol"):
         for module in pkgutil.walk_packages(import_module(package).__path__, f"{package}."):
             import_module(module.name)
     sys.meta_path.remove(finder)  # what the verifier does not use is not changed

@@ -10,9 +10,9 @@ from typing import Final
 from django.conf import settings
 from django.db import transaction
 
-from evote.box.stores.throttled_problem_logging import log_for_operator
 from evote.errors import EvoteError
 from evote.frontend.files import remove_file, write_durably
+from evote.office.box.stores.throttled_problem_logging import log_for_operator
 from evote.storage.files import is_file, read_bounded, try_lock
 from evote.web._hosting.backup.state import LOCK_FILE, ScheduleState
 from voting_site.configuration import site_folder

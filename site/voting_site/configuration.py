@@ -8,8 +8,8 @@ from difflib import get_close_matches
 from pathlib import Path
 from typing import Any, Final
 
+from evote._core.encoding.text_decoding import decode_text
 from evote.cli.terminal.i18n import translated
-from evote.encoding.text_decoding import decode_text
 from voting_site.settings_file import parse_settings
 
 FOLDER: Final = "EVOTE_SITE"

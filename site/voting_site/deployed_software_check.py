@@ -20,12 +20,13 @@ from urllib.parse import urljoin, urlsplit
 import requests
 
 from evote import KeyRecord, PublicElection
+from evote._core.manifest.sealed_manifest import Software
+from evote._core.params import MAX_AMENDMENTS
+from evote._core.record import paths
+from evote._core.record.amendments import Amendment
 from evote.errors import REFUSALS, CouldNotCheck
 from evote.manifest import Manifest
-from evote.manifest.sealed_manifest import Software
-from evote.params import MAX_AMENDMENTS
-from evote.record import Seal, paths
-from evote.record.amendments import Amendment
+from evote.record import Seal
 from evote.software import software
 from evote.web._hosting.screens.assets import library_files, style_sheet
 from evote.web._hosting.screens.number_formatting import grouped_hex

@@ -8,7 +8,7 @@ from pathlib import Path
 
 from django.conf import settings
 
-from evote.encoding.text_decoding import plain_words
+from evote._core.encoding.text_decoding import plain_words
 
 
 def slug(text: str, most: int = 40) -> str:

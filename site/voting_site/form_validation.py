@@ -11,12 +11,12 @@ from typing import Any, Final
 from django.core.files.uploadedfile import UploadedFile
 from django.utils.translation import gettext as _
 
-from evote.encoding.allowed_characters import is_visible, is_visible_title, without_joiners
-from evote.encoding.text_decoding import strip_invisible_marks
+from evote._core.encoding.allowed_characters import is_visible, is_visible_title, without_joiners
+from evote._core.encoding.text_decoding import strip_invisible_marks
 from evote.errors import EvoteError
 from evote.languages import describe_error, translate
 from evote.phrases import Phrase
-from evote.tables.row_errors import BadLine, Faults
+from evote.storage.tables.row_errors import BadLine, Faults
 from evote.web._hosting.screens.page_locale import language
 
 MAX_TEXT_LENGTH: Final = 200

@@ -18,7 +18,7 @@ from django.conf.locale import LANG_INFO
 from django.utils.translation import get_language, get_language_info, gettext, override
 from django.utils.translation.trans_real import parse_accept_lang_header
 
-from evote.encoding.text_decoding import plain_words
+from evote._core.encoding.text_decoding import plain_words
 from voting_site.votes import Vote, current_vote
 
 LANGUAGE_HEADINGS: Final = ("language", "langue", "sprache", "idioma", "lingua", "taal")

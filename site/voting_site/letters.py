@@ -16,7 +16,7 @@ from django.conf import settings
 from django.utils import timezone
 from django.utils.translation import gettext as _
 
-from evote.documents.pdf_joining import join_pdfs
+from evote.office.documents.pdf_joining import join_pdfs
 from evote.web._hosting.screens.page_locale import active_language
 from evote.web._hosting.screens.time_formatting import day_and_time
 from voting_site.bilingual_settings import in_language

@@ -5,8 +5,8 @@ from __future__ import annotations
 
 from typing import Any
 
-from evote._database.engine import pool_size
 from evote.standby import SharedFolder, fenced_connection_class
+from evote.storage.database.engine import pool_size
 from evote.storage.postgresql_failover import POSTGRESQL_TIMEOUTS, postgresql_service_options
 
 

@@ -16,7 +16,7 @@ from django.urls import get_script_prefix, is_valid_path, set_script_prefix
 from django.utils.encoding import escape_uri_path
 from django.utils.functional import SimpleLazyObject
 
-from evote._folder.file_closure_markers import is_voter_data_purged
+from evote.storage.election.file_closure_markers import is_voter_data_purged
 from evote.web._hosting.page_memo import one_page
 from evote.web._hosting.served_election import ELECTION_FAILURES
 from voting_site.accounts.session_user import signed_in_user

@@ -19,12 +19,18 @@ TYPE_CHECKING = False  # import nothing until the command line has set up interr
 if TYPE_CHECKING:
     from typing import Any
 
-    from evote._folder.record_folder import RecordFolder
-    from evote._sql_board.api import SqlBoard
+    from evote._core.manifest.contests import Contest
+    from evote._core.manifest.draft import Draft
+    from evote._core.manifest.sealed_manifest import Manifest
+    from evote._core.manifest.templates import toy_draft
+    from evote._core.manifest.trustee_threshold_policy import KeyPolicy
+    from evote._core.record.ballot import Slot
+    from evote._core.record.ballot_reference import Receipt, Reference
+    from evote._core.record.keys import KeyRecord
+    from evote._core.record.sealed_election_data import PublicElection
     from evote.ballot.choice import Choice
     from evote.ballot.encrypt import EncryptedBallot, encrypt_ballot
     from evote.board.api import Board
-    from evote.box.service import BallotBox
     from evote.errors import (
         AlreadyVoted,
         CouldNotCheck,
@@ -40,18 +46,12 @@ if TYPE_CHECKING:
         TooEarly,
         VerificationError,
     )
-    from evote.manifest.contests import Contest
-    from evote.manifest.draft import Draft
-    from evote.manifest.sealed_manifest import Manifest
-    from evote.manifest.templates import toy_draft
-    from evote.manifest.trustee_threshold_policy import KeyPolicy
+    from evote.office.box.service import BallotBox
     from evote.office.organiser_api import Office
     from evote.office.trustee.api import Trustee
     from evote.office.trustee.device import TrusteeDevice
-    from evote.record.ballot import Slot
-    from evote.record.ballot_reference import Receipt, Reference
-    from evote.record.keys import KeyRecord
-    from evote.record.sealed_election_data import PublicElection
+    from evote.storage.election.record_folder import RecordFolder
+    from evote.storage.sql_board.api import SqlBoard
     from evote.verify.audit import audit_record, verify_record
     from evote.verify.report import Report
 
@@ -111,26 +111,26 @@ _HOMES = {
         "TooEarly",
         "VerificationError",
     ],
-    "evote.box.service": ["BallotBox"],
+    "evote.office.box.service": ["BallotBox"],
     "evote.board.api": ["Board"],
     "evote.ballot.choice": ["Choice"],
-    "evote.manifest.contests": ["Contest"],
-    "evote.manifest.draft": ["Draft"],
+    "evote._core.manifest.contests": ["Contest"],
+    "evote._core.manifest.draft": ["Draft"],
     "evote.ballot.encrypt": ["EncryptedBallot", "encrypt_ballot"],
-    "evote.manifest.trustee_threshold_policy": ["KeyPolicy"],
-    "evote.record.keys": ["KeyRecord"],
-    "evote.manifest.sealed_manifest": ["Manifest"],
+    "evote._core.manifest.trustee_threshold_policy": ["KeyPolicy"],
+    "evote._core.record.keys": ["KeyRecord"],
+    "evote._core.manifest.sealed_manifest": ["Manifest"],
     "evote.office.organiser_api": ["Office"],
-    "evote.record.sealed_election_data": ["PublicElection"],
-    "evote.record.ballot_reference": ["Receipt", "Reference"],
-    "evote._folder.record_folder": ["RecordFolder"],
+    "evote._core.record.sealed_election_data": ["PublicElection"],
+    "evote._core.record.ballot_reference": ["Receipt", "Reference"],
+    "evote.storage.election.record_folder": ["RecordFolder"],
     "evote.verify.report": ["Report"],
-    "evote.record.ballot": ["Slot"],
-    "evote._sql_board.api": ["SqlBoard"],
+    "evote._core.record.ballot": ["Slot"],
+    "evote.storage.sql_board.api": ["SqlBoard"],
     "evote.office.trustee.api": ["Trustee"],
     "evote.office.trustee.device": ["TrusteeDevice"],
     "evote.verify.audit": ["audit_record", "verify_record"],
-    "evote.manifest.templates": ["toy_draft"],
+    "evote._core.manifest.templates": ["toy_draft"],
 }
 
 

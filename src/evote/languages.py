@@ -25,7 +25,7 @@ Language = Literal["fr", "en"]
 LANGUAGES: Final[tuple[Language, ...]] = ("fr", "en")
 """The languages into which messages and documents are translated."""
 DOMAIN: Final = "evote"
-CATALOGUES: Final = Path(__file__).parent / "locale"
+CATALOGUES: Final = Path(__file__).parent / "_internal" / "locale"
 DEFAULT_ZONE: Final = "Europe/Paris"
 _ACCENTED_PLACES: Final = {"Noumea": "Nouméa", "Reunion": "La Réunion"}
 _FRENCH_PLACES: Final = {

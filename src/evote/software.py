@@ -12,8 +12,8 @@ from importlib import metadata
 from pathlib import Path
 from typing import Final, NamedTuple
 
-from evote.crypto.fiat_shamir_transcript import framed_digest
-from evote.manifest.sealed_manifest import Software
+from evote._core.crypto.fiat_shamir_transcript import framed_digest
+from evote._core.manifest.sealed_manifest import Software
 from evote.storage.files import is_file, is_folder, is_leftover, read_bounded
 from evote.storage.installed_files import InstalledFile, list_installed
 

@@ -18,15 +18,15 @@ from pathlib import Path
 
 from sqlalchemy.engine.default import DefaultDialect
 
-from evote._folder.record_folder import RecordFolder
+from evote._core.crypto.fixed_base_exponentiation import base_table
+from evote._core.crypto.merkle import leaf_hash
+from evote._core.encoding.base64url import encode_base64url
+from evote._core.protocol.slot_key import SealedBallot, SlotKey
+from evote._core.record.ballot import Ballot
+from evote._core.record.log_entry import Entry, Kind
 from evote.ballot import Choice, encrypt_ballot
 from evote.box import BallotBox
-from evote.crypto.fixed_base_exponentiation import base_table
-from evote.crypto.merkle import leaf_hash
-from evote.encoding.base64url import encode_base64url
-from evote.protocol.slot_key import SealedBallot, SlotKey
-from evote.record.ballot import Ballot
-from evote.record.log_entry import Entry, Kind
+from evote.storage.election.record_folder import RecordFolder
 from support.concurrent_voting import name
 from support.credentials import Issuer
 from support.honest_server import Clock

@@ -7,8 +7,8 @@ import itertools
 
 import pytest
 
+from evote._core.record.ballot_reference import Receipt
 from evote.errors import FaultyBoard
-from evote.record.ballot_reference import Receipt
 from support.honest_server import encrypt, enter, open_office
 
 

@@ -7,7 +7,7 @@ import json
 
 import pytest
 
-from evote.encoding.canonical_document_base import canonical_json
+from evote._core.encoding.canonical_document_base import canonical_json
 from evote.errors import InvalidBallot, NotEligible
 from evote.verify import audit_record
 from support.honest_server import encrypt, enter, open_office

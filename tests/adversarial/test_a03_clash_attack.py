@@ -10,9 +10,9 @@ from dataclasses import replace
 
 import pytest
 
-from evote.crypto.signed_notes import NoteSigner
+from evote._core.crypto.signed_notes import NoteSigner
+from evote._core.record.ballot_reference import Receipt, sign_reference
 from evote.errors import FaultyBoard, InvalidBallot
-from evote.record.ballot_reference import Receipt, sign_reference
 from evote.verify import audit_record
 from support.honest_server import encrypt, enter, open_office
 from support.simulator import small_world

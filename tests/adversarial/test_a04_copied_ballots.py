@@ -7,15 +7,15 @@ import dataclasses
 
 import pytest
 
-from evote.crypto.big_integer_arithmetic import mpz, power, random_bits
-from evote.crypto.fixed_base_exponentiation import base_table
-from evote.proofs import ballot_validity
-from evote.proofs.ballot_validity import (
+from evote._core.crypto.big_integer_arithmetic import mpz, power, random_bits
+from evote._core.crypto.fixed_base_exponentiation import base_table
+from evote._core.proofs import ballot_validity
+from evote._core.proofs.ballot_validity import (
     SelectionWitness,
     prove_selection,
     verify_selection,
 )
-from evote.protocol.ballot_verification import square_digest
+from evote._core.protocol.ballot_verification import square_digest
 from support.forgery import made_with, opened, prove_another, written
 from support.simulator import World, audit_ballots, contest, draft, sealed_manifest
 

@@ -12,13 +12,12 @@ from collections.abc import Callable, Sequence
 
 import pytest
 
-from evote.crypto.big_integer_arithmetic import inverse, mpz, power, random_below, random_bits
-from evote.crypto.fiat_shamir_transcript import challenge
-from evote.crypto.fixed_base_exponentiation import base_table
-from evote.crypto.paillier_public_key import PublicKey
-from evote.errors import InvalidProof
-from evote.proofs import ballot_validity, decryption
-from evote.proofs.ballot_validity import (
+from evote._core.crypto.big_integer_arithmetic import inverse, mpz, power, random_below, random_bits
+from evote._core.crypto.fiat_shamir_transcript import challenge
+from evote._core.crypto.fixed_base_exponentiation import base_table
+from evote._core.crypto.paillier_public_key import PublicKey
+from evote._core.proofs import ballot_validity, decryption
+from evote._core.proofs.ballot_validity import (
     SelectionProof,
     SelectionStatement,
     SelectionWitness,
@@ -27,13 +26,14 @@ from evote.proofs.ballot_validity import (
     prove_selection,
     verify_selection,
 )
-from evote.proofs.decryption import (
+from evote._core.proofs.decryption import (
     DecryptionContext,
     DecryptionStatement,
     Position,
     drill_context,
     tally_context,
 )
+from evote.errors import InvalidProof
 from support.forgery import deal_by_hand, hash_of_the_commitments_alone, refused
 from support.simulator import dealt
 from support.toy_keys import TOY, factored_key, prove, restated, statement_of

@@ -7,18 +7,18 @@ import dataclasses
 
 import pytest
 
+from evote._core.proofs import ballot_validity
+from evote._core.proofs.ballot_validity import verify_selection
+from evote._core.proofs.decryption import verify_decryption
+from evote._core.proofs.modulus_certificate import prove_modulus, verify_modulus
+from evote._core.protocol.drill_verification import drill_contexts, drill_items, drill_seed, verify_drill
+from evote._core.record.ballot import Ballot
+from evote._core.record.key_share import prove_share
+from evote._core.record.key_verification import verify_key_record
+from evote._core.record.keys import DrillShares
+from evote._core.record.sealed_election_data import PublicElection
 from evote.errors import InvalidProof, VerificationError
 from evote.keys.trial_decryption_drill import contribute_to_drill
-from evote.proofs import ballot_validity
-from evote.proofs.ballot_validity import verify_selection
-from evote.proofs.decryption import verify_decryption
-from evote.proofs.modulus_certificate import prove_modulus, verify_modulus
-from evote.protocol.drill_verification import drill_contexts, drill_items, drill_seed, verify_drill
-from evote.record.ballot import Ballot
-from evote.record.key_share import prove_share
-from evote.record.key_verification import verify_key_record
-from evote.record.keys import DrillShares
-from evote.record.sealed_election_data import PublicElection
 from support.forgery import deal_by_hand, refused
 from support.simulator import PLAN, World, contest, dealt, draft, sealed_manifest
 from support.toy_keys import factored_key, prove

@@ -5,12 +5,12 @@ from __future__ import annotations
 
 import pytest
 
+from evote._core.proofs.decryption import tally_context
+from evote._core.protocol.sum_verification import find_invalid_shares, sum_context
+from evote._core.record.key_share import prove_share
+from evote._core.record.tally import DecryptionShare
 from evote.errors import InvalidProof, VerificationError
 from evote.office.trustee.share_usage import FileShareUsageLog
-from evote.proofs.decryption import tally_context
-from evote.protocol.sum_verification import find_invalid_shares, sum_context
-from evote.record.key_share import prove_share
-from evote.record.tally import DecryptionShare
 from evote.tally.decrypt import decrypt_sums
 from evote.verify import verify_closing
 from support.simulator import CLOSES, World, small_world

@@ -7,10 +7,10 @@ import shutil
 
 import pytest
 
+from evote._core.record import paths
+from evote._core.record.checkpoint import Checkpoint
+from evote._core.record.log_entry import Kind
 from evote.errors import BoardInconsistency
-from evote.record import paths
-from evote.record.checkpoint import Checkpoint
-from evote.record.log_entry import Kind
 from evote.verify import audit_record
 from support.folders import copy_folder
 from support.simulator import World, small_world

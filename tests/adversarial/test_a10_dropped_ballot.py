@@ -8,8 +8,8 @@ from dataclasses import replace
 
 import pytest
 
-from evote._folder.ballot_lookup import check_reference_in
-from evote._folder.record_folder import RecordFolder
+from evote.storage.election.ballot_lookup import check_reference_in
+from evote.storage.election.record_folder import RecordFolder
 from evote.verify import audit_record
 from support.folders import copy_folder
 from support.honest_server import close_office, encrypt, enter, open_office, tree

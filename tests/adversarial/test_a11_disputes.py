@@ -8,17 +8,17 @@ import json
 import pytest
 from click.testing import CliRunner
 
+from evote._core.crypto.merkle import leaf_hash
+from evote._core.crypto.signed_notes import NoteSigner
+from evote._core.encoding.canonical_document_base import canonical_json
+from evote._core.record import paths
+from evote._core.record.amendments import CancelChange
+from evote._core.record.ballot import Ballot
+from evote._core.record.ballot_reference import Dispute, sign_reference
+from evote._core.record.log_entry import Entry, Kind
+from evote._core.record.operations_audit_log import Event
 from evote.cli import main
-from evote.crypto.merkle import leaf_hash
-from evote.crypto.signed_notes import NoteSigner
-from evote.encoding.canonical_document_base import canonical_json
 from evote.errors import BoardInconsistency, CouldNotCheck, EncodingError, VerificationError
-from evote.record import paths
-from evote.record.amendments import CancelChange
-from evote.record.ballot import Ballot
-from evote.record.ballot_reference import Dispute, sign_reference
-from evote.record.log_entry import Entry, Kind
-from evote.record.operations_audit_log import Event
 from evote.verify.claims.missing_ballot_dispute import Settlement, settle_dispute
 from support.simulator import OPENS, World, dated, in_memory, small_world
 

@@ -11,11 +11,11 @@ from dataclasses import replace
 import pytest
 from click.testing import CliRunner
 
-from evote._folder.ballot_lookup import check_reference_in
+from evote._core.crypto.merkle import leaf_hash
+from evote._core.crypto.signed_notes import NoteSigner
+from evote._core.record.ballot_reference import Reference, sign_reference
 from evote.cli import main
-from evote.crypto.merkle import leaf_hash
-from evote.crypto.signed_notes import NoteSigner
-from evote.record.ballot_reference import Reference, sign_reference
+from evote.storage.election.ballot_lookup import check_reference_in
 from support.honest_server import encrypt, enter, open_office
 from support.simulator import CLOSES, OPENS, dated, small_world
 

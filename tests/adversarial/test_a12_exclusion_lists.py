@@ -9,9 +9,9 @@ import shutil
 
 import pytest
 
-from evote.record import paths
-from evote.record.log_entry import Kind
-from evote.record.signed_acts import End
+from evote._core.record import paths
+from evote._core.record.log_entry import Kind
+from evote._core.record.signed_acts import End
 from evote.verify import audit_record
 from evote.verify.tally_checks import committed_files
 from support.simulator import World, load_json, save_json, small_world

@@ -7,8 +7,8 @@ import json
 
 import pytest
 
-from evote.encoding.base64url import encode_base64url
-from evote.encoding.canonical_document_base import canonical_json
+from evote._core.encoding.base64url import encode_base64url
+from evote._core.encoding.canonical_document_base import canonical_json
 from evote.verify import audit_record
 from support.simulator import World, small_world
 

@@ -8,8 +8,8 @@ import sqlite3
 
 import pytest
 
+from evote._core.protocol.ballot_verification import square_digest
 from evote.errors import StateError
-from evote.protocol.ballot_verification import square_digest
 from evote.verify import audit_record
 from support.honest_server import encrypt, enter, open_office, put
 from support.simulator import CLOSES, World, contest, draft, sealed_manifest, small_world

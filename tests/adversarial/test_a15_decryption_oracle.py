@@ -8,18 +8,18 @@ import json
 
 import pytest
 
-from evote._folder.trustee_inbox import inbox_folder
-from evote.encoding.base64url import encode_base64url
-from evote.encoding.canonical_document_base import canonical_json
+from evote._core.encoding.base64url import encode_base64url
+from evote._core.encoding.canonical_document_base import canonical_json
+from evote._core.protocol.sum_verification import find_invalid_shares
+from evote._core.record import paths
+from evote._core.record.ballot import Ballot
+from evote._core.record.log_entry import Kind
+from evote._core.record.tally import DecryptionShare, Sum
 from evote.errors import TooEarly, VerificationError
 from evote.office.count.decryption_shares import post_decryption_shares
 from evote.office.count.pipeline import finish_tally, start_tally
 from evote.office.trustee.share_usage import FileShareUsageLog
-from evote.protocol.sum_verification import find_invalid_shares
-from evote.record import paths
-from evote.record.ballot import Ballot
-from evote.record.log_entry import Kind
-from evote.record.tally import DecryptionShare, Sum
+from evote.storage.election.trustee_inbox import inbox_folder
 from evote.tally.decrypt import decrypt_sums
 from evote.verify import VerifiedClosing, audit_record, verify_closing
 from support.simulator import CLOSES, LAWFUL, World, small_world

@@ -5,14 +5,14 @@ from __future__ import annotations
 
 import pytest
 
+from evote._core.manifest.counting_plan import CountingPlan
+from evote._core.manifest.small_unit_merging import merge_small_units
+from evote._core.manifest.validation import verify_election
+from evote._core.record import paths
+from evote._core.record.tally import SeatsRecord
 from evote.errors import ParameterError
 from evote.manifest import Unit
-from evote.manifest.counting_plan import CountingPlan
-from evote.manifest.small_unit_merging import merge_small_units
-from evote.manifest.validation import verify_election
 from evote.office.count.pipeline import start_tally
-from evote.record import paths
-from evote.record.tally import SeatsRecord
 from evote.verify import audit_record, verify_closing
 from support.simulator import World, contest, draft, sealed_manifest, small_world
 

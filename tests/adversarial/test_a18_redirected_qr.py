@@ -13,12 +13,12 @@ import zxingcpp
 from click.testing import CliRunner
 from PIL import Image
 
-from evote._folder.ballot_lookup import check_reference_in
-from evote._folder.record_folder import RecordFolder
+from evote._core.encoding.base64url import encode_base64url
+from evote._core.record.ballot_reference import Reference
 from evote.ballot.receipt_qr_code import qr_png
 from evote.cli import main
-from evote.encoding.base64url import encode_base64url
-from evote.record.ballot_reference import Reference
+from evote.storage.election.ballot_lookup import check_reference_in
+from evote.storage.election.record_folder import RecordFolder
 from support import honest_server as office
 from support.simulator import CLOSES
 from support.web_api import current_plan

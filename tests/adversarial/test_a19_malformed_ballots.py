@@ -8,9 +8,9 @@ from collections.abc import Callable
 
 import pytest
 
+from evote._core.encoding.base64url import encode_base64url
+from evote._core.encoding.canonical_document_base import canonical_json
 from evote.encoding import decode_base64url
-from evote.encoding.base64url import encode_base64url
-from evote.encoding.canonical_document_base import canonical_json
 from evote.errors import InvalidBallot
 from evote.verify import audit_record
 from support.honest_server import encrypt, enter, open_office

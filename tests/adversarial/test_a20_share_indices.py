@@ -8,11 +8,10 @@ import itertools
 
 import pytest
 
-from evote.crypto.big_integer_arithmetic import mpz, power, random_bits
-from evote.crypto.fiat_shamir_transcript import hash_to_unit
-from evote.crypto.shamir import combine_shares, lagrange_at_zero, root_from_combination
-from evote.errors import InvalidProof, ParameterError
-from evote.proofs.decryption import (
+from evote._core.crypto.big_integer_arithmetic import mpz, power, random_bits
+from evote._core.crypto.fiat_shamir_transcript import hash_to_unit
+from evote._core.crypto.shamir import combine_shares, lagrange_at_zero, root_from_combination
+from evote._core.proofs.decryption import (
     DecryptionStatement,
     compute_decryption_share,
     find_invalid_decryptions,
@@ -20,6 +19,7 @@ from evote.proofs.decryption import (
     tally_context,
     verify_decryption,
 )
+from evote.errors import InvalidProof, ParameterError
 from support.forgery import refused
 from support.simulator import dealt
 

@@ -7,16 +7,16 @@ import shutil
 
 import pytest
 
-from evote._folder.trustee_inbox import inbox_folder
+from evote._core.encoding.base64url import encode_base64url
+from evote._core.manifest.templates import sample_key_policy
+from evote._core.protocol.sum_verification import find_invalid_shares
+from evote._core.record.log_entry import Kind
+from evote._core.record.tally import DecryptionShare
 from evote.encoding import decode_base64url
-from evote.encoding.base64url import encode_base64url
 from evote.errors import StateError
 from evote.manifest import KeyPolicy, Member
-from evote.manifest.templates import sample_key_policy
 from evote.office.count.pipeline import finish_tally, start_tally
-from evote.protocol.sum_verification import find_invalid_shares
-from evote.record.log_entry import Kind
-from evote.record.tally import DecryptionShare
+from evote.storage.election.trustee_inbox import inbox_folder
 from evote.verify import audit_record, verify_closing
 from support.simulator import (
     LAWFUL,

@@ -7,14 +7,14 @@ import dataclasses
 
 import pytest
 
-from evote.crypto.big_integer_arithmetic import inverse, mpz, power
-from evote.crypto.paillier_public_key import verification_base
-from evote.crypto.password_encryption import TOY_COST
+from evote._core.crypto.big_integer_arithmetic import inverse, mpz, power
+from evote._core.crypto.paillier_public_key import verification_base
+from evote._core.crypto.password_encryption import TOY_COST
+from evote._core.manifest.templates import sample_key_policy
+from evote._core.record.key_verification import verify_key_record
+from evote._core.record.keys import KeyRecord
 from evote.errors import FaultyTrustee, InvalidProof, ParameterError, VerificationError
 from evote.keys.share_encryption import open_key_share, seal_key_share, verify_key_share
-from evote.manifest.templates import sample_key_policy
-from evote.record.key_verification import verify_key_record
-from evote.record.keys import KeyRecord
 from support.forgery import deal_by_hand, refused
 from support.simulator import PLAN, dealt
 from support.toy_keys import factored_key

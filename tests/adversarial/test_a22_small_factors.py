@@ -6,14 +6,14 @@ from __future__ import annotations
 import gmpy2
 import pytest
 
-from evote.crypto.big_integer_arithmetic import mpz, power
-from evote.crypto.paillier_public_key import ModulusCertificate, PublicKey
-from evote.crypto.safe_prime_generation import small_primes
+from evote._core.crypto.big_integer_arithmetic import mpz, power
+from evote._core.crypto.paillier_public_key import ModulusCertificate, PublicKey
+from evote._core.crypto.safe_prime_generation import small_primes
+from evote._core.params import MOD_TRIAL_BOUND, parameter_set
+from evote._core.proofs.modulus_certificate import prove_modulus, verify_modulus
+from evote._core.record.key_verification import verify_key_record
+from evote._core.record.keys import CertificateRecord
 from evote.errors import InvalidProof, VerificationError
-from evote.params import MOD_TRIAL_BOUND, parameter_set
-from evote.proofs.modulus_certificate import prove_modulus, verify_modulus
-from evote.record.key_verification import verify_key_record
-from evote.record.keys import CertificateRecord
 from support.forgery import blum_prime, deal_by_hand, refused
 from support.simulator import PLAN, dealt
 from support.toy_keys import TOY, factored_key

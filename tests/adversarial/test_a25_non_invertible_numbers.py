@@ -7,15 +7,15 @@ import dataclasses
 
 import pytest
 
-from evote.crypto.big_integer_arithmetic import encode_number, mpz
-from evote.encoding.base64url import encode_base64url
+from evote._core.crypto.big_integer_arithmetic import encode_number, mpz
+from evote._core.encoding.base64url import encode_base64url
+from evote._core.proofs.decrypted_sum_verification import OpeningStatement, open_with_root, verify_opening
+from evote._core.proofs.decryption import DecryptionStatement, verify_decryption
+from evote._core.protocol.drill_verification import drill_contexts, drill_seed
+from evote._core.record.ballot import Ballot, BallotProof
+from evote._core.record.key_share import prove_share
+from evote._core.record.keys import ProvenShare
 from evote.errors import EncodingError, InvalidProof, ParameterError
-from evote.proofs.decrypted_sum_verification import OpeningStatement, open_with_root, verify_opening
-from evote.proofs.decryption import DecryptionStatement, verify_decryption
-from evote.protocol.drill_verification import drill_contexts, drill_seed
-from evote.record.ballot import Ballot, BallotProof
-from evote.record.key_share import prove_share
-from evote.record.keys import ProvenShare
 from support.forgery import changed, opened, refused, written
 from support.simulator import World, audit_ballots, contest, dealt, draft, sealed_manifest
 from support.toy_keys import factored_key

@@ -5,15 +5,14 @@ from __future__ import annotations
 
 import dataclasses
 
-from evote.crypto.big_integer_arithmetic import mpz, power, random_bits
-from evote.crypto.fiat_shamir_transcript import hash_to_unit
-from evote.crypto.paillier_phe_wrapper import decrypt_integer
-from evote.crypto.shamir import combine_shares
-from evote.errors import InvalidProof
-from evote.proofs import decryption
-from evote.proofs.ballot_validity import verify_selection
-from evote.proofs.decrypted_sum_verification import OpeningStatement, verify_opening
-from evote.proofs.decryption import (
+from evote._core.crypto.big_integer_arithmetic import mpz, power, random_bits
+from evote._core.crypto.fiat_shamir_transcript import hash_to_unit
+from evote._core.crypto.paillier_phe_wrapper import decrypt_integer
+from evote._core.crypto.shamir import combine_shares
+from evote._core.proofs import decryption
+from evote._core.proofs.ballot_validity import verify_selection
+from evote._core.proofs.decrypted_sum_verification import OpeningStatement, verify_opening
+from evote._core.proofs.decryption import (
     DecryptionStatement,
     compute_decryption_share,
     find_invalid_decryptions,
@@ -21,6 +20,7 @@ from evote.proofs.decryption import (
     tally_context,
     verify_decryption,
 )
+from evote.errors import InvalidProof
 from support.forgery import refused
 from support.simulator import dealt
 from support.toy_keys import factored_key, prove

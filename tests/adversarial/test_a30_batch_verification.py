@@ -8,13 +8,12 @@ import random
 
 import pytest
 
-from evote.crypto.big_integer_arithmetic import gcd, mpz, power, random_bits
-from evote.crypto.fiat_shamir_transcript import hash_to_unit
-from evote.crypto.fixed_base_exponentiation import base_table
-from evote.crypto.paillier_public_key import PublicKey
-from evote.errors import InvalidProof
-from evote.proofs import ballot_validity, decryption
-from evote.proofs.ballot_validity import (
+from evote._core.crypto.big_integer_arithmetic import gcd, mpz, power, random_bits
+from evote._core.crypto.fiat_shamir_transcript import hash_to_unit
+from evote._core.crypto.fixed_base_exponentiation import base_table
+from evote._core.crypto.paillier_public_key import PublicKey
+from evote._core.proofs import ballot_validity, decryption
+from evote._core.proofs.ballot_validity import (
     SelectionWitness,
     encrypt_option,
     find_invalid_selections,
@@ -22,7 +21,7 @@ from evote.proofs.ballot_validity import (
     verify_selection,
     verify_selections,
 )
-from evote.proofs.decryption import (
+from evote._core.proofs.decryption import (
     DecryptionStatement,
     compute_decryption_share,
     find_invalid_decryptions,
@@ -30,8 +29,9 @@ from evote.proofs.decryption import (
     tally_context,
     verify_decryption,
 )
-from evote.proofs.modulus_certificate import prove_modulus, verify_modulus
-from evote.proofs.small_order_and_bisection import find_invalid
+from evote._core.proofs.modulus_certificate import prove_modulus, verify_modulus
+from evote._core.proofs.small_order_and_bisection import find_invalid
+from evote.errors import InvalidProof
 from support.forgery import blum_prime, prime_of_order
 from support.simulator import dealt
 from support.toy_keys import OPTIONS, TOY, factored_key, prove, statement_of

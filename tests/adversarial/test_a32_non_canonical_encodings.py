@@ -7,15 +7,15 @@ import json
 
 import pytest
 
-from evote.encoding.canonical_document_base import Document
+from evote._core.encoding.canonical_document_base import Document
+from evote._core.record import paths
+from evote._core.record.ballot import Ballot
+from evote._core.record.keys import Drill, KeyRecord
+from evote._core.record.minutes import Minutes
+from evote._core.record.signed_acts import Closing, Opening, Seal
+from evote._core.record.tally import DecryptionShare, Result, SeatsRecord, Sum
 from evote.errors import EncodingError
 from evote.manifest import Draft, Manifest
-from evote.record import paths
-from evote.record.ballot import Ballot
-from evote.record.keys import Drill, KeyRecord
-from evote.record.minutes import Minutes
-from evote.record.signed_acts import Closing, Opening, Seal
-from evote.record.tally import DecryptionShare, Result, SeatsRecord, Sum
 from support.simulator import World, contest, draft, small_world
 
 KINDS = {

@@ -11,12 +11,12 @@ from pathlib import Path
 import pytest
 
 import evote
+from evote._core.crypto import big_integer_arithmetic
+from evote._core.crypto.big_integer_arithmetic import mpz, power, random_below, random_bits
+from evote._core.proofs.ballot_validity import verify_selection
+from evote._core.record.ballot import Slot
 from evote.ballot import Choice, encrypt_ballot
 from evote.ballot import encrypt as encrypt_module
-from evote.crypto import big_integer_arithmetic
-from evote.crypto.big_integer_arithmetic import mpz, power, random_below, random_bits
-from evote.proofs.ballot_validity import verify_selection
-from evote.record.ballot import Slot
 from support.forgery import opened
 from support.simulator import World, contest, draft, sealed_manifest
 

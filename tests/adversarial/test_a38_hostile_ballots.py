@@ -9,8 +9,8 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
+from evote._core.record.ballot import Ballot
 from evote.errors import InvalidBallot, NotEligible
-from evote.record.ballot import Ballot
 from support.honest_server import encrypt, enter, open_office
 
 

@@ -9,11 +9,11 @@ from __future__ import annotations
 
 import pytest
 
+from evote._core.record import paths
+from evote._core.record.log_entry import Kind
 from evote.errors import StateError, StorageError
 from evote.office.count.decryption_shares import post_decryption_shares
 from evote.office.trustee.share_usage import FileShareUsageLog
-from evote.record import paths
-from evote.record.log_entry import Kind
 from evote.verify import verify_closing
 from support.simulator import CLOSES, World, small_world
 

@@ -11,18 +11,18 @@ from pathlib import Path
 
 import pytest
 
-from evote._folder.witness.client import cosign_record
-from evote._folder.witness.quorum import merge_cosignatures
-from evote._folder.witness.server import Witness
-from evote.crypto.cosignatures import WitnessSigner, add_cosignatures
-from evote.crypto.signed_notes import split_note
+from evote._core.crypto.cosignatures import WitnessSigner, add_cosignatures
+from evote._core.crypto.signed_notes import split_note
+from evote._core.record import paths
+from evote._core.record.checkpoint import Checkpoint
+from evote._core.record.log_entry import Kind
 from evote.errors import CouldNotCheck, InvalidSignature, StateError, VerificationError
 from evote.office.count.decryption_shares import post_decryption_shares
 from evote.office.count.pipeline import finish_tally, start_tally
 from evote.office.trustee.share_usage import FileShareUsageLog
-from evote.record import paths
-from evote.record.checkpoint import Checkpoint
-from evote.record.log_entry import Kind
+from evote.storage.election.witness.client import cosign_record
+from evote.storage.election.witness.quorum import merge_cosignatures
+from evote.storage.election.witness.server import Witness
 from evote.storage.signing_key_files import load_key
 from evote.verify import audit_record, verify_closing
 from support.simulator import CLOSES, World, small_world

@@ -9,15 +9,15 @@ from __future__ import annotations
 
 import pytest
 
-from evote.crypto.big_integer_arithmetic import inverse, mpz, power
-from evote.crypto.paillier_public_key import PublicKey, delta, verification_base
+from evote._core.crypto.big_integer_arithmetic import inverse, mpz, power
+from evote._core.crypto.paillier_public_key import PublicKey, delta, verification_base
+from evote._core.protocol import drill_verification as drill_module
+from evote._core.protocol.drill_verification import verify_drill, verify_drill_shares
+from evote._core.record.key_verification import verify_key_record
+from evote._core.record.keys import Drill
 from evote.errors import InvalidProof, ProtocolError
 from evote.keys.share_encryption import verify_key_share
 from evote.keys.trial_decryption_drill import contribute_to_drill, finish_drill, make_drill_shares
-from evote.protocol import drill_verification as drill_module
-from evote.protocol.drill_verification import verify_drill, verify_drill_shares
-from evote.record.key_verification import verify_key_record
-from evote.record.keys import Drill
 from support.forgery import deal_by_hand, refused
 from support.simulator import PLAN
 from support.toy_keys import TOY

@@ -8,23 +8,23 @@ import hashlib
 import gmpy2
 import pytest
 
-from evote.crypto.big_integer_arithmetic import inverse, mpz, power, random_bits
-from evote.crypto.fiat_shamir_transcript import u32
-from evote.crypto.fixed_base_exponentiation import base_table
-from evote.crypto.paillier_public_key import PublicKey
-from evote.crypto.shamir import combine_shares, root_from_combination
-from evote.errors import InvalidProof
-from evote.proofs import ballot_validity
-from evote.proofs.ballot_validity import (
+from evote._core.crypto.big_integer_arithmetic import inverse, mpz, power, random_bits
+from evote._core.crypto.fiat_shamir_transcript import u32
+from evote._core.crypto.fixed_base_exponentiation import base_table
+from evote._core.crypto.paillier_public_key import PublicKey
+from evote._core.crypto.shamir import combine_shares, root_from_combination
+from evote._core.proofs import ballot_validity
+from evote._core.proofs.ballot_validity import (
     SelectionProof,
     SelectionStatement,
     encrypt_option,
     find_invalid_selections,
     verify_selection,
 )
-from evote.proofs.decrypted_sum_verification import OpeningStatement, open_with_root, verify_opening
-from evote.proofs.decryption import compute_decryption_share
-from evote.record.key_verification import verify_key_record
+from evote._core.proofs.decrypted_sum_verification import OpeningStatement, open_with_root, verify_opening
+from evote._core.proofs.decryption import compute_decryption_share
+from evote._core.record.key_verification import verify_key_record
+from evote.errors import InvalidProof
 from support.forgery import deal_by_hand, refused
 from support.simulator import PLAN
 from support.toy_keys import BITS, TOY, prove, statement_of

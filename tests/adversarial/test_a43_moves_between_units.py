@@ -7,7 +7,7 @@ import json
 
 import pytest
 
-from evote.encoding.canonical_document_base import canonical_json
+from evote._core.encoding.canonical_document_base import canonical_json
 from evote.verify import audit_record
 from support.simulator import World, contest, draft, sealed_manifest
 
@@ -72,9 +72,9 @@ def test_audit_rejects_ballot_with_unit_or_weight_impossible_in_contest(tmp_path
 
 def test_audit_rejects_sums_counting_ballot_in_wrong_unit(tmp_path) -> None:
     """The ballots are as cast; the published sums put one of them into the other unit."""
-    from evote.record import paths
-    from evote.record.ballot import Ballot
-    from evote.record.tally import Sum
+    from evote._core.record import paths
+    from evote._core.record.ballot import Ballot
+    from evote._core.record.tally import Sum
 
     world = make(tmp_path / "w")
     world.open()

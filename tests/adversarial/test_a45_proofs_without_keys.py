@@ -8,14 +8,14 @@ import json
 
 import pytest
 
-from evote.crypto.paillier_public_key import ModulusCertificate, PublicKey, verification_base
-from evote.encoding.canonical_document_base import canonical_json
+from evote._core.crypto.paillier_public_key import ModulusCertificate, PublicKey, verification_base
+from evote._core.encoding.canonical_document_base import canonical_json
+from evote._core.proofs.ballot_validity import SelectionProof
+from evote._core.proofs.decryption import DecryptionProof
+from evote._core.record.ballot import Ballot, BallotProof
+from evote._core.record.keys import CertificateRecord, DrillShares, KeyRecord, ProvenShare
+from evote._core.record.tally import DecryptionShare
 from evote.errors import EncodingError
-from evote.proofs.ballot_validity import SelectionProof
-from evote.proofs.decryption import DecryptionProof
-from evote.record.ballot import Ballot, BallotProof
-from evote.record.keys import CertificateRecord, DrillShares, KeyRecord, ProvenShare
-from evote.record.tally import DecryptionShare
 from support.forgery import refused
 from support.simulator import World, contest, dealt, draft, sealed_manifest
 

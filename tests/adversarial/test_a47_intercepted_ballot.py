@@ -8,10 +8,10 @@ import time
 import pytest
 from click.testing import CliRunner
 
+from evote._core.manifest.timetable import Publication
 from evote.cli import main, voter
 from evote.errors import InvalidBallot
 from evote.manifest import Timetable
-from evote.manifest.timetable import Publication
 from support.honest_server import close_office, encrypt, enter, open_office, two_contests
 
 

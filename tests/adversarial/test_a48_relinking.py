@@ -25,8 +25,8 @@ from adversarial.linking_attack import (
     sealed_rows,
     with_the_slot_key,
 )
-from evote.manifest.timetable import Publication
-from evote.protocol.slot_key import SlotKey
+from evote._core.manifest.timetable import Publication
+from evote._core.protocol.slot_key import SlotKey
 from support.concurrent_voting import close, entered, polling_place
 from support.simulator import CLOSES, OPENS
 

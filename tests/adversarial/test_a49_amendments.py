@@ -10,12 +10,12 @@ from dataclasses import replace
 
 import pytest
 
+from evote._core.manifest.sealed_manifest import Software
+from evote._core.record import paths
+from evote._core.record.amendments import Change, HoursChange, ResumeChange, SoftwareChange, SuspendChange
 from evote.errors import InvalidSignature, VerificationError
-from evote.manifest.sealed_manifest import Software
 from evote.office.count.pipeline import finish_tally, start_tally
 from evote.office.trustee.proposal import verify_proposed_amendment
-from evote.record import paths
-from evote.record.amendments import Change, HoursChange, ResumeChange, SoftwareChange, SuspendChange
 from evote.verify import audit_record, verify_closing
 from support.forgery import refused
 from support.simulator import CLOSES, LAWFUL, OPENS, World, contest, draft, sealed_manifest, small_world

@@ -7,18 +7,18 @@ from collections import Counter
 
 import pytest
 
-from evote._folder.acts_awaiting_signatures import ActsFolder, amendment_name
+from evote._core.manifest.sealed_manifest import Software
+from evote._core.record import paths
+from evote._core.record.amendments import Amendment, HoursChange, SoftwareChange, SuspendChange
+from evote._core.record.keys import Drill
+from evote._core.record.minutes import Minutes
+from evote._core.record.operations_audit_log import withdrawal
+from evote._core.record.signatures import SignedAct
+from evote._core.record.signed_acts import Closing, MinutesAct
 from evote.errors import StateError, VerificationError
-from evote.manifest.sealed_manifest import Software
 from evote.office.count.pipeline import finish_tally, start_tally
 from evote.office.trustee.proposal import verify_pending_act
-from evote.record import paths
-from evote.record.amendments import Amendment, HoursChange, SoftwareChange, SuspendChange
-from evote.record.keys import Drill
-from evote.record.minutes import Minutes
-from evote.record.operations_audit_log import withdrawal
-from evote.record.signatures import SignedAct
-from evote.record.signed_acts import Closing, MinutesAct
+from evote.storage.election.acts_awaiting_signatures import ActsFolder, amendment_name
 from evote.verify import audit_record
 from records.honest import sealed
 from support.forgery import refused

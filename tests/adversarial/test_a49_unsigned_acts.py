@@ -11,17 +11,17 @@ from dataclasses import replace
 
 import pytest
 
-from evote._folder.log_writer import LogWriter
-from evote.crypto.signed_notes import NoteSigner
+from evote._core.crypto.signed_notes import NoteSigner
+from evote._core.manifest.templates import sample_key_policy
+from evote._core.record import paths
+from evote._core.record.key_share import sign_act
+from evote._core.record.log_entry import Kind
+from evote._core.record.setup_verification import verify_seal
+from evote._core.record.signatures import SignedAct, TrusteeSignature, verify_signed_act
+from evote._core.record.signed_acts import Closing, MinutesAct, Opening, Seal
 from evote.errors import InvalidSignature, StateError, VerificationError
-from evote.manifest.templates import sample_key_policy
 from evote.office.trustee.proposal import verify_pending_act
-from evote.record import paths
-from evote.record.key_share import sign_act
-from evote.record.log_entry import Kind
-from evote.record.setup_verification import verify_seal
-from evote.record.signatures import SignedAct, TrusteeSignature, verify_signed_act
-from evote.record.signed_acts import Closing, MinutesAct, Opening, Seal
+from evote.storage.election.log_writer import LogWriter
 from evote.verify import audit_record
 from evote.verify.claims.proposed_acts import verify_proposed_closing
 from evote.verify.signed_acts import verify_closing_form, verify_opening_act
@@ -339,7 +339,7 @@ def test_signing_bureau_act_with_key_share_of_another_key_is_rejected(open_vote,
 
 
 def _acts(world: World):
-    from evote._folder.acts_awaiting_signatures import ActsFolder
+    from evote.storage.election.acts_awaiting_signatures import ActsFolder
 
     return ActsFolder(world.folder)
 

@@ -16,18 +16,18 @@ from pathlib import Path
 import pytest
 
 from cli.conftest import run, succeed
-from evote._folder.record_folder import RecordFolder
-from evote._readers.roll.reading import parse_roll
-from evote.box.attendance_and_turnout import export_attendance, prove_attendance, verify_roll_file
-from evote.box.shared_box_resources import BoxContext
-from evote.crypto.merkle import inclusion_proof
+from evote._core.crypto.merkle import inclusion_proof
+from evote._core.record import roll_hashing
+from evote._core.record.attendance import AttendanceLine, AttendanceProof, unit_trees
+from evote._core.record.attendance_list import read_attendance_list
+from evote._core.record.roll import voter_salt
+from evote._core.record.sealed_election_data import PublicElection
+from evote._core.record.signed_acts import Closing
 from evote.errors import VerificationError
-from evote.record import roll_hashing
-from evote.record.attendance import AttendanceLine, AttendanceProof, unit_trees
-from evote.record.attendance_list import read_attendance_list
-from evote.record.roll import voter_salt
-from evote.record.sealed_election_data import PublicElection
-from evote.record.signed_acts import Closing
+from evote.office.box.attendance_and_turnout import export_attendance, prove_attendance, verify_roll_file
+from evote.office.box.shared_box_resources import BoxContext
+from evote.office.readers.roll.reading import parse_roll
+from evote.storage.election.record_folder import RecordFolder
 from evote.verify import audit_record
 from evote.verify.claims.attendance_proof_checks import (
     read_closing,

@@ -9,17 +9,17 @@ from pathlib import Path
 import pytest
 
 from cli.conftest import make_stages, run, succeed
-from evote._folder.record_folder import RecordFolder
-from evote._folder.trustee_inbox import inbox_folder, post
+from evote._core.record import paths
+from evote._core.record.key_share import ShareDestruction
+from evote._core.record.signatures import ActSignature
+from evote._core.record.signed_acts import MinutesAct
 from evote.errors import StateError
 from evote.office.ceremony.share_check_and_destruction import (
     sign_destruction_statement,
     verify_share_not_needed,
 )
-from evote.record import paths
-from evote.record.key_share import ShareDestruction
-from evote.record.signatures import ActSignature
-from evote.record.signed_acts import MinutesAct
+from evote.storage.election.record_folder import RecordFolder
+from evote.storage.election.trustee_inbox import inbox_folder, post
 from evote.verify import audit_record
 from support.honest_server import copy
 from support.simulator import dealt

@@ -11,20 +11,25 @@ from dataclasses import replace
 
 import pytest
 
-from evote._folder.ballot_lookup import check_reference_in
+from evote._core.crypto.merkle import leaf_hash
+from evote._core.crypto.signed_notes import NoteSigner
+from evote._core.encoding.base64url import encode_base64url
+from evote._core.record import paths
+from evote._core.record.amendments import ReferenceKeyChange
+from evote._core.record.ballot import Slot
+from evote._core.record.ballot_reference import (
+    Receipt,
+    current_reference_key,
+    sign_reference,
+    verify_reference,
+)
+from evote._core.record.key_share import sign_act
+from evote._core.record.log_entry import Kind
+from evote._core.record.signatures import TrusteeSignature
 from evote.ballot import Choice, encrypt_ballot
-from evote.crypto.merkle import leaf_hash
-from evote.crypto.signed_notes import NoteSigner
-from evote.encoding.base64url import encode_base64url
 from evote.errors import BoardInconsistency, FaultyBoard, InvalidSignature, StateError, VerificationError
 from evote.office.trustee.proposal import verify_proposed_amendment
-from evote.record import paths
-from evote.record.amendments import ReferenceKeyChange
-from evote.record.ballot import Slot
-from evote.record.ballot_reference import Receipt, current_reference_key, sign_reference, verify_reference
-from evote.record.key_share import sign_act
-from evote.record.log_entry import Kind
-from evote.record.signatures import TrusteeSignature
+from evote.storage.election.ballot_lookup import check_reference_in
 from evote.verify import audit_record
 from support.forgery import refused
 from support.simulator import (

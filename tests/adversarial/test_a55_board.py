@@ -10,11 +10,11 @@ import sqlalchemy as sa
 
 from adversarial.linking_attack import chance, found_in, needles
 from evote import SqlBoard
-from evote._sql_board.database import Database as BoardDatabase
+from evote._core.protocol.ballot_verification import square_digest
+from evote._core.record.ballot import Ballot
 from evote.board.log import published_ballots
 from evote.keys.sealed_election import slot_key_of
-from evote.protocol.ballot_verification import square_digest
-from evote.record.ballot import Ballot
+from evote.storage.sql_board.database import Database as BoardDatabase
 from support.board_election import CLOSES, OPENS, BoardElection
 from support.sql_boards import address_on
 

@@ -17,7 +17,7 @@ import pytest
 
 from adversarial.disk_search import spellings
 from adversarial.linking_attack import Mark, Vote, chance, hold_vote, needles, published_order
-from evote.record.attendance_list import read_attendance_list
+from evote._core.record.attendance_list import read_attendance_list
 from support.concurrent_voting import close, entered, name, polling_place
 from support.credentials import Issuer
 from support.postgres import files_under

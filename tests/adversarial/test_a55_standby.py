@@ -20,9 +20,9 @@ from threading import Event, Thread
 import pytest
 
 from adversarial import linking_attack
-from evote.box.stores.shared_locations import shared_schema
-from evote.crypto.hybrid_encryption import EncryptionKey
-from evote.protocol.slot_key import SealedBallot, SlotKey
+from evote._core.crypto.hybrid_encryption import EncryptionKey
+from evote._core.protocol.slot_key import SealedBallot, SlotKey
+from evote.office.box.stores.shared_locations import shared_schema
 from evote.standby import SharedFolder
 from evote.storage.mirror.disk import Disk
 from evote.web._hosting.backup.state import ScheduleState

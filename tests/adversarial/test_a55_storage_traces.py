@@ -31,8 +31,8 @@ from adversarial.linking_attack import (
     sealed_rows,
     with_the_slot_key,
 )
-from evote.box.stores import encrypted_ballot_store
-from evote.protocol.slot_key import SealedBallot, SlotKey
+from evote._core.protocol.slot_key import SealedBallot, SlotKey
+from evote.office.box.stores import encrypted_ballot_store
 from support.concurrent_voting import close, entered, name, polling_place
 from support.credentials import Issuer
 from support.postgres import Cluster, Servers, files_under

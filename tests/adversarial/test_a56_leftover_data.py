@@ -29,12 +29,12 @@ import pytest
 from playwright.sync_api import Error
 
 from adversarial.disk_search import Search
-from evote._folder.record_folder import RecordFolder
-from evote.crypto.merkle import leaf_hash
+from evote._core.crypto.merkle import leaf_hash
+from evote._core.record.ballot import Ballot
+from evote._core.record.ballot_reference import Reference
+from evote._core.record.log_entry import Kind
 from evote.office.archive.purge import delete_due, read_purge
-from evote.record.ballot import Ballot
-from evote.record.ballot_reference import Reference
-from evote.record.log_entry import Kind
+from evote.storage.election.record_folder import RecordFolder
 from support.folders import copy_folder
 from support.site_browser import LARGE, Person, VotingSite, chromium, keeping, voting_site, week_long_draft
 from support.voter_client import Device

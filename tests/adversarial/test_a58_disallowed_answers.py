@@ -8,21 +8,21 @@ from collections import Counter
 
 import pytest
 
-from evote.ballot import Choice
-from evote.crypto.big_integer_arithmetic import inverse, mpz, power, random_bits
-from evote.crypto.fixed_base_exponentiation import base_table
-from evote.errors import EvoteError, InvalidProof
-from evote.proofs import ballot_validity
-from evote.proofs.ballot_validity import (
+from evote._core.crypto.big_integer_arithmetic import inverse, mpz, power, random_bits
+from evote._core.crypto.fixed_base_exponentiation import base_table
+from evote._core.proofs import ballot_validity
+from evote._core.proofs.ballot_validity import (
     SelectionProof,
     encrypt_option,
     find_invalid_selections,
     selection_challenge,
     verify_selection,
 )
-from evote.proofs.decrypted_sum_verification import OpeningStatement, decode_counts
-from evote.record.ballot import Ballot
-from evote.record.tally import QuestionsRecord
+from evote._core.proofs.decrypted_sum_verification import OpeningStatement, decode_counts
+from evote._core.record.ballot import Ballot
+from evote._core.record.tally import QuestionsRecord
+from evote.ballot import Choice
+from evote.errors import EvoteError, InvalidProof
 from evote.verify import verify_record
 from records.honest import sealed
 from support import second_verifier, simulator

@@ -12,13 +12,13 @@ import pytest
 from click.testing import CliRunner
 
 from clients.test_trustee_verification import verdicts_of, visit
+from evote._core.crypto.big_integer_arithmetic import power
+from evote._core.crypto.fixed_base_exponentiation import base_table
+from evote._core.proofs.ballot_validity import SelectionItem, find_invalid_selections, verify_selection
+from evote._core.record.ballot import Ballot
+from evote._core.record.sealed_election_data import PublicElection
 from evote.cli import main
-from evote.crypto.big_integer_arithmetic import power
-from evote.crypto.fixed_base_exponentiation import base_table
 from evote.errors import InvalidBallot, InvalidProof
-from evote.proofs.ballot_validity import SelectionItem, find_invalid_selections, verify_selection
-from evote.record.ballot import Ballot
-from evote.record.sealed_election_data import PublicElection
 from records.honest import sealed
 from support import second_verifier
 from support.forgery import holding, refused

@@ -11,14 +11,14 @@ from pathlib import Path
 import pytest
 from click.testing import CliRunner
 
-from evote._folder.ballot_lookup import check_reference_in, find_code_in
+from evote._core.record import paths
+from evote._core.record.ballot import Ballot
+from evote._core.record.ballot_reference import Dispute, Receipt, make_receipt
+from evote._core.record.log_entry import Kind
+from evote._core.record.signed_acts import Closing
 from evote.cli import main
 from evote.errors import BoardInconsistency, CouldNotCheck, InvalidSignature
-from evote.record import paths
-from evote.record.ballot import Ballot
-from evote.record.ballot_reference import Dispute, Receipt, make_receipt
-from evote.record.log_entry import Kind
-from evote.record.signed_acts import Closing
+from evote.storage.election.ballot_lookup import check_reference_in, find_code_in
 from evote.verify import audit_record
 from evote.verify.claims.missing_ballot_dispute import settle_dispute
 from support.forgery import refused

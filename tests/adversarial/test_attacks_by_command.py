@@ -17,23 +17,23 @@ import pytest
 
 from adversarial.test_a20_wrong_shares_in_a_tally import policy_with_substitute, wrong_value
 from cli.conftest import run
-from evote._folder.record_folder import RecordFolder
-from evote._folder.trustee_inbox import inbox_folder
-from evote._folder.unsealed_key_record_reader import ceremony_folder
-from evote.crypto.fiat_shamir_transcript import challenge
-from evote.crypto.password_encryption import TOY_COST
+from evote._core.crypto.fiat_shamir_transcript import challenge
+from evote._core.crypto.password_encryption import TOY_COST
+from evote._core.encoding.canonical_document_base import canonical_json
+from evote._core.manifest.counting_plan import CountingPlan
+from evote._core.proofs import ballot_validity, decryption
+from evote._core.protocol.sum_verification import sum_context
+from evote._core.record import paths
+from evote._core.record.key_share import KeyShare, KeyShareFile, prove_share
+from evote._core.record.log_entry import Kind
+from evote._core.record.tally import DecryptionShare, Result
 from evote.encoding import decode_base64url
-from evote.encoding.canonical_document_base import canonical_json
 from evote.keys.dealer import deal_keys
 from evote.keys.share_encryption import seal_key_share
 from evote.manifest import Unit
-from evote.manifest.counting_plan import CountingPlan
-from evote.proofs import ballot_validity, decryption
-from evote.protocol.sum_verification import sum_context
-from evote.record import paths
-from evote.record.key_share import KeyShare, KeyShareFile, prove_share
-from evote.record.log_entry import Kind
-from evote.record.tally import DecryptionShare, Result
+from evote.storage.election.record_folder import RecordFolder
+from evote.storage.election.trustee_inbox import inbox_folder
+from evote.storage.election.unsealed_key_record_reader import ceremony_folder
 from evote.verify import verify_closing
 from support.honest_server import set_up, two_contests
 from support.simulator import LAWFUL, World, contest, dealt, draft, small_world

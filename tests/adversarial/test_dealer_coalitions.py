@@ -14,13 +14,13 @@ from math import gcd, isqrt, prod
 
 import pytest
 
+from evote._core.record.key_share import KeyShareFile
+from evote._core.record.key_verification import verify_key_record
+from evote._core.record.keys import Drill, KeyRecord
 from evote.errors import VerificationError
 from evote.keys import run_drill
 from evote.keys.dealer import deal_from_primes
 from evote.keys.share_encryption import open_key_share, verify_key_share
-from evote.record.key_share import KeyShareFile
-from evote.record.key_verification import verify_key_record
-from evote.record.keys import Drill, KeyRecord
 from support.exposed_keys import draft_with_groups, unpack_exposed_keys
 from support.toy_keys import factored_key
 

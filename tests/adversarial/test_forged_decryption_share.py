@@ -13,11 +13,11 @@ import gmpy2
 import pytest
 
 from evote import TrusteeDevice, keys
-from evote._folder.unsealed_key_record_reader import read_keys
+from evote._core.proofs.small_order_and_bisection import SMALL_ORDERS
+from evote._core.record import key_share
+from evote._core.record.keys import Drill
 from evote.office.ceremony.dealer_key_generation import read_circle
-from evote.proofs.small_order_and_bisection import SMALL_ORDERS
-from evote.record import key_share
-from evote.record.keys import Drill
+from evote.storage.election.unsealed_key_record_reader import read_keys
 from evote.verify import audit_record
 from support import board_election
 from support.board_election import BoardElection

@@ -11,15 +11,15 @@ from pathlib import Path
 
 import pytest
 
+from evote._core.manifest.lot_drawing_model import Drawing, DrawingSecret, DrawingSubject
+from evote._core.record import paths
+from evote._core.record.log_entry import Kind
+from evote._core.record.minutes import Minutes
+from evote._core.record.signed_acts import End, MinutesAct
+from evote._core.record.tally import SeatsRecord
 from evote.manifest import drawn_by_hand
-from evote.manifest.lot_drawing_model import Drawing, DrawingSecret, DrawingSubject
 from evote.office.count.pipeline import finish_tally
 from evote.office.lots.in_progress_drawing_files import called_tie
-from evote.record import paths
-from evote.record.log_entry import Kind
-from evote.record.minutes import Minutes
-from evote.record.signed_acts import End, MinutesAct
-from evote.record.tally import SeatsRecord
 from evote.verify import audit_record
 from evote.verify.tally_checks import committed_files
 from support.simulator import World, contest, draft, draw_lots, sealed_manifest, small_world

@@ -16,6 +16,7 @@ import pytest
 from click.testing import CliRunner, Result
 
 from evote import Trustee
+from evote._core.record.key_share import KeyShareFile
 from evote.cli import main
 from evote.errors import (
     BoardInconsistency,
@@ -32,7 +33,6 @@ from evote.office.remote_client.http_connection import Answer
 from evote.office.remote_client.remote_election import Synced
 from evote.office.remote_client.server_state import parse_state
 from evote.office.trustee.proposal import read_verified_closing
-from evote.record.key_share import KeyShareFile
 from evote.storage import MemoryStorage, StoragePath, read_files
 from evote.storage.files import try_lock, write_durably
 from evote.verify.report import no_progress

@@ -16,7 +16,7 @@ import grimp
 import pytest
 
 import evote
-from evote.record.paths import README_TEXT
+from evote._core.record.paths import README_TEXT
 from support.sources import nodes_where
 
 ROOT = Path(__file__).parents[2]
@@ -36,9 +36,7 @@ def test_board_loads_no_storage_office_or_database() -> None:
     assert "evote.board.api" in loaded
     assert not loaded & {
         "evote.storage",
-        "evote._folder",
         "evote.office",
-        "evote.box",
         "sqlalchemy",
         "sqlite3",
     }
@@ -48,7 +46,13 @@ def test_board_loads_no_storage_office_or_database() -> None:
 def test_trustee_device_loads_no_other_ballot_box_spreadsheet_or_http_client() -> None:
     loaded = loaded_by("from evote import TrusteeDevice")
     assert "evote.office.trustee.duties" in loaded
-    unwanted = ("box.service", "box.stores", "tables.reading", "_folder.http_fetch", "office.remote_client")
+    unwanted = (
+        "office.box.service",
+        "office.box.stores",
+        "office.remote_client",
+        "storage.tables.reading",
+        "storage.election.http_fetch",
+    )
     assert not loaded & {f"evote.{name}" for name in unwanted}
 
 
@@ -60,7 +64,7 @@ def test_verifier_imports_no_encryption_decryption_or_voting_module() -> None:
         "evote.keys",
         "evote.ballot",
         "evote.tally",
-        "evote.box",
+        "evote.office",
         "evote.cli",
         "phe",
         "click",
@@ -71,7 +75,7 @@ def test_verifier_imports_no_encryption_decryption_or_voting_module() -> None:
 def test_only_the_builders_make_an_opening_closing_minutes_act_or_end() -> None:
     made = re.compile(r"\b(Opening|Closing|MinutesAct|End)\.make\(")
     makers = [path for path in SOURCES if made.search(path.read_text(encoding="utf-8"))]
-    assert makers == [ROOT / "src" / "evote" / "protocol" / "record_building" / "acts.py"]
+    assert makers == [ROOT / "src" / "evote" / "_core" / "protocol" / "record_building" / "acts.py"]
 
 
 def test_public_names_are_exported_and_documented() -> None:
@@ -158,9 +162,9 @@ def test_specification_lists_every_hash_domain_separator() -> None:
 
 def test_ballot_and_tally_documents_have_no_field_for_proof_verification_keys() -> None:
     """A45: verification keys and bases are derived; a proof that brought its own would verify anything."""
-    from evote.record.ballot import Ballot, BallotProof
-    from evote.record.keys import ProvenShare
-    from evote.record.tally import DecryptionShare, Result
+    from evote._core.record.ballot import Ballot, BallotProof
+    from evote._core.record.keys import ProvenShare
+    from evote._core.record.tally import DecryptionShare, Result
 
     assert set(BallotProof.model_fields) == {"a", "e", "z"}
     assert set(ProvenShare.model_fields) == {"share", "value_commitment", "key_commitment", "response"}

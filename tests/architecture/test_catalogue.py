@@ -22,7 +22,7 @@ def test_built_catalogue_gives_the_modules_of_every_row() -> None:
 
 def test_range_of_rules_names_its_module_once() -> None:
     row = "| MOD-2 to MOD-8 | the certificate | InvalidProof |"
-    assert with_modules(f"{row}\n") == f"{row} `proofs.modulus_certificate` |\n"
+    assert with_modules(f"{row}\n") == f"{row} `_core.proofs.modulus_certificate` |\n"
 
 
 def test_rule_that_no_error_names_gets_no_column_of_modules() -> None:

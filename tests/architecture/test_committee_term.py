@@ -18,7 +18,11 @@ OTHER_WORDS = re.compile(r"bureau|election officials|electoral board", re.IGNORE
 def message_ids() -> list[str]:
     """Return the English texts of every catalogue. Babel would take seconds to read them."""
     found: list[str] = []
-    for pattern in ("src/evote/locale/fr/*/*.po", "site/voting_site/locale/fr/*/*.po", "translations/*.po"):
+    for pattern in (
+        "src/evote/_internal/locale/fr/*/*.po",
+        "site/voting_site/locale/fr/*/*.po",
+        "translations/*.po",
+    ):
         for file in ROOT.glob(pattern):
             text = file.read_text(encoding="utf-8").replace('"\n"', "")
             found += re.findall(r'^msgid(?:_plural)? "(.+)"$', text, re.MULTILINE)

@@ -24,17 +24,18 @@ _WRITES = [
     r"create_file\(",
     r"_owned(_folder)?\(",
 ]
+_STORAGE_ITSELF = re.compile(r"evote/storage/(mirror/)?\w+\.py")
 _NEVER_IN_A_SERVED_FOLDER = ("evote/cli/", "voting_site/demo/", "voting_site/desk/laptop/")
 _EXCEPTIONS = {  # reason -> file -> number of direct writes
     "not in a shared folder, by a test at run time": {
-        "evote/box/stores/sqlite_replacement_check.py": 2,
+        "evote/office/box/stores/sqlite_replacement_check.py": 2,
         "evote/office/ceremony/share_files.py": 3,
         "voting_site/desk/encrypted_election_transfer.py": 4,
         "voting_site/settings.py": 1,
         "voting_site/sqlite_checkpoints.py": 1,
     },
     "a board's database, which has no folder": {
-        "evote/_sql_board/address.py": 1,
+        "evote/storage/sql_board/address.py": 1,
     },
     "before the folder is shared": {
         "voting_site/command/site_folder_creation.py": 4,
@@ -56,9 +57,9 @@ _EXCEPTIONS = {  # reason -> file -> number of direct writes
     },
     "memory, /proc or the system's temporary folder": {
         "evote/_internal/worker_process.py": 2,
-        "evote/box/stores/connect.py": 1,
-        "evote/issuer/printing.py": 2,
-        "evote/tables/formats/xlsx.py": 1,
+        "evote/office/box/stores/connect.py": 1,
+        "evote/office/issuer/printing.py": 2,
+        "evote/storage/tables/formats/xlsx.py": 1,
         "voting_site/office/logo_form.py": 2,
     },
 }
@@ -74,7 +75,7 @@ def test_only_the_listed_files_write_without_the_storage() -> None:
         for package in (ROOT / "src/evote", ROOT / "site/voting_site")
         for path in package.rglob("*.py")
         for name in [path.relative_to(package.parent).as_posix()]
-        if not name.startswith(("evote/storage/", *_NEVER_IN_A_SERVED_FOLDER))
+        if not (_STORAGE_ITSELF.fullmatch(name) or name.startswith(_NEVER_IN_A_SERVED_FOLDER))
         if (count := count_writes(path.read_text(encoding="utf-8")))
     }
     assert found == {name: count for files in _EXCEPTIONS.values() for name, count in files.items()}

@@ -8,7 +8,7 @@ from typing import get_args
 
 import pytest
 
-from evote.box.election_phase import Phase
+from evote.office.box.election_phase import Phase
 from evote.office.lifecycle import ExchangeStage
 from evote.office.review.checks import CHECKS
 

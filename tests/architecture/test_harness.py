@@ -15,7 +15,7 @@ from types import BuiltinFunctionType
 import gmpy2
 import pytest
 
-from evote.manifest.templates import sample_key_policy
+from evote._core.manifest.templates import sample_key_policy
 from support import simulator
 from support.ports import reserved_port
 
@@ -50,7 +50,7 @@ PARTIAL = """
 import pytest
 from click.testing import CliRunner
 from evote import EvoteError
-from evote.seats.allocation import allocate_seats
+from evote._core.seats.allocation import allocate_seats
 from evote.cli import main
 def test_some():
     assert CliRunner().invoke(main, ["new", "election"]).exit_code == 0
@@ -257,14 +257,14 @@ def test_no_fixture_replaces_arithmetic_or_verification() -> None:
             if inspect.isclass(value) and value.__module__ == name:
                 members |= {f"{key}.{inner}": member for inner, member in vars(value).items()}
     assert {name for name, member in members.items() if is_replacement(member)} <= {
-        "evote.documents.pdf._typeset_in_child",
+        "evote.office.documents.pdf._typeset_in_child",
         "Document.from_bytes",
         "Part.from_edited_text",
         "Part.to_bytes",
         "SealedBallots.pause",  # `time.sleep`, which the default tier forbids
-        "evote.crypto.password_encryption._derive_key",
+        "evote._core.crypto.password_encryption._derive_key",
     }
-    assert is_replacement(members["evote.crypto.password_encryption._derive_key"]), (
+    assert is_replacement(members["evote._core.crypto.password_encryption._derive_key"]), (
         "the search finds the caches"
     )
     assert all(isinstance(power, BuiltinFunctionType) for power in (gmpy2.powmod, gmpy2.powmod_sec))

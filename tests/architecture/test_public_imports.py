@@ -76,7 +76,7 @@ def private_names(source: str) -> set[str]:
         "from evote import office\noffice.lazy_exports",
         "from evote import Office\nOffice._propose",
         "from evote.record import paths\npaths.README_TEXT",
-        "import_module('evote.box.casting')",
+        "import_module('evote.office.box.casting')",
         "run('evote.web.app:create_app')",
     ],
 )

@@ -7,7 +7,7 @@ import ast
 import re
 from pathlib import Path
 
-READERS = sorted((Path(__file__).parents[2] / "src" / "evote" / "_readers").rglob("*.py"))
+READERS = sorted((Path(__file__).parents[2] / "src" / "evote" / "office" / "readers").rglob("*.py"))
 WRITING = re.compile(r"write_durably|write_bytes|write_text|make_folder|remove_file|remove_tree|\bmove\(")
 
 

@@ -11,14 +11,14 @@ from pathlib import Path
 from pkgutil import iter_modules
 from typing import get_args
 
-from evote import record
-from evote.encoding.canonical_document_base import Part
+from evote._core import record
+from evote._core.encoding.canonical_document_base import Part
+from evote._core.record.key_share import ShareStatement
+from evote._core.record.keys import CircleRecord, Drill, KeyRecord
+from evote._core.record.minutes import Minutes, QuestionMinutes
+from evote._core.record.signatures import SignedAct
+from evote._core.record.tally import DecryptionShare
 from evote.manifest import Manifest
-from evote.record.key_share import ShareStatement
-from evote.record.keys import CircleRecord, Drill, KeyRecord
-from evote.record.minutes import Minutes, QuestionMinutes
-from evote.record.signatures import SignedAct
-from evote.record.tally import DecryptionShare
 
 DOCS = Path(__file__).parents[2] / "docs"
 BOUND_BY_DIGEST = (Manifest, KeyRecord, Drill, CircleRecord, Minutes, QuestionMinutes)
@@ -54,7 +54,7 @@ def fields_in(annotation: object) -> Iterator[str]:
 
 def test_table_lists_every_signed_field_once() -> None:
     for module in iter_modules(record.__path__):  # the package loads lazily, which would hide a new act
-        import_module(f"evote.record.{module.name}")
+        import_module(f"evote._core.record.{module.name}")
     documents = (*kinds_of(SignedAct), *kinds_of(ShareStatement), DecryptionShare, *BOUND_BY_DIGEST)
     signed = {field for document in documents for field in fields_in(document)}
     listed = Counter(

@@ -12,13 +12,13 @@ from pathlib import Path
 import pytest
 from click.testing import CliRunner, Result
 
-from evote.box.shared_box_resources import BoxContext
+from evote._core.crypto.password_encryption import TOY_COST
+from evote._core.manifest.model import Mode
+from evote._core.manifest.timetable import Publication
 from evote.cli import main
-from evote.crypto.password_encryption import TOY_COST
 from evote.keys.share_encryption import seal_key_share
 from evote.manifest import Draft, Timetable
-from evote.manifest.model import Mode
-from evote.manifest.timetable import Publication
+from evote.office.box.shared_box_resources import BoxContext
 from support.honest_server import copy, seal_past_the_rules, set_up, tree
 from support.scripted_terminal import ScriptedTerminal
 from support.shared import built_once

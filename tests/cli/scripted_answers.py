@@ -12,7 +12,7 @@ import pytest
 
 from evote.cli.terminal.i18n import command_language
 from evote.cli.terminal.wizard_ui import TerminalUI
-from evote.wizard.ui import using_ui
+from evote.office.wizard.ui import using_ui
 
 
 class Dialogue(io.StringIO):

@@ -13,18 +13,19 @@ from pathlib import Path
 import pytest
 import time_machine
 
-from evote import Office, params
-from evote._folder.log_writer import LogWriter
-from evote._folder.record_folder import RecordFolder
-from evote.box.service_keys import load_service_keys
+from evote import Office
+from evote._core import params
+from evote._core.manifest.timetable import Publication
+from evote._core.protocol.ballot_box_fingerprint import box_fingerprint
+from evote._core.record import paths
+from evote._core.record.log_entry import Entry, Kind
+from evote._core.record.signed_acts import Closing, MinutesAct, UnitMarks, turnout_span
 from evote.manifest import Timetable
-from evote.manifest.timetable import Publication
+from evote.office.box.service_keys import load_service_keys
 from evote.office.setup import sealing
 from evote.office.setup.validation import build_manifest
-from evote.protocol.ballot_box_fingerprint import box_fingerprint
-from evote.record import paths
-from evote.record.log_entry import Entry, Kind
-from evote.record.signed_acts import Closing, MinutesAct, UnitMarks, turnout_span
+from evote.storage.election.log_writer import LogWriter
+from evote.storage.election.record_folder import RecordFolder
 from support.honest_server import copy, set_up
 from support.kills import SLOW, deaths
 from support.simulator import CLOSES, OPENS, contest, draft, drawn, one_cell_each

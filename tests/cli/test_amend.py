@@ -10,13 +10,13 @@ from pathlib import Path
 
 import pytest
 
-from evote._folder.record_folder import RecordFolder
+from evote._core.crypto.signed_notes import NoteSigner
+from evote._core.record.ballot_reference import current_reference_key
 from evote.cli.terminal.options import _default_actor
-from evote.crypto.signed_notes import NoteSigner
 from evote.errors import StateError
 from evote.office.setup import election_folder_creation as setup
 from evote.office.setup.sealing import seal_election
-from evote.record.ballot_reference import current_reference_key
+from evote.storage.election.record_folder import RecordFolder
 from evote.storage.signing_key_files import load_key
 from support.kills import SLOW, deaths
 

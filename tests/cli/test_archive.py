@@ -16,8 +16,9 @@ import pytest
 import time_machine
 from click.testing import CliRunner
 
+from evote._core.crypto.password_encryption import TOY_COST
+from evote._core.record.archive import Archive
 from evote.cli import main
-from evote.crypto.password_encryption import TOY_COST
 from evote.errors import ParameterError, StateError, StorageError, VerificationError
 from evote.office.archive.ballot_copy_search import find_ballots
 from evote.office.archive.purge import (
@@ -31,7 +32,6 @@ from evote.office.archive.purge import (
 )
 from evote.office.archive.reader import audit_bundle, open_bundle, open_sealed_roll
 from evote.office.archive.writer import ArchiveSettings, RollKeeper, make_archive, pack_record
-from evote.record.archive import Archive
 from evote.storage.files import write_durably
 from evote.verify import audit_record
 from support.folders import DATA_ONLY

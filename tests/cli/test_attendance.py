@@ -13,11 +13,11 @@ from pathlib import Path
 
 import pytest
 
-from evote._folder.record_folder import RecordFolder
+from evote._core.crypto.fiat_shamir_transcript import framed_digest
+from evote._core.crypto.merkle import leaf_hash, root_of
 from evote.box import BallotBox
-from evote.box.shared_box_resources import BoxContext
-from evote.crypto.fiat_shamir_transcript import framed_digest
-from evote.crypto.merkle import leaf_hash, root_of
+from evote.office.box.shared_box_resources import BoxContext
+from evote.storage.election.record_folder import RecordFolder
 from support.honest_server import ROLL, encrypt
 
 from .conftest import contents, run, succeed

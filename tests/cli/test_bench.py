@@ -7,8 +7,8 @@ import json
 
 import pytest
 
-from evote.demo.crypto_benchmarks import Bench, TimingComparison, table_memory, time_interleaved
 from evote.errors import ParameterError, StateError
+from evote.testing.demo.crypto_benchmarks import Bench, TimingComparison, table_memory, time_interleaved
 
 from .conftest import run, succeed
 
@@ -81,7 +81,7 @@ def test_bench_raises_state_error_on_invalid_ballot_proof() -> None:
 
 
 def test_bench_computes_correct_sum_and_valid_decryption_proof() -> None:
-    from evote.proofs.decryption import verify_decryption
+    from evote._core.proofs.decryption import verify_decryption
 
     bench = Bench("toy-512", 2, 10)
     ciphertexts = [bench.read(bench.encrypt(number))[0].ciphertext for number in range(3)]

@@ -8,11 +8,11 @@ from pathlib import Path
 
 import pytest
 
-from evote._folder.record_folder import RecordFolder
-from evote._folder.unsealed_key_record_reader import read_keys
+from evote._core.record.signed_acts import MinutesAct
 from evote.office.ceremony.share_locations import read_share_locations, remember_share_locations
 from evote.office.setup.election_folder_creation import create_election_folder
-from evote.record.signed_acts import MinutesAct
+from evote.storage.election.record_folder import RecordFolder
+from evote.storage.election.unsealed_key_record_reader import read_keys
 from support.bureau_at_terminal import DESTROY_SHARES, KEEP_SHARES, BureauAtTerminal
 from support.honest_server import ROLL
 from support.simulator import PROFESSION, dealt

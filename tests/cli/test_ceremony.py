@@ -10,8 +10,8 @@ import shutil
 
 import pytest
 
-from evote._folder.manifest_draft_file import read_draft
-from evote.record.keys import DrillShares, KeyRecord
+from evote._core.record.keys import DrillShares, KeyRecord
+from evote.storage.election.manifest_draft_file import read_draft
 from support.honest_server import copy, tree
 from support.simulator import dealt
 

@@ -7,15 +7,15 @@ from pathlib import Path
 
 import pytest
 
-from evote._folder.manifest_draft_file import read_draft
-from evote._folder.unsealed_key_record_reader import is_key_dealt, read_keys
-from evote.box.election_phase import log_phase
+from evote._core.manifest.templates import sample_key_policy
+from evote._core.record.keys import DrillShares
+from evote._core.record.log_entry import LogPhase as Phase
 from evote.manifest import KeyPolicy, Member
-from evote.manifest.templates import sample_key_policy
+from evote.office.box.election_phase import log_phase
 from evote.office.ceremony.quorum_decryption_drill import is_drilled
 from evote.office.setup.election_folder_creation import create_election_folder
-from evote.record.keys import DrillShares
-from evote.record.log_entry import LogPhase as Phase
+from evote.storage.election.manifest_draft_file import read_draft
+from evote.storage.election.unsealed_key_record_reader import is_key_dealt, read_keys
 from support.honest_server import ROLL
 from support.simulator import PROFESSION
 from support.terminal import BaseTerminal

@@ -12,8 +12,8 @@ import pytest
 from bs4 import BeautifulSoup
 from tests.cli.conftest import run, succeed
 
-from evote._folder.record_folder import RecordFolder
 from evote.encoding import decode_base64url
+from evote.storage.election.record_folder import RecordFolder
 from evote.storage.files import read_files
 
 

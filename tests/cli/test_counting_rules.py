@@ -5,8 +5,8 @@ from __future__ import annotations
 
 from pathlib import Path
 
+from evote._core.manifest.threshold import HALF
 from evote.manifest import Threshold
-from evote.manifest.threshold import HALF
 from support.questions import contest, named, ranking
 from vectors.cases.format_version_3 import _lists, _reserving
 

@@ -13,13 +13,13 @@ from pathlib import Path
 import pytest
 from click.testing import CliRunner, Result
 
+from evote._core.manifest.hospital_election_drafts import HOSPITAL_RULES, demonstration_with_hospital_rules
+from evote._core.manifest.lot_drawing_model import Drawing
+from evote._core.manifest.templates import QUESTION_TEMPLATES
 from evote.cli import demo, main
-from evote.demo.scripted_bureau import QUORUM
-from evote.demo.synthetic_voters import VotingPlan
 from evote.manifest import Draft, Question
-from evote.manifest.hospital_election_drafts import HOSPITAL_RULES, demonstration_with_hospital_rules
-from evote.manifest.lot_drawing_model import Drawing
-from evote.manifest.templates import QUESTION_TEMPLATES
+from evote.testing.demo.scripted_bureau import QUORUM
+from evote.testing.demo.synthetic_voters import VotingPlan
 from evote.verify import audit
 
 from .conftest import write_codes

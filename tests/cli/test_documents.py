@@ -16,10 +16,10 @@ import pypdfium2
 import pytest
 import typst
 
-from evote._folder.operations_journal import Journal
-from evote._folder.record_folder import RecordFolder
-from evote.record import paths
-from evote.record.minutes import Minutes
+from evote._core.record import paths
+from evote._core.record.minutes import Minutes
+from evote.storage.election.operations_journal import Journal
+from evote.storage.election.record_folder import RecordFolder
 from support import sample_results
 from support.honest_server import copy
 

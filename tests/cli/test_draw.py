@@ -9,11 +9,11 @@ from pathlib import Path
 
 import pytest
 
-from evote._folder.manifest_draft_file import read_draft
-from evote._folder.record_folder import RecordFolder
-from evote.manifest.lot_drawing_model import Drawing
-from evote.record import paths
-from evote.record.tally import SeatsRecord
+from evote._core.manifest.lot_drawing_model import Drawing
+from evote._core.record import paths
+from evote._core.record.tally import SeatsRecord
+from evote.storage.election.manifest_draft_file import read_draft
+from evote.storage.election.record_folder import RecordFolder
 from support.honest_server import copy, set_up
 from support.shared import built_once
 from support.simulator import contest, draft

@@ -10,14 +10,14 @@ from pathlib import Path
 
 import pytest
 
-from evote._folder.operations_journal import Journal
-from evote._folder.trustee_inbox import inbox_folder, post
+from evote._core.record.key_share import ShareCheck, sign_statement
+from evote._core.record.keys import DrillContribution, DrillShares
+from evote._core.record.tally import DecryptionShare
 from evote.errors import StateError, StorageError
 from evote.office import trustee_usb_file_exchange
 from evote.office.trustee_usb_file_exchange import collect_posts, export_election
-from evote.record.key_share import ShareCheck, sign_statement
-from evote.record.keys import DrillContribution, DrillShares
-from evote.record.tally import DecryptionShare
+from evote.storage.election.operations_journal import Journal
+from evote.storage.election.trustee_inbox import inbox_folder, post
 from support.honest_server import copy, tree
 from support.shared import built_once
 from support.simulator import dealt

@@ -10,7 +10,7 @@ from pathlib import Path
 
 import pytest
 
-from evote.proofs import ballot_validity
+from evote._core.proofs import ballot_validity
 from support.simulator import LAWFUL, World, small_world
 
 from .conftest import run, succeed

@@ -12,9 +12,9 @@ from unittest.mock import patch
 import pytest
 
 from evote import Contest, Office
-from evote._folder.hosting_note import read_hosting_note
-from evote._folder.unsealed_key_record_reader import is_key_dealt
 from evote.errors import ParameterError, StateError, StorageError
+from evote.storage.election.hosting_note import read_hosting_note
+from evote.storage.election.unsealed_key_record_reader import is_key_dealt
 from evote.web import Elections
 from evote.web.elections.database import creation
 from support.hosted_commands import SITE, URL, refused, site  # noqa: F401 - a fixture

@@ -10,10 +10,10 @@ from pathlib import Path
 
 import pytest
 
-from evote._folder.record_folder import RecordFolder
-from evote.documents.signed_act_text import local_and_utc_time
+from evote._core.record.sealed_election_data import PublicElection
 from evote.languages import display_zone
-from evote.record.sealed_election_data import PublicElection
+from evote.office.documents.signed_act_text import local_and_utc_time
+from evote.storage.election.record_folder import RecordFolder
 from support.kills import SLOW, deaths
 from support.machine_zone import machine_zone
 from support.simulator import LAWFUL
@@ -272,7 +272,7 @@ def test_amendment_declaring_new_software_clears_software_changed_alert(at, monk
     folder = at("voted")
     refused("AMD-2", "amend", "software", folder, "--reason", "the same")
     other = election(folder).software.replace(release="next", digest=b"t" * 32)
-    for name in ("evote.box.election_integrity_check.software", "evote.office.organiser_api.software"):
+    for name in ("evote.office.box.election_integrity_check.software", "evote.office.organiser_api.software"):
         monkeypatch.setattr(name, lambda: other)
     assert "software-changed" in run("integrity", folder).stdout
     said = succeed("amend", "software", folder, "--reason", "a fault was mended")

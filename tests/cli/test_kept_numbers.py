@@ -9,12 +9,12 @@ from pathlib import Path
 import pytest
 
 from evote import Office
-from evote.credentials.files import VoterKeys
 from evote.errors import ParameterError
 from evote.issuer import Issuer
 from evote.notices import collect_notices
 from evote.office import read_roll
-from evote.wizard import number_questions
+from evote.office.wizard import number_questions
+from evote.storage.credentials.files import VoterKeys
 
 from .conftest import present_draft, run, succeed
 

@@ -11,13 +11,13 @@ from pathlib import Path
 import pytest
 
 from evote import BallotBox, Choice, encrypt_ballot
-from evote._folder.ballot_lookup import _nth_ballot
-from evote._folder.record_folder import MAX_FILE_BYTES
 from evote.ballot import base_table
 from evote.office.archive.writer import pack_record
 from evote.office.remote import shared_files
 from evote.office.remote_client.file_listing import parse_listing
 from evote.office.trustee_usb_file_exchange import export_election
+from evote.storage.election.ballot_lookup import _nth_ballot
+from evote.storage.election.record_folder import MAX_FILE_BYTES
 from support.questions import contest, ranking
 
 from .conftest import succeed

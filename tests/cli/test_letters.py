@@ -17,14 +17,15 @@ from click.testing import CliRunner
 
 from cli.conftest import present_draft
 from evote import BallotBox, Choice, Office, encrypt_ballot
-from evote._readers.roll.reading import read_roll
+from evote._core.crypto.password_encryption import TOY_COST
 from evote.cli import main
 from evote.credentials import Credential
-from evote.credentials.files import VoterKeys, read_notes
-from evote.crypto.password_encryption import TOY_COST
-from evote.issuer import Batch, Issuer, LetterText, key_derivation
-from evote.issuer.encrypted_store import EncryptedStore
+from evote.issuer import Batch, Issuer, LetterText
+from evote.office.issuer import key_derivation
+from evote.office.issuer.encrypted_store import EncryptedStore
+from evote.office.readers.roll.reading import read_roll
 from evote.storage import read_files
+from evote.storage.credentials.files import VoterKeys, read_notes
 from evote.storage.folder import FolderStorage
 from support.honest_server import set_up
 from support.simulator import contest, draft
@@ -48,8 +49,8 @@ DOCS = Path(__file__).parents[2] / "docs"
 @pytest.fixture(autouse=True)
 def _cheap_issuer(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.chdir(tmp_path)
-    monkeypatch.setattr("evote.issuer.encrypted_store.STANDARD_COST", TOY_COST)
-    monkeypatch.setattr("evote.credentials.credential._ROUNDS", 1)
+    monkeypatch.setattr("evote.office.issuer.encrypted_store.STANDARD_COST", TOY_COST)
+    monkeypatch.setattr("evote.storage.credentials.credential._ROUNDS", 1)
     write("voters.csv", VOTERS)
     write("passphrase", PASSPHRASE + "\r\n")
 
@@ -222,8 +223,8 @@ def test_letters_say_that_the_election_is_a_test_and_where_to_write() -> None:
 def test_pdf_has_one_page_per_letter_and_only_missing_parts_are_written(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
-    monkeypatch.setattr("evote.issuer.printing._LETTERS_PER_PART", 3)
-    monkeypatch.setattr("evote.issuer.printing._LETTERS_PER_AUDIT", 4)
+    monkeypatch.setattr("evote.office.issuer.printing._LETTERS_PER_PART", 3)
+    monkeypatch.setattr("evote.office.issuer.printing._LETTERS_PER_AUDIT", 4)
     write("voters.csv", VOTERS.replace("Durand;Dan;", "W" * 190 + ';Dan;"' + "x\n" * 99 + '"'))
     evote(MAKE + PRINT + " --checker check.example.net --phone 3939")
     first, second = sorted(Path("issuer").rglob("*.pdf"))
@@ -333,7 +334,7 @@ def test_new_passphrase_is_hidden_and_typed_twice(monkeypatch: pytest.MonkeyPatc
 def test_interruption_after_any_write_changes_nothing_that_was_shown(
     batch: int, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr("evote.issuer.printing.typesetter", lambda: lambda *data: repr(data).encode())
+    monkeypatch.setattr("evote.office.issuer.printing.typesetter", lambda: lambda *data: repr(data).encode())
     line, real_write = (MAKE if batch == 1 else REPLACE + " --voter 1002") + PRINT, FolderStorage.write
     for stop in count(1):
         shutil.rmtree("issuer", ignore_errors=True)

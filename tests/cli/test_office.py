@@ -12,10 +12,10 @@ from pathlib import Path
 import pytest
 import time_machine
 
-from evote._folder.manifest_draft_file import read_draft
-from evote._folder.record_folder import RecordFolder
-from evote.manifest.roll_commitment import roll_digest
+from evote._core.manifest.roll_commitment import roll_digest
 from evote.storage import folder as folder_storage
+from evote.storage.election.manifest_draft_file import read_draft
+from evote.storage.election.record_folder import RecordFolder
 from support.honest_server import ROLL
 from support.simulator import OPENS
 

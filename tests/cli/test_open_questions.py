@@ -9,7 +9,7 @@ from pathlib import Path
 import pytest
 
 from evote import Office
-from evote.manifest.templates import small_list_election
+from evote._core.manifest.templates import small_list_election
 from support.hosted_commands import URL, refused, site  # noqa: F401 - a fixture
 
 from .conftest import run, succeed
@@ -38,7 +38,7 @@ def votes(office: Office) -> int:
 
 def answer(monkeypatch: pytest.MonkeyPatch, entry: int) -> None:
     monkeypatch.setattr(
-        "evote.wizard.table_questions.choose", lambda _text, entries: range(len(entries))[entry]
+        "evote.office.wizard.table_questions.choose", lambda _text, entries: range(len(entries))[entry]
     )
     for module in ("roll", "lists", "setup_files"):
         monkeypatch.setattr(import_module(f"evote.cli.{module}"), "is_interactive", lambda: True)

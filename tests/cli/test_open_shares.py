@@ -12,10 +12,10 @@ from types import SimpleNamespace
 import pytest
 import time_machine
 
-from evote._folder.unsealed_key_record_reader import read_keys
 from evote.office.ceremony.share_locations import remember_share_locations
 from evote.office.trustee.api import Trustee
-from evote.wizard import open_shares
+from evote.office.wizard import open_shares
+from evote.storage.election.unsealed_key_record_reader import read_keys
 from support.terminal import BaseTerminal
 
 from .conftest import TRUSTEES, code_of, on_a_real_terminal

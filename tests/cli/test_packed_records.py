@@ -15,10 +15,10 @@ from pathlib import Path
 import pytest
 
 from evote import Office
-from evote._folder.packed_record import open_if_packed
+from evote._core.record.possible_names import could_be_in_record
 from evote.errors import CouldNotCheck, NoRecord, VerificationError
-from evote.record.possible_names import could_be_in_record
 from evote.storage import read_files, tar_storage
+from evote.storage.election.packed_record import open_if_packed
 from evote.storage.files import read_bounded, write_durably
 from evote.verify import VerifyOptions, audit_record, local_engine, local_workers, verify_record
 from evote.verify.incremental import audit_since

@@ -11,7 +11,7 @@ import pytest
 import time_machine
 
 from evote import Office, Trustee
-from evote.documents.paper_table import write_count_table
+from evote.office.documents.paper_table import write_count_table
 from support.hosted import CLOSES, CODE, OPENS, TRUSTEES, hosted_draft
 from support.paper import COUNT, ONE_MORE, PAPER, paper_at, paper_draft
 from support.remote_in_process import answering_with

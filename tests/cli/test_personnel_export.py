@@ -11,7 +11,7 @@ from click.testing import CliRunner
 
 from evote import Office
 from evote.cli import main
-from evote.tables.people.rpps import read_rpps
+from evote.storage.tables.people.rpps import read_rpps
 
 HEADINGS = "Matricule;N° RPPS;Nom;Prénom;Catégorie;Position;Discipline;Courriel;N° ordinal"
 NO_ELECTOR = "Not an elector"
@@ -60,7 +60,7 @@ def answering(monkeypatch, answers: dict[str, str]) -> dict[str, list[str]]:
         menus[label] = list(map(str, entries))
         return [answers[label] in entry.split(", ") for entry in menus[label]].index(True)
 
-    monkeypatch.setattr("evote.wizard.label_questions.choose", choose)
+    monkeypatch.setattr("evote.office.wizard.label_questions.choose", choose)
     for module in ("roll", "setup_files"):
         monkeypatch.setattr(import_module(f"evote.cli.{module}"), "is_interactive", lambda: True)
     return menus

@@ -9,11 +9,11 @@ from pathlib import Path
 import pytest
 
 from evote import BallotBox, Draft, EncodingError, ParameterError, audit_record
-from evote._folder.manifest_draft_file import read_draft
+from evote._core.manifest.validation import verify_election
 from evote.manifest import Timetable
-from evote.manifest.validation import verify_election
 from evote.office.setup.election_folder_creation import import_roll
 from evote.office.setup.sealing import seal_election
+from evote.storage.election.manifest_draft_file import read_draft
 from support.honest_server import ROLL
 
 from .conftest import present_draft, run

@@ -14,10 +14,10 @@ from unittest.mock import Mock
 import pytest
 
 from evote import Office
-from evote._folder.manifest_draft_file import read_draft, write_draft
-from evote.encoding.canonical_document_base import canonical_json
-from evote.manifest.templates import QUESTION_TEMPLATES, sample_key_policy
+from evote._core.encoding.canonical_document_base import canonical_json
+from evote._core.manifest.templates import QUESTION_TEMPLATES, sample_key_policy
 from evote.office.count.pipeline import Outcome
+from evote.storage.election.manifest_draft_file import read_draft, write_draft
 from evote.storage.files import write_durably
 from support.rolls import voter_ids
 from support.second_verifier import SECOND

@@ -8,8 +8,8 @@ from pathlib import Path
 import pytest
 
 from evote import Office
+from evote._core.manifest.templates import sample_key_policy, template_draft
 from evote.manifest import Question, QuestionContest
-from evote.manifest.templates import sample_key_policy, template_draft
 from evote.office.review.small_electorates import FEW_RANKING_VOTERS
 from support.questions import contest, judgment, ranking
 

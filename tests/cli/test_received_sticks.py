@@ -13,11 +13,11 @@ import psycopg
 import pytest
 
 from evote import Office, Trustee
+from evote._core.manifest.templates import small_list_election
+from evote._core.record.keys import KeyRecord
 from evote.errors import StateError, WrongFile
-from evote.manifest.templates import small_list_election
 from evote.office.ceremony.dealer_key_generation import RandomCodes
 from evote.office.ceremony.share_handover import common_folders, record_common_folder
-from evote.record.keys import KeyRecord
 from evote.storage.mirror.lookup_cache import forget_lookups
 from evote.storage.server_term import Term
 from evote.storage.shared_folder import DATABASES, SharedFolder

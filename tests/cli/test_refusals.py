@@ -16,9 +16,9 @@ from types import SimpleNamespace
 import pytest
 import time_machine
 
-from evote._folder.restore_marker import RESTORED_FILE, RESTRICTIONS, Restored
 from evote.box import BallotBox, Phase
 from evote.cli.terminal.console import format_time
+from evote.storage.election.restore_marker import RESTORED_FILE, RESTRICTIONS, Restored
 from support.honest_server import copy
 
 from .conftest import contents, run, succeed

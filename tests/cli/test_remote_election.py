@@ -12,13 +12,13 @@ from pathlib import Path
 import pytest
 import time_machine
 
-from evote._folder.acts_awaiting_signatures import ActsFolder
+from evote._core.protocol.ballot_box_fingerprint import box_fingerprint
+from evote._core.record.signed_acts import MinutesAct
 from evote.office.archive.purge import hold_purge
 from evote.office.remote.file_closure import FileClosure
 from evote.office.trustee.share_usage import FileShareUsageLog
-from evote.protocol.ballot_box_fingerprint import box_fingerprint
-from evote.record.signed_acts import MinutesAct
 from evote.storage import read_files
+from evote.storage.election.acts_awaiting_signatures import ActsFolder
 from evote.verify import verify_record
 from support.command_line_trustee import CommandLineTrustee
 from support.desk_data import text_of_pdf

@@ -14,18 +14,24 @@ from pathlib import Path
 import pytest
 
 from evote import Office
-from evote._folder.record_folder import RecordFolder
+from evote._core.manifest.hospital_election_drafts import cspm_2024, replay_2024
+from evote._core.manifest.sample_election_figures import (
+    COLLEGES,
+    FEWEST_VOTERS,
+    VOTERS,
+    apportion,
+    turnout_2024,
+)
+from evote._core.manifest.validation import verify_election
+from evote._core.record import paths
+from evote._core.record.signed_acts import Closing
+from evote._core.record.tally import Result, SeatsRecord
 from evote.cli.demo import _close_vote
-from evote.demo import synthetic_voters
-from evote.demo.synthetic_voters import VotingPlan, plan_2024
 from evote.errors import NotEligible, ParameterError, StateError
-from evote.manifest.hospital_election_drafts import cspm_2024, replay_2024
-from evote.manifest.sample_election_figures import COLLEGES, FEWEST_VOTERS, VOTERS, apportion, turnout_2024
-from evote.manifest.validation import verify_election
-from evote.record import paths
-from evote.record.signed_acts import Closing
-from evote.record.tally import Result, SeatsRecord
 from evote.seats import ListTally, allocate_seats
+from evote.storage.election.record_folder import RecordFolder
+from evote.testing.demo import synthetic_voters
+from evote.testing.demo.synthetic_voters import VotingPlan, plan_2024
 from evote.verify import audit_record
 from evote.verify.local_workers import local_engine
 

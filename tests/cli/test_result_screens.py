@@ -7,7 +7,7 @@ from pathlib import Path
 from types import SimpleNamespace
 
 from evote.cli.terminal.winner_summary import winner_lines
-from evote.wizard.results_summary import show_results
+from evote.office.wizard.results_summary import show_results
 from support import sample_question_results
 from support.sample_hospital_results import four_contests
 

@@ -8,8 +8,8 @@ from pathlib import Path
 import pytest
 
 from evote import BallotBox, Choice, Office, encrypt_ballot
+from evote._core.manifest.templates import sample_key_policy, template_draft
 from evote.manifest import Question, QuestionContest, Threshold
-from evote.manifest.templates import sample_key_policy, template_draft
 
 from .conftest import present_draft, run, succeed
 from .test_questions import LAWFUL, hold_ceremony, share_options

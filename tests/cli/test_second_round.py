@@ -11,10 +11,10 @@ from pathlib import Path
 import pytest
 
 from evote import BallotBox, Choice, Office, encrypt_ballot
-from evote.documents.record_reader import read_record
+from evote._core.manifest.templates import sample_key_policy, template_draft, works_council
 from evote.errors import NotOpen, StateError
 from evote.manifest import Draft
-from evote.manifest.templates import sample_key_policy, template_draft, works_council
+from evote.office.documents.record_reader import read_record
 from evote.verify import Report
 from support.document_text import minutes
 from support.forgery import refused

@@ -12,22 +12,22 @@ import time_machine
 from click.testing import CliRunner, Result
 
 from evote import Office
-from evote._folder.record_folder import ElectionFolder
-from evote._readers.bureau_table import read_bureau
-from evote._readers.candidates.reading import read_lists
-from evote._readers.roll.eligibility_rules import EligibilityRules
-from evote._readers.roll.reading import read_roll
+from evote._core.manifest.candidate_checks import verify_candidates
+from evote._core.manifest.civil_service_policy import civil_service_policy
+from evote._core.manifest.hospital_election_drafts import cspm_2024
+from evote._core.manifest.templates import small_list_election
+from evote._core.record import paths
 from evote.cli import main, setup_files
 from evote.errors import ParameterError
-from evote.manifest.candidate_checks import verify_candidates
-from evote.manifest.civil_service_policy import civil_service_policy
-from evote.manifest.hospital_election_drafts import cspm_2024
-from evote.manifest.templates import small_list_election
 from evote.notices import collect_notices
-from evote.record import paths
-from evote.wizard.draft_display import show_draft
-from evote.wizard.results_summary import show_contest_result
-from evote.wizard.ui import using_ui
+from evote.office.readers.bureau_table import read_bureau
+from evote.office.readers.candidates.reading import read_lists
+from evote.office.readers.roll.eligibility_rules import EligibilityRules
+from evote.office.readers.roll.reading import read_roll
+from evote.office.wizard.draft_display import show_draft
+from evote.office.wizard.results_summary import show_contest_result
+from evote.office.wizard.ui import using_ui
+from evote.storage.election.record_folder import ElectionFolder
 from support.machine_zone import machine_zone
 
 JUNE_8_AT_NINE = 1_812_438_000

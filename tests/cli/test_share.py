@@ -9,11 +9,11 @@ import shutil
 
 import pytest
 
-from evote._folder.trustee_inbox import inbox_folder, post
+from evote._core.manifest.regime import REGIMES
+from evote._core.record.key_share import ShareCheck, ShareDestruction, sign_statement
 from evote.keys.share_encryption import open_key_share
-from evote.manifest.regime import REGIMES
 from evote.office.ceremony.share_files import read_share_file
-from evote.record.key_share import ShareCheck, ShareDestruction, sign_statement
+from evote.storage.election.trustee_inbox import inbox_folder, post
 from support.simulator import dealt
 
 from .conftest import code_of, contents, on_both_terminals, run, share_options, succeed, write_codes
@@ -175,7 +175,7 @@ def test_share_destroy_is_rejected_during_a_hold(at) -> None:
 def test_advice_to_keep_a_share_comes_before_the_code_is_asked_for(at, monkeypatch, regime: str) -> None:
     """MAN-21"""
     folder = at("ended")
-    monkeypatch.setattr("evote.wizard.share_operations.regime_of", lambda _: REGIMES[regime])
+    monkeypatch.setattr("evote.office.wizard.share_operations.regime_of", lambda _: REGIMES[regime])
     (wrong := folder / "wrong.code").write_text("not the activation code")
     share = folder / "shares" / "moreau.share"
     stopped = run("share", "destroy", folder, "--share", share, "--code-file", wrong)

@@ -9,15 +9,15 @@ from unittest.mock import patch
 
 import pytest
 
-from evote._folder.manifest_draft_file import read_draft, write_draft
 from evote.errors import StateError
 from evote.office.lots.manual_drawing_correction import correct_drawing
 from evote.office.setup.candidate_list_editing import drawing_tables
 from evote.office.setup.election_folder_creation import create_election_folder
+from evote.office.wizard.lot_drawing_steps import run_drawings
+from evote.office.wizard.manual_lots import correction_menu
+from evote.office.wizard.runner import QuitSession
+from evote.storage.election.manifest_draft_file import read_draft, write_draft
 from evote.verify.lot_drawing_summary import describe_drawings
-from evote.wizard.lot_drawing_steps import run_drawings
-from evote.wizard.manual_lots import correction_menu
-from evote.wizard.runner import QuitSession
 from support.simulator import contest, draft
 
 from .conftest import succeed

@@ -10,11 +10,11 @@ from typing import Any
 
 import pytest
 
-from evote._folder.log_writer_state import LogState
-from evote._folder.record_folder import RecordFolder
+from evote._core.crypto.merkle import EMPTY_ROOT
+from evote._core.record import paths
 from evote.cli.terminal.console import format_time
-from evote.crypto.merkle import EMPTY_ROOT
-from evote.record import paths
+from evote.storage.election.log_writer_state import LogState
+from evote.storage.election.record_folder import RecordFolder
 
 from .conftest import run, succeed
 

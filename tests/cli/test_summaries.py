@@ -11,14 +11,14 @@ from pathlib import Path
 import pytest
 import time_machine
 
-from evote._folder.manifest_draft_file import read_draft
-from evote._folder.record_folder import RecordFolder
+from evote._core.record.sealed_election_data import PublicElection
 from evote.cli import bench
 from evote.cli.terminal.console import format_time
 from evote.office.archive.purge import read_purge
 from evote.office.ceremony.share_files import read_share_file
 from evote.office.trustee.proposal import read_verified_closing
-from evote.record.sealed_election_data import PublicElection
+from evote.storage.election.manifest_draft_file import read_draft
+from evote.storage.election.record_folder import RecordFolder
 from support.honest_server import ROLL
 
 from .conftest import contents, run, share_options, succeed

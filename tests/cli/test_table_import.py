@@ -15,12 +15,12 @@ from pathlib import Path
 import pytest
 from openpyxl import Workbook
 
-from evote._folder.manifest_draft_file import read_draft
-from evote._readers.roll.reading import parse_roll
 from evote.errors import ParameterError
+from evote.office.readers.roll.reading import parse_roll
 from evote.office.setup.election_folder_creation import import_roll
 from evote.office.setup.list_import import import_lists
 from evote.office.trustee.paper_sheets import compare_with_roll_file
+from evote.storage.election.manifest_draft_file import read_draft
 from support.spreadsheets import as_csv, as_xlsx, saved
 
 from .conftest import present_draft, run, succeed

@@ -19,11 +19,11 @@ from evote.cli.terminal.secret_input import ask_code, read_codes
 from evote.cli.terminal.wizard_ui import TerminalUI
 from evote.errors import CouldNotCheck, ParameterError, StateError
 from evote.office.count.remarks_for_minutes import Remarks
+from evote.office.wizard.dkg_steps import wait_indicator
+from evote.office.wizard.prompts import ask, ask_folder
+from evote.office.wizard.runner import QuitSession, run_with_retry
+from evote.office.wizard.ui import GoBack, using_ui
 from evote.phrases import Phrase
-from evote.wizard.dkg_steps import wait_indicator
-from evote.wizard.prompts import ask, ask_folder
-from evote.wizard.runner import QuitSession, run_with_retry
-from evote.wizard.ui import GoBack, using_ui
 
 from .scripted_answers import answering
 

@@ -13,11 +13,11 @@ import pytest
 import time_machine
 from click.testing import CliRunner
 
+from evote._core.manifest.templates import QUESTION_TEMPLATES
+from evote._core.record.ballot_reference import bits_of_code, format_code
 from evote.ballot import Choice
 from evote.cli import main
 from evote.cli import voter as voter_commands
-from evote.manifest.templates import QUESTION_TEMPLATES
-from evote.record.ballot_reference import bits_of_code, format_code
 from support.simulator import OPENS
 
 from .conftest import DAY, contents, on_both_terminals, run, succeed

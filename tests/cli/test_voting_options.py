@@ -5,8 +5,8 @@ from __future__ import annotations
 
 import pytest
 
+from evote._core.manifest.templates import QUESTION_TEMPLATES, small_policy
 from evote.errors import EncodingError
-from evote.manifest.templates import QUESTION_TEMPLATES, small_policy
 from evote.office.review.checklist import check_set_up
 from support.questions import contest, named
 

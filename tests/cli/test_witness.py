@@ -16,18 +16,18 @@ from urllib.parse import urlsplit
 
 import pytest
 
-from evote._folder.http_fetch import HttpResponse
-from evote._folder.record_folder import RecordFolder, log_key
-from evote._folder.witness import client
-from evote._folder.witness.client import http_request
-from evote._folder.witness.quorum import count_cosignatures
-from evote._folder.witness.server import Witness
-from evote.crypto.cosignatures import WitnessKey, read_cosignatures
-from evote.crypto.signed_notes import NoteSigner
-from evote.crypto.signing import SigningKey
+from evote._core.crypto.cosignatures import WitnessKey, read_cosignatures
+from evote._core.crypto.signed_notes import NoteSigner
+from evote._core.crypto.signing import SigningKey
+from evote._core.record import paths
+from evote._core.record.checkpoint import Checkpoint
 from evote.errors import StorageError
-from evote.record import paths
-from evote.record.checkpoint import Checkpoint
+from evote.storage.election.http_fetch import HttpResponse
+from evote.storage.election.record_folder import RecordFolder, log_key
+from evote.storage.election.witness import client
+from evote.storage.election.witness.client import http_request
+from evote.storage.election.witness.quorum import count_cosignatures
+from evote.storage.election.witness.server import Witness
 from evote.storage.signing_key_files import load_key
 from support.honest_server import copy, set_up
 from support.ports import listening_socket, reserved_port

@@ -11,14 +11,12 @@ from types import SimpleNamespace
 import pytest
 import time_machine
 
-from evote._folder.manifest_draft_file import read_draft
-from evote._folder.trustee_inbox import inbox_folder
-from evote._folder.unsealed_key_record_reader import read_keys
+from evote._core.manifest.hospital_election_drafts import invented_demonstration_draft
+from evote._core.manifest.regime import REGIMES
+from evote._core.record.key_share import ShareDestruction
 from evote.cli.terminal.prompts import ask_new_code
 from evote.errors import ParameterError, StateError
 from evote.keys.dkg.session_parameters import Invitation
-from evote.manifest.hospital_election_drafts import invented_demonstration_draft
-from evote.manifest.regime import REGIMES
 from evote.office.archive.purge import hold_purge
 from evote.office.ceremony.share_files import read_share_file, recode_share_file
 from evote.office.ceremony.share_handover import record_common_folder, unclaimed_share_files
@@ -27,22 +25,24 @@ from evote.office.organiser_api import Office
 from evote.office.setup.candidate_list_editing import lists_to_draw
 from evote.office.setup.election_folder_creation import create_election_folder
 from evote.office.trustee.api import Trustee
+from evote.office.wizard import dkg_menus, dkg_steps
+from evote.office.wizard.dealer_key_generation_steps import deal_guided, hand_over_guided
+from evote.office.wizard.draft_display import show_draft
+from evote.office.wizard.election_setup_session import CeremonySession
+from evote.office.wizard.file_transfer import exchange_files, export_to_usb_drive
+from evote.office.wizard.lot_drawing_steps import run_drawings
+from evote.office.wizard.manual_lots import correction_menu
+from evote.office.wizard.result_steps import ResultSteps
+from evote.office.wizard.results_summary import show_contest_result
+from evote.office.wizard.runner import GuidedStep, QuitSession
+from evote.office.wizard.share_prompt import ConcurrentChange, SharePrompt
+from evote.office.wizard.tally import TallySession
+from evote.office.wizard.trustee_machine_session import run_trustee_session
+from evote.office.wizard.ui import GoBack, current_ui
 from evote.phrases import Phrase
-from evote.record.key_share import ShareDestruction
-from evote.wizard import dkg_menus, dkg_steps
-from evote.wizard.dealer_key_generation_steps import deal_guided, hand_over_guided
-from evote.wizard.draft_display import show_draft
-from evote.wizard.election_setup_session import CeremonySession
-from evote.wizard.file_transfer import exchange_files, export_to_usb_drive
-from evote.wizard.lot_drawing_steps import run_drawings
-from evote.wizard.manual_lots import correction_menu
-from evote.wizard.result_steps import ResultSteps
-from evote.wizard.results_summary import show_contest_result
-from evote.wizard.runner import GuidedStep, QuitSession
-from evote.wizard.share_prompt import ConcurrentChange, SharePrompt
-from evote.wizard.tally import TallySession
-from evote.wizard.trustee_machine_session import run_trustee_session
-from evote.wizard.ui import GoBack, current_ui
+from evote.storage.election.manifest_draft_file import read_draft
+from evote.storage.election.trustee_inbox import inbox_folder
+from evote.storage.election.unsealed_key_record_reader import read_keys
 from support.honest_server import ROLL
 from support.simulator import contest, draft
 
@@ -306,7 +306,7 @@ def test_only_a_later_session_offers_to_destroy_the_key_shares_that_are_left(at)
 
 
 def test_wizard_offers_works_council_key_share_destruction_after_expert_agrees(at, monkeypatch) -> None:
-    monkeypatch.setattr("evote.wizard.result_steps.regime_of", lambda _: REGIMES["fr-works-council"])
+    monkeypatch.setattr("evote.office.wizard.result_steps.regime_of", lambda _: REGIMES["fr-works-council"])
     folder = at("ended")
     for answer, is_offered in (("Each trustee keeps", False), ("The expert has agreed", True)):
         counted = tally_of(folder).counted

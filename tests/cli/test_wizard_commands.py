@@ -7,13 +7,13 @@ from pathlib import Path
 
 import pytest
 
-from evote._folder.manifest_draft_file import read_draft
 from evote.manifest import Draft
 from evote.office.lots.commit_reveal import DrawingTable
 from evote.office.setup.candidate_list_editing import lists_to_draw
 from evote.office.setup.election_folder_creation import create_election_folder
+from evote.office.wizard.lot_drawing_steps import run_drawings
+from evote.storage.election.manifest_draft_file import read_draft
 from evote.verify import audit_record
-from evote.wizard.lot_drawing_steps import run_drawings
 from support.honest_server import copy, set_up
 from support.shared import built_once
 from support.simulator import contest, draft

@@ -12,8 +12,8 @@ from pathlib import Path
 
 import pytest
 
-from evote._folder.manifest_draft_file import read_draft
-from evote._folder.unsealed_key_record_reader import read_keys
+from evote.storage.election.manifest_draft_file import read_draft
+from evote.storage.election.unsealed_key_record_reader import read_keys
 from support.terminal import BaseTerminal
 from terminal_faults.shell_terminal import Window
 

@@ -13,8 +13,8 @@ from starlette.responses import JSONResponse, Response
 from starlette.staticfiles import StaticFiles
 
 from evote import BallotBox, Office
+from evote._core.manifest.answers import Answer
 from evote.ballot import BallotChecker
-from evote.manifest.answers import Answer
 from support import honest_server
 from support.credentials import Issuer
 from support.node import CLIENT, ROOT

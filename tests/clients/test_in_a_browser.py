@@ -15,8 +15,8 @@ from starlette.requests import Request
 from starlette.responses import HTMLResponse
 from starlette.staticfiles import StaticFiles
 
+from evote._core.record.ballot_reference import Dispute
 from evote.box import BallotBox
-from evote.record.ballot_reference import Dispute
 from support import honest_server as office
 from support.waiting import DEADLINE
 from support.web_api import current_plan, make_app, serve

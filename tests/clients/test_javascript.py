@@ -14,17 +14,17 @@ from pathlib import Path
 import pytest
 from benchmarks.browser import bench_election, election_files
 
+from evote._core.crypto.fixed_base_exponentiation import base_table
+from evote._core.encoding.base64url import encode_base64url
+from evote._core.encoding.canonical_document_base import canonical_json
+from evote._core.proofs.ballot_validity import find_invalid_selections
+from evote._core.record.ballot import Ballot, Slot
+from evote._core.record.keys import KeyRecord
+from evote._core.record.sealed_election_data import PublicElection
+from evote._core.record.signed_acts import Seal
 from evote.ballot import Choice, encrypt_ballot
-from evote.crypto.fixed_base_exponentiation import base_table
 from evote.encoding import decode_base64url
-from evote.encoding.base64url import encode_base64url
-from evote.encoding.canonical_document_base import canonical_json
 from evote.manifest import Manifest
-from evote.proofs.ballot_validity import find_invalid_selections
-from evote.record.ballot import Ballot, Slot
-from evote.record.keys import KeyRecord
-from evote.record.sealed_election_data import PublicElection
-from evote.record.signed_acts import Seal
 from support.node import CLIENT, FRUGAL, ROOT, npm, run
 
 IN_DEFAULT_TIER = ("vectors", "audit", "credentials", "rankings", "order")

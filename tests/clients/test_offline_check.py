@@ -11,8 +11,8 @@ from pathlib import Path
 
 import pytest
 
+from evote._core.record.signed_acts import MinutesAct
 from evote.cli.verify.selftest_specimens import Specimen
-from evote.record.signed_acts import MinutesAct
 from records.selftest_archive import unpacked
 from support.offline_check import answers_to
 

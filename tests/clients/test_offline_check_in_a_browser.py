@@ -10,7 +10,7 @@ from pathlib import Path
 import pytest
 from playwright.sync_api import Browser
 
-from evote.record.signed_acts import MinutesAct
+from evote._core.record.signed_acts import MinutesAct
 from evote.storage import read_files
 from records.selftest_archive import unpacked
 from support.browser_trustee import BrowserTrustee, ChromiumTab

@@ -13,13 +13,13 @@ from types import SimpleNamespace
 import pytest
 
 from clients.test_trustee_verification import outcomes_of, visit
-from evote.encoding.canonical_document_base import canonical_json
+from evote._core.encoding.canonical_document_base import canonical_json
+from evote._core.manifest.ballot_encoding_plan import QuestionCount
+from evote._core.protocol.outcome_derivation import _apply_rule, _outcome_context, _valid_votes
+from evote._core.protocol.sum_verification import ContestCount
+from evote._core.record.tally import ListOutcome, QuestionOutcome
 from evote.errors import StateError
 from evote.manifest import QuestionContest, SeatsRule
-from evote.manifest.ballot_encoding_plan import QuestionCount
-from evote.protocol.outcome_derivation import _apply_rule, _outcome_context, _valid_votes
-from evote.protocol.sum_verification import ContestCount
-from evote.record.tally import ListOutcome, QuestionOutcome
 from records.honest import sealed
 from records.hostile import outcome_with
 from records.test_question_outcomes import EMPTY, SHARES, Json, random_count, random_question, share

@@ -14,17 +14,17 @@ import gmpy2
 import pytest
 from benchmarks.browser import election_files
 
+from evote._core.crypto.fixed_base_exponentiation import base_table
+from evote._core.encoding.base64url import encode_base64url
+from evote._core.manifest.ballot_encoding_plan import Label, plan_ballot
+from evote._core.manifest.contests import AnyContest
+from evote._core.proofs.ballot_statement import Form
+from evote._core.proofs.ballot_validity import SelectionStatement, find_invalid_selections
+from evote._core.record.ballot import Ballot, Slot
 from evote.ballot import encrypt_ballot
-from evote.crypto.fixed_base_exponentiation import base_table
 from evote.encoding import decode_base64url
-from evote.encoding.base64url import encode_base64url
 from evote.errors import ParameterError
 from evote.manifest import Question, QuestionContest
-from evote.manifest.ballot_encoding_plan import Label, plan_ballot
-from evote.manifest.contests import AnyContest
-from evote.proofs.ballot_statement import Form
-from evote.proofs.ballot_validity import SelectionStatement, find_invalid_selections
-from evote.record.ballot import Ballot, Slot
 from support import simulator
 from support.forgery import deal_by_hand
 from support.node import run

@@ -8,8 +8,8 @@ from pathlib import Path
 
 import pytest
 
+from evote._core.manifest.result_rules import AnswerRule
 from evote.box import BallotBox
-from evote.manifest.result_rules import AnswerRule
 from support import honest_server, questions, simulator
 from support.node import CLIENT, run
 from support.web_api import current_plan, make_app, serve

@@ -13,7 +13,7 @@ from starlette.responses import HTMLResponse
 from starlette.staticfiles import StaticFiles
 
 from evote import BallotBox
-from evote.manifest.templates import sample_key_policy
+from evote._core.manifest.templates import sample_key_policy
 from support import web_api
 from support.hosted import HostedElection, hosted_draft
 from support.known_primes import known_primes

@@ -8,12 +8,13 @@ from pathlib import Path
 import pytest
 
 from clients.test_trustee_verification import Outcome, outcomes_of, visit
-from evote.crypto.big_integer_arithmetic import mpz
-from evote.crypto.paillier_public_key import verification_base
-from evote.proofs.decryption import DecryptionProof, DecryptionStatement, decryption_challenge
-from evote.protocol.sum_verification import sum_context
-from evote.record import DecryptionShare, Sum, paths
-from evote.record.keys import ProvenShare
+from evote._core.crypto.big_integer_arithmetic import mpz
+from evote._core.crypto.paillier_public_key import verification_base
+from evote._core.proofs.decryption import DecryptionProof, DecryptionStatement, decryption_challenge
+from evote._core.protocol.sum_verification import sum_context
+from evote._core.record import paths
+from evote._core.record.keys import ProvenShare
+from evote.record import DecryptionShare, Sum
 from support.simulator import LAWFUL, World, contest, small_world
 
 pytestmark = pytest.mark.smoke

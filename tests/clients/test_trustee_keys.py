@@ -24,14 +24,14 @@ from typing import Any, get_args
 import pytest
 
 from evote import KeyPolicy, ParameterError, verify_record
-from evote.crypto.password_encryption import PasswordCost, _code_bytes
-from evote.encoding.base64url import encode_base64url
-from evote.encoding.canonical_document_base import canonical_json
+from evote._core.crypto.password_encryption import PasswordCost, _code_bytes
+from evote._core.encoding.base64url import encode_base64url
+from evote._core.encoding.canonical_document_base import canonical_json
+from evote._core.manifest.trustee_threshold_policy import ShapeRule, verify_policy
 from evote.keys.dealer import deal_keys
 from evote.keys.dkg.cheater_identification import BlameVerdict, OpenedAttempt, assign_blame
 from evote.keys.dkg.session_parameters import Invitation
 from evote.keys.share_encryption import seal_key_share
-from evote.manifest.trustee_threshold_policy import ShapeRule, verify_policy
 from evote.office.remote.snapshot import RemoteDuty
 from evote.office.trustee.proposal import read_verified_closing
 from evote.verify.report import no_progress

@@ -14,9 +14,9 @@ from pathlib import Path
 import pytest
 
 from evote import BallotBox, Choice, KeyPolicy
+from evote._core.protocol import outcome_derivation
 from evote.manifest import Contest
 from evote.office.archive.purge import hold_purge
-from evote.protocol import outcome_derivation
 from support import webdriver
 from support.accessibility import axe, axe_faults  # noqa: F401 - fixture
 from support.all_question_kinds import CHOSEN, CONTESTS, LIST_B, OTHERS

@@ -11,11 +11,11 @@ from pathlib import Path
 import pytest
 
 from evote import BallotBox, Choice, KeyPolicy, encrypt_ballot
-from evote._folder.file_closure_markers import record_provisional_result
 from evote.manifest import Contest
 from evote.office import prepare_duty
 from evote.office.remote.file_closure import FileClosure
 from evote.office.spare import attach_spare
+from evote.storage.election.file_closure_markers import record_provisional_result
 from support.accessibility import axe, axe_faults  # noqa: F401 - fixture
 from support.browser_trustee import BrowserTrustee
 from support.hosted import OPENS, TRUSTEES, HostedElection, hosted_draft

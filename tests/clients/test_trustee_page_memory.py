@@ -13,7 +13,7 @@ from pathlib import Path
 import pytest
 
 from evote import BallotBox, Choice, encrypt_ballot
-from evote._folder.acts_awaiting_signatures import ActsFolder
+from evote.storage.election.acts_awaiting_signatures import ActsFolder
 from support.accessibility import axe, axe_faults  # noqa: F401 - fixture
 from support.hosted import GRACE_ENDS, OPENS, HostedElection, hosted_draft
 from support.paper import ONE_MORE, paper_at  # noqa: F401 - fixture

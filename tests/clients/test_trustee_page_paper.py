@@ -10,7 +10,7 @@ import pytest
 
 from clients.test_trustee_page_endings import download, examine, shares_made
 from evote import BallotBox, encrypt_ballot
-from evote.documents.paper_form import count_sheet
+from evote.office.documents.paper_form import count_sheet
 from support.accessibility import axe  # noqa: F401 - fixture
 from support.browser_trustee import BrowserTrustee
 from support.hosted import CLOSES, HostedElection

@@ -11,7 +11,7 @@ from pathlib import Path
 import pytest
 
 from evote import BallotBox, Choice, encrypt_ballot
-from evote.record.signed_acts import MinutesAct
+from evote._core.record.signed_acts import MinutesAct
 from support.accessibility import axe, axe_faults  # noqa: F401 - fixture
 from support.browser_trustee import STORED, BrowserTrustee
 from support.hosted import HostedElection

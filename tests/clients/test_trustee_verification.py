@@ -15,15 +15,15 @@ from typing import Any
 import pytest
 from benchmarks.synthetic import BallotFactory
 
-from evote._folder.acts_awaiting_signatures import ActsFolder
+from evote._core.encoding.canonical_document_base import canonical_json
+from evote._core.manifest.roll_commitment import roll_digest
+from evote._core.record.amendments import HoursChange
+from evote._core.record.log_entry import Kind
+from evote._core.record.operations_audit_log import withdrawal
+from evote._core.record.signed_acts import Closing, Opening
 from evote.encoding import decode_base64url
-from evote.encoding.canonical_document_base import canonical_json
-from evote.manifest.roll_commitment import roll_digest
 from evote.record import Seal
-from evote.record.amendments import HoursChange
-from evote.record.log_entry import Kind
-from evote.record.operations_audit_log import withdrawal
-from evote.record.signed_acts import Closing, Opening
+from evote.storage.election.acts_awaiting_signatures import ActsFolder
 from evote.verify import verify_closing
 from records.selftest_archive import unpacked
 from support.hosted import HostedElection, hosted_draft

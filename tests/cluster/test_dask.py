@@ -16,9 +16,9 @@ from pathlib import Path
 
 import pytest
 
+from evote._core.encoding.base64url import encode_base64url
+from evote._core.encoding.canonical_document_base import canonical_json
 from evote.encoding import decode_base64url
-from evote.encoding.base64url import encode_base64url
-from evote.encoding.canonical_document_base import canonical_json
 from evote.verify import Engine, VerifyOptions, audit_record
 from support.simulator import World, contest, draft, sealed_manifest
 from support.waiting import DEADLINE, wait_until
@@ -195,7 +195,7 @@ def test_frozen_dask_scheduler_or_worker_does_not_change_verdict(world, expected
     assert any("verified here" in note for note in notes)
 
 
-LENIENT = "from evote.protocol import ballot_verification; from evote.verify.parallel import engine; ballot_verification.find_invalid_selections = lambda _: {}; "
+LENIENT = "from evote._core.protocol import ballot_verification; from evote.verify.parallel import engine; ballot_verification.find_invalid_selections = lambda _: {}; "
 PAUSED = """import distributed
 for one in distributed.Worker._instances:
     one.memory_manager.memory_pause_fraction = False

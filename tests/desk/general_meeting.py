@@ -8,8 +8,8 @@ from datetime import UTC, datetime
 from pathlib import Path
 
 from evote import BallotBox, Choice, Office, encrypt_ballot
-from evote.demo.scripted_bureau import hold_ceremony
-from evote.manifest.templates import small_list_election
+from evote._core.manifest.templates import small_list_election
+from evote.testing.demo.scripted_bureau import hold_ceremony
 from support.desk_client import NOW, Desk, Laptop
 from support.desk_data import STICKS, electors_table
 from support.desk_wizard import Room

@@ -107,7 +107,7 @@ def test_session_outlasts_a_slow_archive(desk: Desk) -> None:
         Session.objects.filter(expire_date__lt=timezone.now() + timedelta(minutes=20)).delete()
         return {}, True
 
-    with patch("evote.documents.render.render_documents", outlast_the_idle_timeout):
+    with patch("evote.office.documents.render.render_documents", outlast_the_idle_timeout):
         assert "Write down the archive codes" in desk.fill(KEEPERS).press("Make the archive").text
 
 

@@ -17,8 +17,8 @@ from desk.test_hosted_election import SUBMIT, prepare_lists, prepare_meeting
 from desk.test_organiser_accounts import act, join
 from desk.test_sign_in_by_link import voter_page
 from evote import StateError
-from evote._folder.replaced_folder import mark_replaced
-from evote._folder.spare_folder import SPARE_FILE
+from evote.storage.election.replaced_folder import mark_replaced
+from evote.storage.election.spare_folder import SPARE_FILE
 from evote.storage.files import write_durably
 from support.hosted_desk import BUREAU, hosting
 

@@ -7,10 +7,10 @@ from pathlib import Path
 
 import pytest
 
+from evote._core.manifest.templates import QUESTION_TEMPLATES, invent_candidates, small_list_election
 from evote.errors import EvoteError
 from evote.manifest import Draft, Question, Threshold
-from evote.manifest.templates import QUESTION_TEMPLATES, invent_candidates, small_list_election
-from evote.tables.reading import TableReader
+from evote.storage.tables.reading import TableReader
 from support.desk_client import NOW
 from voting_site.desk.election_templates import TEMPLATES
 from voting_site.desk.prepare import ballot_buttons, ballot_form

@@ -11,8 +11,8 @@ import pytest
 from bs4 import BeautifulSoup
 
 from evote import Office
+from evote._core.manifest.templates import QUESTION_TEMPLATES, small_list_election
 from evote.manifest import Draft
-from evote.manifest.templates import QUESTION_TEMPLATES, small_list_election
 from support.desk_client import NOW, Laptop
 from support.desk_data import PDF, candidates_table
 

@@ -19,9 +19,9 @@ from django.core.management import CommandError, call_command
 
 from desk.test_close_file import CLOSE, ERASED, holding
 from desk.test_hosted_election import SUBMIT, prepare_meeting, sealed, site  # noqa: F401 - fixtures
-from evote._folder.replaced_folder import mark_replaced
-from evote._folder.spare_folder import REPLACED_FILE
 from evote.errors import StateError
+from evote.storage.election.replaced_folder import mark_replaced
+from evote.storage.election.spare_folder import REPLACED_FILE
 from evote.web._hosting.jobs.advance import advance_vote
 from support.hosted_desk import OPENS, Site
 from support.waiting import DEADLINE

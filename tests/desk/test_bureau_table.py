@@ -5,8 +5,8 @@
 from __future__ import annotations
 
 from desk.test_hosted_election import site  # noqa: F401 - a fixture
-from evote._readers.bureau_table import read_bureau
-from evote.manifest.civil_service_policy import civil_service_policy
+from evote._core.manifest.civil_service_policy import civil_service_policy
+from evote.office.readers.bureau_table import read_bureau
 from support.desk_client import Desk, Laptop
 from support.hospital_desk import FILES, OPTIONS
 from support.hosted_desk import Site

@@ -9,10 +9,10 @@ import pytest
 
 from desk.test_hosted_election import next_step
 from desk.test_time_to_finish import voting  # noqa: F401
-from evote._folder.log_writer import LogWriter
+from evote._core.record.log_entry import LogPhase
 from evote.office import Exchange
 from evote.office.remote import steps
-from evote.record.log_entry import LogPhase
+from evote.storage.election.log_writer import LogWriter
 from evote.web._hosting.jobs.advance import advance_vote
 from support.hosted_desk import HOUR, OPENS, Site
 

@@ -11,8 +11,8 @@ import pytest
 from django.test import override_settings
 
 from desk.test_hosted_election import SUBMIT, prepare_meeting
-from evote._folder.operations_journal import read_chain
 from evote.errors import StateError
+from evote.storage.election.operations_journal import read_chain
 from support.desk_data import text_of_pdf
 from support.hosted_desk import CLOSES, DAY, OPENS, Site, hosting
 
@@ -60,7 +60,8 @@ def test_new_mail_server_takes_the_password_and_enters_log_and_minutes(site: Sit
     assert "Type your password" in desk.fill(mail_host="mine.example.org").press(SAVE).text
     assert "not your password" in desk.fill(own_password="a guess").press(SAVE).text
     with patch(
-        "evote._folder.operations_journal.Journal.record", side_effect=StateError("Full.", check="EVT-2")
+        "evote.storage.election.operations_journal.Journal.record",
+        side_effect=StateError("Full.", check="EVT-2"),
     ):
         assert "could not be entered" in desk.fill(own_password=PASSWORD).press(SAVE).text
     assert "could not be logged: Full." in caplog.text

@@ -11,10 +11,10 @@ import pytest
 
 from desk.test_hosted_election import SUBMIT, TWO_LISTS, deal_key, prepare_meeting, site  # noqa: F401 - a fixture
 from evote import BallotBox, Choice, audit_record, encrypt_ballot
-from evote._folder.file_closure_markers import record_provisional_result
+from evote._core.manifest.templates import referendum, sample_key_policy
 from evote.errors import StateError
-from evote.manifest.templates import referendum, sample_key_policy
 from evote.office.remote.file_closure import FileClosure
+from evote.storage.election.file_closure_markers import record_provisional_result
 from support.desk_archive import verify_archive
 from support.folders import copy_folder
 from support.form_client import Tab

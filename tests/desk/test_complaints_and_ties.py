@@ -13,7 +13,9 @@ RECORD = "Record the complaint"
 
 
 def test_complaints_and_blocked_accounts_reach_the_minutes_without_names(tmp_path: Path, monkeypatch) -> None:
-    monkeypatch.setattr("evote.documents.render.render_pdf", lambda _: b"%PDF")  # only the HTML is read
+    monkeypatch.setattr(
+        "evote.office.documents.render.render_pdf", lambda _: b"%PDF"
+    )  # only the HTML is read
     with hosting(tmp_path) as site:
         from voting_site.accounts.models import Account
         from voting_site.models import HelpDeskAction

@@ -8,7 +8,7 @@ import pytest
 
 from desk import works_council
 from desk.test_hosted_election import MEMBERS, SUBMIT, prepare_lists, prepare_meeting, sealed, site  # noqa: F401
-from evote.manifest.regime import is_second_round
+from evote._core.manifest.regime import is_second_round
 from evote.office.setup.works_council import WorksCouncil
 from support.desk_client import Desk, laptop
 from support.hosted_desk import BUREAU, CLOSES, OPENS, Site

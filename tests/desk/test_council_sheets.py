@@ -11,7 +11,7 @@ from bs4 import BeautifulSoup
 from cli.conftest import run, succeed
 from desk import general_meeting, works_council
 from evote import BallotBox, Choice, encrypt_ballot
-from evote.documents.works_council_details import EMPLOYER_FIELDS, DetailField
+from evote.office.documents.works_council_details import EMPLOYER_FIELDS, DetailField
 from evote.office.setup.works_council import WorksCouncil
 from support.desk_client import Laptop, laptop, server
 from support.desk_data import text_of_pdf

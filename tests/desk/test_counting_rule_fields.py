@@ -9,8 +9,8 @@ from pathlib import Path
 import pytest
 from django.template.loader import render_to_string
 
+from evote._core.manifest.templates import QUESTION_TEMPLATES, small_list_election
 from evote.manifest import Draft, Threshold
-from evote.manifest.templates import QUESTION_TEMPLATES, small_list_election
 from support.desk_client import NOW
 from voting_site.desk.prepare.ballot_form import OptionForm, ballot_like
 from voting_site.desk.prepare.ballot_form_to_draft import with_ballots

@@ -11,9 +11,9 @@ from pathlib import Path
 import pytest
 
 from dkg.trustee_processes import CeremonyProcesses
-from evote._folder.unsealed_key_record_reader import read_keys
 from evote.office.ceremony.share_files import read_share_file
-from evote.wizard import dkg_steps
+from evote.office.wizard import dkg_steps
+from evote.storage.election.unsealed_key_record_reader import read_keys
 from support.desk_client import Laptop
 from support.desk_data import HOLDERS
 from support.dkg import bureau_of

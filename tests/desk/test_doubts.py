@@ -9,13 +9,13 @@ from click.testing import CliRunner
 from desk.test_hosted_election import SUBMIT, site  # noqa: F401 - a fixture
 from desk.test_simple_vote import MEETING, REVIEW, begin
 from evote import Office
+from evote._core.manifest.templates import QUESTION_TEMPLATES, small_list_election
 from evote.cli import main
 from evote.cli.setup_files import SetUpFiles
 from evote.errors import ParameterError
 from evote.languages import translate
 from evote.manifest import Contest
-from evote.manifest.templates import QUESTION_TEMPLATES, small_list_election
-from evote.tables.reading import TableReader
+from evote.storage.tables.reading import TableReader
 from support.hosted import hosted_draft
 from support.small_election import OPENS
 

@@ -10,9 +10,9 @@ import pytest
 import time_machine
 
 from desk import general_meeting
-from evote.manifest.hospital_election_drafts import cspm_2024
-from evote.manifest.templates import QUESTION_TEMPLATES, small_list_election
-from evote.params import DEFAULT_PARAMETERS
+from evote._core.manifest.hospital_election_drafts import cspm_2024
+from evote._core.manifest.templates import QUESTION_TEMPLATES, small_list_election
+from evote._core.params import DEFAULT_PARAMETERS
 from support.desk_client import NOW, Laptop, laptop
 from support.desk_data import HOLDERS
 from support.form_client import text_of

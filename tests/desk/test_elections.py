@@ -16,9 +16,9 @@ import pytest
 from django.test import override_settings
 
 from evote import Office
-from evote.box.stores.database_locations import STORES_FILE
+from evote._core.manifest.templates import small_list_election
 from evote.errors import WrongFile
-from evote.manifest.templates import small_list_election
+from evote.office.box.stores.database_locations import STORES_FILE
 from evote.storage.files import try_lock
 from support.desk_client import NOW, Laptop
 from voting_site.desk import election_folders, encrypted_election_transfer

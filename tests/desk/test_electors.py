@@ -7,8 +7,8 @@ import re
 
 import pytest
 
-from evote.manifest.templates import QUESTION_TEMPLATES, small_list_election
-from evote.tables.reading import TableReader
+from evote._core.manifest.templates import QUESTION_TEMPLATES, small_list_election
+from evote.storage.tables.reading import TableReader
 from support.desk_client import NOW, Laptop
 from support.desk_data import TITLES, electors_table
 from support.form_client import text_of

@@ -6,8 +6,8 @@ from __future__ import annotations
 import pytest
 
 from cli.conftest import succeed
-from evote.manifest.templates import QUESTION_TEMPLATES
-from evote.wizard import roll_reading
+from evote._core.manifest.templates import QUESTION_TEMPLATES
+from evote.office.wizard import roll_reading
 from support.desk_client import NOW, Laptop
 from support.rolls import voter_ids
 from support.spreadsheets import TABLES

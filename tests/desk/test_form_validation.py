@@ -9,10 +9,10 @@ from io import BytesIO
 import pytest
 import time_machine
 
+from evote._core.manifest.templates import small_list_election
+from evote._core.params import MAX_GROUP_SIZE
 from evote.languages import using_zone
-from evote.manifest.templates import small_list_election
-from evote.params import MAX_GROUP_SIZE
-from evote.tables.row_errors import BadLine
+from evote.storage.tables.row_errors import BadLine
 from support.desk_client import NOW
 from voting_site import form_validation, time_zones
 from voting_site.desk.prepare import key_policy_form, timetable_form

@@ -45,7 +45,7 @@ let left = 2;
 window.crypto.getRandomValues = (bytes) =>
   /Participant/.test(new Error().stack) && left ? bytes.fill(secret + left--) : random(bytes);"""
 FIXED_IN_A_TERMINAL = """import runpy
-from evote.crypto.signing import SigningKey
+from evote._core.crypto.signing import SigningKey
 from evote.keys.dkg.participant import DkgParticipant
 DkgParticipant.__init__.__defaults__ = (bytes([32]) * 32, SigningKey.from_seed(bytes([31]) * 32))
 runpy.run_module("evote", run_name="__main__")"""

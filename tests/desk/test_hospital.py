@@ -15,11 +15,11 @@ from tests.cli.conftest import succeed
 
 from desk.test_hosted_election import site  # noqa: F401
 from evote import BallotBox, Choice, encrypt_ballot
-from evote._readers.roll.eligibility_rules import EligibilityRules
-from evote._readers.roll.prepared_roll import PreparedRoll
-from evote._readers.roll.reading import read_roll
-from evote.manifest.hospital_election_drafts import hospital_draft
-from evote.record.roll import Roll
+from evote._core.manifest.hospital_election_drafts import hospital_draft
+from evote._core.record.roll import Roll
+from evote.office.readers.roll.eligibility_rules import EligibilityRules
+from evote.office.readers.roll.prepared_roll import PreparedRoll
+from evote.office.readers.roll.reading import read_roll
 from support.desk_archive import verify_archive
 from support.desk_client import NOW, Laptop
 from support.desk_data import text_of_pdf

@@ -119,7 +119,7 @@ def sealed(tmp_path_factory: pytest.TempPathFactory, tmp_path: Path) -> Iterator
 
 
 def test_organiser_is_mailed_of_a_gap_and_answers_it_on_the_desk(sealed: Site, monkeypatch) -> None:
-    monkeypatch.setattr("evote.protocol.gaps._MODES", ("TEST",))
+    monkeypatch.setattr("evote._core.protocol.gaps._MODES", ("TEST",))
     sealed.return_at(OPENS)
     desk = sealed.return_at(CLOSES + HOUR)
     assert "Nothing is counted until you continue" in next_step(desk)

@@ -10,10 +10,10 @@ import pytest
 from click.testing import CliRunner
 
 from evote import Office
+from evote._core.encoding.text_decoding import name_key
+from evote._core.manifest.templates import QUESTION_TEMPLATES
 from evote.cli import main
-from evote.encoding.text_decoding import name_key
-from evote.manifest.templates import QUESTION_TEMPLATES
-from evote.tables.line_report import format_lines
+from evote.storage.tables.line_report import format_lines
 from support.desk_client import NOW, Laptop
 from support.people_layouts import random_layout, random_typed_list
 from voting_site.desk.election_folders import DeskElection

@@ -7,7 +7,7 @@ import pytest
 
 from cli.conftest import run, succeed
 from evote import Office
-from evote.manifest.templates import QUESTION_TEMPLATES, works_council
+from evote._core.manifest.templates import QUESTION_TEMPLATES, works_council
 from support.desk_client import NOW
 from support.spreadsheets import TABLES
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 
 import pytest
 
-from evote.manifest.templates import QUESTION_TEMPLATES, small_list_election
+from evote._core.manifest.templates import QUESTION_TEMPLATES, small_list_election
 from support.desk_client import NOW, Laptop
 from support.desk_data import PDF
 from support.form_client import text_of

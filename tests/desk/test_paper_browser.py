@@ -19,7 +19,7 @@ from playwright.sync_api import Browser, Page, expect
 
 from desk.test_endings_browser import examine, wait_for_mail
 from evote import Choice, Office, Slot, encrypt_ballot
-from evote.documents.paper_form import count_as_text
+from evote.office.documents.paper_form import count_as_text
 from support.browser_trustee import BrowserTrustee, ChromiumTab, make_key
 from support.desk_data import text_of_pdf
 from support.form_client import Tab

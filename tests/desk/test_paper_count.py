@@ -15,9 +15,9 @@ from django.core import mail
 
 from desk import general_meeting, works_council
 from desk.test_hosted_election import MEMBERS, SUBMIT, TWO_LISTS, deal_key, next_step, site  # noqa: F401
-from evote.documents.paper_form import read_count
 from evote.errors import CouldNotCheck
 from evote.manifest import Option
+from evote.office.documents.paper_form import read_count
 from support.desk_client import Desk, Laptop
 from support.desk_data import text_of_pdf
 from support.hosted_desk import (
@@ -147,7 +147,7 @@ def test_with_server_held_key_organiser_prints_corrects_and_confirms(counting: S
     counting.tick()  # a restarted site does not ask again
     assert not any("Print the attendance list" in sent.subject for sent in mail.outbox)
     assert "Voted online" in text_of_pdf(copy.copy(desk).press("Print the attendance").response.content)
-    with patch("evote.documents.pdf._typeset_in_child", side_effect=CouldNotCheck("", check="DOC-3")):
+    with patch("evote.office.documents.pdf._typeset_in_child", side_effect=CouldNotCheck("", check="DOC-3")):
         assert b"Voted online" in copy.copy(desk).press("Print the attendance").response.content
     desk.follow(ENTER).save(FIGURES).press(COUNT)
     assert "Elected: Ada Roy" in counting.look().page.find(id="results").text

@@ -15,10 +15,10 @@ from desk.test_ballot_page import complete
 from desk.test_endings import voters_read
 from desk.test_endings_browser import examine
 from desk.test_hosted_election import SUBMIT, deal_key, next_step, prepare_meeting, site  # noqa: F401
-from evote.box.last_names import read_last_names
-from evote.documents.paper_form import read_count
+from evote._core.record.attendance import AttendanceNote
 from evote.office import Exchange
-from evote.record.attendance import AttendanceNote
+from evote.office.box.last_names import read_last_names
+from evote.office.documents.paper_form import read_count
 from support.accessibility import axe  # noqa: F401 - a fixture
 from support.desk_client import Desk, Laptop
 from support.desk_data import text_of_pdf

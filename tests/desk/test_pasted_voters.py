@@ -10,9 +10,9 @@ from unittest.mock import Mock
 
 import pytest
 
+from evote._core.manifest.templates import QUESTION_TEMPLATES
 from evote.errors import ParameterError
-from evote.manifest.templates import QUESTION_TEMPLATES
-from evote.tables.reading import TableReader
+from evote.storage.tables.reading import TableReader
 from support.desk_client import NOW, Laptop, server
 from support.form_client import text_of
 from voting_site.desk.election_folders import DeskElection

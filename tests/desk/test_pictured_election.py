@@ -6,7 +6,7 @@ from __future__ import annotations
 from pathlib import Path
 
 from evote import Office
-from evote.manifest.templates import invented_trustees, sample_key_policy, small_policy, works_council
+from evote._core.manifest.templates import invented_trustees, sample_key_policy, small_policy, works_council
 from evote.office import read_roll
 from support.desk_data import candidates_table
 from support.hosted_preparation import TRUSTEES, electors_table

@@ -5,9 +5,9 @@ from __future__ import annotations
 
 import pytest
 
-from evote.manifest.templates import small_list_election
-from evote.tables.postal_columns import POSTAL_COLUMNS, POSTAL_NAMES, postal_address
-from evote.tables.reading import TableReader
+from evote._core.manifest.templates import small_list_election
+from evote.storage.tables.postal_columns import POSTAL_COLUMNS, POSTAL_NAMES, postal_address
+from evote.storage.tables.reading import TableReader
 from support.desk_client import NOW, Laptop
 from voting_site.desk.election_folders import DeskElection
 from voting_site.desk.roll import voter_import

@@ -8,7 +8,7 @@ from datetime import UTC, datetime
 import pytest
 import time_machine
 
-from evote.manifest.templates import QUESTION_TEMPLATES, small_list_election
+from evote._core.manifest.templates import QUESTION_TEMPLATES, small_list_election
 from support.desk_client import NOW, Laptop
 from support.desk_data import workbook
 from support.form_client import text_of
@@ -131,7 +131,7 @@ def test_review_warns_of_more_seats_than_candidates(at: Laptop) -> None:
 
 @pytest.mark.e2e
 def test_import_and_review_warn_of_names_without_font(at: Laptop, monkeypatch) -> None:
-    monkeypatch.setattr("evote.documents.missing_font_check._can_print", lambda _: False)
+    monkeypatch.setattr("evote.office.documents.missing_font_check._can_print", lambda _: False)
     assert "no font for 王芳" in at.begin("board").read("Nom\n王芳\n".encode()).text
     assert "fonts-noto" in at.save({"b0-0-seats": 1}).step("review/").text
 

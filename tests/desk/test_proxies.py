@@ -77,7 +77,7 @@ def test_organiser_registers_proxies_holder_votes_and_giver_revokes(tmp_path: Pa
         site.return_at(CLOSES + HOUR)
         listed = text_of_pdf(site.look().press("Download the attendance list").response.content)
         assert all(words in listed for words in ("Present or represented", "Represented by M1 (1)"))
-        with patch("evote.documents.long_pdf._CELLS_PER_PART", 12):
+        with patch("evote.office.documents.long_pdf._CELLS_PER_PART", 12):
             in_parts = site.look().press("Download the attendance list").response.content
         assert (in_parts[:4], b"pdfuaid" in in_parts) == (b"%PDF", False)
         assert "Represented by M1 (1)" in text_of_pdf(in_parts)

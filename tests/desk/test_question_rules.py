@@ -7,8 +7,8 @@ import hashlib
 
 import pytest
 
-from evote.manifest.templates import QUESTION_TEMPLATES, small_list_election
-from evote.seats.majority_and_motion_results import motion_result
+from evote._core.manifest.templates import QUESTION_TEMPLATES, small_list_election
+from evote._core.seats.majority_and_motion_results import motion_result
 from support.desk_client import NOW, Laptop
 from support.desk_data import PDF
 from support.form_client import text_of

@@ -7,8 +7,8 @@ from pathlib import Path
 
 import pytest
 
+from evote._core.manifest.templates import QUESTION_TEMPLATES
 from evote.manifest import JudgmentRule, Option, Question, RankingRule
-from evote.manifest.templates import QUESTION_TEMPLATES
 from support.desk_client import NOW, Desk, Laptop, server
 from support.desk_data import PDF
 from support.form_client import text_of

@@ -13,10 +13,10 @@ import pytest
 from cli.test_counting_rules import said
 from desk.test_hosted_election import site  # noqa: F401
 from evote import Draft, KeyPolicy, Office, ParameterError
-from evote.documents.short_minutes import has_short_minutes
-from evote.manifest.explicit_rule_defaults import complete_draft, format_version
-from evote.manifest.regime import audience_contests, council_contests, regime_of, round_of
-from evote.manifest.templates import QUESTION_TEMPLATES, small_list_election
+from evote._core.manifest.explicit_rule_defaults import complete_draft, format_version
+from evote._core.manifest.regime import audience_contests, council_contests, regime_of, round_of
+from evote._core.manifest.templates import QUESTION_TEMPLATES, small_list_election
+from evote.office.documents.short_minutes import has_short_minutes
 from evote.web import Elections
 from support.desk_client import Desk
 from support.hosted_desk import Site

@@ -10,9 +10,9 @@ import pytest
 import time_machine
 
 from desk import general_meeting
-from evote._folder.unsealed_key_record_reader import is_key_dealt
-from evote.manifest.templates import QUESTION_TEMPLATES
-from evote.wizard.runner import QuitSession
+from evote._core.manifest.templates import QUESTION_TEMPLATES
+from evote.office.wizard.runner import QuitSession
+from evote.storage.election.unsealed_key_record_reader import is_key_dealt
 from support.desk_client import NOW, Laptop, laptop
 from support.django_in_process import configured, site_application
 from support.form_client import Tab

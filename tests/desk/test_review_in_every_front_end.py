@@ -7,8 +7,8 @@ from contextlib import closing
 
 from click.testing import CliRunner
 
+from evote._core.manifest.templates import small_list_election
 from evote.cli import main
-from evote.manifest.templates import small_list_election
 from evote.notices import collect_notices
 from evote.office import Exchange
 from evote.office.review import checks as review

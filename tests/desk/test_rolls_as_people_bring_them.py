@@ -9,7 +9,7 @@ import pytest
 
 from cli.conftest import run
 from evote import Office
-from evote.manifest.templates import QUESTION_TEMPLATES
+from evote._core.manifest.templates import QUESTION_TEMPLATES
 from support.desk_client import NOW, Laptop
 from support.spreadsheets import TABLES
 from voting_site.desk.election_folders import DeskElection

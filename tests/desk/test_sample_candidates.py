@@ -7,7 +7,7 @@ import pytest
 
 from cli.conftest import run, succeed
 from evote import Office
-from evote.manifest.templates import small_list_election, works_council
+from evote._core.manifest.templates import small_list_election, works_council
 from evote.office.setup.works_council import WorksCouncil
 from support.desk_client import NOW, Laptop
 from support.spreadsheets import TABLES

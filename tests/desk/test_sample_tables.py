@@ -8,8 +8,8 @@ import pytest
 from cli.conftest import run, succeed
 from desk.test_electors import colleges, faults
 from evote import Office
-from evote._readers.roll.numbering import FIRST_VOTER_NUMBER
-from evote.manifest.templates import small_list_election
+from evote._core.manifest.templates import small_list_election
+from evote.office.readers.roll.numbering import FIRST_VOTER_NUMBER
 from support.desk_client import NOW, Laptop
 from support.spreadsheets import TABLES, as_xlsx
 from voting_site.desk.election_folders import DeskElection, write_json

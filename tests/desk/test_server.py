@@ -13,7 +13,7 @@ import time_machine
 from django.core.handlers.wsgi import LimitedStream
 from django.utils import timezone
 
-from evote.manifest.templates import small_list_election
+from evote._core.manifest.templates import small_list_election
 from evote.standby import SharedFolder
 from support.desk_client import NOW, server
 from support.desk_data import PDF

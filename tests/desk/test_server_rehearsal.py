@@ -13,9 +13,9 @@ import pytest
 import time_machine
 from django.core import mail
 
+from evote._core.manifest.templates import QUESTION_TEMPLATES
 from evote.errors import StorageError
 from evote.manifest import KeyPolicy
-from evote.manifest.templates import QUESTION_TEMPLATES
 from support.desk_client import NOW, Desk, server
 from support.django_in_process import texts
 from support.form_client import text_of

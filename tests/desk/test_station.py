@@ -16,17 +16,17 @@ import time_machine
 
 from desk.test_upgrade import upgraded
 from evote import KeyPolicy
-from evote._folder.unsealed_key_record_reader import read_keys
+from evote._core.record import paths
+from evote._core.record.signed_acts import MinutesAct
 from evote.errors import CouldNotCheck
 from evote.keys.dkg.participant import DkgParticipant
 from evote.keys.dkg.session_parameters import Invitation
 from evote.office import Exchange
 from evote.office.archive.purge import hold_purge
 from evote.office.ceremony.dkg_transport import UsbTransport, attempt_name
-from evote.record import paths
-from evote.record.signed_acts import MinutesAct
+from evote.office.wizard.ui import WizardUI
 from evote.storage import read_files
-from evote.wizard.ui import WizardUI
+from evote.storage.election.unsealed_key_record_reader import read_keys
 from support.desk_client import Laptop, laptop
 from support.desk_data import HOLDERS, OBSERVATION, STICKS
 from support.desk_wizard import Room

@@ -10,7 +10,7 @@ import pytest
 import time_machine
 from django.test import override_settings
 
-from evote.manifest.templates import small_list_election
+from evote._core.manifest.templates import small_list_election
 from evote.office.lifecycle import ElectionStage
 from evote.web._hosting.screens.endings import Ending
 from support.desk_client import NOW

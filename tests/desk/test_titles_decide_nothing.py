@@ -9,11 +9,11 @@ import pytest
 
 from desk.test_hosted_election import site  # noqa: F401 - a fixture
 from evote import Draft, Office, StateError
-from evote._readers.candidates.reading import read_lists
-from evote.documents.body_totals import contests_by_body
+from evote._core.manifest.contest_sections import body_and_section
 from evote.manifest import Section
-from evote.manifest.contest_sections import body_and_section
 from evote.office import EligibilityRules, read_roll
+from evote.office.documents.body_totals import contests_by_body
+from evote.office.readers.candidates.reading import read_lists
 from evote.office.setup.civil_service_drafts import first_draft
 from evote.office.setup.list_import import save_lists
 from support.desk_client import Desk

@@ -8,7 +8,7 @@ from pathlib import Path
 import pytest
 
 from desk import general_meeting
-from evote.manifest.templates import small_list_election
+from evote._core.manifest.templates import small_list_election
 from support.desk_client import NOW, Laptop, laptop
 from support.rolls import voter_ids
 from voting_site.desk.election_folders import DeskElection

@@ -12,8 +12,8 @@ import pytest
 
 from desk import general_meeting
 from evote import Office
+from evote._core.manifest.templates import small_list_election
 from evote.errors import StateError
-from evote.manifest.templates import small_list_election
 from evote.storage import read_files
 from support.desk_client import NOW, Desk, laptop, server
 from support.folders import DATA_ONLY

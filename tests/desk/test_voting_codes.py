@@ -20,7 +20,7 @@ from desk.test_late_elector import ADD, WITHDRAW, ZOE
 from desk.test_paper_count import CONFIRM, COUNT, ENDS, ENTER, FIGURES, PAPER
 from evote import BallotBox, Office
 from evote.cli import main
-from evote.credentials.files import VoterKeys
+from evote.storage.credentials.files import VoterKeys
 from support.credentials import Issuer
 from support.desk_client import Desk, Laptop, laptop, server
 from support.desk_data import text_of_pdf

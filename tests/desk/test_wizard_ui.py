@@ -9,12 +9,12 @@ from types import SimpleNamespace
 import pytest
 
 from evote import Report
+from evote._core.manifest.templates import small_list_election
 from evote.errors import StateError
-from evote.manifest.templates import small_list_election
+from evote.office.wizard.runner import QuitSession
+from evote.office.wizard.ui import GoBack
 from evote.phrases import Phrase
 from evote.verify.report import Finding, Step
-from evote.wizard.runner import QuitSession
-from evote.wizard.ui import GoBack
 from support.desk_client import NOW, Laptop
 from voting_site.desk.election_folders import DeskElection
 from voting_site.desk.laptop.wizard_thread import OutputLine, WizardThread

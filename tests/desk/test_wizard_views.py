@@ -10,9 +10,9 @@ import pytest
 
 from desk import general_meeting
 from evote import Office
-from evote._folder.unsealed_key_record_reader import is_key_dealt
+from evote._core.manifest.templates import QUESTION_TEMPLATES, small_list_election
 from evote.errors import StateError
-from evote.manifest.templates import QUESTION_TEMPLATES, small_list_election
+from evote.storage.election.unsealed_key_record_reader import is_key_dealt
 from support.desk_client import NOW, Laptop, laptop
 from support.desk_data import ABSENT, DOWNLOADER, FORGETFUL, HOLDERS, OBSERVATION, STICKS, text_of_pdf
 from support.desk_disk_checks import achieved, verify_nothing_in_clear

@@ -7,8 +7,8 @@ import pytest
 
 from desk import works_council
 from evote import Office
-from evote.manifest.ballot_options import PLACEHOLDER_OPTION_ID
-from evote.manifest.templates import QUESTION_TEMPLATES
+from evote._core.manifest.ballot_options import PLACEHOLDER_OPTION_ID
+from evote._core.manifest.templates import QUESTION_TEMPLATES
 from evote.office.setup.second_round import create_second_round
 from support.desk_client import NOW, Laptop, laptop
 from support.rolls import voter_ids

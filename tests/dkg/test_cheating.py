@@ -11,12 +11,15 @@ from math import prod
 import gmpy2
 import pytest
 
-from evote.crypto.big_integer_arithmetic import mpz
-from evote.crypto.fiat_shamir_transcript import framed_digest, u32
-from evote.crypto.hybrid_encryption import EncryptionKey
-from evote.crypto.paillier_public_key import PublicKey, verification_base
-from evote.crypto.safe_prime_generation import small_primes
-from evote.crypto.signing import SigningKey
+from evote._core.crypto.big_integer_arithmetic import mpz
+from evote._core.crypto.fiat_shamir_transcript import framed_digest, u32
+from evote._core.crypto.hybrid_encryption import EncryptionKey
+from evote._core.crypto.paillier_public_key import PublicKey, verification_base
+from evote._core.crypto.safe_prime_generation import small_primes
+from evote._core.crypto.signing import SigningKey
+from evote._core.proofs.modulus_certificate import root_challenges, square_challenges
+from evote._core.record.key_verification import verify_circle
+from evote._core.record.keys import Absence, CircleRecord
 from evote.errors import EvoteError, FaultyTrustee, StateError
 from evote.keys.dkg import joint_modulus_generation
 from evote.keys.dkg.broadcast_rounds import item_to_number
@@ -24,9 +27,6 @@ from evote.keys.dkg.cheater_identification import BlameVerdict, assign_blame
 from evote.keys.dkg.messages import RoundItems, decode_body
 from evote.keys.dkg.offline_trustee import combine_subshares
 from evote.keys.dkg.protocol import delta_of, subshare_context
-from evote.proofs.modulus_certificate import root_challenges, square_challenges
-from evote.record.key_verification import verify_circle
-from evote.record.keys import Absence, CircleRecord
 from support.dkg import EARLY, Attempt, absentee, flipped, invited, seeded
 
 SEARCH = ("products", "tests")

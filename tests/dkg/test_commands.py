@@ -13,7 +13,6 @@ import pytest
 
 from dkg.simulated_participants import advance, falsify, invitation_on
 from dkg.trustee_processes import code_of, office_of
-from evote._folder.unsealed_key_record_reader import is_key_dealt, read_keys
 from evote.cli.terminal.wizard_ui import TerminalUI
 from evote.errors import StateError
 from evote.keys.dkg.messages import OPENING_ROUND
@@ -25,6 +24,7 @@ from evote.office.ceremony.dkg_relay import Relay, serve_relay
 from evote.office.ceremony.dkg_runner import AttemptAborted
 from evote.office.ceremony.dkg_transport import RelayClient, Transport, UsbTransport, attempt_name
 from evote.office.trustee_usb_file_exchange import export_election
+from evote.storage.election.unsealed_key_record_reader import is_key_dealt, read_keys
 from fault_injection.scenario import command, working_in
 from support.dkg import Attempt, bureau_of, invited
 from support.ports import reserved_port

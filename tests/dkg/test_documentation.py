@@ -7,7 +7,7 @@ from pathlib import Path
 
 import pytest
 
-from evote.crypto.replicated_sharing import AccessStructure
+from evote._core.crypto.replicated_sharing import AccessStructure
 from evote.keys.dkg.cheater_identification import OpenedAttempt
 from evote.keys.dkg.participant import DealMessages
 

@@ -13,7 +13,7 @@ from pathlib import Path
 import pytest
 
 from dkg.trustee_processes import CeremonyProcesses
-from evote.manifest.templates import sample_key_policy
+from evote._core.manifest.templates import sample_key_policy
 from evote.office.trustee_usb_file_exchange import collect_posts
 from support.dkg import bureau_of
 from support.network_namespace import Hall

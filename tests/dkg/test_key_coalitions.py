@@ -11,19 +11,19 @@ import pytest
 
 from dkg.trustee_processes import code_of
 from evote import Office
-from evote.documents.minutes import minutes_printout
-from evote.documents.record_reader import read_record
+from evote._core.manifest.templates import sample_key_policy
+from evote._core.protocol.ballot_box_fingerprint import box_fingerprint
+from evote._core.record.key_coalitions import example_coalitions
+from evote._core.record.operations_audit_log import Event
 from evote.keys.dkg import protocol
 from evote.keys.dkg.session_parameters import Invitation
 from evote.languages import translate
 from evote.manifest import KeyPolicy, Member
-from evote.manifest.templates import sample_key_policy
 from evote.office import Exchange
 from evote.office.ceremony.dealer_key_generation import save_deal
+from evote.office.documents.minutes import minutes_printout
+from evote.office.documents.record_reader import read_record
 from evote.office.review.key_coalition_check import key_coalition_warnings
-from evote.protocol.ballot_box_fingerprint import box_fingerprint
-from evote.record.key_coalitions import example_coalitions
-from evote.record.operations_audit_log import Event
 from evote.storage import MemoryStorage
 from evote.verify import Report, audit_record
 from records.dkg_keys import made_in_a_circle

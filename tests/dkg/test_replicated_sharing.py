@@ -9,8 +9,8 @@ from math import prod
 
 import pytest
 
-from evote.crypto.big_integer_arithmetic import mpz
-from evote.crypto.replicated_sharing import (
+from evote._core.crypto.big_integer_arithmetic import mpz
+from evote._core.crypto.replicated_sharing import (
     PUBLIC,
     AccessStructure,
     PrimeCandidates,
@@ -18,11 +18,11 @@ from evote.crypto.replicated_sharing import (
     draw,
     without_small_factors,
 )
-from evote.crypto.safe_prime_generation import small_primes
+from evote._core.crypto.safe_prime_generation import small_primes
+from evote._core.manifest.templates import sample_key_policy
 from evote.errors import ParameterError
 from evote.keys.dkg.session_parameters import Invitation
 from evote.manifest import Group, KeyPolicy, Member
-from evote.manifest.templates import sample_key_policy
 from support.dkg import Attempt, absentee, bureau_of, invited
 
 SIZES = range(3, 10)

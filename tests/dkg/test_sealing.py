@@ -10,22 +10,22 @@ import pytest
 
 from dkg.trustee_processes import code_of, office_of
 from evote import Office, Trustee
-from evote._folder.acts_awaiting_signatures import ActsFolder
-from evote.crypto.hybrid_encryption import EncryptionKey
-from evote.crypto.password_encryption import TOY_COST
+from evote._core.crypto.hybrid_encryption import EncryptionKey
+from evote._core.crypto.password_encryption import TOY_COST
+from evote._core.protocol.seal_verification import verify_proposed_seal
+from evote._core.record.key_share import KeyShareSecret
+from evote._core.record.key_verification import verify_circle
+from evote._core.record.keys import CircleRecord
+from evote._core.record.signed_acts import Seal
 from evote.errors import EvoteError, StateError, VerificationError
 from evote.keys.dkg.offline_trustee import combine_subshares
 from evote.keys.share_encryption import seal_key_share
 from evote.office.ceremony.dealer_key_generation import save_deal
 from evote.office.setup.sealing import seal_election
 from evote.office.trustee.proposal import Proposal
-from evote.protocol.seal_verification import verify_proposed_seal
-from evote.record.key_share import KeyShareSecret
-from evote.record.key_verification import verify_circle
-from evote.record.keys import CircleRecord
-from evote.record.signed_acts import Seal
+from evote.office.wizard.trustee_machine_session import _ask_share_file
+from evote.storage.election.acts_awaiting_signatures import ActsFolder
 from evote.verify import audit_record
-from evote.wizard.trustee_machine_session import _ask_share_file
 from fault_injection.scenario import command, working_in
 from records.dkg_keys import Made, made_in_a_circle
 from records.honest import small_bureau
@@ -98,7 +98,7 @@ def test_key_drill_rejects_dkg_key_without_signed_dkg_record(office, made, is_th
 def test_trustee_wizard_reports_missing_dkg_record_when_asking_for_key_share(office, monkeypatch) -> None:
     put(VOUCHING, None)
     front = type("WizardUI", (), {"ask_share_file": lambda *_: SHARE.parent})
-    monkeypatch.setattr("evote.wizard.trustee_machine_session.current_ui", front)
+    monkeypatch.setattr("evote.office.wizard.trustee_machine_session.current_ui", front)
     assert check_of(lambda: _ask_share_file(FOLDER, None)) == "DKG-9"
 
 

@@ -13,7 +13,6 @@ import pytest
 
 from dkg.simulated_participants import advance, falsify, invitation_on
 from dkg.trustee_processes import CeremonyProcesses
-from evote._folder.unsealed_key_record_reader import is_key_dealt, read_keys
 from evote.errors import ProtocolError, StateError, WrongFile
 from evote.keys.dkg.messages import decode_body
 from evote.keys.dkg.participant import DkgParticipant
@@ -28,6 +27,7 @@ from evote.office.ceremony.dkg_transport import (
     UsbTransport,
     attempt_name,
 )
+from evote.storage.election.unsealed_key_record_reader import is_key_dealt, read_keys
 from support.dkg import EARLY, Attempt, bureau_of, invited, seeded
 from support.honest_server import tree
 from support.ports import reserved_port

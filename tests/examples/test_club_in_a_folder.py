@@ -22,8 +22,8 @@ from django.contrib import auth
 from django.test import Client
 
 from evote import Choice, Slot, StateError, TooEarly, encrypt_ballot, verify_record
-from evote._folder.time_note import skip_to
 from evote.manifest import Contest, Question, QuestionContest
+from evote.storage.election.time_note import skip_to
 from evote.testing.simulated_trustees import SimulatedTrustees
 from evote.web import Notification, Vote
 from support.club_example import close_boxes, club_in_django, copy_of_club, imported_voting

@@ -18,7 +18,7 @@ from pathlib import Path
 import pytest
 from sqlalchemy.engine.default import DefaultDialect
 
-from evote.encoding.canonical_document_base import Part
+from evote._core.encoding.canonical_document_base import Part
 from support import shortcuts
 
 ERRORS = ("EMFILE", "EACCES", "EIO", "ENOSPC", "ESTALE")
@@ -113,7 +113,7 @@ class Faults:
 
     def _wrap_document_call(self, real):
         def inside(frame, event, _) -> None:  # where pydantic calls back, and wraps what is raised
-            if event == "call" and frame.f_globals["__name__"] == "evote.encoding.base64url":
+            if event == "call" and frame.f_globals["__name__"] == "evote._core.encoding.base64url":
                 raise self._failure()
 
         def failing(first, *rest):

@@ -20,22 +20,22 @@ import time_machine
 from click.testing import CliRunner
 
 import evote
-from evote._folder.manifest_draft_file import read_draft, write_draft
+from evote._core.crypto.password_encryption import TOY_COST
+from evote._core.manifest.templates import small_list_election
+from evote._core.manifest.timetable import Publication
 from evote.cli import main
-from evote.crypto.password_encryption import TOY_COST
-from evote.documents.paper_table import write_count_table
 from evote.errors import REFUSALS
 from evote.frontend.files import snapshot_election
 from evote.keys.dkg.session_parameters import Invitation
 from evote.manifest import PaperVoting, Timetable
-from evote.manifest.templates import small_list_election
-from evote.manifest.timetable import Publication
 from evote.office.ceremony.dealer_key_generation import save_deal
+from evote.office.documents.paper_table import write_count_table
 from evote.office.restore import restore_election
+from evote.office.wizard.dkg_steps import read_absent_keys
 from evote.record import PaperContest, PaperQuestion
+from evote.storage.election.manifest_draft_file import read_draft, write_draft
 from evote.storage.files import file_names
 from evote.web._hosting.backup.file import BackupWriter
-from evote.wizard.dkg_steps import read_absent_keys
 from support.dkg import Attempt
 from support.folders import copy_folder
 from support.hosted import hosted_draft
@@ -75,7 +75,9 @@ class Step:
     at: int = NOW
 
     def run(self) -> StepResult:
-        cheap = patch("evote.issuer.encrypted_store.STANDARD_COST", TOY_COST)  # the issuer has no toy mode
+        cheap = patch(
+            "evote.office.issuer.encrypted_store.STANDARD_COST", TOY_COST
+        )  # the issuer has no toy mode
         with time_machine.travel(self.at, tick=False), cheap:
             return self._call() if self.call else command(self.name)
 

@@ -37,8 +37,8 @@ from pathlib import Path
 import pytest
 
 from evote import audit_record
+from evote._core.encoding import recent_documents
 from evote.cli import main as commands
-from evote.encoding import recent_documents
 from evote.office.trustee import memory
 from evote.verify.parallel.engine import read_election
 from fault_injection.faults import DOCUMENT_ERRORS, ERRORS, Faults, Point
@@ -63,7 +63,7 @@ _NOT_COMPARED = re.compile(
     r"^state/|/$|lock$|/(tile|ballots|events|trees)/|\.(served|earlier)$|ballots\.most$"
 )
 _PURE_FUNCTIONS = {  # slow, and without fault points in the election's files
-    "evote.documents.pdf": "render_pdf",
+    "evote.office.documents.pdf": "render_pdf",
 }
 
 

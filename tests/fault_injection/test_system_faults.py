@@ -20,9 +20,9 @@ import httpx
 import pytest
 
 from evote import BallotBox, CouldNotCheck, audit_record
-from evote._folder import ballot_lookup
-from evote.crypto import password_encryption
+from evote._core.crypto import password_encryption
 from evote.office.trustee import api as trustee_api
+from evote.storage.election import ballot_lookup
 from evote.verify.parallel import cache
 from evote.web import create_app
 from fault_injection.faults import Faults

@@ -16,13 +16,13 @@ from typing import Any
 
 from fastapi import FastAPI
 
-from evote._folder.record_folder import RecordFolder
+from evote._core.encoding.canonical_document_base import canonical_json
+from evote._core.record.ballot import Ballot
+from evote._core.record.ballot_reference import Dispute, Receipt
+from evote._core.record.sealed_election_data import PublicElection
 from evote.box import BallotBox
-from evote.encoding.canonical_document_base import canonical_json
 from evote.office.setup.election_folder_creation import create_election_folder
-from evote.record.ballot import Ballot
-from evote.record.ballot_reference import Dispute, Receipt
-from evote.record.sealed_election_data import PublicElection
+from evote.storage.election.record_folder import RecordFolder
 from records.selftest_archive import unpacked
 from support import honest_server as office
 from support.web_api import make_app

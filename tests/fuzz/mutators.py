@@ -8,7 +8,7 @@ from collections.abc import Iterator, Sequence
 from random import Random
 from typing import Any
 
-from evote.encoding.canonical_document_base import canonical_json
+from evote._core.encoding.canonical_document_base import canonical_json
 
 NASTY: Sequence[Any] = (
     0, 1, -1, 2**31, 2**53 - 1, 2**53, 2**64, 10**30, True, "", "A", "AA", "A" * 86, "0", "é\u0301", "\u202e", "a" * 2000,

@@ -23,25 +23,39 @@ from pathlib import Path
 from typing import Any
 from unittest.mock import patch
 
-from evote._folder.ballot_bundle_reader import read_ballots
-from evote._folder.ballot_lookup import check_reference_in, find_code_in
-from evote._folder.packed_record import open_if_packed
-from evote._folder.witness.server import Submission, Witness
-from evote._readers.roll.reading import parse_roll
+from evote._core.crypto.cosignatures import WitnessKey, add_cosignatures, read_cosignatures
+from evote._core.crypto.hybrid_encryption import EncryptionKey
+from evote._core.crypto.password_encryption import TOY_COST
+from evote._core.crypto.signed_notes import NoteKey, open_note
+from evote._core.encoding.base64url import encode_base64url
+from evote._core.encoding.canonical_document_base import Document, canonical_json
+from evote._core.manifest.ballot_encoding_plan import plan_ballot
+from evote._core.manifest.templates import QUESTION_TEMPLATES, small_list_election
+from evote._core.manifest.validation import verify_election
+from evote._core.proofs.ballot_validity import SelectionWitness, verify_selection
+from evote._core.record.archive import Archive, ArchivedFile
+from evote._core.record.attendance_list import read_attendance_list, write_attendance_list
+from evote._core.record.ballot import Ballot
+from evote._core.record.ballot_reference import Dispute, Reference, parse_code
+from evote._core.record.checkpoint import Checkpoint
+from evote._core.record.key_share import KeyShareFile
+from evote._core.record.log_entry import Entry
+from evote._core.record.log_tiles import (
+    is_log_path,
+    pack_ballot,
+    pack_entries,
+    parse_tile_path,
+    unpack_entries,
+)
+from evote._core.record.paper import PaperAct
+from evote._core.record.signatures import ActSignature
 from evote.ballot import BallotChecker, Choice
 from evote.ballot.audit_codes import BallotOpening
 from evote.ballot.receipt_qr_code import reference_url
 from evote.cli.terminal.secret_input import read_codes
 from evote.cli.verify import inspect_file
 from evote.cli.verify.selftest_specimens import ARCHIVE, unpack
-from evote.credentials.files import VoterKeys, read_notes
-from evote.crypto.cosignatures import WitnessKey, add_cosignatures, read_cosignatures
-from evote.crypto.hybrid_encryption import EncryptionKey
-from evote.crypto.password_encryption import TOY_COST
-from evote.crypto.signed_notes import NoteKey, open_note
 from evote.encoding import decode_base64url
-from evote.encoding.base64url import encode_base64url
-from evote.encoding.canonical_document_base import Document, canonical_json
 from evote.errors import CouldNotCheck, EvoteError, FaultyTrustee, ParameterError
 from evote.keys import SealedElection
 from evote.keys.dkg.cheater_identification import OpenedAttempt, assign_blame
@@ -50,23 +64,15 @@ from evote.keys.dkg.offline_trustee import combine_subshares
 from evote.keys.dkg.participant import DealMessages
 from evote.keys.share_encryption import open_key_share
 from evote.manifest import Draft
-from evote.manifest.ballot_encoding_plan import plan_ballot
-from evote.manifest.templates import QUESTION_TEMPLATES, small_list_election
-from evote.manifest.validation import verify_election
 from evote.office.archive.reader import audit_bundle, open_bundle
+from evote.office.readers.roll.reading import parse_roll
 from evote.office.setup.list_import import import_lists
-from evote.proofs.ballot_validity import SelectionWitness, verify_selection
-from evote.record.archive import Archive, ArchivedFile
-from evote.record.attendance_list import read_attendance_list, write_attendance_list
-from evote.record.ballot import Ballot
-from evote.record.ballot_reference import Dispute, Reference, parse_code
-from evote.record.checkpoint import Checkpoint
-from evote.record.key_share import KeyShareFile
-from evote.record.log_entry import Entry
-from evote.record.log_tiles import is_log_path, pack_ballot, pack_entries, parse_tile_path, unpack_entries
-from evote.record.paper import PaperAct
-from evote.record.signatures import ActSignature
 from evote.storage import read_files
+from evote.storage.credentials.files import VoterKeys, read_notes
+from evote.storage.election.ballot_bundle_reader import read_ballots
+from evote.storage.election.ballot_lookup import check_reference_in, find_code_in
+from evote.storage.election.packed_record import open_if_packed
+from evote.storage.election.witness.server import Submission, Witness
 from evote.verify import audit_record
 from evote.verify.claims.missing_ballot_dispute import settle_dispute
 from fuzz.corpus import (
@@ -339,7 +345,7 @@ def ballot_bundles(data: bytes) -> None:
     width = int(width_of_log())
     lines = unpack_entries(record()["tile/entries/000.p/" + width_of_log()], width)
     digests = [Entry.from_bytes(line).ballot_digest for line in lines]
-    with patch("evote._folder.ballot_bundle_reader.open_file", lambda *_: io.BytesIO(data)):
+    with patch("evote.storage.election.ballot_bundle_reader.open_file", lambda *_: io.BytesIO(data)):
         assert b"".join(map(pack_ballot, read_ballots("", 0, width, 0, digests))) == data
 
 

@@ -33,7 +33,7 @@ def _without_unrelated_costs(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(software, "_sources", lambda: files)
     monkeypatch.setattr(software, "_digest_of", Mock(return_value=digest))
     monkeypatch.setattr("os.sync", lambda: None)  # it would wait for the writes of all other tests
-    monkeypatch.setattr("evote.documents.render.render_pdf", Mock(side_effect=StateError("No PDF.")))
+    monkeypatch.setattr("evote.office.documents.render.render_pdf", Mock(side_effect=StateError("No PDF.")))
 
 
 @pytest.fixture(scope="session")

@@ -12,9 +12,9 @@ from collections.abc import Collection
 from pathlib import Path
 
 from evote import RecordFolder, verify_record
-from evote._folder.ballot_lookup import check_reference_in
-from evote.crypto.merkle import leaf_hash, root_of
-from evote.record.checkpoint import Checkpoint
+from evote._core.crypto.merkle import leaf_hash, root_of
+from evote._core.record.checkpoint import Checkpoint
+from evote.storage.election.ballot_lookup import check_reference_in
 from hosting.drivers.host import MINUTE, PUBLISHES, VOTE, Host
 from support.embedded import page_of
 from support.folders import DATA_ONLY

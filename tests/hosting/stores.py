@@ -12,7 +12,7 @@ import psycopg
 from psycopg.conninfo import make_conninfo
 from sqlalchemy import make_url
 
-from evote.box.stores.database_locations import STORES_FILE, StoresFile
+from evote.office.box.stores.database_locations import STORES_FILE, StoresFile
 from support.postgres import Cluster
 
 

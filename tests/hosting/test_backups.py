@@ -13,7 +13,7 @@ from unittest.mock import Mock, patch
 import pytest
 
 from evote import BallotBox
-from evote.box.stores.ballot_sealing_key import hold_key
+from evote.office.box.stores.ballot_sealing_key import hold_key
 from evote.web._hosting.backup import publication
 from evote.web._hosting.backup.local_buffer import LocalBuffer
 from evote.web._hosting.jobs.backup import BackupJob

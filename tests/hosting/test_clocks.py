@@ -13,9 +13,9 @@ from unittest import mock
 import pytest
 
 from evote import RecordFolder
-from evote._folder.ballot_lookup import check_reference_in
 from evote.office import Exchange
 from evote.standby import SharedFolder
+from evote.storage.election.ballot_lookup import check_reference_in
 from evote.web._hosting import clock
 from evote.web._hosting.jobs.job import JobRun
 from hosting import faults
@@ -71,7 +71,7 @@ def lost_machine_is_restored(host: Host) -> None:
 
 
 def long_step_causes_no_gap(host: Host) -> None:
-    with mock.patch("evote.protocol.gaps._MODES", ("REAL", "TEST")):
+    with mock.patch("evote._core.protocol.gaps._MODES", ("REAL", "TEST")):
         host.wait(MINUTE)
         with mock.patch.dict(host.clock.jobs):
             del host.clock.jobs["advance"]  # as if it were still running

@@ -11,10 +11,10 @@ from unittest.mock import Mock
 
 import pytest
 
-from evote._folder.record_folder import ElectionFolder
-from evote._folder.spare_folder import claim_spares, configured_spare
-from evote.box.store_consistency import BallotScan
 from evote.errors import CouldNotCheck
+from evote.office.box.store_consistency import BallotScan
+from evote.storage.election.record_folder import ElectionFolder
+from evote.storage.election.spare_folder import claim_spares, configured_spare
 from evote.web._hosting import clock, result_publishing
 from evote.web._hosting.jobs import advance
 from evote.web._hosting.result_publishing import results_folder
@@ -196,14 +196,14 @@ def test_unwritable_results(busy_host: Host) -> None:
 @setups("embedded-sqlite-server")
 def test_typesetter_that_dies(host: Host, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(
-        "evote.documents.render.render_pdf", Mock(side_effect=CouldNotCheck("It was killed."))
+        "evote.office.documents.render.render_pdf", Mock(side_effect=CouldNotCheck("It was killed."))
     )
     finish(host)
     monkeypatch.setattr(result_publishing, "lay_out_documents", None)  # no attempt verifies the record again
     assert_told_once(host, "PDF")
     assert '.pdf"' not in host.page("results/").text
     host.close_file()
-    monkeypatch.setattr("evote.documents.render.render_pdf", lambda _layout: b"%PDF")
+    monkeypatch.setattr("evote.office.documents.render.render_pdf", lambda _layout: b"%PDF")
     host.wait(11 * MINUTE)
     assert '.pdf"' in host.page("results/").text
     assert not host.exchange().status().alerts

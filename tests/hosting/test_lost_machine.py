@@ -16,7 +16,7 @@ from pathlib import Path
 
 import pytest
 
-from evote._folder.restore_marker import read_restored
+from evote.storage.election.restore_marker import read_restored
 from hosting import faults
 from hosting.drivers.host import CLEO, DAN, MINUTE, PUBLISHES, Host
 from hosting.ending import continue_halted_votes, finish

@@ -6,15 +6,15 @@ from __future__ import annotations
 from dataclasses import dataclass
 from math import prod
 
-from evote.crypto.big_integer_arithmetic import inverse, mpz, power
-from evote.crypto.fiat_shamir_transcript import hash_to_unit
-from evote.crypto.paillier_public_key import PublicKey, verification_base
+from evote._core.crypto.big_integer_arithmetic import inverse, mpz, power
+from evote._core.crypto.fiat_shamir_transcript import hash_to_unit
+from evote._core.crypto.paillier_public_key import PublicKey, verification_base
+from evote._core.params import MOD_ROOTS
+from evote._core.proofs.modulus_certificate import root_challenges, square_challenges
 from evote.keys.dkg.broadcast_rounds import item_to_number, numbers_at, sum_at
 from evote.keys.dkg.joint_modulus_generation import Candidate, _JointSquareRoots
 from evote.keys.dkg.protocol import delta_of, subshare_context
 from evote.keys.dkg.session_parameters import Invitation
-from evote.params import MOD_ROOTS
-from evote.proofs.modulus_certificate import root_challenges, square_challenges
 from proofs.secrecy.circle import Machine, survivors
 from proofs.secrecy.circle_check import Transcript
 from proofs.secrecy.circle_rounds import all_shares

@@ -17,15 +17,15 @@ from pathlib import Path
 from secrets import token_urlsafe
 
 from evote import BallotBox, Choice, KeyPolicy, Office, StateError, Trustee, encrypt_ballot
-from evote._folder.acts_awaiting_signatures import ActsFolder
-from evote._folder.log_writer import open_log
-from evote._folder.operations_journal import Journal, publish_events
-from evote._folder.record_folder import ElectionFolder
+from evote._core.record.key_share import sign_act
 from evote.manifest import PaperVoting, Question, QuestionContest, real_draft
 from evote.office import prepare_duty
 from evote.office.trustee.unrecorded_acts import UnrecordedAct
 from evote.record import PaperContest, PaperQuestion
-from evote.record.key_share import sign_act
+from evote.storage.election.acts_awaiting_signatures import ActsFolder
+from evote.storage.election.log_writer import open_log
+from evote.storage.election.operations_journal import Journal, publish_events
+from evote.storage.election.record_folder import ElectionFolder
 from proofs.acts.logs import (
     AMENDMENTS,
     MINUTES,

@@ -11,13 +11,13 @@ from unittest.mock import patch
 
 import pytest
 
-from evote.crypto.big_integer_arithmetic import mpz, random_bits
-from evote.crypto.fixed_base_exponentiation import signed_power
-from evote.crypto.paillier_public_key import PublicKey
-from evote.params import parameter_set
-from evote.proofs import ballot_validity
-from evote.proofs.ballot_statement import Clauses
-from evote.proofs.ballot_validity import (
+from evote._core.crypto.big_integer_arithmetic import mpz, random_bits
+from evote._core.crypto.fixed_base_exponentiation import signed_power
+from evote._core.crypto.paillier_public_key import PublicKey
+from evote._core.params import parameter_set
+from evote._core.proofs import ballot_validity
+from evote._core.proofs.ballot_statement import Clauses
+from evote._core.proofs.ballot_validity import (
     SelectionItem,
     SelectionStatement,
     _batch_holds,

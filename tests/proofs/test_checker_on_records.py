@@ -16,8 +16,8 @@ from tools.verify_record import Refused
 from evote import Office
 from evote.box import BallotBox
 from evote.cli.lifecycle import _TEMPLATES
-from evote.demo.scripted_bureau import hold_ceremony, hold_tally, plan_answers
-from evote.demo.synthetic_voters import _cast_ballots
+from evote.testing.demo.scripted_bureau import hold_ceremony, hold_tally, plan_answers
+from evote.testing.demo.synthetic_voters import _cast_ballots
 from proofs.check_record import check_contest, main
 from proofs.coq import PROOFS
 from proofs.count_checker import Checker

@@ -11,10 +11,10 @@ from itertools import product
 
 import pytest
 
-from evote.crypto.big_integer_arithmetic import mpz
-from evote.crypto.paillier_public_key import PublicKey
-from evote.params import parameter_set
-from evote.proofs.ballot_statement import Clauses, evaluate
+from evote._core.crypto.big_integer_arithmetic import mpz
+from evote._core.crypto.paillier_public_key import PublicKey
+from evote._core.params import parameter_set
+from evote._core.proofs.ballot_statement import Clauses, evaluate
 from proofs.count_checker import (
     Ballot,
     Checker,

@@ -12,18 +12,18 @@ from dataclasses import asdict
 import pytest
 from gmpy2 import is_prime, mpz, powmod
 
-from evote.crypto.paillier_public_key import PublicKey
-from evote.demo.synthetic_voters import _count_answers
-from evote.manifest.ballot_encoding_plan import BallotPlan, plan_ballot
-from evote.params import parameter_set
-from evote.proofs.ballot_statement import evaluate
-from evote.proofs.ballot_validity import (
+from evote._core.crypto.paillier_public_key import PublicKey
+from evote._core.manifest.ballot_encoding_plan import BallotPlan, plan_ballot
+from evote._core.params import parameter_set
+from evote._core.proofs.ballot_statement import evaluate
+from evote._core.proofs.ballot_validity import (
     SelectionStatement,
     SelectionWitness,
     encrypt_selection,
     prove_selection,
     selection_challenge,
 )
+from evote.testing.demo.synthetic_voters import _count_answers
 from proofs.check_record import by_label
 from proofs.count_checker import Ballot, Checker, Contest, Form, Key, Opening
 from support import simulator

@@ -10,14 +10,15 @@ from itertools import product
 
 import pytest
 
+from evote._core.manifest import plan_builder
+from evote._core.manifest.ballot_encoding_plan import plan_ballot
+from evote._core.manifest.contests import AnyContest
+from evote._core.manifest.preference_rules import MAX_GRADES
+from evote._core.manifest.question_validation import _marking_errors
+from evote._core.params import _SETS
+from evote._core.proofs.ballot_statement import add_forms
 from evote.errors import ParameterError
-from evote.manifest import MostVotesRule, Question, plan_builder
-from evote.manifest.ballot_encoding_plan import plan_ballot
-from evote.manifest.contests import AnyContest
-from evote.manifest.preference_rules import MAX_GRADES
-from evote.manifest.question_validation import _marking_errors
-from evote.params import _SETS
-from evote.proofs.ballot_statement import add_forms
+from evote.manifest import MostVotesRule, Question
 from proofs.count_checker import Checker, Contest
 from support import simulator
 from support.questions import contest, judgment, options, question, ranking

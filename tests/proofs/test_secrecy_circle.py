@@ -10,16 +10,16 @@ from random import Random
 import pytest
 
 from evote import Choice
-from evote.crypto import replicated_sharing
-from evote.crypto.big_integer_arithmetic import mpz
-from evote.crypto.hybrid_encryption import EncryptionKey
-from evote.crypto.replicated_sharing import AccessStructure, PrimeCandidates, ReplicatedShares
-from evote.crypto.signing import SigningKey
+from evote._core.crypto import replicated_sharing
+from evote._core.crypto.big_integer_arithmetic import mpz
+from evote._core.crypto.hybrid_encryption import EncryptionKey
+from evote._core.crypto.replicated_sharing import AccessStructure, PrimeCandidates, ReplicatedShares
+from evote._core.crypto.signing import SigningKey
+from evote._core.params import COEFFICIENT_EXTRA_BITS
+from evote._core.record.key_share import KeyShare
 from evote.keys.dkg import protocol
 from evote.keys.dkg.session_parameters import AbsentTrusteeKeys, Invitation
 from evote.manifest import Contest, toy_draft
-from evote.params import COEFFICIENT_EXTRA_BITS
-from evote.record.key_share import KeyShare
 from proofs.circle_cheaters import Cheater
 from proofs.secrecy import reduction
 from proofs.secrecy.adversary import ScriptedAdversary, Target

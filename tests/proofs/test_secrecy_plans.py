@@ -12,14 +12,12 @@ from random import Random
 
 import pytest
 
-from evote.crypto.big_integer_arithmetic import mpz
-from evote.crypto.paillier_public_key import PublicKey
-from evote.errors import ParameterError
-from evote.manifest import Contest
-from evote.manifest.ballot_encoding_plan import BallotPlan, _Planner, plan_ballot
-from evote.manifest.contests import AnyContest
-from evote.manifest.preference_rules import MAX_GRADES
-from evote.params import (
+from evote._core.crypto.big_integer_arithmetic import mpz
+from evote._core.crypto.paillier_public_key import PublicKey
+from evote._core.manifest.ballot_encoding_plan import BallotPlan, _Planner, plan_ballot
+from evote._core.manifest.contests import AnyContest
+from evote._core.manifest.preference_rules import MAX_GRADES
+from evote._core.params import (
     COEFFICIENT_EXTRA_BITS,
     INTEGER_SHARE_EXTRA_BITS,
     MAX_CIPHERTEXTS,
@@ -31,10 +29,12 @@ from evote.params import (
     ParameterSet,
     parameter_set,
 )
-from evote.proofs.ballot_statement import Clauses, Form, evaluate
-from evote.proofs.ballot_validity import SelectionProof, SelectionStatement, SelectionWitness
-from evote.proofs.small_order_and_bisection import SMALL_ORDERS
-from evote.record.ballot import Ballot
+from evote._core.proofs.ballot_statement import Clauses, Form, evaluate
+from evote._core.proofs.ballot_validity import SelectionProof, SelectionStatement, SelectionWitness
+from evote._core.proofs.small_order_and_bisection import SMALL_ORDERS
+from evote._core.record.ballot import Ballot
+from evote.errors import ParameterError
+from evote.manifest import Contest
 from proofs.secrecy.polynomials import interpolate
 from support.questions import choice_of, contest, judgment, question, random_answers, ranking
 

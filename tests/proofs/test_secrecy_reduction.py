@@ -14,18 +14,18 @@ from types import ModuleType
 import pytest
 
 from evote import Choice
-from evote.crypto import fiat_shamir_transcript
-from evote.crypto.big_integer_arithmetic import is_prime, jacobi, mpz
-from evote.crypto.fiat_shamir_transcript import framed_digest
-from evote.crypto.fixed_base_exponentiation import base_table
-from evote.crypto.paillier_public_key import PublicKey, verification_base
+from evote._core.crypto import fiat_shamir_transcript
+from evote._core.crypto.big_integer_arithmetic import is_prime, jacobi, mpz
+from evote._core.crypto.fiat_shamir_transcript import framed_digest
+from evote._core.crypto.fixed_base_exponentiation import base_table
+from evote._core.crypto.paillier_public_key import PublicKey, verification_base
+from evote._core.params import parameter_set
+from evote._core.proofs.modulus_certificate import prove_modulus
+from evote._core.protocol.drill_verification import verify_drill
+from evote._core.record.key_verification import verify_key_record
 from evote.errors import InvalidBallot, InvalidProof, ProtocolError
 from evote.keys.dealer import deal_from_primes
 from evote.manifest import Contest, toy_draft
-from evote.params import parameter_set
-from evote.proofs.modulus_certificate import prove_modulus
-from evote.protocol.drill_verification import verify_drill
-from evote.record.key_verification import verify_key_record
 from proofs.secrecy.__main__ import main
 from proofs.secrecy.adversary import FOREIGN_BALLOTS, ScriptedAdversary, Target
 from proofs.secrecy.ballots import plaintexts

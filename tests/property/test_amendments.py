@@ -9,11 +9,10 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from evote.errors import VerificationError
-from evote.manifest.sealed_manifest import Software
-from evote.manifest.timetable import MAX_GRACE
-from evote.protocol.record_building.log import last_slot, publication_slot
-from evote.record.amendments import (
+from evote._core.manifest.sealed_manifest import Software
+from evote._core.manifest.timetable import MAX_GRACE
+from evote._core.protocol.record_building.log import last_slot, publication_slot
+from evote._core.record.amendments import (
     Amendment,
     Change,
     HoursChange,
@@ -21,8 +20,9 @@ from evote.record.amendments import (
     SoftwareChange,
     SuspendChange,
 )
-from evote.record.reseal_and_amendment_incidents import incidents, suspensions
-from evote.record.sealed_election_data import PublicElection
+from evote._core.record.reseal_and_amendment_incidents import incidents, suspensions
+from evote._core.record.sealed_election_data import PublicElection
+from evote.errors import VerificationError
 from support.simulator import CLOSES, OPENS, World, small_world
 
 MINUTES = st.integers(-60, 24 * 60).map(lambda number: number * 60)

@@ -9,9 +9,9 @@ from itertools import combinations, product
 
 import pytest
 
+from evote._core.manifest.ballot_encoding_plan import BallotPlan, plan_ballot
+from evote._core.manifest.questions import Answer
 from evote.manifest import Question
-from evote.manifest.ballot_encoding_plan import BallotPlan, plan_ballot
-from evote.manifest.questions import Answer
 from support.questions import contest, question
 
 Vote = frozenset[tuple[int, ...]]

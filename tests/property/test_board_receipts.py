@@ -21,7 +21,7 @@ from hypothesis.stateful import (
 )
 
 from evote import AlreadyVoted, NotOpen, Receipt, SqlBoard
-from evote._sql_board.database import Database
+from evote.storage.sql_board.database import Database
 from support.board_election import CLOSES, OPENS, BoardElection, make_draft
 
 HOUR = 3600
@@ -156,7 +156,9 @@ class BoardMachine(RuleBasedStateMachine):
     ("elections", "number"), [(6, 103), pytest.param(200, None, marks=pytest.mark.exhaustive)]
 )
 def test_each_receipt_is_counted_and_no_voter_has_two(elections, number, tmp_path, monkeypatch) -> None:
-    monkeypatch.setattr("evote._sql_board.leases._LEASE_SECONDS", 0)  # a failed commit can leave a lease
+    monkeypatch.setattr(
+        "evote.storage.sql_board.leases._LEASE_SECONDS", 0
+    )  # a failed commit can leave a lease
     steps_taken = set()
     machine = seed(number)(lambda: BoardMachine(tmp_path, steps_taken))  # None leaves the seed to the run
     run_state_machine_as_test(machine, settings=settings(max_examples=elections, stateful_step_count=25))

@@ -12,12 +12,12 @@ import pytest
 from hypothesis import HealthCheck, given, settings
 from hypothesis import strategies as st
 
-from evote.crypto.big_integer_arithmetic import mpz
-from evote.crypto.paillier_phe_wrapper import decrypt_integer
-from evote.crypto.safe_prime_generation import safe_prime_pair
-from evote.manifest.roll_commitment import total_weight
-from evote.manifest.small_unit_merging import merge_small_units
-from evote.record.tally import Sum
+from evote._core.crypto.big_integer_arithmetic import mpz
+from evote._core.crypto.paillier_phe_wrapper import decrypt_integer
+from evote._core.crypto.safe_prime_generation import safe_prime_pair
+from evote._core.manifest.roll_commitment import total_weight
+from evote._core.manifest.small_unit_merging import merge_small_units
+from evote._core.record.tally import Sum
 from evote.verify import audit_record
 from support import simulator
 from support.simulator import World, contest, draft, sealed_manifest

@@ -16,20 +16,20 @@ from types import SimpleNamespace
 
 import pytest
 
-from evote.encoding.canonical_document_base import canonical_json
+from evote._core.encoding.canonical_document_base import canonical_json
+from evote._core.manifest.ballot_encoding_plan import plan_ballot
+from evote._core.manifest.contests import AnyContest
+from evote._core.manifest.questions import Answer
+from evote._core.manifest.validation import verify_manifest
+from evote._core.proofs.ballot_statement import evaluate
+from evote._core.proofs.ballot_validity import SelectionWitness
+from evote._core.protocol.outcome_derivation import _ties_of, counting_order, derive_outcome
+from evote._core.protocol.paper_count import add_paper, paper_problems
+from evote._core.protocol.sum_verification import ContestCount
+from evote._core.record.paper import PaperAct
+from evote._core.record.signed_acts import Closing, UnitMarks
 from evote.manifest import Manifest, Question, QuestionContest, drawn_by_hand
-from evote.manifest.ballot_encoding_plan import plan_ballot
-from evote.manifest.contests import AnyContest
-from evote.manifest.questions import Answer
-from evote.manifest.validation import verify_manifest
-from evote.proofs.ballot_statement import evaluate
-from evote.proofs.ballot_validity import SelectionWitness
-from evote.protocol.outcome_derivation import _ties_of, counting_order, derive_outcome
-from evote.protocol.paper_count import add_paper, paper_problems
-from evote.protocol.sum_verification import ContestCount
 from evote.record import PaperContest, PaperQuestion
-from evote.record.paper import PaperAct
-from evote.record.signed_acts import Closing, UnitMarks
 from records.paper import STATION_AND_POST, figures, sheet
 from records.test_question_outcomes import EMPTY, Json, random_question
 from support.second_verifier import SECOND, judged, question_counts, seats_file

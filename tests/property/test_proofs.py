@@ -9,19 +9,18 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from evote.crypto.big_integer_arithmetic import mpz, power, product, random_bits
-from evote.crypto.paillier_public_key import delta
-from evote.crypto.shamir import (
+from evote._core.crypto.big_integer_arithmetic import mpz, power, product, random_bits
+from evote._core.crypto.paillier_public_key import delta
+from evote._core.crypto.shamir import (
     combine_shares,
     evaluate,
     lagrange_at_zero,
     random_polynomial,
     root_from_combination,
 )
-from evote.errors import InvalidProof
-from evote.proofs.ballot_validity import find_invalid_selections, verify_selection
-from evote.proofs.decrypted_sum_verification import OpeningStatement, open_with_root, verify_opening
-from evote.proofs.decryption import (
+from evote._core.proofs.ballot_validity import find_invalid_selections, verify_selection
+from evote._core.proofs.decrypted_sum_verification import OpeningStatement, open_with_root, verify_opening
+from evote._core.proofs.decryption import (
     DecryptionStatement,
     compute_decryption_share,
     drill_context,
@@ -30,6 +29,7 @@ from evote.proofs.decryption import (
     tally_context,
     verify_decryption,
 )
+from evote.errors import InvalidProof
 from support.forgery import changed
 from support.simulator import dealt
 from support.toy_keys import TOY, factored_key, prove, restated

@@ -9,9 +9,9 @@ from itertools import product
 
 import pytest
 
-from evote.manifest.answers import Answer
-from evote.manifest.ballot_encoding_plan import plan_ballot
-from evote.proofs.ballot_validity import SelectionWitness
+from evote._core.manifest.answers import Answer
+from evote._core.manifest.ballot_encoding_plan import plan_ballot
+from evote._core.proofs.ballot_validity import SelectionWitness
 from property.test_ballot_plans import counted, solutions, value
 from support.questions import contest, judgment, question, ranking
 

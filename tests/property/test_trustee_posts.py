@@ -9,11 +9,11 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from evote._folder.trustee_inbox import CHECKED, DESTROYED, DRILL_CONTRIBUTION, DRILL_SHARES
+from evote._core.record.key_share import ShareCheck, ShareDestruction
+from evote._core.record.keys import DrillContribution
 from evote.errors import EvoteError
 from evote.office.trustee_file_checks import InboxValidator
-from evote.record.key_share import ShareCheck, ShareDestruction
-from evote.record.keys import DrillContribution
+from evote.storage.election.trustee_inbox import CHECKED, DESTROYED, DRILL_CONTRIBUTION, DRILL_SHARES
 from evote.verify.claims.remaining_key_shares_check import share_availability
 from support.honest_server import open_office
 from support.simulator import dealt

@@ -7,15 +7,15 @@ from collections.abc import Mapping
 from dataclasses import dataclass
 from functools import cache
 
-from evote.crypto.big_integer_arithmetic import mpz
-from evote.crypto.hybrid_encryption import EncryptionKey
-from evote.crypto.signing import SigningKey
+from evote._core.crypto.big_integer_arithmetic import mpz
+from evote._core.crypto.hybrid_encryption import EncryptionKey
+from evote._core.crypto.signing import SigningKey
+from evote._core.record.key_share import KeyShare
+from evote._core.record.keys import CircleRecord, Drill, KeyRecord
 from evote.keys.dkg.offline_trustee import combine_subshares
 from evote.keys.dkg.participant import DkgResult
 from evote.keys.dkg.session_parameters import Invitation
 from evote.manifest import KeyPolicy
-from evote.record.key_share import KeyShare
-from evote.record.keys import CircleRecord, Drill, KeyRecord
 from support.dkg import Attempt, absentee, seeded
 from support.simulator import contest, draft, drilled
 

@@ -10,9 +10,9 @@ from collections import Counter, defaultdict
 from collections.abc import Iterator
 from typing import Any
 
-from evote.crypto.cosignatures import WitnessSigner
+from evote._core.crypto.cosignatures import WitnessSigner
+from evote._core.manifest.ballot_options import Partner
 from evote.manifest import Witness
-from evote.manifest.ballot_options import Partner
 from records.honest import small_bureau
 from support.simulator import contest, draft, drawn, sealed_manifest
 

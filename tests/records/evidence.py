@@ -10,13 +10,13 @@ from dataclasses import replace
 from functools import partial
 from pathlib import Path
 
+from evote._core.crypto.signed_notes import NoteSigner
+from evote._core.record.ballot import Slot
+from evote._core.record.ballot_reference import sign_reference
 from evote.ballot import Choice, prepare_ballot
 from evote.ballot.audit_codes import BallotOpening
 from evote.cli.verify.selftest_evidence import EVIDENCE, EVIDENCE_SENTENCES
 from evote.cli.verify.selftest_specimens import INDEX, Specimen
-from evote.crypto.signed_notes import NoteSigner
-from evote.record.ballot import Slot
-from evote.record.ballot_reference import sign_reference
 from records.honest import ISSUER, Election, WithLetters, letters, nobody
 from support.folders import copy_folder
 from support.signed_roll import Line, key_of, keys_csv, list_csv, note, notes_csv

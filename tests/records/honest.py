@@ -11,10 +11,24 @@ from functools import partial
 from pathlib import Path
 from unittest.mock import patch
 
-from evote._folder.operations_journal import Journal, election_detail
+from evote._core.crypto.cosignatures import WitnessSigner
+from evote._core.crypto.signed_notes import NoteSigner
+from evote._core.manifest.ballot_options import Partner
+from evote._core.manifest.result_rules import AnswerRule
+from evote._core.manifest.sealed_manifest import Software
+from evote._core.protocol.outcome_derivation import tie_subject
+from evote._core.record import paths
+from evote._core.record.amendments import (
+    CancelChange,
+    Change,
+    HoursChange,
+    ResumeChange,
+    SoftwareChange,
+    SuspendChange,
+)
+from evote._core.record.keys import CircleRecord
+from evote._core.record.signed_acts import Closing, Opening
 from evote.ballot import Choice
-from evote.crypto.cosignatures import WitnessSigner
-from evote.crypto.signed_notes import NoteSigner
 from evote.manifest import (
     Contest,
     CountsRule,
@@ -29,23 +43,9 @@ from evote.manifest import (
     Threshold,
 )
 from evote.manifest import Witness as WitnessEntry
-from evote.manifest.ballot_options import Partner
-from evote.manifest.result_rules import AnswerRule
-from evote.manifest.sealed_manifest import Software
 from evote.office.ceremony.share_check_and_destruction import sign_destruction_statement
 from evote.office.count.pipeline import start_tally
-from evote.protocol.outcome_derivation import tie_subject
-from evote.record import paths
-from evote.record.amendments import (
-    CancelChange,
-    Change,
-    HoursChange,
-    ResumeChange,
-    SoftwareChange,
-    SuspendChange,
-)
-from evote.record.keys import CircleRecord
-from evote.record.signed_acts import Closing, Opening
+from evote.storage.election.operations_journal import Journal, election_detail
 from evote.verify.report import no_progress
 from records.dkg_keys import made_in_a_circle
 from records.paper import COUNCIL, STATION_AND_POST, SWAPPED, enter
@@ -648,7 +648,7 @@ def cancelled_closed(folder: Path) -> Election:
     bare = world.record.bytes_of(paths.CLOSING_CHECKPOINT)
     cosign_blindly(world.record.path, world.cosigners)
     with patch(
-        "evote.box.other_software.loaded_software", lambda: [world.election.software]
+        "evote.office.box.other_software.loaded_software", lambda: [world.election.software]
     ):  # as in `World.tally`
         start_tally(world.folder, no_progress, clock=lambda: CLOSES)
     world.write(paths.CLOSING_CHECKPOINT, bare)

@@ -19,31 +19,36 @@ from pathlib import Path
 import pytest
 from gmpy2 import isqrt, next_prime
 
+from evote._core.crypto.big_integer_arithmetic import inverse, mpz, random_bits
+from evote._core.crypto.cosignatures import WitnessSigner
+from evote._core.crypto.fixed_base_exponentiation import base_table
+from evote._core.crypto.signed_notes import NoteSigner, split_note
+from evote._core.encoding.canonical_document_base import Document
+from evote._core.manifest.lot_drawing_model import Drawing
+from evote._core.proofs import ballot_validity
+from evote._core.proofs.ballot_validity import (
+    SelectionProof,
+    SelectionStatement,
+    SelectionWitness,
+    encrypt_option,
+)
+from evote._core.protocol.drill_verification import drill_seed
+from evote._core.protocol.outcome_derivation import tie_subject
+from evote._core.protocol.sum_verification import sum_context
+from evote._core.record import paths
+from evote._core.record.amendments import HoursChange, SuspendChange
+from evote._core.record.ballot import Ballot
+from evote._core.record.checkpoint import Checkpoint
+from evote._core.record.key_share import KeyShare, prove_share
+from evote._core.record.keys import Drill, KeyRecord
+from evote._core.record.log_entry import Kind
+from evote._core.record.operations_audit_log import withdrawal
+from evote._core.record.sealed_election_data import PublicElection
+from evote._core.record.signed_acts import Closing, Opening, turnout_span
+from evote._core.record.tally import DecryptionShare, Result, SeatsRecord, Sum
 from evote.cli.verify.selftest_sentences import SENTENCES
-from evote.crypto.big_integer_arithmetic import inverse, mpz, random_bits
-from evote.crypto.cosignatures import WitnessSigner
-from evote.crypto.fixed_base_exponentiation import base_table
-from evote.crypto.signed_notes import NoteSigner, split_note
-from evote.encoding.canonical_document_base import Document
 from evote.manifest import Contest, Manifest, drawn_by_hand
-from evote.manifest.lot_drawing_model import Drawing
 from evote.office.ceremony.share_check_and_destruction import sign_destruction_statement
-from evote.proofs import ballot_validity
-from evote.proofs.ballot_validity import SelectionProof, SelectionStatement, SelectionWitness, encrypt_option
-from evote.protocol.drill_verification import drill_seed
-from evote.protocol.outcome_derivation import tie_subject
-from evote.protocol.sum_verification import sum_context
-from evote.record import paths
-from evote.record.amendments import HoursChange, SuspendChange
-from evote.record.ballot import Ballot
-from evote.record.checkpoint import Checkpoint
-from evote.record.key_share import KeyShare, prove_share
-from evote.record.keys import Drill, KeyRecord
-from evote.record.log_entry import Kind
-from evote.record.operations_audit_log import withdrawal
-from evote.record.sealed_election_data import PublicElection
-from evote.record.signed_acts import Closing, Opening, turnout_span
-from evote.record.tally import DecryptionShare, Result, SeatsRecord, Sum
 from evote.verify.report import Stage
 from records import paper_forgeries as on_paper
 from records.dkg_keys import made_in_a_circle

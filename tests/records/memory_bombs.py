@@ -14,14 +14,14 @@ from collections.abc import Callable, Iterator
 from itertools import count, islice
 from pathlib import Path
 
-from evote.encoding.canonical_document_base import canonical_json
+from evote._core.encoding.canonical_document_base import canonical_json
+from evote._core.record.ballot import Ballot
+from evote._core.record.keys import Drill
+from evote._core.record.paper import PaperAct
+from evote._core.record.signed_acts import Closing, End
+from evote._core.record.tally import QuestionsRecord
 from evote.errors import EncodingError
 from evote.manifest import Draft, Manifest
-from evote.record.ballot import Ballot
-from evote.record.keys import Drill
-from evote.record.paper import PaperAct
-from evote.record.signed_acts import Closing, End
-from evote.record.tally import QuestionsRecord
 from support.second_verifier import SECOND
 from support.simulator import PLAN, sealed_manifest
 

@@ -8,11 +8,17 @@ from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 from types import SimpleNamespace
 
+from evote._core.manifest.ballot_options import Partner
+from evote._core.manifest.lot_drawing_model import (
+    Attempt,
+    Drawing,
+    DrawingSecret,
+    DrawingSubject,
+    Participant,
+)
+from evote._core.protocol.outcome_derivation import tie_subject
+from evote._core.seats.allocation import INCOMPLETE_RULES, METHODS
 from evote.manifest import Contest
-from evote.manifest.ballot_options import Partner
-from evote.manifest.lot_drawing_model import Attempt, Drawing, DrawingSecret, DrawingSubject, Participant
-from evote.protocol.outcome_derivation import tie_subject
-from evote.seats.allocation import INCOMPLETE_RULES, METHODS
 from support.list_rules import with_random_list_rules
 from support.list_seats import tied_lists
 from support.simulator import ORIGIN, contest

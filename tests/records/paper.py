@@ -5,11 +5,12 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
+from evote._core.record import paths
+from evote._core.record.log_entry import Kind
+from evote._core.record.paper import PaperAct
+from evote._core.record.signed_acts import Closing
 from evote.manifest import PaperVoting
-from evote.record import PaperContest, PaperQuestion, paths
-from evote.record.log_entry import Kind
-from evote.record.paper import PaperAct
-from evote.record.signed_acts import Closing
+from evote.record import PaperContest, PaperQuestion
 from support.simulator import CLOSES, World, signed_by
 
 STATION_AND_POST = PaperVoting.make(channels=["station", "post"], opens=CLOSES + 3600, ends=CLOSES + 9 * 3600)

@@ -8,10 +8,11 @@ from collections.abc import Callable
 from pathlib import Path
 from unittest.mock import patch
 
-from evote.encoding.canonical_document_base import Document
-from evote.record import PaperContest, paths
-from evote.record.log_entry import Kind
-from evote.record.operations_audit_log import withdrawal
+from evote._core.encoding.canonical_document_base import Document
+from evote._core.record import paths
+from evote._core.record.log_entry import Kind
+from evote._core.record.operations_audit_log import withdrawal
+from evote.record import PaperContest
 from records.honest import Election, before_paper, real, sealed
 from records.paper import COUNCIL, LISTS, STATION_AND_POST, SWAPPED, VOTES, enter, figures, paper_act, sheet
 from records.unchecked_tally import Count, Twist
@@ -57,7 +58,7 @@ def enter_too_soon(world: Election) -> None:
 
 def enter_before_the_closing(world: Election) -> None:
     *earlier, closing, act = world.items()
-    with patch("evote._folder.log_writer.phase_after", lambda phase, *_, **__: phase):
+    with patch("evote.storage.election.log_writer.phase_after", lambda phase, *_, **__: phase):
         world.carry_upwards([*earlier, act, closing])
 
 

@@ -18,22 +18,22 @@ from types import SimpleNamespace
 
 import pytest
 
+from evote._core.encoding.canonical_document_base import canonical_json
+from evote._core.manifest.ballot_encoding_plan import QuestionCount
+from evote._core.manifest.ballot_options import PLACEHOLDER_OPTION_ID
+from evote._core.manifest.candidate_checks import without_candidates
+from evote._core.manifest.explicit_rule_defaults import complete_draft, format_version
+from evote._core.manifest.lot_drawing_model import Drawing
+from evote._core.manifest.substitute_contest_pairing import find_pairs
+from evote._core.manifest.validation import verify_manifest
+from evote._core.protocol.outcome_derivation import counting_order, derive_outcome, tie_subject
+from evote._core.protocol.sum_verification import ContestCount
+from evote._core.record import paths
+from evote._core.record.tally import AnyOutcome
+from evote._core.seats.trade_union_vote_shares import union_audience
 from evote.ballot import Choice
-from evote.encoding.canonical_document_base import canonical_json
 from evote.manifest import Draft, Manifest, drawn_by_hand
-from evote.manifest.ballot_encoding_plan import QuestionCount
-from evote.manifest.ballot_options import PLACEHOLDER_OPTION_ID
-from evote.manifest.candidate_checks import without_candidates
-from evote.manifest.explicit_rule_defaults import complete_draft, format_version
-from evote.manifest.lot_drawing_model import Drawing
-from evote.manifest.substitute_contest_pairing import find_pairs
-from evote.manifest.validation import verify_manifest
 from evote.office.setup.second_round import second_draft
-from evote.protocol.outcome_derivation import counting_order, derive_outcome, tie_subject
-from evote.protocol.sum_verification import ContestCount
-from evote.record import paths
-from evote.record.tally import AnyOutcome
-from evote.seats.trade_union_vote_shares import union_audience
 from evote.verify import audit_record
 from evote.verify.report_notes import outdated_rule_notes
 from records import reference_council

@@ -13,20 +13,20 @@ import time_machine
 
 from cli.conftest import run, succeed
 from evote import BallotBox, Choice, KeyPolicy, Office, Slot, encrypt_ballot
-from evote._folder.record_folder import RecordFolder
-from evote.box import attendance_and_turnout, casting, vote_opening_and_closing
-from evote.box.stores.sql_voter_register import SqlRegister
+from evote._core.encoding.base64url import encode_base64url
+from evote._core.record.attendance import AttendanceProof
+from evote._core.record.attendance_list import read_attendance_list
 from evote.credentials import Credential
-from evote.credentials.credential import new_voting_code
-from evote.credentials.files import MAX_FILE_BYTES, VoterKeys, read_notes, write_notes
-from evote.encoding.base64url import encode_base64url
 from evote.errors import AlreadyVoted, EvoteError, StorageError
 from evote.manifest import Contest, toy_draft
+from evote.office.box import attendance_and_turnout, casting, vote_opening_and_closing
+from evote.office.box.stores.sql_voter_register import SqlRegister
 from evote.office.election_snapshot import snapshot_election
 from evote.office.setup import issuer_notes
-from evote.record.attendance import AttendanceProof
-from evote.record.attendance_list import read_attendance_list
 from evote.storage import MemoryStorage
+from evote.storage.credentials.credential import new_voting_code
+from evote.storage.credentials.files import MAX_FILE_BYTES, VoterKeys, read_notes, write_notes
+from evote.storage.election.record_folder import RecordFolder
 from evote.testing.assertions import run_concurrently
 from evote.verify.claims.attendance_proof_checks import read_closing, verify_attendance
 from evote.verify.claims.credential_checks import CredentialReport, verify_credentials

@@ -7,9 +7,9 @@ from pathlib import Path
 
 import pytest
 
-from evote._folder.record_folder import RecordFolder
-from evote.manifest.hospital_election_drafts import HOSPITAL_RULES
-from evote.record.exposed_key import exposed_key_notice
+from evote._core.manifest.hospital_election_drafts import HOSPITAL_RULES
+from evote._core.record.exposed_key import exposed_key_notice
+from evote.storage.election.record_folder import RecordFolder
 from evote.verify import audit_record
 from support.folders import copy_folder
 from support.second_verifier import SECOND

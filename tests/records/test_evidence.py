@@ -15,7 +15,7 @@ from evote.cli import main
 from evote.cli.verify.selftest import Judgement, run_evidence_check
 from evote.cli.verify.selftest_evidence import EVIDENCE, EVIDENCE_SENTENCES
 from evote.cli.verify.selftest_specimens import read_index
-from evote.credentials.files import VoterKeys
+from evote.storage.credentials.files import VoterKeys
 from evote.verify import audit_record
 from records.evidence import CASES, FORGED_KEY, FORGED_MARK, write_evidence
 from records.honest import ISSUER, letters

@@ -8,13 +8,13 @@ import json
 from collections import Counter
 from pathlib import Path
 
+from evote._core.encoding.canonical_document_base import canonical_json
+from evote._core.manifest.candidate_checks import without_candidates
+from evote._core.manifest.result_rules import AnswerRule
+from evote._core.manifest.threshold import HALF
+from evote._core.record import paths
 from evote.ballot import Choice
-from evote.encoding.canonical_document_base import canonical_json
 from evote.manifest import MostVotesRule, Profession, Question, Threshold
-from evote.manifest.candidate_checks import without_candidates
-from evote.manifest.result_rules import AnswerRule
-from evote.manifest.threshold import HALF
-from evote.record import paths
 from evote.verify import audit_record
 from records.honest import Election, sealed
 from support.questions import contest, question

@@ -13,11 +13,11 @@ from pathlib import Path
 import pytest
 from click.testing import CliRunner, Result
 
+from evote._core.record import paths
 from evote.cli import main
 from evote.cli.verify.selftest_evidence import EVIDENCE_SENTENCES
 from evote.cli.verify.selftest_sentences import SENTENCES
 from evote.cli.verify.selftest_specimens import Specimen as Packed
-from evote.record import paths
 from evote.verify import audit_record
 from evote.verify.report import Report
 from records.honest import RIGHT, only_sealed

@@ -10,10 +10,10 @@ from pathlib import Path
 
 import pytest
 
-from evote._folder.trustee_inbox import post
-from evote.crypto.safe_prime_generation import safe_prime_pair
+from evote._core.crypto.safe_prime_generation import safe_prime_pair
+from evote._core.record.key_share import ShareCheck
 from evote.errors import ParameterError, StateError, StorageError
-from evote.record.key_share import ShareCheck
+from evote.storage.election.trustee_inbox import post
 from evote.verify import VerifyOptions
 from evote.verify.incremental import audit_since
 from evote.verify.specification_rule_lookup import rule_text

@@ -3,10 +3,10 @@
 
 from collections import Counter
 
+from evote._core.manifest.lot_drawing_model import Drawing
+from evote._core.record import paths
+from evote._core.record.tally import SeatsRecord
 from evote.ballot import Choice
-from evote.manifest.lot_drawing_model import Drawing
-from evote.record import paths
-from evote.record.tally import SeatsRecord
 from evote.verify import audit_record
 from records import honest
 from support.doctors_examples import EXAMPLES

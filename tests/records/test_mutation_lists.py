@@ -40,7 +40,7 @@ def test_every_explained_survivor_is_a_mutant_of_todays_source(mutants) -> None:
 
 def test_mutation_script_rewrites_only_its_table_of_the_measurements(mutants) -> None:
     old = mutants.PAGE.read_text(encoding="utf-8")
-    new = mutants.with_counts(old, {mutants.Mutant("check", "seats.example"): "test_example"})
+    new = mutants.with_counts(old, {mutants.Mutant("check", "_core.seats.example"): "test_example"})
     assert "| All | 1 | 1 | 0 |\n<!-- end -->" in new
     assert new.partition("| Package |")[0] == old.partition("| Package |")[0]
     assert new.rpartition("<!-- end -->")[2] == old.rpartition("<!-- end -->")[2]

@@ -19,18 +19,18 @@ from pathlib import Path
 import pytest
 from click.testing import CliRunner
 
-from evote._folder.trustee_inbox import DESTROYED, post
+from evote._core.encoding.canonical_document_base import canonical_json
+from evote._core.manifest.ballot_options import Partner
+from evote._core.manifest.sealed_manifest import Software
+from evote._core.protocol.outcome_derivation import tie_subject
+from evote._core.record import paths
+from evote._core.record.amendments import HoursChange, ResumeChange, SoftwareChange, SuspendChange
+from evote._core.record.log_entry import Entry, Kind
+from evote._core.record.signed_acts import End
 from evote.cli import main
-from evote.encoding.canonical_document_base import canonical_json
 from evote.manifest import Contest, drawn_by_hand
-from evote.manifest.ballot_options import Partner
-from evote.manifest.sealed_manifest import Software
 from evote.office.ceremony.share_check_and_destruction import sign_destruction_statement
-from evote.protocol.outcome_derivation import tie_subject
-from evote.record import paths
-from evote.record.amendments import HoursChange, ResumeChange, SoftwareChange, SuspendChange
-from evote.record.log_entry import Entry, Kind
-from evote.record.signed_acts import End
+from evote.storage.election.trustee_inbox import DESTROYED, post
 from evote.verify import audit_record
 from evote.verify.tally_checks import committed_files
 from support.simulator import (
@@ -380,7 +380,7 @@ def test_audit_rejects_changed_text_file_despite_re_signed_log(world, tmp_path, 
 def test_audit_rejects_closing_checkpoint_of_wrong_size(world, tmp_path) -> None:
     copy = world.copy(tmp_path / "copy")
     reader = world.reader()
-    from evote.record.checkpoint import Checkpoint
+    from evote._core.record.checkpoint import Checkpoint
 
     earlier = Checkpoint(reader.checkpoint.origin, 3, reader.root_at(3)).sign(world.log_signer)
     (copy.record.path / paths.CLOSING_CHECKPOINT).write_bytes(earlier)

@@ -13,9 +13,9 @@ from types import SimpleNamespace
 import pytest
 
 from evote.cli.verify.selftest_sentences import SENTENCES
-from evote.documents.minutes import minutes_printout
-from evote.documents.render import read_verified
 from evote.manifest import KeyPolicy
+from evote.office.documents.minutes import minutes_printout
+from evote.office.documents.render import read_verified
 from evote.verify import audit_record
 from records.honest import sealed
 from records.paper import COUNCIL, LISTS, STATION_AND_POST, enter, figures, sheet

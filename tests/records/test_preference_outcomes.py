@@ -11,11 +11,11 @@ from itertools import combinations, combinations_with_replacement, pairwise, pro
 
 import pytest
 
-from evote.encoding.canonical_document_base import canonical_json
+from evote._core.encoding.canonical_document_base import canonical_json
+from evote._core.manifest.ballot_encoding_plan import QuestionCount
+from evote._core.protocol.outcome_derivation import _ties_of
+from evote._core.protocol.sum_verification import ContestCount
 from evote.manifest import QuestionContest
-from evote.manifest.ballot_encoding_plan import QuestionCount
-from evote.protocol.outcome_derivation import _ties_of
-from evote.protocol.sum_verification import ContestCount
 from records.edits import LARGEST
 from records.outcomes import ELECTION, random_drawing
 from support.questions import contest, judgment, ranking

@@ -13,11 +13,11 @@ from bs4 import BeautifulSoup
 from cli.conftest import run, succeed
 from clients.test_trustee_verification import verdicts_of, visit
 from evote import BallotBox, Choice, KeyPolicy, Office, audit_record, encrypt_ballot
-from evote._readers.proxies.table import MAX_PROXIES_BYTES
-from evote.box import casting, vote_opening_and_closing
-from evote.documents.proxy_text import describe_proxies
 from evote.errors import AlreadyVoted, EncodingError, NotEligible, NotOpen, ParameterError, StateError
 from evote.manifest import Contest, Manifest, toy_draft
+from evote.office.box import casting, vote_opening_and_closing
+from evote.office.documents.proxy_text import describe_proxies
+from evote.office.readers.proxies.table import MAX_PROXIES_BYTES
 from evote.storage import MemoryStorage
 from evote.verify import signed_acts
 from support.folders import copy_folder

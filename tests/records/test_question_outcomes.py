@@ -17,14 +17,14 @@ from unittest.mock import patch
 
 import pytest
 
-from evote.encoding.canonical_document_base import canonical_json
+from evote._core.encoding.canonical_document_base import canonical_json
+from evote._core.manifest.ballot_encoding_plan import QuestionCount
+from evote._core.manifest.lot_drawing_model import Drawing
+from evote._core.manifest.validation import verify_manifest
+from evote._core.protocol.outcome_derivation import _ties_of, derive_outcome
+from evote._core.protocol.sum_verification import ContestCount
 from evote.errors import EvoteError
 from evote.manifest import Manifest, QuestionContest
-from evote.manifest.ballot_encoding_plan import QuestionCount
-from evote.manifest.lot_drawing_model import Drawing
-from evote.manifest.validation import verify_manifest
-from evote.protocol.outcome_derivation import _ties_of, derive_outcome
-from evote.protocol.sum_verification import ContestCount
 from records.outcomes import ELECTION, RULES, UNIONS, random_drawing
 from support.questions import contest, question
 from support.second_verifier import SECOND, Judge, answer, asked, question_counts, seats_file

@@ -13,19 +13,19 @@ from random import Random
 import pytest
 from click.testing import CliRunner
 
-from evote.ballot.receipt_qr_code import reference_url
-from evote.cli import main
-from evote.cli.receipt_files import receipt_text
-from evote.office.trustee.receipts import ClosedBox, describe_receipts
-from evote.record.ballot import Ballot
-from evote.record.ballot_reference import (
+from evote._core.record.ballot import Ballot
+from evote._core.record.ballot_reference import (
     Reference,
     make_receipt,
     read_reference,
     sign_reference,
     signed_references,
 )
-from evote.record.signed_acts import Closing
+from evote._core.record.signed_acts import Closing
+from evote.ballot.receipt_qr_code import reference_url
+from evote.cli import main
+from evote.cli.receipt_files import receipt_text
+from evote.office.trustee.receipts import ClosedBox, describe_receipts
 from records.honest import sealed
 from support.node import node, run
 from support.simulator import contest

@@ -18,14 +18,14 @@ from types import ModuleType, SimpleNamespace
 
 import pytest
 
+from evote._core.crypto.signed_notes import NoteSigner
+from evote._core.crypto.signing import SigningKey
+from evote._core.encoding.canonical_document_base import canonical_json
+from evote._core.manifest.validation import verify_manifest
+from evote._core.record import paths
 from evote.cli.verify.selftest_sentences import SENTENCES
-from evote.crypto.signed_notes import NoteSigner
-from evote.crypto.signing import SigningKey
-from evote.encoding.canonical_document_base import canonical_json
 from evote.errors import EvoteError
 from evote.manifest import Manifest
-from evote.manifest.validation import verify_manifest
-from evote.record import paths
 from evote.verify import audit_record
 from records.edits import edited_manifests
 from records.honest import Election, paper_corrected, questions, sealed, witnessed

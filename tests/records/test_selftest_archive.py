@@ -7,8 +7,8 @@ from pathlib import Path
 
 import pytest
 
+from evote._core.record.key_verification import verify_circle
 from evote.cli.verify.selftest_sentences import SENTENCES
-from evote.record.key_verification import verify_circle
 from evote.seats import schulze_order
 from evote.verify import audit_record
 from records.selftest_archive import unpacked
@@ -64,11 +64,15 @@ def elect_without_reservations(_question, lists, won) -> tuple[list[list[str]], 
     ("target", "instead", "misjudged"),
     [
         (
-            "evote.seats.list_election.fill_reserved_seats",
+            "evote._core.seats.list_election.fill_reserved_seats",
             elect_without_reservations,
             ("reserved", "reserved-seats-ignored"),
         ),
-        ("evote.protocol.outcome_derivation.borda_order", schulze_order, ("borda", "schulze-for-borda")),
+        (
+            "evote._core.protocol.outcome_derivation.borda_order",
+            schulze_order,
+            ("borda", "schulze-for-borda"),
+        ),
         (
             "evote.verify.signed_acts._verify_represented",
             lambda *_: None,
@@ -101,7 +105,7 @@ def test_forged_selftest_records_are_accepted_when_dkg_checks_are_disabled(monke
 
     assert any("DKG-9" in one.checks for one in told.values())
     with monkeypatch.context() as skipping:
-        skipping.setattr("evote.protocol.seal_verification.verify_circle", lambda *_: None)
+        skipping.setattr("evote._core.protocol.seal_verification.verify_circle", lambda *_: None)
         assert accepted() == {"circle-false-name", "circle-unsigned", "circle-false-absence"}
     monkeypatch.setattr(
         "evote.verify.dkg_statement_check.verify_sealed_circle",

@@ -7,9 +7,9 @@ from collections import Counter
 
 import pytest
 
+from evote._core.manifest.questions import Answer
 from evote.ballot import Choice
 from evote.manifest import Question
-from evote.manifest.questions import Answer
 from evote.verify import audit_record
 from records.honest import sealed
 from support.questions import contest, question

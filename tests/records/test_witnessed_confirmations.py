@@ -13,17 +13,17 @@ from unittest.mock import patch
 import pytest
 from click.testing import CliRunner
 
-from evote._folder.ballot_lookup import check_reference_in, find_code_in
-from evote._folder.record_folder import RecordFolder, log_key
-from evote._folder.witness.client import cosign_record
-from evote._folder.witness.quorum import count_cosignatures, import_cosignatures
-from evote._folder.witness.server import Witness
+from evote._core.record.ballot import Ballot
+from evote._core.record.ballot_reference import Receipt, make_receipt
+from evote._core.record.log_entry import _STEPS, Kind, LogPhase
 from evote.cli import main
 from evote.errors import VerificationError
 from evote.manifest import Witness as NamedWitness
-from evote.record.ballot import Ballot
-from evote.record.ballot_reference import Receipt, make_receipt
-from evote.record.log_entry import _STEPS, Kind, LogPhase
+from evote.storage.election.ballot_lookup import check_reference_in, find_code_in
+from evote.storage.election.record_folder import RecordFolder, log_key
+from evote.storage.election.witness.client import cosign_record
+from evote.storage.election.witness.quorum import count_cosignatures, import_cosignatures
+from evote.storage.election.witness.server import Witness
 from records.honest import sealed
 from support.node import node, run
 from support.simulator import contest

@@ -9,27 +9,27 @@ from dataclasses import replace
 from typing import TypeVar
 from unittest.mock import patch
 
-from evote._folder.log_writer import LogWriter
-from evote.crypto.big_integer_arithmetic import power
-from evote.encoding.canonical_document_base import Document
-from evote.manifest.lot_drawing_model import Drawing
-from evote.office.trustee.share_usage import FileShareUsageLog
-from evote.protocol.encrypted_unit_totals import Tallies, UnitTally, empty_tallies
-from evote.protocol.minutes_derivation import MinutesContext, derive_minutes, key_holders
-from evote.protocol.outcome_derivation import counting_order, derive_outcome
-from evote.protocol.paper_count import add_paper
-from evote.protocol.sum_verification import (
+from evote._core.crypto.big_integer_arithmetic import power
+from evote._core.encoding.canonical_document_base import Document
+from evote._core.manifest.lot_drawing_model import Drawing
+from evote._core.protocol.encrypted_unit_totals import Tallies, UnitTally, empty_tallies
+from evote._core.protocol.minutes_derivation import MinutesContext, derive_minutes, key_holders
+from evote._core.protocol.outcome_derivation import counting_order, derive_outcome
+from evote._core.protocol.paper_count import add_paper
+from evote._core.protocol.sum_verification import (
     ClosingPoint,
     VerifiedClosing,
     count_contests,
     expected_sums,
     mark_verified,
 )
-from evote.record import paths
-from evote.record.ballot import Ballot
-from evote.record.log_entry import Entry, Kind
-from evote.record.signed_acts import Closing, ContestMinutes, End, MinutesAct, Opening
-from evote.record.tally import DecryptionShare, Result, Sum
+from evote._core.record import paths
+from evote._core.record.ballot import Ballot
+from evote._core.record.log_entry import Entry, Kind
+from evote._core.record.signed_acts import Closing, ContestMinutes, End, MinutesAct, Opening
+from evote._core.record.tally import DecryptionShare, Result, Sum
+from evote.office.trustee.share_usage import FileShareUsageLog
+from evote.storage.election.log_writer import LogWriter
 from evote.tally.combine import open_sum
 from evote.tally.decrypt import decrypt_sums
 from evote.verify.tally_checks import committed_files

@@ -7,7 +7,7 @@ import copy
 from collections import Counter
 from pathlib import Path
 
-from evote.manifest.roll_commitment import RollCommitment
+from evote._core.manifest.roll_commitment import RollCommitment
 from records.honest import Election, sealed
 from support.simulator import contest
 

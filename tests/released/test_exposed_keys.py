@@ -10,11 +10,11 @@ import pytest
 import time_machine
 
 from evote import BallotBox, Choice, Office, Trustee, encrypt_ballot
-from evote.documents.record_reader import read_record
+from evote._core.record.exposed_key import exposed_key_notice
 from evote.keys.dealer import deal_from_primes
 from evote.notices import collect_notices
 from evote.office import Exchange, prepare_duty
-from evote.record.exposed_key import exposed_key_notice
+from evote.office.documents.record_reader import read_record
 from released.visiting import evote
 from support.document_text import minutes
 from support.exposed_keys import draft_with_groups, earlier_dealer, unpack_exposed_keys

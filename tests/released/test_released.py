@@ -16,8 +16,8 @@ from pathlib import Path
 import pytest
 import time_machine
 
-from evote.documents.record_reader import read_record
 from evote.errors import StateError
+from evote.office.documents.record_reader import read_record
 from evote.office.election_snapshot import load_snapshot
 from evote.office.restore import restore_election
 from evote.verify import Report

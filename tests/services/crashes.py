@@ -23,9 +23,9 @@ import pytest
 
 from evote import RecordFolder
 from evote.box import BallotBox
-from evote.box.shared_box_resources import BoxContext
-from evote.box.stores.interfaces import Attendance
 from evote.errors import AlreadyVoted, InvalidBallot
+from evote.office.box.shared_box_resources import BoxContext
+from evote.office.box.stores.interfaces import Attendance
 from support.concurrent_voting import CONTEST, close, encrypted, entered, name, verify_kept
 from support.credentials import Issuer
 from support.dying import Died, Dying, SimulatedDying

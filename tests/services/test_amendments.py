@@ -7,10 +7,10 @@ from contextlib import ExitStack
 
 import pytest
 
+from evote._core.record.amendments import HoursChange, ResumeChange, SuspendChange
+from evote._core.record.ballot_reference import Reference
 from evote.box import BallotBox
 from evote.errors import NotOpen
-from evote.record.amendments import HoursChange, ResumeChange, SuspendChange
-from evote.record.ballot_reference import Reference
 from support.concurrent_voting import (
     Caster,
     accepted,

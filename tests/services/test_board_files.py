@@ -14,18 +14,18 @@ import httpx
 import pytest
 
 from evote import CouldNotCheck, SqlBoard, StateError, verify
-from evote._folder.record_folder import ElectionFolder
-from evote._sql_board.database import Database
-from evote._sql_board.table import ROWS, SqlTable
+from evote._core.record.attendance_list import read_attendance_list
+from evote._core.record.signed_acts import Closing
 from evote.board.api import context_of
 from evote.board.attendance import attendance_list, voted
-from evote.documents.render import render_documents
 from evote.keys.sealed_election import without_attachments
 from evote.notices import collect_notices
 from evote.office.archive.writer import pack_record
-from evote.record.attendance_list import read_attendance_list
-from evote.record.signed_acts import Closing
+from evote.office.documents.render import render_documents
+from evote.storage.election.record_folder import ElectionFolder
 from evote.storage.files import open_plain, write_durably
+from evote.storage.sql_board.database import Database
+from evote.storage.sql_board.table import ROWS, SqlTable
 from evote.verify.claims.attendance_proof_checks import verify_attendance_list
 from evote.web._board.box import BoardBox
 from evote.web._board.files import BoardFiles
@@ -206,7 +206,7 @@ def test_results_come_without_the_pdf_if_the_typesetter_dies(monkeypatch) -> Non
     def die(_):
         raise CouldNotCheck("The typesetter has died.")
 
-    monkeypatch.setattr("evote.documents.render.render_pdf", die)
+    monkeypatch.setattr("evote.office.documents.render.render_pdf", die)
     public = ended("")[1]
     with collect_notices() as notices:
         files = render_results(public)

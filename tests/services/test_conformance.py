@@ -9,10 +9,10 @@ import pytest
 from sqlalchemy.engine import make_url
 
 from evote import Office
-from evote.box.stores.connect import connect, read_url
-from evote.box.stores.sql_box import SqlBox
-from evote.box.stores.sql_voter_register import SqlRegister
 from evote.errors import NotOpen, ParameterError, StateError, StorageError
+from evote.office.box.stores.connect import connect, read_url
+from evote.office.box.stores.sql_box import SqlBox
+from evote.office.box.stores.sql_voter_register import SqlRegister
 from evote.office.setup import election_folder_creation as setup
 from support.box_store_conformance import BoxStoreSuite
 from support.concurrent_voting import close, encrypted, entered, name, polling_place, verify_kept

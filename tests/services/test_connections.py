@@ -9,9 +9,9 @@ from contextlib import ExitStack, suppress
 import psycopg
 import pytest
 
-from evote.box.stores.connect import connect, read_url
-from evote.box.stores.sql_voter_register import SqlRegister
 from evote.errors import ParameterError, StorageError
+from evote.office.box.stores.connect import connect, read_url
+from evote.office.box.stores.sql_voter_register import SqlRegister
 from support.concurrent_voting import entered, name, polling_place
 from support.waiting import wait_until
 
@@ -61,7 +61,7 @@ def test_postgresql_connection_limit_error_names_pool_size_setting(servers) -> N
 @pytest.mark.resilience
 def test_connection_pool_timeout_error_names_pool_size_setting(postgres, monkeypatch) -> None:
     monkeypatch.setenv("EVOTE_CONNECTIONS", "2")
-    monkeypatch.setattr("evote._database.engine.QUEUE_SECONDS", 0.2)
+    monkeypatch.setattr("evote.storage.database.engine.QUEUE_SECONDS", 0.2)
     register = SqlRegister(connect(read_url(postgres.fresh_urls()[0])))
     with (
         register.transaction(),

@@ -12,12 +12,12 @@ import pytest
 from sqlalchemy import create_engine, make_url, text
 
 from evote import BallotBox, KeyPolicy, Office
-from evote.box.shared_box_resources import BoxContext
-from evote.box.stores.schema_removal import drop_shared_stores
-from evote.box.stores.shared_locations import has_own_databases
 from evote.errors import CouldNotCheck, StorageError
 from evote.notices import collect_notices
 from evote.office.archive.purge import delete_due, delete_voter_data
+from evote.office.box.shared_box_resources import BoxContext
+from evote.office.box.stores.schema_removal import drop_shared_stores
+from evote.office.box.stores.shared_locations import has_own_databases
 from support.concurrent_voting import CONTEST, close, encrypted, entered, name, polling_place, verify_kept
 from support.embedded import hosting
 from support.folders import copy_folder

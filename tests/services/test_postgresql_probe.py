@@ -9,8 +9,8 @@ from contextlib import ExitStack
 import psycopg
 import pytest
 
-from evote.box.stores.connect import save_locations
-from evote.box.stores.postgresql_probe import ProbeReport, probe_own_databases, probe_shared_databases
+from evote.office.box.stores.connect import save_locations
+from evote.office.box.stores.postgresql_probe import ProbeReport, probe_own_databases, probe_shared_databases
 from evote.storage.postgresql_requirements import _SETTINGS
 from support.guide_blocks import DOCS, block
 from support.pgbouncer import pgbouncer

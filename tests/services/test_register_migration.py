@@ -2,7 +2,7 @@
 """A register that an earlier release made gains the columns of voting codes."""
 
 from evote import Office
-from evote.box.shared_box_resources import BoxContext
+from evote.office.box.shared_box_resources import BoxContext
 from support.credentials import Issuer
 from support.hosted import hosted_draft
 

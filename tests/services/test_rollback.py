@@ -12,11 +12,12 @@ from pathlib import Path
 import pytest
 from sqlalchemy.engine import make_url
 
-from evote.box import BallotBox, rollback_detection
-from evote.box.integrity_problem_types import AlertKind
-from evote.box.store_consistency import StoreCounts, count_during_casts
-from evote.box.stores.sql_box import SqlBox
+from evote.box import BallotBox
 from evote.errors import StateError
+from evote.office.box import rollback_detection
+from evote.office.box.integrity_problem_types import AlertKind
+from evote.office.box.store_consistency import StoreCounts, count_during_casts
+from evote.office.box.stores.sql_box import SqlBox
 from support.concurrent_voting import CONTEST, encrypted, name, polling_place, verify_kept
 from support.honest_server import Clock
 from support.postgres import Cluster

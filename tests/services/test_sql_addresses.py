@@ -10,9 +10,9 @@ import pytest
 import sqlalchemy as sa
 
 from evote import CouldNotCheck, ParameterError, SqlBoard
-from evote._sql_board.database import Database
-from evote.box.stores.connect import connect, read_url
-from evote.box.stores.sql_voter_register import SqlRegister
+from evote.office.box.stores.connect import connect, read_url
+from evote.office.box.stores.sql_voter_register import SqlRegister
+from evote.storage.sql_board.database import Database
 from services.test_sql_board import address_on, assert_plain, opened, secret  # noqa: F401 - a fixture
 from support.certificates import loopback_certificate
 from support.mariadb import private_mariadb

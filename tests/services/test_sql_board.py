@@ -16,10 +16,10 @@ import pytest
 import sqlalchemy as sa
 
 from evote import AlreadyVoted, CouldNotCheck, NotOpen, ParameterError, SqlBoard, StateError, keys
-from evote._sql_board.database import Database
-from evote._sql_board.table import ROWS, SqlTable
 from evote.board.api import context_of
 from evote.errors import WrongFile
+from evote.storage.sql_board.database import Database
+from evote.storage.sql_board.table import ROWS, SqlTable
 from support.board_election import CLOSES, OPENS, VOTERS, BoardElection, make_draft, propose
 from support.forgery import refused
 from support.mariadb import LONGEST_STATEMENT, private_mariadb

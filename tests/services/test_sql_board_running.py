@@ -13,7 +13,7 @@ from collections.abc import Callable
 import pytest
 
 from evote import SqlBoard
-from evote._sql_board.database import Database
+from evote.storage.sql_board.database import Database
 from support.board_election import CLOSES, OPENS, BoardElection, make_draft
 from support.gaps import as_if_real  # noqa: F401 - a fixture
 from support.sql_boards import address_on
@@ -62,7 +62,7 @@ def killed_until_done(call: Callable[[], object]) -> int:
 @pytest.mark.resilience
 @pytest.mark.filterwarnings("ignore:This process .* is multi-threaded")
 def test_election_ends_although_processes_are_killed_in_every_step(tmp_path, monkeypatch) -> None:
-    monkeypatch.setattr("evote._sql_board.leases._LEASE_SECONDS", 0)
+    monkeypatch.setattr("evote.storage.sql_board.leases._LEASE_SECONDS", 0)
     vote = BoardElection()
     vote.board = SqlBoard.create(vote.secret, f"sqlite:///{tmp_path}/votes.db")
     vote.ask_trustees(OPENS)

@@ -17,12 +17,12 @@ import sqlalchemy as sa
 from psycopg.conninfo import make_conninfo
 
 from evote import CouldNotCheck, SqlBoard
-from evote._database import sqlite
-from evote._sql_board.database import Database
-from evote._sql_board.table import SqlTable
 from evote.board.api import context_of
-from evote.box.stores.connect import connect, sqlite_url
-from evote.box.stores.sql_box import SqlBox
+from evote.office.box.stores.connect import connect, sqlite_url
+from evote.office.box.stores.sql_box import SqlBox
+from evote.storage.database import sqlite
+from evote.storage.sql_board.database import Database
+from evote.storage.sql_board.table import SqlTable
 from services.test_sql_board import SERVERS, on, opened, url  # noqa: F401 - a fixture
 from support.board_election import OPENS
 from support.pgbouncer import pgbouncer
@@ -31,9 +31,9 @@ from support.waiting import DEADLINE, wait_until
 
 # ruff: noqa: F811 - the fixture `url`
 pytestmark = pytest.mark.resilience
-IDLE = "evote._sql_board.database.IDLE_SECONDS"
-LOCK = "evote._sql_board.database.LOCK_SECONDS"
-SILENT = "evote._sql_board.address.SILENT_SECONDS"
+IDLE = "evote.storage.sql_board.database.IDLE_SECONDS"
+LOCK = "evote.storage.sql_board.database.LOCK_SECONDS"
+SILENT = "evote.storage.sql_board.address.SILENT_SECONDS"
 
 
 def on_port(address: str, port: int) -> str:
@@ -212,7 +212,7 @@ def test_boards_of_a_process_queue_for_four_connections(url, postgres) -> None:
 def test_writers_leave_a_connection_to_readers(url, monkeypatch) -> None:
     monkeypatch.setenv("EVOTE_CONNECTIONS", "2")
     vote = opened(url)
-    monkeypatch.setattr("evote._sql_board.address.QUEUE_SECONDS", 0.1)
+    monkeypatch.setattr("evote.storage.sql_board.address.QUEUE_SECONDS", 0.1)
     with frozen(vote.board):
         with pytest.raises(CouldNotCheck, match="EVOTE_CONNECTIONS"):
             vote.cast("voter-a")

@@ -11,9 +11,9 @@ import pytest
 import sqlalchemy as sa
 
 from evote import CouldNotCheck, ParameterError, SqlBoard
-from evote._sql_board.database import Database
 from evote.errors import StorageError
 from evote.notices import collect_notices
+from evote.storage.sql_board.database import Database
 from services.test_sql_board import address_on, opened, real_secret, secret, url  # noqa: F401 - fixtures
 from services.test_standby_outage import WAITING, waiting
 from support.board_election import OPENS
@@ -68,8 +68,8 @@ def test_confirmations_that_were_given_up_do_not_fill_the_server(servers, monkey
     primary.stop()
     primary.configure({"synchronous_standby_names": "away"})
     primary.start()
-    monkeypatch.setattr("evote._sql_board.address.SILENT_SECONDS", 1)
-    monkeypatch.setattr("evote._sql_board.database.LOCK_SECONDS", 0.1)
+    monkeypatch.setattr("evote.storage.sql_board.address.SILENT_SECONDS", 1)
+    monkeypatch.setattr("evote.storage.sql_board.database.LOCK_SECONDS", 0.1)
     for _ in range(3):
         with pytest.raises(CouldNotCheck):
             Database(address, create=False).confirm()
@@ -128,7 +128,7 @@ def test_replaced_file_of_sqlite_is_the_one_that_is_read_and_written(url, tmp_pa
 
 def test_sqlite_on_a_network_disk_is_noticed(url, secret, tmp_path, monkeypatch) -> None:
     (mounts := tmp_path / "mounts").write_text(f"server:/votes {tmp_path} nfs4 rw 0 0\n")
-    monkeypatch.setattr("evote._folder.private_folder.MOUNTS", mounts)
+    monkeypatch.setattr("evote.storage.election.private_folder.MOUNTS", mounts)
     with collect_notices() as notices:
         SqlBoard.create(secret, url)
     assert any("network file system (nfs4)" in sentence for sentence in notices.sentences)

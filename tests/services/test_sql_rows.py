@@ -7,8 +7,8 @@ import time
 
 import pytest
 
-from evote._sql_board.database import Database
-from evote._sql_board.table import ROWS, SqlTable
+from evote.storage.sql_board.database import Database
+from evote.storage.sql_board.table import ROWS, SqlTable
 from services.test_sql_board import SERVERS, on, url  # noqa: F401 - a fixture
 
 pytestmark = on("sqlite", *SERVERS)

@@ -13,10 +13,10 @@ from threading import Event
 import pytest
 from sqlalchemy.engine import make_url
 
-from evote.box.stores import postgresql
-from evote.box.stores.sql_box import SqlBox
-from evote.box.stores.sql_voter_register import SqlRegister
 from evote.errors import StorageError
+from evote.office.box.stores import postgresql
+from evote.office.box.stores.sql_box import SqlBox
+from evote.office.box.stores.sql_voter_register import SqlRegister
 from support.concurrent_voting import encrypted, entered, name, polling_place, verify_kept
 from support.postgres import Cluster, url_of
 from support.waiting import wait_until
@@ -48,7 +48,7 @@ def test_no_receipt_is_issued_until_standby_database_confirms_commit(
     """At each of the three commits of a cast; the same ballot sent again gets its receipt once the standby is back."""
     monkeypatch.setattr(postgresql, "_SLOW_SECONDS", 0.1)
     monkeypatch.setattr(
-        "evote.box.stores.throttled_problem_logging._logged_at", {}
+        "evote.office.box.stores.throttled_problem_logging._logged_at", {}
     )  # what another test has logged is not logged again
     primary = servers.new("primary")
     databases = [make_url(url) for url in primary.fresh_urls()]

@@ -12,14 +12,14 @@ import httpx
 import pytest
 import uvicorn
 
-from evote._folder.http_fetch import HttpResponse
-from evote._folder.witness import client as asking
-from evote._folder.witness.server import Witness
-from evote.crypto.cosignatures import WitnessKey, read_cosignatures
-from evote.crypto.signed_notes import NoteKey, NoteSigner
-from evote.crypto.signing import SigningKey
+from evote._core.crypto.cosignatures import WitnessKey, read_cosignatures
+from evote._core.crypto.signed_notes import NoteKey, NoteSigner
+from evote._core.crypto.signing import SigningKey
 from evote.errors import EncodingError
 from evote.manifest import Witness as WitnessEntry
+from evote.storage.election.http_fetch import HttpResponse
+from evote.storage.election.witness import client as asking
+from evote.storage.election.witness.server import Witness
 from fault_injection.scenario import command
 from support.asgi import AsgiTransport
 from support.witnesses import Forest

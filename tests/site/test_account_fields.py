@@ -8,7 +8,7 @@ from django.test import override_settings
 from django.utils.translation import override
 
 from evote.notices import collect_notices
-from evote.tables.row_errors import BadLine
+from evote.storage.tables.row_errors import BadLine
 from voting_site.accounts.contact_validation import phone_number
 from voting_site.accounts.identifier_normalisation import plain_number
 from voting_site.accounts.national_phones import read_phone

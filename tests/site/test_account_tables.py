@@ -11,12 +11,12 @@ import pytest
 from django.core.management import CommandError
 from django.utils.translation import override
 
+from evote._core.manifest.hospital_election_drafts import cspm_2024
+from evote._core.manifest.templates import QUESTION_TEMPLATES
 from evote.errors import ParameterError
-from evote.manifest.hospital_election_drafts import cspm_2024
-from evote.manifest.templates import QUESTION_TEMPLATES
 from evote.notices import collect_notices
 from evote.office import EligibilityRules, read_roll
-from evote.tables.reading import TableReader
+from evote.storage.tables.reading import TableReader
 from support.people_layouts import assert_exactly_or_named, random_layout
 from support.site_client import Stranger
 
@@ -228,7 +228,7 @@ def test_name_that_an_earlier_release_split_is_no_change(site):
     "seeds", [range(30), pytest.param(range(30, 1000), marks=pytest.mark.exhaustive)], ids=["few", "many"]
 )
 def test_accounts_have_exactly_the_people_or_name_the_lines(members, seeds):
-    from evote.record.roll import RegisteredVoter
+    from evote._core.record.roll import RegisteredVoter
     from voting_site.office.account_table import read_table
     from voting_site.office.roll_index import RollIndex
 

@@ -14,9 +14,9 @@ import time_machine
 from django.core import mail
 from django.test import override_settings
 
-from evote._folder.spare_folder import RESTORE_ID_FILE, SPARE_FILE, SPARE_MARK
+from evote._core.manifest.templates import small_list_election
 from evote.frontend.files import write_durably
-from evote.manifest.templates import small_list_election
+from evote.storage.election.spare_folder import RESTORE_ID_FILE, SPARE_FILE, SPARE_MARK
 from evote.storage.files import try_lock
 from evote.web._hosting.backup.attempt import Outcome
 from evote.web._hosting.backup.state import ScheduleState

@@ -10,12 +10,12 @@ from unittest.mock import Mock
 import pytest
 
 from evote import Office
-from evote._folder.record_folder import RecordFolder
+from evote._core.record.ballot import Slot
+from evote._core.record.ballot_reference import Receipt
 from evote.ballot import Choice, encrypt_ballot
 from evote.box import BallotBox
 from evote.errors import StorageError
-from evote.record.ballot import Slot
-from evote.record.ballot_reference import Receipt
+from evote.storage.election.record_folder import RecordFolder
 from support.local_site import LocalSite
 from support.site_browser import PEOPLE
 from support.site_client import Stranger, officer, signed_in, words

@@ -18,9 +18,9 @@ import pytest
 from django.core import mail
 
 from evote import BallotBox
-from evote._folder.operations_journal import Journal
-from evote.box.integrity_problem_types import AlertKind, make_alert
 from evote.errors import InvalidBallot
+from evote.office.box.integrity_problem_types import AlertKind, make_alert
+from evote.storage.election.operations_journal import Journal
 from evote.web._hosting.integrity import examination, schedule
 from evote.web._hosting.screens.time_formatting import from_timestamp as time_at
 from support import honest_server

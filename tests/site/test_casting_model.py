@@ -22,7 +22,7 @@ from hypothesis import strategies as st
 from hypothesis.stateful import RuleBasedStateMachine, initialize, invariant, rule, run_state_machine_as_test
 
 from evote import Office
-from evote._folder.acts_awaiting_signatures import CLOSE, ActsFolder
+from evote.storage.election.acts_awaiting_signatures import CLOSE, ActsFolder
 from support import site_stages, tabs
 from support.casting_scenarios import PLANTED, SHORTEST, Step
 from support.django_in_process import HOST, configured, site_environment, start_django

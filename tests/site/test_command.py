@@ -19,7 +19,7 @@ from unittest.mock import MagicMock, Mock
 import httpx
 import pytest
 
-from evote.manifest.hospital_election_drafts import demonstration_draft
+from evote._core.manifest.hospital_election_drafts import demonstration_draft
 from evote.office.setup.election_folder_creation import create_election_folder
 from evote.web._hosting.screens import theme_colour_contrast
 from evote.web._hosting.screens.number_formatting import grouped_hex

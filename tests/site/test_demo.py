@@ -15,9 +15,9 @@ import pytest
 import time_machine
 
 from evote import Office
+from evote._core.manifest.hospital_election_drafts import replay_2024
 from evote.box import BallotBox
 from evote.credentials import Credential
-from evote.manifest.hospital_election_drafts import replay_2024
 from evote.notices import collect_notices
 from support.django_in_process import site_application
 from support.form_client import Tab

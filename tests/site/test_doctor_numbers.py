@@ -11,8 +11,8 @@ from django.test import RequestFactory
 from django.test.utils import CaptureQueriesContext, override_settings
 from django.utils.translation import override
 
+from evote._core.manifest.hospital_election_drafts import cspm_2024
 from evote.errors import StateError
-from evote.manifest.hospital_election_drafts import cspm_2024
 from support.french import english_on_page
 from support.site_browser import PEOPLE
 from support.site_client import Stranger, officer, signed_in, words

@@ -10,7 +10,7 @@ from unittest.mock import patch
 import pytest
 from django.test import override_settings
 
-from evote.manifest.templates import QUESTION_TEMPLATES
+from evote._core.manifest.templates import QUESTION_TEMPLATES
 
 pytestmark = pytest.mark.usefixtures("django_alone")
 REGIMES = [

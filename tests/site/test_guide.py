@@ -20,8 +20,8 @@ import requests
 from playwright.sync_api import Browser, Route, expect
 
 from evote import verify_record
-from evote._folder.record_folder import RecordFolder
-from evote.record.attendance import AttendanceNote
+from evote._core.record.attendance import AttendanceNote
+from evote.storage.election.record_folder import RecordFolder
 from support import site_tour
 from support.asgi import AsgiTransport
 from support.local_site import LocalSite

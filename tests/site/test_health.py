@@ -22,9 +22,9 @@ from django.db import connection
 from django.test import override_settings
 from prometheus_client.parser import text_string_to_metric_families
 
-from evote._folder.restore_marker import RESTORED_FILE, Restored
 from evote.errors import CouldNotCheck
 from evote.office.spare import attach_spare
+from evote.storage.election.restore_marker import RESTORED_FILE, Restored
 from support.many_votes import ManyVotes
 from support.ports import listening_socket, reserved_port
 from support.scripted_mail import scripted_smtp

@@ -97,7 +97,7 @@ def dropped_in(
     languages.translations("fr")  # read before its folder is replaced
     page_locale._catalogue("fr")
     for module in (languages, page_locale):
-        monkeypatch.setattr(module, "CATALOGUES", tmp_path / "src/evote/locale")
+        monkeypatch.setattr(module, "CATALOGUES", tmp_path / "src/evote/_internal/locale")
     folders = [PACKAGE / "locale", tmp_path / "site/voting_site/locale"]
     yield override_settings(LOCALE_PATHS=folders, VOTER_LANGUAGES=["xx"])
     languages.translations.cache_clear()

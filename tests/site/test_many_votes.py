@@ -16,10 +16,10 @@ from django.db import connection
 from django.db.migrations.executor import MigrationExecutor
 
 from evote import Office
-from evote.box.integrity_problem_types import AlertKind, make_alert
+from evote._core.manifest.hospital_election_drafts import invented_demonstration_draft
 from evote.errors import ParameterError
 from evote.manifest import KeyPolicy
-from evote.manifest.hospital_election_drafts import invented_demonstration_draft
+from evote.office.box.integrity_problem_types import AlertKind, make_alert
 from support import site_stages
 from support.form_client import text_of
 from support.many_votes import ANNA, ManyVotes

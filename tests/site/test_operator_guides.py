@@ -24,8 +24,8 @@ import time_machine
 
 from cli.conftest import run, succeed
 from cli.test_ceremony_wizard import come, deal, names, sign
-from evote.box.election_phase import log_phase
-from evote.record.log_entry import LogPhase as Phase
+from evote._core.record.log_entry import LogPhase as Phase
+from evote.office.box.election_phase import log_phase
 from evote.software import software
 from support.message_providers import providers
 from support.ports import reserved_port
@@ -267,7 +267,7 @@ def test_guides_serve_an_election_in_postgresql(home: Path, servers, monkeypatch
 @pytest.mark.usefixtures("site_with_open_vote")
 def test_upgrade_guide_approves_new_software(monkeypatch: pytest.MonkeyPatch) -> None:
     newer = software().replace(digest=b"t" * 32)
-    for name in ("evote.box.election_integrity_check.software", "evote.office.organiser_api.software"):
+    for name in ("evote.office.box.election_integrity_check.software", "evote.office.organiser_api.software"):
         monkeypatch.setattr(name, lambda: newer)
     monkeypatch.setattr("voting_site.command.production_readiness_check.software", lambda: newer)
     assert "software-changed" in run("integrity", "election").stdout

@@ -10,7 +10,7 @@ from django.urls import get_resolver
 from playwright.sync_api import Browser, expect
 
 from evote import Office
-from evote._readers.roll.eligibility_rules import EligibilityRules
+from evote.office.readers.roll.eligibility_rules import EligibilityRules
 from support import site_tour
 from support.form_client import text_of
 from support.local_site import LocalSite

@@ -17,8 +17,8 @@ import pypdfium2
 import pytest
 from playwright.sync_api import Browser, Route, expect
 
+from evote._core.record.ballot_reference import Reference
 from evote.box import BallotBox
-from evote.record.ballot_reference import Reference
 from support.local_site import LocalSite
 from support.site_browser import LARGE, PHONE, Person, keeping
 from support.site_stages import (

@@ -10,11 +10,11 @@ from click.testing import CliRunner
 from django.utils.translation import override
 
 from evote import Office
+from evote._core.record.roll import RegisteredVoter
 from evote.cli import main
 from evote.errors import ParameterError
 from evote.office import EligibilityRules
-from evote.record.roll import RegisteredVoter
-from evote.tables.reading import TableReader
+from evote.storage.tables.reading import TableReader
 from support.hospital_desk import FILES
 
 SAMPLES = {file.stem: file.read_text("utf-8") for file in Path(__file__).with_name("exports").iterdir()}

@@ -15,9 +15,9 @@ from tests.site.test_accessibility import ALWAYS, DEVICES, barriers
 from tests.site.test_questions import ballot, box, confirm, review
 from tests.site.test_voting_codes import enter_code
 
-from evote._folder.record_folder import RecordFolder
 from evote.ballot import BallotChecker
-from evote.documents.record_reader import read_contest_result
+from evote.office.documents.record_reader import read_contest_result
+from evote.storage.election.record_folder import RecordFolder
 from evote.web._hosting.screens.question_text import question_texts
 from support.embedded_site import on_both_hosts, on_both_hosts_if_exhaustive
 from support.local_site import LocalSite

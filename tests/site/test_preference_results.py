@@ -11,12 +11,12 @@ import pytest
 from django.shortcuts import render
 from django.utils import translation
 
-from evote.documents.formatting import LocaleFormatter
-from evote.documents.minutes import minutes_printout
-from evote.documents.render import render_html
-from evote.documents.template_context import compose
 from evote.languages import zone_by_name
 from evote.manifest import RankingRule
+from evote.office.documents.formatting import LocaleFormatter
+from evote.office.documents.minutes import minutes_printout
+from evote.office.documents.render import render_html
+from evote.office.documents.template_context import compose
 from evote.web._hosting.screens import result_view_models
 from support.accessibility import axe_faults
 from support.sample_question_results import (

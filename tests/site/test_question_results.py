@@ -11,10 +11,10 @@ from django.utils import translation
 from django.utils.html import strip_tags
 
 from evote import RecordFolder
-from evote.documents.record_reader import QuestionResult, read_record
+from evote._core.manifest.threshold import HALF
+from evote._core.record.tally import QuestionOutcome
 from evote.manifest import Question, QuestionContest
-from evote.manifest.threshold import HALF
-from evote.record.tally import QuestionOutcome
+from evote.office.documents.record_reader import QuestionResult, read_record
 from evote.verify import audit_record
 from evote.web._hosting.screens import result_view_models
 from evote.web._hosting.screens.question_text import QuestionText

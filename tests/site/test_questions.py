@@ -14,11 +14,11 @@ import pytest
 from playwright.sync_api import Browser, Locator, expect
 from tests.site.test_accessibility import ALWAYS, DEVICES, barriers
 
-from evote._folder.record_folder import RecordFolder
-from evote.demo.synthetic_voters import VotingPlan, cast_all
-from evote.documents.record_reader import read_contest_result
-from evote.manifest.templates import QUESTION_TEMPLATES
-from evote.record.paths import minutes_path
+from evote._core.manifest.templates import QUESTION_TEMPLATES
+from evote._core.record.paths import minutes_path
+from evote.office.documents.record_reader import read_contest_result
+from evote.storage.election.record_folder import RecordFolder
+from evote.testing.demo.synthetic_voters import VotingPlan, cast_all
 from evote.verify.local_workers import local_engine
 from support.all_question_kinds import (
     CHOSEN,

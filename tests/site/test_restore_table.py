@@ -19,15 +19,15 @@ import pytest
 import time_machine
 
 from evote import verify_record
-from evote._folder.file_repair import EVIDENCE
-from evote._folder.record_folder import ElectionFolder
-from evote._folder.spare_folder import is_restored_elsewhere
 from evote.errors import StateError
 from evote.frontend.files import load_snapshot, snapshot_election, write_durably
 from evote.manifest import KeyPolicy
 from evote.office.restore_sources import count_old_ballots
 from evote.office.spare import attach_spare
 from evote.storage import read_files
+from evote.storage.election.file_repair import EVIDENCE
+from evote.storage.election.record_folder import ElectionFolder
+from evote.storage.election.spare_folder import is_restored_elsewhere
 from evote.web._hosting.backup.file import BackupWriter
 from evote.web._hosting.backup.state import ScheduleState
 from evote.web._hosting.integrity.examination import examine

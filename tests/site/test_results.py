@@ -18,13 +18,13 @@ import zxingcpp
 from django.core.management import CommandError
 from playwright.sync_api import Browser, Page, expect
 
-from evote._folder.record_folder import RecordFolder
+from evote._core.record import paths
+from evote._core.record.attendance import AttendanceNote
+from evote._core.record.signed_acts import MinutesAct
 from evote.ballot import Choice, encrypt_ballot
 from evote.box import BallotBox
-from evote.record import paths
-from evote.record.attendance import AttendanceNote
-from evote.record.signed_acts import MinutesAct
 from evote.software import read_trustee_page
+from evote.storage.election.record_folder import RecordFolder
 from evote.verify import audit_record
 from evote.web._hosting.screens.seat_chart import draw_seat_chart
 from support.folders import DATA_ONLY

@@ -22,12 +22,12 @@ import pytest
 import time_machine
 
 from evote import verify_record
-from evote._folder.restore_marker import restriction
 from evote.errors import CouldNotCheck
 from evote.frontend.files import write_durably
 from evote.office.restore_sources import count_old_ballots
 from evote.office.spare import attach_spare
 from evote.standby import Mirror, SharedFolder
+from evote.storage.election.restore_marker import restriction
 from evote.web._hosting.backup.file import read_backup
 from support.hosted import HostedElection
 from support.hosted_stages import hosted_at  # noqa: F401 - a fixture

@@ -10,9 +10,9 @@ import pytest
 from playwright.sync_api import Browser, expect
 from tests.site.test_questions import ballot
 
-from evote._folder.record_folder import RecordFolder
 from evote.ballot import BallotChecker
-from evote.documents.record_reader import read_contest_result
+from evote.office.documents.record_reader import read_contest_result
+from evote.storage.election.record_folder import RecordFolder
 from support.accessibility import axe_faults
 from support.embedded_site import on_both_hosts, on_both_hosts_if_exhaustive
 from support.local_site import LocalSite

@@ -8,9 +8,9 @@ from collections.abc import Callable
 import pytest
 from playwright.sync_api import Browser, expect
 
-from evote._folder.record_folder import RecordFolder
 from evote.box import BallotBox
-from evote.documents.record_reader import read_contest_result
+from evote.office.documents.record_reader import read_contest_result
+from evote.storage.election.record_folder import RecordFolder
 from support import site_tour
 from support.completeness import recording
 from support.local_site import LocalSite

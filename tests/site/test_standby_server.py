@@ -21,11 +21,10 @@ from django.core import mail
 from django.test import override_settings
 
 from evote import Office
-from evote._folder.restore_marker import RESTORED_FILE, Restored
-from evote.box.rollback_detection import HighWaterMark
-from evote.box.stores.shared_locations import assign_schema, shared_schema
+from evote._core.record.operations_audit_log import translate_event_detail
 from evote.errors import CouldNotCheck, EvoteError
-from evote.record.operations_audit_log import translate_event_detail
+from evote.office.box.rollback_detection import HighWaterMark
+from evote.office.box.stores.shared_locations import assign_schema, shared_schema
 from evote.standby import (
     DatabaseStatus,
     Lease,
@@ -37,6 +36,7 @@ from evote.standby import (
     Term,
     has_lost_ballots,
 )
+from evote.storage.election.restore_marker import RESTORED_FILE, Restored
 from evote.storage.files import make_folder, write_durably
 from evote.storage.mirror.lookup_cache import forget_lookups
 from evote.storage.mirror.names import is_mirrored

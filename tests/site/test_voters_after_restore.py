@@ -14,9 +14,9 @@ from django.utils import translation
 from playwright.sync_api import Browser, expect
 
 from evote import BallotBox, Choice, Office, encrypt_ballot
-from evote._folder.restore_marker import read_restored
 from evote.office.restore import restore_election
 from evote.office.spare import attach_spare
+from evote.storage.election.restore_marker import read_restored
 from support.accessibility import axe_faults
 from support.local_site import LocalSite
 from support.outbox import send_due

@@ -11,9 +11,9 @@ from pathlib import Path
 import pytest
 from playwright.sync_api import Browser, expect
 
+from evote._core.encoding.base64url import encode_base64url
 from evote.box import BallotBox
 from evote.encoding import decode_base64url
-from evote.encoding.base64url import encode_base64url
 from support.accessibility import axe_faults
 from support.embedded_site import on_both_hosts_if_exhaustive
 from support.local_site import LocalSite

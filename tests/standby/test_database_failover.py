@@ -11,7 +11,7 @@ from pathlib import Path
 import psutil
 import pytest
 
-from evote.record.checkpoint import Checkpoint
+from evote._core.record.checkpoint import Checkpoint
 from support.standby.balancer import Balancer
 from support.standby.checks import violations
 from support.standby.databases import Databases

@@ -150,8 +150,8 @@ def test_process_never_adopts_a_later_term_of_its_server(first, second) -> None:
 def test_takeover_fails_while_an_old_connection_does_not_end(first, lease, monkeypatch) -> None:
     lease.release(first.term())
     term = lease.acquire()
-    monkeypatch.setattr("evote.standby.lease._END_OLD_CONNECTIONS", "SELECT %s, %s")
-    monkeypatch.setattr("evote.standby.lease.time", Mock(monotonic=count(0, 20).__next__))
+    monkeypatch.setattr("evote.office.standby.lease._END_OLD_CONNECTIONS", "SELECT %s, %s")
+    monkeypatch.setattr("evote.office.standby.lease.time", Mock(monotonic=count(0, 20).__next__))
     with pytest.raises(CouldNotCheck, match="still open", check=lambda error: error.check == "SRV-13"):
         lease.fence(term)
 

@@ -10,10 +10,11 @@ from pathlib import Path
 import pytest
 
 from evote import BallotBox, CouldNotCheck, NotOpen, Office, StateError, Trustee, verify_record
-from evote._folder.restore_marker import read_restored, restriction
-from evote.box.stores.shared_locations import shared_schema
 from evote.office import prepare_duty
-from evote.standby import LossWatch, Mirror, MirrorConflict, SharedFolder, losses, restrict_after_losses
+from evote.office.box.stores.shared_locations import shared_schema
+from evote.office.standby import losses
+from evote.standby import LossWatch, Mirror, MirrorConflict, SharedFolder, restrict_after_losses
+from evote.storage.election.restore_marker import read_restored, restriction
 from evote.storage.files import write_durably
 from evote.storage.mirror.lookup_cache import forget_lookups
 from standby.test_shared_stores import CODES, ballot, new_election, open_vote

@@ -10,9 +10,9 @@ from unittest.mock import Mock
 
 import pytest
 
-from evote.box.rollback_detection import HighWaterMark
-from evote.box.stores.shared_locations import assign_schema
 from evote.errors import CouldNotCheck
+from evote.office.box.rollback_detection import HighWaterMark
+from evote.office.box.stores.shared_locations import assign_schema
 from evote.standby import Mirror, SharedFolder
 from evote.storage.files import hold_lock, make_folder, move, remove_tree, try_lock, write_durably
 from evote.storage.folder import FolderStorage

@@ -8,8 +8,8 @@ from contextlib import ExitStack, contextmanager
 
 import pytest
 
-from evote._folder.restore_marker import restriction
 from evote.standby import SharedFolder
+from evote.storage.election.restore_marker import restriction
 from support.postgres import Cluster
 from support.second_verifier import second_report
 from support.shared_folders import save_databases

@@ -23,19 +23,19 @@ from evote import (
     encrypt_ballot,
     verify_record,
 )
-from evote._folder.file_closure_markers import record_provisional_result
-from evote.box.shared_box_resources import BoxContext
-from evote.box.stores.election_schemas import schema_lock
-from evote.box.stores.shared_locations import has_own_databases, shared_schema
-from evote.box.stores.shared_pools import pool_for_folder
 from evote.cli import main
 from evote.frontend.files import drop_shared_stores, load_snapshot, snapshot_election
 from evote.manifest import Contest, toy_draft
 from evote.office import prepare_duty
 from evote.office.archive.purge import delete_due, delete_voter_data
+from evote.office.box.shared_box_resources import BoxContext
+from evote.office.box.stores.election_schemas import schema_lock
+from evote.office.box.stores.shared_locations import has_own_databases, shared_schema
+from evote.office.box.stores.shared_pools import pool_for_folder
 from evote.office.setup.election_folder_creation import count_roll
 from evote.standby import Mirror, NotActive, SharedFolder, Term
 from evote.storage import MemoryStorage
+from evote.storage.election.file_closure_markers import record_provisional_result
 from evote.storage.files import move
 from evote.storage.mirror.lookup_cache import forget_lookups
 from support.guide_blocks import SOURCES, blocks
@@ -109,7 +109,7 @@ def restore(source: Path, target: Path) -> int:
 def test_integrators_guide_moves_an_election_to_the_standby(postgres, tmp_path, monkeypatch) -> None:
     monkeypatch.chdir(tmp_path)
     names = {"databases": fresh_databases(postgres)}
-    exec("\n".join(blocks(SOURCES / "standby" / "__init__.py")), names)
+    exec("\n".join(blocks(SOURCES / "standby.py")), names)
     office = names["office"]
     assert count_roll(office.folder) == 3
     assert not list(tmp_path.rglob("*.db"))

@@ -3,10 +3,10 @@
 
 from __future__ import annotations
 
-from evote.demo.synthetic_voters import VotingPlan
+from evote._core.manifest.contests import QuestionContest
+from evote._core.manifest.templates import QUESTION_TEMPLATES, sample_key_policy, template_draft
 from evote.manifest import Draft, MostVotesRule, Option, Question
-from evote.manifest.contests import QuestionContest
-from evote.manifest.templates import QUESTION_TEMPLATES, sample_key_policy, template_draft
+from evote.testing.demo.synthetic_voters import VotingPlan
 
 MARKUP = "<img src=x> & %(chosen)s"
 DRAFTS = [kind(0) for kind in QUESTION_TEMPLATES.values()]

@@ -7,10 +7,10 @@ from collections.abc import Callable
 from hashlib import sha256
 
 from evote import Board, Choice, Draft, Receipt, TrusteeDevice, encrypt_ballot, keys, tally, verify
+from evote._core.manifest.ballot_options import Profession
 from evote.board.api import context_of, verify_secret
 from evote.board.transactions import InMemory
 from evote.manifest import Contest, toy_draft
-from evote.manifest.ballot_options import Profession
 from support import simulator
 
 OPENS, CLOSES = 1_704_067_200, 1_704_153_600

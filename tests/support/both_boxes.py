@@ -6,9 +6,9 @@ from __future__ import annotations
 from copy import copy
 
 from evote import Choice, EncryptedBallot, Receipt, TrusteeDevice, encrypt_ballot, verify
-from evote._readers.roll.reading import parse_roll
-from evote.record import paths
-from evote.record.signed_acts import Closing
+from evote._core.record import paths
+from evote._core.record.signed_acts import Closing
+from evote.office.readers.roll.reading import parse_roll
 from support import small_election
 from support.board_election import BoardElection
 from support.simulator import LAWFUL

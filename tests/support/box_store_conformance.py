@@ -12,8 +12,8 @@ from functools import partial
 from hashlib import sha256
 from typing import Final
 
-from evote.box.stores.interfaces import BoxState, BoxStore, PublishedBallot, PutResult
-from evote.protocol.slot_key import SealedBallot
+from evote._core.protocol.slot_key import SealedBallot
+from evote.office.box.stores.interfaces import BoxState, BoxStore, PublishedBallot, PutResult
 from evote.testing.assertions import require, require_equal, run_concurrently
 
 _KEY: Final = b"slot-key"

@@ -13,13 +13,13 @@ from collections.abc import Iterable, Mapping, Sequence
 from pathlib import Path
 from typing import Self
 
-from evote._folder.record_folder import RecordFolder
+from evote._core.crypto.fixed_base_exponentiation import base_table
+from evote._core.record.ballot import Slot
+from evote._core.record.log_entry import Kind
 from evote.ballot import Choice, encrypt_ballot
 from evote.box import BallotBox
-from evote.credentials.files import VoterKeys
-from evote.crypto.fixed_base_exponentiation import base_table
-from evote.record.ballot import Slot
-from evote.record.log_entry import Kind
+from evote.storage.credentials.files import VoterKeys
+from evote.storage.election.record_folder import RecordFolder
 from evote.verify import audit_record
 from support.credentials import Issuer
 from support.honest_server import Clock, open_office

@@ -7,12 +7,12 @@ from functools import cache
 from hashlib import sha256
 
 from evote import Choice, encrypt_ballot
+from evote._core.crypto.signed_notes import NoteSigner
+from evote._core.crypto.signing import SigningKey
+from evote._core.record.ballot_reference import format_code
+from evote._core.record.issuer_note import IssuerNote
 from evote.credentials import Credential
-from evote.credentials.files import VoterKeys, write_notes
-from evote.crypto.signed_notes import NoteSigner
-from evote.crypto.signing import SigningKey
-from evote.record.ballot_reference import format_code
-from evote.record.issuer_note import IssuerNote
+from evote.storage.credentials.files import VoterKeys, write_notes
 
 _derive = cache(Credential.derive)
 

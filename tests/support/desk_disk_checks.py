@@ -9,9 +9,9 @@ from contextlib import suppress
 from pathlib import Path
 
 from evote import Office
-from evote._folder.unsealed_key_record_reader import is_key_dealt, read_keys
 from evote.encoding import decode_base64url
 from evote.office.count.remarks_for_minutes import Remarks
+from evote.storage.election.unsealed_key_record_reader import is_key_dealt, read_keys
 from support.desk_data import HOLDERS, OBSERVATION, WRONG_CODE
 
 IN_CLEAR = [one.encode() for one in (*HOLDERS.values(), WRONG_CODE)]

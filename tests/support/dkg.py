@@ -7,15 +7,15 @@ import hashlib
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass, field
 
-from evote.crypto.hybrid_encryption import EncryptionKey
-from evote.crypto.signing import SIGNATURE_BYTES, SigningKey
+from evote._core.crypto.hybrid_encryption import EncryptionKey
+from evote._core.crypto.signing import SIGNATURE_BYTES, SigningKey
+from evote._core.manifest.templates import small_list_election
 from evote.errors import ProtocolError
 from evote.keys.dkg.cheater_identification import BlameVerdict, OpenedAttempt, assign_blame
 from evote.keys.dkg.messages import RoundItems, decode_body, encode_body, sign_message
 from evote.keys.dkg.participant import DkgParticipant
 from evote.keys.dkg.session_parameters import AbsentTrusteeKeys, Invitation
 from evote.manifest import Draft, Group, KeyPolicy, Member
-from evote.manifest.templates import small_list_election
 
 Lie = Callable[[str, RoundItems], object]
 """Is given a round's name and everybody's items before they are posted, and changes the liar's."""

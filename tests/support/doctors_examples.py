@@ -6,8 +6,8 @@ from __future__ import annotations
 from itertools import count
 from typing import NamedTuple
 
+from evote._core.manifest.hospital_election_drafts import cspm_2024
 from evote.manifest import CandidateList, Contest, Section
-from evote.manifest.hospital_election_drafts import cspm_2024
 
 
 class Example(NamedTuple):

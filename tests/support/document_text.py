@@ -6,12 +6,12 @@ from __future__ import annotations
 import re
 from html import unescape
 
-from evote.documents.formatting import LocaleFormatter
-from evote.documents.minutes import minutes_printout
-from evote.documents.render import render_html
-from evote.documents.template_context import compose
-from evote.documents.works_council_form_figures import cerfa_csv
 from evote.languages import zone_by_name
+from evote.office.documents.formatting import LocaleFormatter
+from evote.office.documents.minutes import minutes_printout
+from evote.office.documents.render import render_html
+from evote.office.documents.template_context import compose
+from evote.office.documents.works_council_form_figures import cerfa_csv
 
 
 def words(paper, language: str = "en") -> str:

@@ -3,12 +3,10 @@
 
 from __future__ import annotations
 
-from evote.demo.synthetic_voters import VotingPlan
-from evote.manifest import Draft, Option, Question, QuestionContest, Threshold
-from evote.manifest.ballot_options import Partner
-from evote.manifest.candidate_checks import without_candidates
-from evote.manifest.result_rules import AnswerRule
-from evote.manifest.templates import (
+from evote._core.manifest.ballot_options import Partner
+from evote._core.manifest.candidate_checks import without_candidates
+from evote._core.manifest.result_rules import AnswerRule
+from evote._core.manifest.templates import (
     association,
     order,
     sample_key_policy,
@@ -16,6 +14,8 @@ from evote.manifest.templates import (
     template_draft,
     works_council,
 )
+from evote.manifest import Draft, Option, Question, QuestionContest, Threshold
+from evote.testing.demo.synthetic_voters import VotingPlan
 
 TEXT = ("Le siège est transféré à Lyon.", "Les articles 2 et 7 sont modifiés <en conséquence>.")
 _JOINT = {"affiliation": "Gamma", "unions": [Partner(name="Alpha", parts=70), Partner(name="Beta", parts=30)]}

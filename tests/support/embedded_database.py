@@ -10,11 +10,11 @@ from typing import Any
 import sqlalchemy as sa
 
 from evote import KeyPolicy
-from evote._sql_board.api import create_table
-from evote._sql_board.database import Database
-from evote._sql_board.table import ROWS
 from evote.board import gaps
 from evote.board.api import context_of
+from evote.storage.sql_board.api import create_table
+from evote.storage.sql_board.database import Database
+from evote.storage.sql_board.table import ROWS
 from evote.testing.simulated_trustees import SimulatedTrustees
 from evote.web import Notification, Vote
 from evote.web.elections.database.on_board import OnBoard

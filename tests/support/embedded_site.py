@@ -23,7 +23,7 @@ from starlette.responses import HTMLResponse, RedirectResponse, Response
 from starlette.routing import Mount, Route
 from starlette.types import ASGIApp
 
-from evote._folder.record_folder import RecordFolder
+from evote.storage.election.record_folder import RecordFolder
 from evote.web import Elections, Notification
 from evote.web._hosting.result_publishing import publish
 from support import site_stages

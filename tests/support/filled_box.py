@@ -16,17 +16,17 @@ from typing import Self
 from benchmarks.synthetic import BallotFactory, generate_ballots
 from sqlalchemy import bindparam, insert, update
 
-from evote._folder.record_folder import RecordFolder
-from evote.box.shared_box_resources import BoxContext
-from evote.box.stores.interfaces import Attendance
-from evote.box.stores.sql_box import _SEALED, SqlBox, _sealed_values
-from evote.box.stores.sql_voter_register import _RIGHTS, SqlRegister
+from evote._core.manifest.timetable import Publication
+from evote._core.protocol.ballot_verification import square_digest
+from evote._core.protocol.record_building.log import publication_slot
+from evote._core.protocol.slot_key import SealedBallot
+from evote._core.record.ballot import Ballot
 from evote.manifest import Timetable
-from evote.manifest.timetable import Publication
-from evote.protocol.ballot_verification import square_digest
-from evote.protocol.record_building.log import publication_slot
-from evote.protocol.slot_key import SealedBallot
-from evote.record.ballot import Ballot
+from evote.office.box.shared_box_resources import BoxContext
+from evote.office.box.stores.interfaces import Attendance
+from evote.office.box.stores.sql_box import _SEALED, SqlBox, _sealed_values
+from evote.office.box.stores.sql_voter_register import _RIGHTS, SqlRegister
+from evote.storage.election.record_folder import RecordFolder
 from evote.web._hosting.backup.vote_file import write_vote_backup
 from support.honest_server import open_office
 from support.simulator import contest, draft

@@ -8,10 +8,10 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 from typing import NamedTuple
 
-from evote.crypto.big_integer_arithmetic import mpz
-from evote.crypto.paillier_public_key import PublicKey
-from evote.proofs.ballot_statement import Clauses, Form, evaluate
-from evote.proofs.ballot_validity import SelectionStatement, selection_challenge
+from evote._core.crypto.big_integer_arithmetic import mpz
+from evote._core.crypto.paillier_public_key import PublicKey
+from evote._core.proofs.ballot_statement import Clauses, Form, evaluate
+from evote._core.proofs.ballot_validity import SelectionStatement, selection_challenge
 from support.questions import contest, judgment, question, ranking
 from vectors.cases.elections import TOY
 

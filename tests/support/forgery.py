@@ -10,7 +10,7 @@ from contextlib import contextmanager
 import gmpy2
 import pytest
 
-from evote.crypto.big_integer_arithmetic import (
+from evote._core.crypto.big_integer_arithmetic import (
     encode_number,
     inverse,
     is_prime,
@@ -19,19 +19,17 @@ from evote.crypto.big_integer_arithmetic import (
     random_below,
     random_bits,
 )
-from evote.crypto.fiat_shamir_transcript import challenge
-from evote.crypto.fixed_base_exponentiation import base_table, signed_power
-from evote.crypto.paillier_public_key import PublicKey, delta, verification_base
-from evote.crypto.shamir import evaluate, random_polynomial
-from evote.crypto.signing import SigningKey
-from evote.errors import EvoteError
-from evote.manifest import KeyPolicy
-from evote.manifest.templates import sample_key_policy
-from evote.params import parameter_set
-from evote.proofs import ballot_validity
-from evote.proofs.ballot_statement import Clauses
-from evote.proofs.ballot_statement import evaluate as evaluate_form
-from evote.proofs.ballot_validity import (
+from evote._core.crypto.fiat_shamir_transcript import challenge
+from evote._core.crypto.fixed_base_exponentiation import base_table, signed_power
+from evote._core.crypto.paillier_public_key import PublicKey, delta, verification_base
+from evote._core.crypto.shamir import evaluate, random_polynomial
+from evote._core.crypto.signing import SigningKey
+from evote._core.manifest.templates import sample_key_policy
+from evote._core.params import parameter_set
+from evote._core.proofs import ballot_validity
+from evote._core.proofs.ballot_statement import Clauses
+from evote._core.proofs.ballot_statement import evaluate as evaluate_form
+from evote._core.proofs.ballot_validity import (
     SelectionItem,
     SelectionProof,
     SelectionStatement,
@@ -42,11 +40,13 @@ from evote.proofs.ballot_validity import (
     prove_selection,
     verify_selection,
 )
-from evote.proofs.modulus_certificate import prove_modulus
-from evote.record.ballot import Ballot, BallotProof, proof_bytes
-from evote.record.key_share import KeyShare
-from evote.record.keys import CertificateRecord, KeyGroup, KeyRecord, TrusteeRecord
-from evote.record.sealed_election_data import PublicElection
+from evote._core.proofs.modulus_certificate import prove_modulus
+from evote._core.record.ballot import Ballot, BallotProof, proof_bytes
+from evote._core.record.key_share import KeyShare
+from evote._core.record.keys import CertificateRecord, KeyGroup, KeyRecord, TrusteeRecord
+from evote._core.record.sealed_election_data import PublicElection
+from evote.errors import EvoteError
+from evote.manifest import KeyPolicy
 from support.toy_keys import restated
 
 

@@ -6,13 +6,13 @@ from __future__ import annotations
 from dataclasses import replace
 from types import SimpleNamespace
 
+from evote._core.record.attendance import mark_message, unit_trees
+from evote._core.record.attendance_list import write_attendance_list
+from evote._core.record.issuer_note import IssuerNote
+from evote._core.record.roll import Roll
+from evote._core.record.signed_acts import UnitMarks
 from evote.keys import deal_keys, seal_draft
 from evote.manifest import Contest, toy_draft
-from evote.record.attendance import mark_message, unit_trees
-from evote.record.attendance_list import write_attendance_list
-from evote.record.issuer_note import IssuerNote
-from evote.record.roll import Roll
-from evote.record.signed_acts import UnitMarks
 from support.credentials import Issuer
 
 SALT, MINUTE = bytes(32), 1_718_098_440

@@ -23,7 +23,7 @@ LOSS = "ballots may have been lost"
 
 @pytest.fixture
 def as_if_real(monkeypatch) -> None:
-    monkeypatch.setattr("evote.protocol.gaps._MODES", ("REAL", "TEST"))
+    monkeypatch.setattr("evote._core.protocol.gaps._MODES", ("REAL", "TEST"))
 
 
 class FolderVote:

@@ -10,24 +10,24 @@ from contextlib import closing, contextmanager
 from pathlib import Path
 
 from evote import Office
-from evote._folder.manifest_draft_file import read_draft
-from evote._folder.unsealed_key_record_reader import ceremony_folder
+from evote._core.record import paths
+from evote._core.record.amendments import Change
 from evote.ballot import Choice, EncryptedBallot, encrypt_ballot
 from evote.box import BallotBox
-from evote.box.service_keys import create_service_keys
-from evote.box.shared_box_resources import BoxContext
-from evote.box.stores.connect import open_stores
-from evote.box.stores.database_locations import StoreLocations
-from evote.box.stores.encrypted_ballot_store import SealedBallots
-from evote.credentials.files import VoterKeys
 from evote.manifest import Draft
 from evote.office.amendments import apply_amendment, propose_change
+from evote.office.box.service_keys import create_service_keys
+from evote.office.box.shared_box_resources import BoxContext
+from evote.office.box.stores.connect import open_stores
+from evote.office.box.stores.database_locations import StoreLocations
+from evote.office.box.stores.encrypted_ballot_store import SealedBallots
 from evote.office.setup import election_folder_creation as setup
 from evote.office.setup import sealing, validation
 from evote.office.setup.sealing import seal_election
-from evote.record import paths
-from evote.record.amendments import Change
 from evote.storage import MemoryStorage, StoragePath, read_files
+from evote.storage.credentials.files import VoterKeys
+from evote.storage.election.manifest_draft_file import read_draft
+from evote.storage.election.unsealed_key_record_reader import ceremony_folder
 from evote.storage.file_location_type import Location
 from evote.storage.files import AnyLocation, write_durably
 from support.folders import copy_folder

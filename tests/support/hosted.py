@@ -20,10 +20,11 @@ from typing import Any
 import httpx
 
 from evote import BallotBox, Choice, Draft, KeyPolicy, Office, Trustee, encrypt_ballot
-from evote._folder.time_note import skip_to
-from evote.crypto.password_encryption import TOY_COST
-from evote.crypto.signing import SigningKey
-from evote.encoding.base64url import encode_base64url
+from evote._core.crypto.password_encryption import TOY_COST
+from evote._core.crypto.signing import SigningKey
+from evote._core.encoding.base64url import encode_base64url
+from evote._core.record.key_share import KeyShareSecret
+from evote._core.record.keys import KeyRecord
 from evote.keys.dealer import deal_keys
 from evote.keys.dkg.participant import DkgParticipant
 from evote.keys.dkg.session_parameters import Invitation
@@ -38,9 +39,8 @@ from evote.office.remote.seat import Seat
 from evote.office.remote.snapshot import RemoteDuty
 from evote.office.trustee.preparation import prepare_duty
 from evote.office.trustee.task import Task, meet_need
-from evote.record.key_share import KeyShareSecret
-from evote.record.keys import KeyRecord
 from evote.storage import MemoryStorage, StoragePath, read_files
+from evote.storage.election.time_note import skip_to
 from evote.storage.file_location_type import Location
 from evote.storage.files import is_file, read_bounded, write_durably
 from evote.web import create_trustee_app

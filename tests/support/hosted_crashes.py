@@ -16,7 +16,7 @@ from pathlib import Path
 import pytest
 
 from evote import KeyPolicy
-from evote.crypto.thread_pool import thread_limit
+from evote._core.crypto.thread_pool import thread_limit
 from evote.office.remote.snapshot import RemoteDuty
 from support import shortcuts
 from support.dying import Dying

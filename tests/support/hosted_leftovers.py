@@ -15,12 +15,12 @@ from pathlib import Path
 from adversarial.disk_search import Search, unpacked
 from adversarial.linking_attack import sealed_rows
 from evote import RecordFolder
-from evote.crypto.merkle import leaf_hash
+from evote._core.crypto.merkle import leaf_hash
+from evote._core.protocol.slot_key import SlotKey
+from evote._core.record.key_share import KeyShareFile
+from evote._core.record.log_entry import Entry, Kind
 from evote.encoding import decode_base64url
 from evote.keys.share_encryption import open_key_share
-from evote.protocol.slot_key import SlotKey
-from evote.record.key_share import KeyShareFile
-from evote.record.log_entry import Entry, Kind
 
 
 @dataclass(frozen=True)

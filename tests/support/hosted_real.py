@@ -8,7 +8,7 @@ from pathlib import Path
 import pytest
 
 from evote import KeyPolicy
-from evote.crypto.big_integer_arithmetic import mpz
+from evote._core.crypto.big_integer_arithmetic import mpz
 from support.hosted import HostedElection, hosted_draft
 from support.simulator import PRIMES
 

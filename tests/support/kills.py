@@ -21,22 +21,22 @@ from pathlib import Path
 
 import pytest
 
-from evote._folder.acts_awaiting_signatures import ActsFolder
-from evote._folder.log_writer import LogWriter
-from evote._folder.operations_journal import Journal, publish_events
-from evote._folder.record_folder import RecordFolder
+from evote._core.crypto.signed_notes import NoteSigner
+from evote._core.manifest.lot_drawing_model import DrawingSubject
+from evote._core.record import paths
+from evote._core.record.ballot_reference import current_reference_key
+from evote._core.record.signed_acts import Closing, MinutesAct, Opening, Seal
 from evote.box import BallotBox
-from evote.crypto.signed_notes import NoteSigner
 from evote.errors import StateError
-from evote.manifest.lot_drawing_model import DrawingSubject
 from evote.office.amendments import apply_amendment
 from evote.office.count.pipeline import finish_tally, start_tally
 from evote.office.lots.commit_reveal import DrawingTable
 from evote.office.setup.sealing import seal_election
-from evote.record import paths
-from evote.record.ballot_reference import current_reference_key
-from evote.record.signed_acts import Closing, MinutesAct, Opening, Seal
 from evote.storage import folder as folder_storage
+from evote.storage.election.acts_awaiting_signatures import ActsFolder
+from evote.storage.election.log_writer import LogWriter
+from evote.storage.election.operations_journal import Journal, publish_events
+from evote.storage.election.record_folder import RecordFolder
 from evote.storage.signing_key_files import load_key
 from evote.verify import audit_record
 from evote.verify.report import no_progress

@@ -5,13 +5,13 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
+from evote._core.manifest.ballot_encoding_plan import QuestionCount
+from evote._core.manifest.lot_drawing_model import Drawing
+from evote._core.protocol.outcome_derivation import _ties_of, derive_outcome
+from evote._core.protocol.sum_verification import ContestCount
+from evote._core.record.sealed_election_data import PublicElection
+from evote._core.record.tally import SeatsRecord
 from evote.manifest import Contest
-from evote.manifest.ballot_encoding_plan import QuestionCount
-from evote.manifest.lot_drawing_model import Drawing
-from evote.protocol.outcome_derivation import _ties_of, derive_outcome
-from evote.protocol.sum_verification import ContestCount
-from evote.record.sealed_election_data import PublicElection
-from evote.record.tally import SeatsRecord
 
 
 def counted(contest: Contest, counts: Sequence[int] | None) -> ContestCount:

@@ -29,7 +29,7 @@ from playwright.sync_api import Browser, BrowserContext
 from starlette.types import ASGIApp
 from uvicorn.middleware.proxy_headers import ProxyHeadersMiddleware
 
-from evote._folder.record_folder import RecordFolder
+from evote.storage.election.record_folder import RecordFolder
 from support import site_stages
 from support.django_in_process import (
     HOST,

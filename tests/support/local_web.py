@@ -16,8 +16,8 @@ from types import SimpleNamespace
 
 import pytest
 
-from evote._folder import http_fetch
-from evote._folder.witness import client
+from evote.storage.election import http_fetch
+from evote.storage.election.witness import client
 from support.waiting import DEADLINE
 
 

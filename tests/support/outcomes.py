@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The seats of a count that has no record."""
 
-from evote.protocol.outcome_derivation import counting_order, derive_outcome
+from evote._core.protocol.outcome_derivation import counting_order, derive_outcome
 
 
 def derive_outcomes(election, counts, drawings=None):

@@ -9,8 +9,8 @@ from typing import Any
 import pytest
 
 from evote import Choice, Draft, KeyPolicy
+from evote._core.manifest.threshold import HALF
 from evote.manifest import Option, PaperVoting, Question, QuestionContest, SeatsRule
-from evote.manifest.threshold import HALF
 from evote.record import PaperContest
 from support.hosted import GRACE_ENDS, HostedElection, hosted_draft
 from support.hosted_stages import HostedAt

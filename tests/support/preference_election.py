@@ -3,8 +3,8 @@
 
 from __future__ import annotations
 
+from evote._core.manifest.templates import sample_key_policy, template_draft
 from evote.manifest import Draft, JudgmentRule, MostVotesRule, Option, Question, RankingRule
-from evote.manifest.templates import sample_key_policy, template_draft
 from support.questions import contest, judgment, named, question, ranking
 
 GRADES = (

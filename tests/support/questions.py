@@ -7,6 +7,8 @@ import random
 from collections.abc import Mapping, Sequence
 from itertools import count
 
+from evote._core.manifest.contests import AnyContest
+from evote._core.manifest.result_rules import AnswerRule
 from evote.ballot import Choice
 from evote.manifest import (
     Candidate,
@@ -19,8 +21,6 @@ from evote.manifest import (
     RankingRule,
     SeatsRule,
 )
-from evote.manifest.contests import AnyContest
-from evote.manifest.result_rules import AnswerRule
 
 
 def options(names: Sequence[int]) -> list[Option]:

@@ -8,7 +8,7 @@ from typing import Any
 import pytest
 
 from evote import Draft, KeyPolicy
-from evote.crypto.big_integer_arithmetic import mpz
+from evote._core.crypto.big_integer_arithmetic import mpz
 from evote.manifest import Question, QuestionContest, real_draft
 from support.hosted import CLOSES, OPENS
 from support.simulator import PRIMES

@@ -11,17 +11,17 @@ from typing import Final
 
 import pytest
 
-from evote.box.stores.interfaces import (
+from evote._core.record.ballot import Slot
+from evote._core.record.roll import RegisteredVoter, Roll
+from evote.errors import StateError
+from evote.manifest import Unit
+from evote.office.box.stores.interfaces import (
     Attendance,
     Attendee,
     InFlight,
     MarkCount,
     RegisterStore,
 )
-from evote.errors import StateError
-from evote.manifest import Unit
-from evote.record.ballot import Slot
-from evote.record.roll import RegisteredVoter, Roll
 from evote.testing.assertions import require, require_equal, run_concurrently
 
 _SALT: Final = bytes(range(32))

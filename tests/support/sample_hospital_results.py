@@ -5,9 +5,9 @@ from __future__ import annotations
 
 from functools import cache
 
-from evote.documents.record_reader import RecordContents
+from evote._core.manifest.hospital_election_drafts import cspm_2024
 from evote.manifest import Candidate, CandidateList, Contest
-from evote.manifest.hospital_election_drafts import cspm_2024
+from evote.office.documents.record_reader import RecordContents
 from support.sample_question_results import Held, read, votes
 from support.sample_results import OPENS
 

@@ -5,11 +5,11 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
-from evote.documents.record_reader import RecordContents
+from evote._core.manifest.threshold import HALF
+from evote._core.record.paper import PaperAct
 from evote.manifest import PaperVoting
-from evote.manifest.threshold import HALF
+from evote.office.documents.record_reader import RecordContents
 from evote.record import PaperContest, PaperQuestion
-from evote.record.paper import PaperAct
 from support.sample_question_results import Held, college, meeting, motion, option, read, votes
 from support.sample_results import LATER
 

@@ -11,7 +11,21 @@ from functools import cache
 from itertools import count, pairwise
 from typing import NamedTuple
 
-from evote.documents.record_reader import ContestResult, RecordContents
+from evote._core.manifest.ballot_encoding_plan import QuestionCount
+from evote._core.manifest.ballot_options import Partner
+from evote._core.manifest.counting_plan import CountingPlan
+from evote._core.manifest.lot_drawing_model import drawn_by_hand
+from evote._core.manifest.result_rules import AnswerRule
+from evote._core.manifest.roll_commitment import RollCommitment
+from evote._core.manifest.templates import QUESTION_TEMPLATES
+from evote._core.manifest.threshold import HALF
+from evote._core.protocol.minutes_derivation import MinutesContext, derive_minutes
+from evote._core.protocol.outcome_derivation import _ties_of, derive_outcome
+from evote._core.protocol.paper_count import add_paper
+from evote._core.protocol.sum_verification import ClosingPoint, ContestCount
+from evote._core.record.paper import PaperAct
+from evote._core.record.sealed_election_data import PublicElection
+from evote._core.record.signed_acts import ContestTurnout, TurnoutCell, UnitMarks
 from evote.manifest import (
     Candidate,
     JudgmentRule,
@@ -24,21 +38,7 @@ from evote.manifest import (
     Threshold,
     Unit,
 )
-from evote.manifest.ballot_encoding_plan import QuestionCount
-from evote.manifest.ballot_options import Partner
-from evote.manifest.counting_plan import CountingPlan
-from evote.manifest.lot_drawing_model import drawn_by_hand
-from evote.manifest.result_rules import AnswerRule
-from evote.manifest.roll_commitment import RollCommitment
-from evote.manifest.templates import QUESTION_TEMPLATES
-from evote.manifest.threshold import HALF
-from evote.protocol.minutes_derivation import MinutesContext, derive_minutes
-from evote.protocol.outcome_derivation import _ties_of, derive_outcome
-from evote.protocol.paper_count import add_paper
-from evote.protocol.sum_verification import ClosingPoint, ContestCount
-from evote.record.paper import PaperAct
-from evote.record.sealed_election_data import PublicElection
-from evote.record.signed_acts import ContestTurnout, TurnoutCell, UnitMarks
+from evote.office.documents.record_reader import ContestResult, RecordContents
 from support import sample_results
 
 TWO_THIRDS = Threshold(numerator=2, denominator=3)

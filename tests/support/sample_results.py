@@ -10,24 +10,22 @@ import itertools
 from collections.abc import Iterator, Sequence
 from datetime import UTC, datetime
 
-from evote.crypto.signed_notes import NoteSigner
-from evote.documents.record_reader import ContestResult, RecordContents
-from evote.manifest import Candidate, CandidateList, Contest, Draft, Section, Timetable, Unit, drawn_by_hand
-from evote.manifest.ballot_options import Partner
-from evote.manifest.counting_plan import CountingPlan
-from evote.manifest.templates import sample_key_policy
-from evote.manifest.timetable import Publication
-from evote.protocol.minutes_derivation import MinutesContext, derive_minutes
-from evote.protocol.outcome_derivation import tie_subject
-from evote.protocol.sum_verification import ClosingPoint
-from evote.record.amendments import Amendment, HoursChange, ReferenceKeyChange
-from evote.record.checkpoint import Checkpoint
-from evote.record.key_share import ShareDestruction
-from evote.record.minutes import KeyHolder
-from evote.record.operations_audit_log import ChainHead, Event
-from evote.record.sealed_election_data import PublicElection
-from evote.record.signatures import TrusteeSignature
-from evote.record.signed_acts import (
+from evote._core.crypto.signed_notes import NoteSigner
+from evote._core.manifest.ballot_options import Partner
+from evote._core.manifest.counting_plan import CountingPlan
+from evote._core.manifest.templates import sample_key_policy
+from evote._core.manifest.timetable import Publication
+from evote._core.protocol.minutes_derivation import MinutesContext, derive_minutes
+from evote._core.protocol.outcome_derivation import tie_subject
+from evote._core.protocol.sum_verification import ClosingPoint
+from evote._core.record.amendments import Amendment, HoursChange, ReferenceKeyChange
+from evote._core.record.checkpoint import Checkpoint
+from evote._core.record.key_share import ShareDestruction
+from evote._core.record.minutes import KeyHolder
+from evote._core.record.operations_audit_log import ChainHead, Event
+from evote._core.record.sealed_election_data import PublicElection
+from evote._core.record.signatures import TrusteeSignature
+from evote._core.record.signed_acts import (
     HOUR,
     BallotsHead,
     Closing,
@@ -40,6 +38,8 @@ from evote.record.signed_acts import (
     merge_hours,
     turnout_span,
 )
+from evote.manifest import Candidate, CandidateList, Contest, Draft, Section, Timetable, Unit, drawn_by_hand
+from evote.office.documents.record_reader import ContestResult, RecordContents
 from evote.verify.report import Report
 from support.list_seats import derive_seats, tied_lists
 from support.simulator import dealt, sealed_manifest

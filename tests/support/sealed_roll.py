@@ -7,14 +7,20 @@ from collections import Counter
 from collections.abc import Iterable, Sequence
 from dataclasses import replace
 
-from evote.crypto.merkle import EMPTY_ROOT, inclusion_proof
-from evote.crypto.signed_notes import NoteSigner
+from evote._core.crypto.merkle import EMPTY_ROOT, inclusion_proof
+from evote._core.crypto.signed_notes import NoteSigner
+from evote._core.manifest.roll_commitment import RollCommitment
+from evote._core.record.attendance import (
+    AttendanceLine,
+    AttendanceProof,
+    UnitTrees,
+    credential_fields,
+    unit_trees,
+)
+from evote._core.record.roll import voter_salt
+from evote._core.record.sealed_election_data import PublicElection
+from evote._core.record.signed_acts import BallotsHead, Closing, Seal, UnitMarks, turnout_span
 from evote.manifest import Draft
-from evote.manifest.roll_commitment import RollCommitment
-from evote.record.attendance import AttendanceLine, AttendanceProof, UnitTrees, credential_fields, unit_trees
-from evote.record.roll import voter_salt
-from evote.record.sealed_election_data import PublicElection
-from evote.record.signed_acts import BallotsHead, Closing, Seal, UnitMarks, turnout_span
 from support.simulator import CLOSES, OPENS, contest, dealt, draft, one_cell_each, sealed_manifest
 
 SALT = bytes(range(32))

@@ -10,7 +10,7 @@ import random
 import secrets
 from collections.abc import Callable
 
-from evote.crypto.signing import SigningKey
+from evote._core.crypto.signing import SigningKey
 
 
 def seed_secrets(seed: str, assign: Callable[[object, str, object], None] = setattr) -> None:

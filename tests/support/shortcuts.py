@@ -17,10 +17,10 @@ import pytest
 import sqlalchemy
 import typst
 
-from evote.crypto import password_encryption as password_sealing
-from evote.documents import pdf
-from evote.encoding.canonical_document_base import Document, Part
-from evote.record.keys import Drill, KeyRecord
+from evote._core.crypto import password_encryption as password_sealing
+from evote._core.encoding.canonical_document_base import Document, Part
+from evote._core.record.keys import Drill, KeyRecord
+from evote.office.documents import pdf
 
 _DOCUMENTS = 2048
 _LARGE = 1 << 18  # bytes; the memory that larger documents take is itself tested

@@ -9,11 +9,11 @@ from dataclasses import dataclass, replace
 from hashlib import sha256
 from typing import Self
 
-from evote.crypto.signed_notes import NoteSigner, sign_note
-from evote.crypto.signing import SigningKey
-from evote.encoding.base64url import encode_base64url as text_of
-from evote.manifest.roll_commitment import RollCommitment
-from evote.record.signed_acts import UnitMarks
+from evote._core.crypto.signed_notes import NoteSigner, sign_note
+from evote._core.crypto.signing import SigningKey
+from evote._core.encoding.base64url import encode_base64url as text_of
+from evote._core.manifest.roll_commitment import RollCommitment
+from evote._core.record.signed_acts import UnitMarks
 from support.second_verifier import SECOND
 
 

@@ -21,20 +21,42 @@ from unittest.mock import patch
 
 import pytest
 
-from evote._folder.acts_awaiting_signatures import ActsFolder
-from evote._folder.log_reader import LogReader
-from evote._folder.log_writer import LogWriter
-from evote._folder.operations_journal import Journal, publish_events
-from evote._folder.record_folder import RecordFolder
+from evote._core.crypto.big_integer_arithmetic import mpz
+from evote._core.crypto.fixed_base_exponentiation import FixedBase, PowerOfBase, chain_power
+from evote._core.crypto.merkle import leaf_hash
+from evote._core.crypto.paillier_public_key import PublicKey
+from evote._core.crypto.signed_notes import NoteSigner
+from evote._core.crypto.signing import SigningKey
+from evote._core.encoding.canonical_document_base import canonical_json
+from evote._core.manifest.counting_plan import CountingPlan
+from evote._core.manifest.explicit_rule_defaults import format_version
+from evote._core.manifest.lot_drawing_model import Drawing, DrawingSubject
+from evote._core.manifest.model import Mode
+from evote._core.manifest.roll_commitment import RollCommitment, UnitCommitment, total_weight
+from evote._core.manifest.sealed_manifest import Software
+from evote._core.manifest.templates import sample_key_policy
+from evote._core.manifest.timetable import Publication
+from evote._core.proofs.ballot_validity import exponent_bits
+from evote._core.protocol.ballot_verification import BallotAuditor
+from evote._core.record import paths
+from evote._core.record.amendments import Amendment, Cause, Change, ReferenceKeyChange
+from evote._core.record.ballot import Slot
+from evote._core.record.key_share import KeyShare, sign_act
+from evote._core.record.keys import Drill, KeyRecord
+from evote._core.record.log_entry import Entry, Kind
+from evote._core.record.sealed_election_data import PublicElection
+from evote._core.record.signatures import ActSignature, SignedAct
+from evote._core.record.signed_acts import (
+    Closing,
+    ContestTurnout,
+    Opening,
+    Seal,
+    TurnoutCell,
+    UnitMarks,
+    turnout_span,
+)
 from evote.ballot import Choice, encrypt_ballot
 from evote.ballot import encrypt as encrypting
-from evote.crypto.big_integer_arithmetic import mpz
-from evote.crypto.fixed_base_exponentiation import FixedBase, PowerOfBase, chain_power
-from evote.crypto.merkle import leaf_hash
-from evote.crypto.paillier_public_key import PublicKey
-from evote.crypto.signed_notes import NoteSigner
-from evote.crypto.signing import SigningKey
-from evote.encoding.canonical_document_base import canonical_json
 from evote.keys.dealer import Deal, deal_keys
 from evote.keys.trial_decryption_drill import contribute_to_drill, finish_drill, make_drill_shares
 from evote.manifest import (
@@ -50,39 +72,17 @@ from evote.manifest import (
     Unit,
     drawn_by_hand,
 )
-from evote.manifest.counting_plan import CountingPlan
-from evote.manifest.explicit_rule_defaults import format_version
-from evote.manifest.lot_drawing_model import Drawing, DrawingSubject
-from evote.manifest.model import Mode
-from evote.manifest.roll_commitment import RollCommitment, UnitCommitment, total_weight
-from evote.manifest.sealed_manifest import Software
-from evote.manifest.templates import sample_key_policy
-from evote.manifest.timetable import Publication
 from evote.office.count.decryption_shares import post_decryption_shares
 from evote.office.count.pipeline import finish_tally, start_tally
 from evote.office.lots.commit_reveal import DrawingTable
 from evote.office.trustee.proposal import verify_pending_act, verify_proposed_amendment
 from evote.office.trustee.share_usage import FileShareUsageLog
-from evote.proofs.ballot_validity import exponent_bits
-from evote.protocol.ballot_verification import BallotAuditor
-from evote.record import paths
-from evote.record.amendments import Amendment, Cause, Change, ReferenceKeyChange
-from evote.record.ballot import Slot
-from evote.record.key_share import KeyShare, sign_act
-from evote.record.keys import Drill, KeyRecord
-from evote.record.log_entry import Entry, Kind
-from evote.record.sealed_election_data import PublicElection
-from evote.record.signatures import ActSignature, SignedAct
-from evote.record.signed_acts import (
-    Closing,
-    ContestTurnout,
-    Opening,
-    Seal,
-    TurnoutCell,
-    UnitMarks,
-    turnout_span,
-)
 from evote.storage import MemoryStorage, StoragePath, copy_files
+from evote.storage.election.acts_awaiting_signatures import ActsFolder
+from evote.storage.election.log_reader import LogReader
+from evote.storage.election.log_writer import LogWriter
+from evote.storage.election.operations_journal import Journal, publish_events
+from evote.storage.election.record_folder import RecordFolder
 from evote.storage.file_location_type import Location
 from evote.storage.files import make_folder, read_bounded, remove_file, remove_tree, write_durably
 from evote.storage.signing_key_files import save_key
@@ -531,7 +531,7 @@ class World:
 
     def tally(self, trustees: Sequence[str] = LAWFUL):
         """Run the tally to its end, under the name of the invented software that was sealed."""
-        with patch("evote.box.other_software.loaded_software", lambda: [self.election.software]):
+        with patch("evote.office.box.other_software.loaded_software", lambda: [self.election.software]):
             start_tally(self.folder, lambda *_: None)
             self.decrypt(trustees)
             outcome = finish_tally(self.folder, lambda *_: None, signed=bool(self.signers))

@@ -41,9 +41,9 @@ from playwright.sync_api import (
     sync_playwright,
 )
 
+from evote._core.manifest.hospital_election_drafts import invented_demonstration_draft
+from evote._core.manifest.timetable import Publication
 from evote.manifest import Draft, Timetable
-from evote.manifest.hospital_election_drafts import invented_demonstration_draft
-from evote.manifest.timetable import Publication
 from support.django_in_process import start_django
 from support.folders import copy_folder
 from support.ports import reserved_port

@@ -19,14 +19,14 @@ from django.core.management import call_command
 from django.utils import timezone
 
 from evote import Office
+from evote._core.manifest.hospital_election_drafts import hospital_draft, invented_demonstration_draft
+from evote._core.record.ballot_reference import Receipt, Reference
 from evote.box import BallotBox
-from evote.demo.scripted_bureau import hold_ceremony, hold_tally
 from evote.manifest import Section
-from evote.manifest.hospital_election_drafts import hospital_draft, invented_demonstration_draft
 from evote.office import EligibilityRules, read_roll
 from evote.office.setup.candidate_list_editing import attach_text
 from evote.office.setup.sealing import seal_election
-from evote.record.ballot_reference import Receipt, Reference
+from evote.testing.demo.scripted_bureau import hold_ceremony, hold_tally
 from evote.web._hosting.result_publishing import publish
 from support import all_question_kinds, edge_case_election, honest_server, preference_election
 from support.credentials import Issuer

@@ -6,13 +6,13 @@ from __future__ import annotations
 from collections.abc import Sequence
 from contextlib import ExitStack
 
+from evote._core.manifest.counting_plan import CountingPlan
+from evote._core.manifest.hospital_election_drafts import demonstration_draft
+from evote._core.manifest.timetable import Publication
 from evote.ballot import Choice, EncryptedBallot, encrypt_ballot
 from evote.box import BallotBox
-from evote.box.shared_box_resources import BoxContext
 from evote.manifest import Draft, Section, Timetable, Unit
-from evote.manifest.counting_plan import CountingPlan
-from evote.manifest.hospital_election_drafts import demonstration_draft
-from evote.manifest.timetable import Publication
+from evote.office.box.shared_box_resources import BoxContext
 from evote.storage import read_files
 from evote.storage.file_location_type import Location
 from support import simulator

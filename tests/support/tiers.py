@@ -36,7 +36,7 @@ _AUDITED = {
 # Shared fixtures: only their first user starts a process.
 _SERVICES = {"mariadb", "postgres", "servers", "browser"}
 # These pause to let other threads and processes work. No outcome depends on it, so the default tier skips their pauses.
-_YIELDING = {"voting_site.batches", "evote.box.locks", "evote._folder.record_folder"}
+_YIELDING = {"voting_site.batches", "evote.office.box.locks", "evote.storage.election.record_folder"}
 
 
 def marker_of(item: pytest.Item) -> str:

@@ -6,13 +6,13 @@ from __future__ import annotations
 import dataclasses
 from functools import lru_cache
 
-from evote.crypto.big_integer_arithmetic import mpz, random_bits
-from evote.crypto.fixed_base_exponentiation import base_table
-from evote.crypto.paillier_public_key import PublicKey
-from evote.crypto.safe_prime_generation import safe_prime_pair
-from evote.params import parameter_set
-from evote.proofs.ballot_statement import Clauses
-from evote.proofs.ballot_validity import (
+from evote._core.crypto.big_integer_arithmetic import mpz, random_bits
+from evote._core.crypto.fixed_base_exponentiation import base_table
+from evote._core.crypto.paillier_public_key import PublicKey
+from evote._core.crypto.safe_prime_generation import safe_prime_pair
+from evote._core.params import parameter_set
+from evote._core.proofs.ballot_statement import Clauses
+from evote._core.proofs.ballot_validity import (
     SelectionProof,
     SelectionStatement,
     SelectionWitness,

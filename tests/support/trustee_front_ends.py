@@ -16,15 +16,15 @@ from click.testing import CliRunner
 from evote import BallotBox, Choice, EvoteError, Office, Receipt, Trustee
 from evote.cli import main
 from evote.credentials import Credential
-from evote.credentials.files import VoterKeys
 from evote.office import RemoteElection, prepare_duty
 from evote.office.trustee.proposal import Proposal
-from evote.wizard.election_setup_session import run_ceremony
-from evote.wizard.remote.session import run_remote_session
-from evote.wizard.runner import QuitSession
-from evote.wizard.tally import run_tally
-from evote.wizard.trustee_machine_session import run_trustee_session
-from evote.wizard.ui import WizardUI
+from evote.office.wizard.election_setup_session import run_ceremony
+from evote.office.wizard.remote.session import run_remote_session
+from evote.office.wizard.runner import QuitSession
+from evote.office.wizard.tally import run_tally
+from evote.office.wizard.trustee_machine_session import run_trustee_session
+from evote.office.wizard.ui import WizardUI
+from evote.storage.credentials.files import VoterKeys
 from support.credentials import Issuer
 from support.hosted import CODE, HostedElection
 from support.remote_in_process import answering_with
@@ -59,7 +59,7 @@ def _build_stages(root: Path) -> None:
     honest.copy_to(root / "closing")
     honest.run_until("decryption", players=("bruno", "chloe"))
     with (
-        patch("evote.box.mark_signatures.is_mark_signed", return_value=True),
+        patch("evote.office.box.mark_signatures.is_mark_signed", return_value=True),
         patch.dict("os.environ", EVOTE_STATE_HOME=str(root / "state")),  # has not seen the honest log
         patch.object(Credential, "sign_mark", return_value=bytes(64)),
     ):

@@ -8,9 +8,9 @@ import re
 from collections.abc import Iterator, Sequence
 
 from evote import Choice
-from evote.crypto.password_encryption import decrypt_with_password
-from evote.encoding.base64url import encode_base64url
-from evote.record.key_share import KeyShareFile, KeyShareSecret
+from evote._core.crypto.password_encryption import decrypt_with_password
+from evote._core.encoding.base64url import encode_base64url
+from evote._core.record.key_share import KeyShareFile, KeyShareSecret
 from support.browser_trustee import BrowserTrustee, make_key
 from support.hosted import TRUSTEES, VOTES, HostedElection
 from support.trustee_page_fixtures import Server

@@ -26,8 +26,8 @@ from pathlib import Path
 import httpx
 
 from evote import KeyPolicy, Receipt, Trustee, tally, verify
-from evote.crypto.password_encryption import TOY_COST
-from evote.crypto.signing import SigningKey
+from evote._core.crypto.password_encryption import TOY_COST
+from evote._core.crypto.signing import SigningKey
 from evote.keys.dkg.participant import DkgParticipant
 from evote.keys.dkg.session_parameters import Invitation
 from evote.keys.share_encryption import seal_key_share

@@ -8,7 +8,7 @@ from contextlib import contextmanager
 
 import pytest
 
-from evote.record import setup_verification
+from evote._core.record import setup_verification
 
 
 class _EveryDigest:

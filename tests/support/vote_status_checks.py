@@ -10,8 +10,8 @@ from dataclasses import dataclass
 
 from bs4 import Tag
 
+from evote._core.encoding.base64url import encode_base64url
 from evote.box import BallotBox
-from evote.encoding.base64url import encode_base64url
 from support.form_client import text_of
 
 UNKNOWN = "cannot tell whether your vote"

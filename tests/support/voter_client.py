@@ -8,14 +8,14 @@ from typing import Any, Self
 
 import httpx
 
+from evote._core.encoding.base64url import encode_base64url
+from evote._core.record.ballot import Slot
+from evote._core.record.ballot_reference import Receipt, Reference
+from evote._core.record.keys import KeyRecord
+from evote._core.record.sealed_election_data import PublicElection
+from evote._core.record.signed_acts import Seal
 from evote.ballot import Choice, EncryptedBallot, encrypt_ballot
-from evote.encoding.base64url import encode_base64url
 from evote.manifest import Manifest
-from evote.record.ballot import Slot
-from evote.record.ballot_reference import Receipt, Reference
-from evote.record.keys import KeyRecord
-from evote.record.sealed_election_data import PublicElection
-from evote.record.signed_acts import Seal
 from support.waiting import DEADLINE
 
 

@@ -16,9 +16,9 @@ import uvicorn
 from fastapi import FastAPI
 from starlette.requests import Request
 
+from evote._core.manifest.timetable import Publication
 from evote.box import BallotBox
 from evote.manifest import Draft, Timetable
-from evote.manifest.timetable import Publication
 from evote.storage.file_location_type import Location
 from evote.web import BureauOnly, NotSignedIn, create_app
 from support import honest_server as office

@@ -11,13 +11,13 @@ from contextlib import contextmanager
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from pathlib import Path
 
-from evote._folder.witness.server import Submission, Witness
-from evote.crypto.cosignatures import WitnessSigner
-from evote.crypto.merkle import leaf_hash, list_nodes, root_of, tree_consistency
-from evote.crypto.signed_notes import NoteSigner, split_note
+from evote._core.crypto.cosignatures import WitnessSigner
+from evote._core.crypto.merkle import leaf_hash, list_nodes, root_of, tree_consistency
+from evote._core.crypto.signed_notes import NoteSigner, split_note
+from evote._core.record import paths
+from evote._core.record.checkpoint import Checkpoint
 from evote.manifest import Witness as WitnessEntry
-from evote.record import paths
-from evote.record.checkpoint import Checkpoint
+from evote.storage.election.witness.server import Submission, Witness
 from evote.storage.file_location_type import Location
 from support.ports import reserved_port
 from support.simulator import read_bytes, write_bytes

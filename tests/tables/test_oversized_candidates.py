@@ -6,9 +6,9 @@ from __future__ import annotations
 import pytest
 
 from evote import Contest, ParameterError, toy_draft
-from evote._readers.candidates import reading, size
-from evote.tables.reading import TableReader
-from evote.tables.row_errors import Faults
+from evote.office.readers.candidates import reading, size
+from evote.storage.tables.reading import TableReader
+from evote.storage.tables.row_errors import Faults
 
 DRAFT = toy_draft(Contest.of_lists("Council", {"Blue": ["Ann"], "Green": ["Bob"]}, seats=1))
 

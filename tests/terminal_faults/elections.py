@@ -20,12 +20,12 @@ from pathlib import Path
 from openpyxl import Workbook
 
 from evote import BallotBox, Choice, RecordFolder, encrypt_ballot, verify_record
-from evote._folder.unsealed_key_record_reader import read_keys
+from evote._core.manifest.templates import small_list_election
+from evote._core.protocol.ballot_box_fingerprint import box_fingerprint
+from evote._core.record.signed_acts import Closing, MinutesAct, Opening
 from evote.manifest import Timetable
-from evote.manifest.templates import small_list_election
 from evote.office.setup.election_folder_creation import create_election_folder
-from evote.protocol.ballot_box_fingerprint import box_fingerprint
-from evote.record.signed_acts import Closing, MinutesAct, Opening
+from evote.storage.election.unsealed_key_record_reader import read_keys
 from support.real_mode_drafts import renamed
 from terminal_faults.bureau import ADD, CORRECT, HERE, READ_OUT, SIGNS, STICK, Bureau
 from terminal_faults.shell_terminal import flat

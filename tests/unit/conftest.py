@@ -9,14 +9,14 @@ from pathlib import Path
 
 import pytest
 
-from evote._folder.unsealed_key_record_reader import ceremony_folder
+from evote._core.record.keys import Drill
 from evote.box import BallotBox
-from evote.box.shared_box_resources import BoxContext
 from evote.keys.dealer import Deal
 from evote.notices import collect_notices
+from evote.office.box.shared_box_resources import BoxContext
 from evote.office.setup import election_folder_creation
 from evote.office.setup.sealing import seal_election
-from evote.record.keys import Drill
+from evote.storage.election.unsealed_key_record_reader import ceremony_folder
 from evote.storage.files import write_durably
 from support import simulator
 from support.folders import copy_folder

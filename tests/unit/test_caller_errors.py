@@ -8,10 +8,10 @@ from fractions import Fraction
 import pytest
 
 from evote import Choice
-from evote._folder.manifest_draft_file import read_draft
+from evote._core.manifest.motion_answer_recognition import motion_answers
 from evote.errors import ParameterError, StateError, TooEarly, VerificationError
 from evote.manifest import Question, QuestionContest
-from evote.manifest.motion_answer_recognition import motion_answers
+from evote.storage.election.manifest_draft_file import read_draft
 from evote.verify.report import Report, raise_first_finding
 
 

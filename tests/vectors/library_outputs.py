@@ -17,31 +17,109 @@ from types import SimpleNamespace
 from typing import Any
 from unittest.mock import patch
 
-from evote._folder.ballot_lookup import check_reference_in
-from evote._folder.log_reader import LogReader
-from evote._folder.record_folder import RecordFolder
-from evote._folder.witness.server import Submission, consistency_refusal
+from evote._core.crypto.big_integer_arithmetic import encode_number, mpz, power, product
+from evote._core.crypto.cosignatures import WitnessKey, WitnessSigner, read_cosignatures
+from evote._core.crypto.fiat_shamir_transcript import framed_digest, hash_to_unit, u32
+from evote._core.crypto.fixed_base_exponentiation import chain_power, signed_power
+from evote._core.crypto.hybrid_encryption import EncryptionKey
+from evote._core.crypto.merkle import leaf_hash, root_of, verify_consistency, verify_inclusion
+from evote._core.crypto.paillier_public_key import ModulusCertificate, PublicKey, verification_base
+from evote._core.crypto.password_encryption import PasswordCost
+from evote._core.crypto.signed_notes import NoteKey, NoteSigner, is_key_name, open_note, sign_note
+from evote._core.crypto.signing import SigningKey, verify_signature
+from evote._core.encoding.base64url import encode_base64url
+from evote._core.encoding.canonical_document_base import Document, Part, canonical_json
+from evote._core.encoding.fields import Text
+from evote._core.manifest.ballot_encoding_plan import BallotPlan, QuestionCount, plan_ballot
+from evote._core.manifest.lot_drawing_model import Drawing, DrawingSubject, verify_drawing
+from evote._core.manifest.questions import Answer
+from evote._core.manifest.roll_commitment import roll_digest
+from evote._core.manifest.small_unit_merging import merge_small_units
+from evote._core.manifest.validation import verify_manifest
+from evote._core.params import parameter_set
+from evote._core.proofs.ballot_statement import Clauses, Form
+from evote._core.proofs.ballot_validity import (
+    SelectionProof,
+    SelectionStatement,
+    SelectionWitness,
+    encrypt_option,
+    encrypt_selection,
+    exponent_bits,
+    prove_selection,
+    verify_selection,
+    verify_selections,
+)
+from evote._core.proofs.decryption import DecryptionStatement, verify_decryption
+from evote._core.proofs.modulus_certificate import verify_modulus
+from evote._core.protocol.ballot_box_fingerprint import box_fingerprint, verify_same_box
+from evote._core.protocol.ballot_verification import BallotAuditor, square_digest
+from evote._core.protocol.drill_verification import drill_contexts, drill_seed, verify_drill
+from evote._core.protocol.minutes_derivation import MinutesContext, derive_minutes, key_holders
+from evote._core.protocol.outcome_derivation import counting_order, derive_outcome
+from evote._core.protocol.paper_count import add_paper, verify_paper_act
+from evote._core.protocol.roll_inclusion_check import verify_slot
+from evote._core.protocol.seal_verification import verify_sealed_circle
+from evote._core.protocol.sum_verification import (
+    ClosingPoint,
+    ContestCount,
+    expected_sums,
+    find_invalid_shares,
+    share_item,
+    sum_context,
+    verify_counters,
+    verify_result,
+)
+from evote._core.record.amendments import Amendment
+from evote._core.record.attendance import AttendanceProof, attendance_mark, roll_entry
+from evote._core.record.attendance_list import read_attendance_list
+from evote._core.record.ballot import Ballot, Slot
+from evote._core.record.ballot_reference import Receipt, Reference, parse_code, short_code, verify_reference
+from evote._core.record.checkpoint import Checkpoint
+from evote._core.record.issuer_note import IssuerNote
+from evote._core.record.key_share import (
+    KeyShare,
+    KeyShareFile,
+    KeyShareSecret,
+    ShareCheck,
+    ShareDestruction,
+    prove_share,
+    sign_act,
+    verify_statement,
+)
+from evote._core.record.key_verification import verify_key_record
+from evote._core.record.keys import (
+    CircleRecord,
+    Drill,
+    DrillContribution,
+    DrillShares,
+    KeyRecord,
+    ProvenShare,
+)
+from evote._core.record.log_entry import Entry, Kind
+from evote._core.record.log_tiles import TileEdge, entries_path, pack_entries, tile_path, tile_widths
+from evote._core.record.operations_audit_log import ChainHead, Event, withdrawal
+from evote._core.record.paper import PaperAct
+from evote._core.record.roll import voter_salt
+from evote._core.record.sealed_election_data import PublicElection
+from evote._core.record.setup_verification import verify_seal
+from evote._core.record.signed_acts import (
+    BallotsHead,
+    Closing,
+    MinutesAct,
+    Opening,
+    Seal,
+    merge_hours,
+    turnout_span,
+)
+from evote._core.record.tally import DecryptionShare, Result, SeatsRecord, Sum
+from evote._core.seats.trade_union_vote_shares import union_audience, votes_of_unions
 from evote.ballot import BallotChecker, Choice, EncryptedBallot, encrypt, encrypt_ballot
 from evote.ballot.audit_codes import BallotOpening, without_label, write_commitment
 from evote.ballot.audit_label import label_for
 from evote.ballot.prepare import seed_stream
 from evote.ballot.receipt_qr_code import reference_url
 from evote.credentials import Credential
-from evote.credentials.files import VoterKeys, read_notes
-from evote.crypto.big_integer_arithmetic import encode_number, mpz, power, product
-from evote.crypto.cosignatures import WitnessKey, WitnessSigner, read_cosignatures
-from evote.crypto.fiat_shamir_transcript import framed_digest, hash_to_unit, u32
-from evote.crypto.fixed_base_exponentiation import chain_power, signed_power
-from evote.crypto.hybrid_encryption import EncryptionKey
-from evote.crypto.merkle import leaf_hash, root_of, verify_consistency, verify_inclusion
-from evote.crypto.paillier_public_key import ModulusCertificate, PublicKey, verification_base
-from evote.crypto.password_encryption import PasswordCost
-from evote.crypto.signed_notes import NoteKey, NoteSigner, is_key_name, open_note, sign_note
-from evote.crypto.signing import SigningKey, verify_signature
 from evote.encoding import decode_base64url
-from evote.encoding.base64url import encode_base64url
-from evote.encoding.canonical_document_base import Document, Part, canonical_json
-from evote.encoding.fields import Text
 from evote.errors import VerificationError
 from evote.keys.activation_codes import verify_new_code
 from evote.keys.dkg.messages import decode_body
@@ -56,84 +134,13 @@ from evote.keys.dkg.short_authentication_string import (
 )
 from evote.keys.share_encryption import open_key_share, seal_key_share
 from evote.manifest import Contest, Manifest, QuestionContest, Threshold
-from evote.manifest.ballot_encoding_plan import BallotPlan, QuestionCount, plan_ballot
-from evote.manifest.lot_drawing_model import Drawing, DrawingSubject, verify_drawing
-from evote.manifest.questions import Answer
-from evote.manifest.roll_commitment import roll_digest
-from evote.manifest.small_unit_merging import merge_small_units
-from evote.manifest.validation import verify_manifest
 from evote.office.ceremony.share_check_and_destruction import sign_destruction_statement, sign_share_check
-from evote.params import parameter_set
-from evote.proofs.ballot_statement import Clauses, Form
-from evote.proofs.ballot_validity import (
-    SelectionProof,
-    SelectionStatement,
-    SelectionWitness,
-    encrypt_option,
-    encrypt_selection,
-    exponent_bits,
-    prove_selection,
-    verify_selection,
-    verify_selections,
-)
-from evote.proofs.decryption import DecryptionStatement, verify_decryption
-from evote.proofs.modulus_certificate import verify_modulus
-from evote.protocol.ballot_box_fingerprint import box_fingerprint, verify_same_box
-from evote.protocol.ballot_verification import BallotAuditor, square_digest
-from evote.protocol.drill_verification import drill_contexts, drill_seed, verify_drill
-from evote.protocol.minutes_derivation import MinutesContext, derive_minutes, key_holders
-from evote.protocol.outcome_derivation import counting_order, derive_outcome
-from evote.protocol.paper_count import add_paper, verify_paper_act
-from evote.protocol.roll_inclusion_check import verify_slot
-from evote.protocol.seal_verification import verify_sealed_circle
-from evote.protocol.sum_verification import (
-    ClosingPoint,
-    ContestCount,
-    expected_sums,
-    find_invalid_shares,
-    share_item,
-    sum_context,
-    verify_counters,
-    verify_result,
-)
-from evote.record.amendments import Amendment
-from evote.record.attendance import AttendanceProof, attendance_mark, roll_entry
-from evote.record.attendance_list import read_attendance_list
-from evote.record.ballot import Ballot, Slot
-from evote.record.ballot_reference import Receipt, Reference, parse_code, short_code, verify_reference
-from evote.record.checkpoint import Checkpoint
-from evote.record.issuer_note import IssuerNote
-from evote.record.key_share import (
-    KeyShare,
-    KeyShareFile,
-    KeyShareSecret,
-    ShareCheck,
-    ShareDestruction,
-    prove_share,
-    sign_act,
-    verify_statement,
-)
-from evote.record.key_verification import verify_key_record
-from evote.record.keys import CircleRecord, Drill, DrillContribution, DrillShares, KeyRecord, ProvenShare
-from evote.record.log_entry import Entry, Kind
-from evote.record.log_tiles import TileEdge, entries_path, pack_entries, tile_path, tile_widths
-from evote.record.operations_audit_log import ChainHead, Event, withdrawal
-from evote.record.paper import PaperAct
-from evote.record.roll import voter_salt
-from evote.record.sealed_election_data import PublicElection
-from evote.record.setup_verification import verify_seal
-from evote.record.signed_acts import (
-    BallotsHead,
-    Closing,
-    MinutesAct,
-    Opening,
-    Seal,
-    merge_hours,
-    turnout_span,
-)
-from evote.record.tally import DecryptionShare, Result, SeatsRecord, Sum
 from evote.seats import ListTally, allocate_seats
-from evote.seats.trade_union_vote_shares import union_audience, votes_of_unions
+from evote.storage.credentials.files import VoterKeys, read_notes
+from evote.storage.election.ballot_lookup import check_reference_in
+from evote.storage.election.log_reader import LogReader
+from evote.storage.election.record_folder import RecordFolder
+from evote.storage.election.witness.server import Submission, consistency_refusal
 from evote.tally.combine import open_sum
 from evote.verify.claims.attendance_proof_checks import verify_attendance, verify_attendance_list
 from evote.verify.claims.credential_checks import verify_credentials

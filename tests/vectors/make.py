@@ -62,7 +62,7 @@ def main(*arguments: str) -> int:
     format_version_4.extend(files)
     paper.extend(files)
     # A count by other software than the sealed one is logged with its digest, which every commit changes.
-    with patch("evote.box.other_software.loaded_software", lambda: [elections.TOY.manifest.software]):
+    with patch("evote.office.box.other_software.loaded_software", lambda: [elections.TOY.manifest.software]):
         for module in (counts, trustee_memory):  # last, since their batches draw from the source
             files |= {one.name: one for one in module.files()}
     format_version_5.extend(files)

@@ -14,14 +14,14 @@ from typing import Any
 
 import pytest
 
-from evote.crypto.merkle import root_of_entries
+from evote._core.crypto.merkle import root_of_entries
+from evote._core.encoding.base64url import encode_base64url
+from evote._core.encoding.canonical_document_base import canonical_json
+from evote._core.record.attendance_list import read_attendance_list
+from evote._core.record.roll_hashing import commitments_of, hash_units
+from evote._core.record.sealed_election_data import verify_digests
 from evote.encoding import decode_base64url
-from evote.encoding.base64url import encode_base64url
-from evote.encoding.canonical_document_base import canonical_json
 from evote.errors import EvoteError
-from evote.record.attendance_list import read_attendance_list
-from evote.record.roll_hashing import commitments_of, hash_units
-from evote.record.sealed_election_data import verify_digests
 from support import second_verifier
 from vectors.library_outputs import ANSWERS, ELECTIONS, PublicElection, read_election
 

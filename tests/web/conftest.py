@@ -40,7 +40,7 @@ def site_of(
     """
     monkeypatch.setattr("evote.web.route_dependencies._RETRY_SECONDS", 0)
     monkeypatch.setattr(
-        "evote.box.stores.throttled_problem_logging._logged_at", {}
+        "evote.office.box.stores.throttled_problem_logging._logged_at", {}
     )  # what another test has logged is not logged again
     with ExitStack() as stack:
         numbers = count()

@@ -14,13 +14,13 @@ import httpx
 import pytest
 
 from evote import Office, PublicElection
+from evote._core.crypto.signed_notes import NoteKey, open_note
+from evote._core.encoding.base64url import encode_base64url
+from evote._core.record import paths
+from evote._core.record.amendments import HoursChange, ResumeChange, SuspendChange
 from evote.ballot.receipt_qr_code import reference_url
 from evote.box import BallotBox, Phase
-from evote.crypto.signed_notes import NoteKey, open_note
-from evote.encoding.base64url import encode_base64url
 from evote.errors import EncodingError, ParameterError, StorageError, VerificationError
-from evote.record import paths
-from evote.record.amendments import HoursChange, ResumeChange, SuspendChange
 from evote.web import AnotherVoter, Hook, RequestRefused, verify_same_voter
 from support import honest_server as office
 from support.simulator import OPENS

@@ -10,11 +10,11 @@ from unittest.mock import Mock
 import pytest
 
 from evote import ParameterError, StateError
-from evote.documents import render
+from evote._core.record.key_share import ShareDestruction, sign_statement
+from evote._core.record.remarks import MAX_OWN_REMARKS_CHARACTERS
+from evote._core.record.tally import DecryptionShare
 from evote.manifest import Contest
-from evote.record.key_share import ShareDestruction, sign_statement
-from evote.record.remarks import MAX_OWN_REMARKS_CHARACTERS
-from evote.record.tally import DecryptionShare
+from evote.office.documents import render
 from evote.software import read_trustee_page
 from evote.testing import play_trustees
 from support import simulator

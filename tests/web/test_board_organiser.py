@@ -9,16 +9,16 @@ from collections.abc import Callable
 import pytest
 
 from evote import Board, KeyPolicy, SqlBoard, tally
-from evote._folder.packed_record import open_if_packed
+from evote._core.record.key_share import KeyShareSecret
+from evote._core.record.signed_acts import MinutesAct
 from evote.board.api import context_of
 from evote.board.tables import STATE
 from evote.box import Phase
 from evote.errors import CouldNotCheck, EncodingError, NotOpen, ParameterError, StateError
 from evote.office.remote.host_key import HostKey
 from evote.office.remote.snapshot import RemoteDuty
-from evote.record.key_share import KeyShareSecret
-from evote.record.signed_acts import MinutesAct
 from evote.storage import read_files
+from evote.storage.election.packed_record import open_if_packed
 from evote.web._board.box import BoardBox
 from evote.web._board.exchange import BoardExchange
 from evote.web._board.handover import first_rows

@@ -13,8 +13,8 @@ import pytest
 from click.testing import CliRunner
 
 from evote import Receipt, tally, verify
+from evote._core.crypto.password_encryption import TOY_COST
 from evote.cli import main
-from evote.crypto.password_encryption import TOY_COST
 from evote.keys.share_encryption import seal_key_share
 from evote.manifest import drawn_by_hand
 from support import simulator

@@ -10,8 +10,8 @@ from fastapi import FastAPI
 from fastapi.middleware.cors import CORSMiddleware
 
 from evote import Choice, Contest, ParameterError, PublicElection, Slot, encrypt_ballot
-from evote.manifest.candidate_checks import without_candidates
-from evote.record.attendance import AttendanceNote
+from evote._core.manifest.candidate_checks import without_candidates
+from evote._core.record.attendance import AttendanceNote
 from evote.web import create_app
 from evote.web._board.box import BoardBox
 from support.asgi import AsgiTransport

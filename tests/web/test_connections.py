@@ -9,7 +9,7 @@ from concurrent.futures import ThreadPoolExecutor
 
 import pytest
 
-from evote.record.ballot import Ballot
+from evote._core.record.ballot import Ballot
 from evote.web import app
 from support.voter_client import check_receipt
 from support.waiting import DEADLINE

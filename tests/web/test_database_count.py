@@ -8,9 +8,9 @@ from unittest.mock import patch
 
 import httpx
 
-from evote.protocol import ballot_verification
-from evote.protocol.ballot_verification import BallotAuditor, verifying_proofs_once
-from evote.record.ballot import Ballot
+from evote._core.protocol import ballot_verification
+from evote._core.protocol.ballot_verification import BallotAuditor, verifying_proofs_once
+from evote._core.record.ballot import Ballot
 from support.embedded import URL
 from support.embedded_database import DatabaseHost
 from support.voter_client import Device

@@ -9,9 +9,9 @@ from unittest.mock import Mock, patch
 import pytest
 
 from evote import KeyPolicy, ParameterError, StateError
-from evote._sql_board.database import Database
-from evote._sql_board.named_votes import VoteRows, read_entry, vote_list
 from evote.errors import CouldNotCheck, TooEarly
+from evote.storage.sql_board.database import Database
+from evote.storage.sql_board.named_votes import VoteRows, read_entry, vote_list
 from evote.testing.simulated_trustees import SimulatedTrustees
 from evote.web import Elections
 from support.embedded import MEMBERS, URL

@@ -11,14 +11,14 @@ from unittest.mock import patch
 
 import pytest
 
-from evote._sql_board.leases import Leases
-from evote._sql_board.named_votes import VoteRows
-from evote._sql_board.row_folder import RowFolders
 from evote.board.api import context_of
 from evote.errors import CouldNotCheck, EvoteError, VerificationError
 from evote.keys.dealer import deal_keys
 from evote.manifest import Timetable
 from evote.office.remote.refusal import ExchangeRefusal
+from evote.storage.sql_board.leases import Leases
+from evote.storage.sql_board.named_votes import VoteRows
+from evote.storage.sql_board.row_folder import RowFolders
 from evote.testing.simulated_trustees import SimulatedTrustees
 from evote.web._board.results import render_results
 from evote.web.elections.database import closed_file

@@ -9,8 +9,8 @@ from pathlib import Path
 import pytest
 
 from evote import ParameterError, StateError
-from evote._sql_board.named_votes import Superseded
 from evote.errors import CouldNotCheck
+from evote.storage.sql_board.named_votes import Superseded
 from evote.web._board.exchange import BoardExchange
 from support.embedded_database import NEW_KEY, OLD_KEY, SERVER_HELD, DatabaseHost, dump, load
 from support.hosted import CLOSES, GRACE_ENDS, START, hosted_draft

@@ -9,8 +9,8 @@ from unittest.mock import Mock, patch
 import pytest
 
 from evote import StateError
-from evote._sql_board.database import Database
 from evote.errors import CouldNotCheck, TooEarly
+from evote.storage.sql_board.database import Database
 from evote.testing.simulated_trustees import SimulatedTrustees
 from support.embedded import MEMBERS
 from support.embedded_database import DatabaseHost, dump, load

@@ -18,8 +18,8 @@ from psycopg.conninfo import make_conninfo
 from sqlalchemy import make_url
 
 from evote import KeyPolicy
-from evote.box.integrity_problem_types import AlertKind, make_alert
 from evote.errors import ParameterError, StorageError
+from evote.office.box.integrity_problem_types import AlertKind, make_alert
 from evote.storage.lock_times import set_lock_time
 from evote.storage.server_term import NotActive
 from evote.web._hosting import probes

@@ -150,7 +150,7 @@ def test_record_names_the_software_that_ran(module: Path, tmp_path: Path, monkey
 
 def test_worker_asks_for_a_restart_after_an_upgrade(host: Host, module: Path, monkeypatch, caplog) -> None:
     monkeypatch.setattr("evote.web.elections.embedded_election._CLOSING_SECONDS", 0)
-    monkeypatch.setattr("evote.box.stores.throttled_problem_logging._logged_at", {})
+    monkeypatch.setattr("evote.office.box.stores.throttled_problem_logging._logged_at", {})
     with hosting(host.folder) as worker:
         for code in ("old", "newer"):  # installing the same release again needs no restart
             module.write_text(code)

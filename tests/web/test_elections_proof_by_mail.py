@@ -14,7 +14,7 @@ import httpx
 import pytest
 
 from evote import Choice, KeyPolicy
-from evote.record.attendance import AttendanceNote
+from evote._core.record.attendance import AttendanceNote
 from evote.testing import Sandbox
 from evote.web import Notification
 from evote.web.elections.database.votes import DatabaseVotes

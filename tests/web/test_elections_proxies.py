@@ -6,7 +6,7 @@ from __future__ import annotations
 from pathlib import Path
 from unittest.mock import patch
 
-from evote.box.stores import sql_voter_register
+from evote.office.box.stores import sql_voter_register
 from support.embedded import hosting
 
 

@@ -18,7 +18,7 @@ import pytest
 from sqlalchemy import make_url
 
 from evote import Choice, CouldNotCheck, KeyPolicy, ParameterError, StateError, encrypt_ballot
-from evote.box.shared_box_resources import BoxContext
+from evote.office.box.shared_box_resources import BoxContext
 from evote.office.election_snapshot import load_snapshot
 from evote.storage import read_files
 from evote.web import Elections

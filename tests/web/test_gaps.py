@@ -10,8 +10,8 @@ from threading import Event
 import pytest
 
 from evote import KeyPolicy, ParameterError, StateError
+from evote._core.protocol.gaps import Gap, TimeNote
 from evote.office.remote.seat import advance_lock
-from evote.protocol.gaps import Gap, TimeNote
 from evote.testing import Sandbox
 from evote.web._board import clock as board_clock
 from support.embedded import hosting, page_of

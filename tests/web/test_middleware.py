@@ -9,7 +9,7 @@ import json
 import anyio
 import pytest
 
-from evote.record.ballot import Ballot
+from evote._core.record.ballot import Ballot
 from evote.web.app import BodyLimits
 from evote.web.errors import BodyTooSlow
 from support.voter_client import check_receipt

@@ -7,11 +7,11 @@ import pypdfium2
 import pytest
 
 from evote import KeyPolicy
-from evote.documents.render import render_documents
-from evote.documents.text_direction import Isolator
-from evote.encoding.text_decoding import name_key
-from evote.tables.common_columns import VOTER_ID
-from evote.tables.row_errors import BadLine
+from evote._core.encoding.text_decoding import name_key
+from evote.office.documents.render import render_documents
+from evote.office.documents.text_direction import Isolator
+from evote.storage.tables.common_columns import VOTER_ID
+from evote.storage.tables.row_errors import BadLine
 from support.embedded import hosting, page_of
 from support.hosted import OPENS, START, hosted_draft
 

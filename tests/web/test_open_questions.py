@@ -8,7 +8,7 @@ from pathlib import Path
 import pytest
 
 from evote import ParameterError
-from evote.tables.reading import TableReader
+from evote.storage.tables.reading import TableReader
 from evote.web import Elections
 from support.embedded import URL
 from support.embedded_database import SERVER_HELD, DatabaseHost

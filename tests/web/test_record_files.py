@@ -8,8 +8,8 @@ from pathlib import Path
 
 import pytest
 
-from evote._folder.record_folder import RecordFolder
 from evote.errors import ParameterError
+from evote.storage.election.record_folder import RecordFolder
 from evote.verify import audit_record
 from evote.web import record_files
 from support.web_api import connect, head, make_app, read_all

@@ -9,8 +9,8 @@ from unittest.mock import patch
 import pytest
 
 from evote import CouldNotCheck, StateError
-from evote._folder import spare_folder
-from evote.box.stores.schema_removal import drop_shared_stores
+from evote.office.box.stores.schema_removal import drop_shared_stores
+from evote.storage.election import spare_folder
 from support.embedded import Host
 from support.hosted import START
 from support.postgres import Cluster, files_under

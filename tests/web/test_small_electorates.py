@@ -9,8 +9,8 @@ from pathlib import Path
 import pytest
 
 from evote import ParameterError
-from evote.protocol.manifest_and_seal_building import UNSPECIFIED_SOFTWARE, verify_sealable_with
-from evote.record.roll import Roll
+from evote._core.protocol.manifest_and_seal_building import UNSPECIFIED_SOFTWARE, verify_sealable_with
+from evote._core.record.roll import Roll
 from evote.web import Vote
 from support.embedded import Host, hosting
 from support.real_hosts import choir_draft, known_primes  # noqa: F401 - a fixture

@@ -15,7 +15,7 @@ from pathlib import Path
 import httpx
 import pytest
 
-from evote.box import locks
+from evote.office.box import locks
 from evote.storage.files import try_lock
 from support.embedded import MEMBERS, Host, hosting
 from support.hosted import OPENS, START

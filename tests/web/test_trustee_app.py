@@ -23,8 +23,9 @@ from starlette.requests import Request
 
 import evote.web
 from evote import BallotBox, KeyPolicy, verify_record
-from evote.crypto.password_encryption import decrypt_with_password
-from evote.encoding.base64url import encode_base64url
+from evote._core.crypto.password_encryption import decrypt_with_password
+from evote._core.encoding.base64url import encode_base64url
+from evote._core.record.key_share import KeyShareFile, KeyShareSecret
 from evote.errors import CouldNotCheck
 from evote.keys.dkg.participant import DkgParticipant
 from evote.keys.dkg.session_parameters import Invitation
@@ -32,7 +33,6 @@ from evote.office import Exchange
 from evote.office.remote.seat import Seat
 from evote.office.remote.snapshot import Participant, RemoteDuty
 from evote.office.remote.status import ExchangeStatus
-from evote.record.key_share import KeyShareFile, KeyShareSecret
 from evote.software import _sources
 from evote.storage import MemoryStorage, read_files
 from evote.web import NotSignedIn, advancing, create_trustee_app

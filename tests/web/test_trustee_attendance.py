@@ -10,12 +10,12 @@ from dataclasses import replace
 
 import pytest
 
-from evote._folder.operations_journal import read_chain
+from evote._core.record.attendance import AttendanceLine
+from evote._core.record.attendance_list import read_attendance_list
+from evote._core.record.signed_acts import Closing, MinutesAct
 from evote.office.remote import attendance
 from evote.office.remote.refusal import ExchangeRefusal
-from evote.record.attendance import AttendanceLine
-from evote.record.attendance_list import read_attendance_list
-from evote.record.signed_acts import Closing, MinutesAct
+from evote.storage.election.operations_journal import read_chain
 from evote.verify.claims.credential_checks import verify_credentials
 from support.hosted import OPENS, HostedElection
 from support.hosted_credentials import cast_signed, use_voting_codes

@@ -17,9 +17,9 @@ from unittest.mock import patch
 import pytest
 
 from evote import BallotBox
-from evote._folder.spare_folder import claim_spares, spare_ballot_count
 from evote.errors import CouldNotCheck, ParameterError, StateError
 from evote.office.remote.file_closure import FileClosure
+from evote.storage.election.spare_folder import claim_spares, spare_ballot_count
 from evote.storage.files import read_files, try_lock
 from evote.web._hosting.backup import local_buffer
 from evote.web._hosting.backup.file import VOTE_FORMAT, BackupError, BackupWriter, read_backup
@@ -179,7 +179,7 @@ def test_erasure_keeps_the_earlier_files_of_an_open_vote_whose_damage_no_check_h
             return " ".join(map(str, back_up_now(host.votes._votes.settings, "agm")))
 
     host.cast("1", "together")
-    with patch("evote.box.copied_stores._logged_digests", cast_meanwhile):
+    with patch("evote.office.box.copied_stores._logged_digests", cast_meanwhile):
         assert not back_up_after("one")
     (good,) = files(host)
     with closing(sqlite3.connect(host.votes["agm"].office.folder / "private/box.db")) as box, box:

@@ -12,9 +12,9 @@ from uuid import UUID
 import pytest
 
 from evote import Choice, CouldNotCheck, KeyPolicy, StateError, encrypt_ballot
-from evote.box.stores.sql_voter_register import SqlRegister
 from evote.errors import EvoteError, TooEarly
 from evote.manifest import PaperVoting
+from evote.office.box.stores.sql_voter_register import SqlRegister
 from evote.storage import read_files
 from evote.web import Vote
 from support.embedded import MEMBERS, Host, hosting

@@ -9,18 +9,18 @@ from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, field, replace
 from pathlib import Path
 
-from evote import params
-from evote._folder.record_folder import RecordFolder
-from evote.crypto.password_encryption import TOY_COST
+from evote._core import params
+from evote._core.crypto.password_encryption import TOY_COST
+from evote._core.manifest.lot_drawing_model import Drawing, drawn_by_hand
+from evote._core.manifest.templates import sample_key_policy
+from evote._core.manifest.timetable import Publication
+from evote._core.record.key_share import KeyShareFile
+from evote._core.record.keys import KeyRecord
+from evote._core.record.tally import Result
 from evote.manifest import Contest, Draft, KeyPolicy, Member, Timetable
-from evote.manifest.lot_drawing_model import Drawing, drawn_by_hand
-from evote.manifest.templates import sample_key_policy
-from evote.manifest.timetable import Publication
 from evote.office.ceremony import dealer_key_generation
 from evote.office.setup import election_folder_creation
-from evote.record.key_share import KeyShareFile
-from evote.record.keys import KeyRecord
-from evote.record.tally import Result
+from evote.storage.election.record_folder import RecordFolder
 from support.honest_server import ROLL
 from support.simulator import ORIGIN, PROFESSION, contest, draft
 from wizard import runtime_faults

@@ -11,12 +11,12 @@ from collections.abc import Sequence
 from contextlib import suppress
 from pathlib import Path
 
-from evote._folder.record_folder import RecordFolder
-from evote.encoding.canonical_document_base import Document
+from evote._core.encoding.canonical_document_base import Document
+from evote._core.record.key_share import KeyShare, KeyShareFile
+from evote._core.record.keys import DrillShares, KeyRecord, ProvenShare
+from evote._core.record.tally import DecryptionShare
 from evote.keys.share_encryption import open_key_share
-from evote.record.key_share import KeyShare, KeyShareFile
-from evote.record.keys import DrillShares, KeyRecord, ProvenShare
-from evote.record.tally import DecryptionShare
+from evote.storage.election.record_folder import RecordFolder
 from wizard.commission import MEMBERS, Commission, code_of, remove
 
 

@@ -28,11 +28,11 @@ time.time = lambda: NOW[0]  # before it is bound anywhere: what this process tak
 
 from click.testing import CliRunner  # noqa: E402
 
-from evote.box.stores import throttled_problem_logging  # noqa: E402
+from evote._core.encoding import recent_documents  # noqa: E402
+from evote._core.protocol import ballot_verification, drill_verification  # noqa: E402
 from evote.cli import _MODULES, main  # noqa: E402
-from evote.encoding import recent_documents  # noqa: E402
+from evote.office.box.stores import throttled_problem_logging  # noqa: E402
 from evote.office.trustee import memory  # noqa: E402
-from evote.protocol import ballot_verification, drill_verification  # noqa: E402
 from evote.verify.parallel import engine  # noqa: E402
 from support.dying import Dying, die_halfway  # noqa: E402
 

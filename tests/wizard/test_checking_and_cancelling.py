@@ -15,11 +15,11 @@ from evote import BallotBox, Choice, EvoteError, KeyPolicy, Office, encrypt_ball
 from evote.office import RemoteElection
 from evote.office.remote.file_closure import FileClosure
 from evote.office.remote.snapshot import RemoteDuty
-from evote.wizard.remote.session import run_remote_session
-from evote.wizard.runner import QuitSession
-from evote.wizard.tally import run_tally
-from evote.wizard.trustee_machine_session import run_trustee_session
-from evote.wizard.ui import WizardUI
+from evote.office.wizard.remote.session import run_remote_session
+from evote.office.wizard.runner import QuitSession
+from evote.office.wizard.tally import run_tally
+from evote.office.wizard.trustee_machine_session import run_trustee_session
+from evote.office.wizard.ui import WizardUI
 from support.hosted import CLOSES, CODE, OPENS, TRUSTEES, HostedElection
 from support.hosted_real import real_election
 from support.hosted_stages import HostedAt, hosted_at, with_endings_at

@@ -9,11 +9,11 @@ from pathlib import Path
 import pytest
 
 from evote import StateError
-from evote.demo.synthetic_voters import VotingPlan, cast_all
-from evote.documents.credential_text import describe_credentials
+from evote.office.documents.credential_text import describe_credentials
 from evote.office.remote.snapshot import RemoteDuty
 from evote.office.trustee.decisions import add_decisions, decisions_file, read_decisions
 from evote.office.trustee.proposal import Proposal
+from evote.testing.demo.synthetic_voters import VotingPlan, cast_all
 from evote.verify import Engine
 from support.credentials import Issuer
 from support.hosted import hosted_draft

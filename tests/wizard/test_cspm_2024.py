@@ -11,18 +11,18 @@ import itertools
 
 import pytest
 
-from evote._folder.record_folder import RecordFolder
+from evote._core.crypto.fixed_base_exponentiation import base_table
+from evote._core.manifest.hospital_election_drafts import cspm_2024
+from evote._core.record import paths
+from evote._core.record.minutes import Minutes
+from evote._core.record.tally import SeatsRecord
 from evote.ballot import Choice, encrypt_ballot
-from evote.crypto.fixed_base_exponentiation import base_table
-from evote.manifest.hospital_election_drafts import cspm_2024
 from evote.office.count.decryption_shares import post_decryption_shares
 from evote.office.count.pipeline import finish_tally, start_tally
 from evote.office.setup.sealing import seal_election
 from evote.office.trustee.share_usage import FileShareUsageLog
-from evote.record import paths
-from evote.record.minutes import Minutes
-from evote.record.tally import SeatsRecord
 from evote.seats import ListTally, allocate_seats
+from evote.storage.election.record_folder import RecordFolder
 from evote.verify import audit_record, verify_closing
 from support.honest_server import enter, set_up
 from support.simulator import CLOSES, LAWFUL, OPENS, dealt

@@ -17,7 +17,8 @@ import pytest
 import time_machine
 
 from evote import KeyPolicy
-from evote._folder.acts_awaiting_signatures import ActsFolder
+from evote._core.record.amendments import Amendment, SuspendChange
+from evote._core.record.signed_acts import Opening
 from evote.office.remote.snapshot import RemoteDuty
 from evote.office.trustee import duties
 from evote.office.trustee.decisions import add_decisions
@@ -25,8 +26,7 @@ from evote.office.trustee.memory import TrusteeMemory
 from evote.office.trustee.proposal import Proposal
 from evote.office.trustee.server_answer import WAIVED_NEEDS
 from evote.office.trustee.share_usage import FileShareUsageLog
-from evote.record.amendments import Amendment, SuspendChange
-from evote.record.signed_acts import Opening
+from evote.storage.election.acts_awaiting_signatures import ActsFolder
 from support.hosted import HostedElection, hosted_draft
 from support.hosted_credentials import cast_signed, use_voting_codes
 from support.paper import COUNT, PAPER, paper_at

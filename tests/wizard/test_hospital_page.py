@@ -27,10 +27,10 @@ import pytest
 import time_machine
 
 import evote
-from evote.crypto.password_encryption import TOY_COST
-from evote.record import paths
-from evote.record.signed_acts import MinutesAct
-from evote.record.tally import SeatsRecord
+from evote._core.crypto.password_encryption import TOY_COST
+from evote._core.record import paths
+from evote._core.record.signed_acts import MinutesAct
+from evote._core.record.tally import SeatsRecord
 from support.bureau_at_terminal import DESTROY_SHARES, BureauAtTerminal
 from support.french import english_on_page, english_words
 from support.guide_blocks import DOCS, blocks

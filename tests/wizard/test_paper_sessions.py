@@ -13,19 +13,19 @@ import pytest
 import time_machine
 
 from evote import Office, StateError, Trustee
-from evote._folder.record_folder import ElectionFolder
-from evote.documents.paper_table import write_count_table
-from evote.documents.signed_act_text import describe_hours
 from evote.manifest import Contest
 from evote.office import RemoteElection, prepare_duty
+from evote.office.documents.paper_table import write_count_table
+from evote.office.documents.signed_act_text import describe_hours
 from evote.office.trustee.proposal import Proposal
 from evote.office.trustee.task import following
+from evote.office.wizard.remote.session import run_remote_session
+from evote.office.wizard.runner import QuitSession
+from evote.office.wizard.tally import run_tally
+from evote.office.wizard.trustee_machine_session import run_trustee_session
+from evote.office.wizard.ui import WizardUI
 from evote.record import PaperContest, PaperQuestion
-from evote.wizard.remote.session import run_remote_session
-from evote.wizard.runner import QuitSession
-from evote.wizard.tally import run_tally
-from evote.wizard.trustee_machine_session import run_trustee_session
-from evote.wizard.ui import WizardUI
+from evote.storage.election.record_folder import ElectionFolder
 from support.hosted import CODE, OPENS, HostedElection
 from support.paper import COUNT, ONE_MORE, ONLINE, PAPER, paper_at, paper_draft
 from support.remote_in_process import answering_with

@@ -28,10 +28,10 @@ from evote import (
     StateError,
     Trustee,
     encrypt_ballot,
-    params,
     verify_record,
 )
-from evote.crypto.password_encryption import TOY_COST
+from evote._core import params
+from evote._core.crypto.password_encryption import TOY_COST
 from evote.manifest import Contest, Timetable
 from evote.office import prepare_duty
 from support.public_api import python_reference

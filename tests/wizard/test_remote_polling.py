@@ -7,8 +7,8 @@ from types import SimpleNamespace
 from unittest.mock import MagicMock, Mock
 
 from evote.errors import CouldNotCheck
-from evote.wizard.remote.polling import wait_for_change
-from evote.wizard.ui import WizardUI, using_ui
+from evote.office.wizard.remote.polling import wait_for_change
+from evote.office.wizard.ui import WizardUI, using_ui
 
 
 def test_waiting_shows_a_network_failure_and_goes_on_until_the_state_changes() -> None:

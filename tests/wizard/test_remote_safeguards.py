@@ -10,9 +10,9 @@ from unittest.mock import MagicMock
 import pytest
 
 from evote.office import RemoteElection
-from evote.wizard.remote.session import run_remote_session
-from evote.wizard.runner import QuitSession
-from evote.wizard.ui import WizardUI
+from evote.office.wizard.remote.session import run_remote_session
+from evote.office.wizard.runner import QuitSession
+from evote.office.wizard.ui import WizardUI
 from support.hosted import HostedElection
 from support.remote_in_process import answering, asgi_server
 

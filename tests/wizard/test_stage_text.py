@@ -7,7 +7,7 @@ import json
 
 from evote.office import prepare_duty
 from evote.office.remote_client.server_state import parse_state
-from evote.wizard.remote.stage_text import describe_stage, describe_task
+from evote.office.wizard.remote.stage_text import describe_stage, describe_task
 from support.hosted import CLOSES
 from support.hosted_stages import hosted_at  # noqa: F401 - a fixture
 

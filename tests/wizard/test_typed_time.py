@@ -8,7 +8,7 @@ import pytest
 from evote.errors import ParameterError
 from evote.languages import translate, using_zone
 from evote.notices import collect_notices
-from evote.wizard.typed_time import TimeReader
+from evote.office.wizard.typed_time import TimeReader
 from support.machine_zone import machine_zone
 
 

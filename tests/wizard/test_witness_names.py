@@ -3,8 +3,8 @@
 
 from unittest.mock import patch
 
+from evote.office.wizard import manual_lots
 from evote.phrases import Phrase
-from evote.wizard import manual_lots
 
 
 def test_number_of_a_menu_entry_is_not_taken_as_a_witness() -> None:

@@ -17,11 +17,11 @@ import pytest
 import time_machine
 from click.testing import CliRunner
 
+from evote._core.manifest.hospital_election_drafts import cspm_2024
+from evote._core.manifest.timetable import Publication
 from evote.cli import main
 from evote.languages import Language, translate
 from evote.manifest import Draft, Member, Timetable
-from evote.manifest.hospital_election_drafts import cspm_2024
-from evote.manifest.timetable import Publication
 from evote.office.setup.election_folder_creation import create_election_folder
 from evote.phrases import Phrase
 from evote.storage import folder as folder_storage

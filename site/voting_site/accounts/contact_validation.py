@@ -11,8 +11,8 @@ from django.core.exceptions import ValidationError
 from django.utils.translation import gettext as _
 
 from evote.notices import notice
-from evote.tables.cell_text_cleaning import verify_not_rounded
-from evote.tables.row_errors import BadLine
+from evote.storage.tables.cell_text_cleaning import verify_not_rounded
+from evote.storage.tables.row_errors import BadLine
 from voting_site.accounts.identifier_normalisation import strip_invisible
 from voting_site.providers.phones import mobile_e164, phone_country, phone_region, valid_e164
 

@@ -12,8 +12,8 @@ from babel import Locale, localedata
 from babel.core import get_global
 from phonenumbers import SUPPORTED_REGIONS
 
-from evote.encoding.text_decoding import plain_words
-from evote.tables.postal_columns import postal_address
+from evote._core.encoding.text_decoding import plain_words
+from evote.storage.tables.postal_columns import postal_address
 from voting_site.languages import all_languages
 
 _OTHER_NAMES: Final = {

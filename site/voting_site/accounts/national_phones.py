@@ -13,7 +13,7 @@ from typing import Final, NamedTuple
 from django.utils.translation import gettext as _
 
 from evote.notices import collect_notices
-from evote.tables.row_errors import BadLine
+from evote.storage.tables.row_errors import BadLine
 from voting_site.accounts.contact_validation import (
     is_repaired,
     only_number,

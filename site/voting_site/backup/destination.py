@@ -16,9 +16,9 @@ from typing import Annotated, Final
 from django.conf import settings
 from pydantic import BaseModel, Field
 
-from evote._folder.record_folder import ElectionFolder
-from evote.box.stores.throttled_problem_logging import log_for_operator
 from evote.errors import EvoteError
+from evote.office.box.stores.throttled_problem_logging import log_for_operator
+from evote.storage.election.record_folder import ElectionFolder
 from evote.storage.files import read_bounded, write_durably
 from voting_site.backup.replaced_site import replaced_elections, verify_site_not_replaced
 from voting_site.backup.spare import election_folders

@@ -11,7 +11,7 @@ import secrets
 from pathlib import Path
 from typing import Final
 
-from evote.encoding.text_decoding import decode_text
+from evote._core.encoding.text_decoding import decode_text
 from evote.frontend.files import write_durably
 from evote.storage.files import hold_lock, is_file, read_bounded
 from evote.web._hosting.backup.file import BackupError

@@ -14,9 +14,9 @@ from pathlib import Path
 
 from django.db import connection
 
-from evote._folder.record_folder import ElectionFolder
-from evote._folder.replaced_folder import note_replacement
-from evote.record import paths
+from evote._core.record import paths
+from evote.storage.election.record_folder import ElectionFolder
+from evote.storage.election.replaced_folder import note_replacement
 from evote.web._hosting.backup.spare import verify_may_erase_all, verify_none_has_successor
 from voting_site.backup.spare import election_folders
 from voting_site.vote_removal import finish_removals

@@ -12,10 +12,10 @@ from typing import Final
 from django.conf import settings
 from django.utils.translation import gettext as _
 
-from evote._folder.spare_folder import REPLACED_FILE
-from evote.box.stores.throttled_problem_logging import log_for_operator
 from evote.cli.terminal.i18n import translated
+from evote.office.box.stores.throttled_problem_logging import log_for_operator
 from evote.standby import SharedFolder
+from evote.storage.election.spare_folder import REPLACED_FILE
 from evote.web._hosting.backup.attempt import Outcome
 from evote.web._hosting.backup.changes import Changes, read_changes, stamp
 from evote.web._hosting.backup.file import SUFFIX

@@ -15,7 +15,7 @@ from typing import IO, Final
 
 from pydantic import ValidationError
 
-from evote.encoding.text_decoding import decode_text
+from evote._core.encoding.text_decoding import decode_text
 from evote.errors import EvoteError, WrongFile
 from evote.frontend.files import make_folder, move, remove_file, remove_tree, write_durably
 from evote.storage.files import is_file, is_folder, paths_in, read_bounded, try_lock

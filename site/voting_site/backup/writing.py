@@ -14,12 +14,12 @@ from pathlib import Path
 
 from django.conf import settings
 
-from evote._folder.manifest_draft_file import DRAFT_FILE
-from evote._folder.record_folder import ElectionFolder
 from evote.errors import EvoteError, StateError
 from evote.frontend.files import snapshot_election
 from evote.office.election_snapshot import snapshot_files
 from evote.standby import SharedFolder
+from evote.storage.election.manifest_draft_file import DRAFT_FILE
+from evote.storage.election.record_folder import ElectionFolder
 from evote.storage.file_location_type import Location
 from evote.storage.files import exists, hold_lock, is_file, is_folder, paths_in
 from evote.web._hosting.backup.attempt import between_checks, is_plainly_damaged

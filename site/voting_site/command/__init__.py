@@ -13,9 +13,9 @@ from typing import Any
 
 import click
 
+from evote._core.manifest.templates import QUESTION_TEMPLATES
 from evote.cli.terminal.i18n import command_language, localised, translated
 from evote.errors import EvoteError
-from evote.manifest.templates import QUESTION_TEMPLATES
 from evote.storage.file_lock import require_posix
 from voting_site.command.django_setup import as_click_errors, django_for, manage
 

@@ -16,7 +16,7 @@ from typing import IO, TYPE_CHECKING
 
 import click
 
-from evote.encoding.text_decoding import decode_text
+from evote._core.encoding.text_decoding import decode_text
 from evote.errors import EvoteError
 from evote.standby import SharedFolder
 from evote.storage.files import exists, is_file, open_plain

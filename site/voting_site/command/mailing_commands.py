@@ -11,8 +11,8 @@ import click
 from django.conf import settings
 from django.utils.translation import override
 
+from evote._core.encoding.text_decoding import decode_text_file
 from evote.cli.terminal.i18n import language_in_use, translated
-from evote.encoding.text_decoding import decode_text_file
 from evote.frontend.files import write_durably
 from evote.storage.files import read_bounded
 from evote.web._hosting.screens.time_formatting import time_with_zone

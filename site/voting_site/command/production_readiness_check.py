@@ -14,10 +14,10 @@ from django.core.mail import EmailMessage
 from django.utils.translation import override
 
 from evote import Office, RecordFolder
-from evote.box.stores.postgresql_probe import ProbeReport, probe_own_databases, probe_shared_databases
 from evote.cli.terminal.i18n import language_in_use, translated
+from evote.office.box.stores.postgresql_probe import ProbeReport, probe_own_databases, probe_shared_databases
 from evote.software import software
-from evote.tables.people.email_addresses import mail_address
+from evote.storage.tables.people.email_addresses import mail_address
 from evote.web._hosting.host_key_checks import clear_code_warnings, wrong_key_warnings
 from evote.web._hosting.screens.time_formatting import duration
 from evote.web._hosting.served_election import ELECTION_FAILURES

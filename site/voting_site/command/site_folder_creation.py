@@ -19,10 +19,10 @@ from string import Template
 import click
 
 from evote import RecordFolder
+from evote._core.record import paths
 from evote.ballot import verify_site_host
 from evote.cli.terminal.i18n import translated
 from evote.frontend.files import write_durably
-from evote.record import paths
 from voting_site.command.django_setup import as_click_errors
 from voting_site.configuration import FILE, PAGE_SETTINGS_FILE, SECRET_FILE
 

@@ -23,16 +23,22 @@ import time
 from pathlib import Path
 
 from evote import Office
-from evote._readers.roll.prepared_roll import PreparedRoll
+from evote._core.manifest.hospital_election_drafts import invented_demonstration_draft
+from evote._core.manifest.templates import QUESTION_TEMPLATES, sample_key_policy
 from evote.box import BallotBox
-from evote.demo.scripted_bureau import adopt_minutes, hold_ceremony, hold_tally, plan_answers, run_signed
-from evote.demo.synthetic_voters import VotingPlan, cast_all
 from evote.errors import EvoteError
 from evote.manifest import Draft
-from evote.manifest.hospital_election_drafts import invented_demonstration_draft
-from evote.manifest.templates import QUESTION_TEMPLATES, sample_key_policy
 from evote.office import EligibilityRules, read_roll
+from evote.office.readers.roll.prepared_roll import PreparedRoll
 from evote.office.setup.election_folder_creation import import_roll
+from evote.testing.demo.scripted_bureau import (
+    adopt_minutes,
+    hold_ceremony,
+    hold_tally,
+    plan_answers,
+    run_signed,
+)
+from evote.testing.demo.synthetic_voters import VotingPlan, cast_all
 from evote.verify import Engine
 from voting_site.configuration import FOLDER
 from voting_site.demo.candidate_statement_pdfs import bind_professions

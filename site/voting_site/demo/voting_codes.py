@@ -9,13 +9,13 @@ from collections.abc import Iterable
 from pathlib import Path
 
 from evote import Choice, encrypt_ballot
+from evote._core.crypto.signed_notes import NoteSigner
 from evote.ballot import base_table
 from evote.box import BallotBox
 from evote.credentials import Credential
-from evote.credentials.credential import new_voting_code
-from evote.credentials.files import VoterKeys, write_notes
-from evote.crypto.signed_notes import NoteSigner
-from evote.demo.synthetic_voters import VotingPlan
+from evote.storage.credentials.credential import new_voting_code
+from evote.storage.credentials.files import VoterKeys, write_notes
+from evote.testing.demo.synthetic_voters import VotingPlan
 
 WARNING = (
     "This server made these voting codes, so they protect nothing. "

@@ -12,10 +12,10 @@ from typing import BinaryIO, Final
 
 from django.utils.translation import gettext as _
 
-from evote.box.election_phase import Phase, phase_of
 from evote.errors import EvoteError
 from evote.frontend.files import make_folder, move, remove_file, remove_tree, write_durably
 from evote.office.archive.purge import closure_times
+from evote.office.box.election_phase import Phase, phase_of
 from evote.storage.files import is_file, try_lock
 from voting_site.desk.election_folders import DeskElection, read_json, write_json
 from voting_site.desk_names import slug

@@ -12,7 +12,7 @@ from django.shortcuts import redirect
 from django.utils.translation import gettext as _
 from django.views.decorators.http import require_GET
 
-from evote.encoding.text_decoding import name_key
+from evote._core.encoding.text_decoding import name_key
 from evote.keys.activation_codes import random_code
 from evote.storage.files import is_file, open_plain
 from evote.web._hosting.screens.number_formatting import grouped_hex

@@ -9,11 +9,11 @@ from typing import Any, Final, NamedTuple, Self
 
 from django.utils.translation import gettext as _
 
-from evote._readers.swapped_tables import swap_hint
-from evote.tables.encoding_question import spellings
-from evote.tables.header import column_letter
-from evote.tables.line_report import LineReason, LineReport, NotedLine
-from evote.tables.reading import TableReader
+from evote.office.readers.swapped_tables import swap_hint
+from evote.storage.tables.encoding_question import spellings
+from evote.storage.tables.header import column_letter
+from evote.storage.tables.line_report import LineReason, LineReport, NotedLine
+from evote.storage.tables.reading import TableReader
 from voting_site.desk import line_questions, open_questions
 from voting_site.form_validation import FormError, parse_number, translated
 from voting_site.languages import language_column

@@ -16,17 +16,17 @@ from django.http import Http404
 from django.urls import reverse
 
 from evote import BallotBox, Office
-from evote._folder.file_closure_markers import is_destruction_requested, is_voter_data_purged
-from evote._folder.manifest_draft_file import DRAFT_FILE
-from evote._folder.record_folder import ElectionFolder
+from evote._core.manifest.model import Election
+from evote._core.record import paths
 from evote.errors import WrongFile
 from evote.frontend.files import make_folder, write_durably
 from evote.manifest import Draft
-from evote.manifest.model import Election
 from evote.office import Exchange
 from evote.office.setup.first_round_winners import follows_first_round
 from evote.phrases import printable
-from evote.record import paths
+from evote.storage.election.file_closure_markers import is_destruction_requested, is_voter_data_purged
+from evote.storage.election.manifest_draft_file import DRAFT_FILE
+from evote.storage.election.record_folder import ElectionFolder
 from evote.storage.files import is_file, is_folder, paths_in, read_bounded
 from evote.web._hosting.closing import may_close
 from voting_site.desk.backend import backend

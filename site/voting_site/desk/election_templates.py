@@ -12,14 +12,14 @@ from typing import TYPE_CHECKING, Any, Final
 
 from django.utils.translation import gettext_lazy as _
 
+from evote._core.manifest.hospital_election_drafts import hospital_draft
+from evote._core.manifest.model import Election
+from evote._core.manifest.regime import RegimeId, advises_stored_shares, is_own_copy_advised
+from evote._core.manifest.templates import QUESTION_TEMPLATES, sample_key_policy, small_list_election
+from evote._core.params import DEFAULT_PARAMETERS
 from evote.manifest import Draft
-from evote.manifest.hospital_election_drafts import hospital_draft
-from evote.manifest.model import Election
-from evote.manifest.regime import RegimeId, advises_stored_shares, is_own_copy_advised
-from evote.manifest.templates import QUESTION_TEMPLATES, sample_key_policy, small_list_election
 from evote.office import EligibilityRules
 from evote.office.setup.origins import unique_origin
-from evote.params import DEFAULT_PARAMETERS
 from evote.web._hosting.screens.page_locale import language
 from voting_site.desk.backend import backend
 from voting_site.desk.preference_limits import describe_limits

@@ -35,9 +35,7 @@ from typing import IO, Any, Final
 from django.conf import settings
 from django.utils.translation import gettext as _
 
-from evote._folder.record_folder import ElectionFolder
-from evote.box.stores.database_locations import STORES_FILE
-from evote.crypto.password_encryption import (
+from evote._core.crypto.password_encryption import (
     STANDARD_COST,
     TOY_COST,
     PasswordBox,
@@ -47,7 +45,9 @@ from evote.crypto.password_encryption import (
 from evote.errors import REFUSALS, EvoteError, StateError
 from evote.frontend.files import drop_shared_stores, make_folder, move, remove_tree
 from evote.languages import describe_error
+from evote.office.box.stores.database_locations import STORES_FILE
 from evote.standby import SharedFolder
+from evote.storage.election.record_folder import ElectionFolder
 from evote.storage.files import file_names, is_file, open_plain, try_lock
 from evote.web._hosting.backup.encrypted_frames import (
     CHUNK_BYTES,

@@ -5,7 +5,7 @@ from __future__ import annotations
 
 from typing import Any, Final
 
-from evote.manifest.model import Election
+from evote._core.manifest.model import Election
 from evote.phrases import Phrase
 from voting_site.desk.election_templates import titles_of
 

@@ -9,7 +9,7 @@ from typing import Any, Final, NamedTuple
 from django.utils.translation import gettext as _
 
 from evote.errors import ParameterError
-from evote.tables.line_report import LineReason, NotedLine, format_lines, group_by_reason, parse_lines
+from evote.storage.tables.line_report import LineReason, NotedLine, format_lines, group_by_reason, parse_lines
 from voting_site.form_validation import FormError, translated
 
 _MOSTLY_PEOPLE: Final = frozenset(

@@ -8,11 +8,11 @@ from typing import Any, Final, NamedTuple
 
 from django.utils.translation import gettext as _
 
-from evote._readers.doubts import in_all_languages
+from evote.office.readers.doubts import in_all_languages
 from evote.phrases import Translated
-from evote.tables.header import column_letter
-from evote.tables.open_questions import OpenQuestion
-from evote.tables.reading import TableReader
+from evote.storage.tables.header import column_letter
+from evote.storage.tables.open_questions import OpenQuestion
+from evote.storage.tables.reading import TableReader
 from voting_site.form_validation import translated
 
 _NONE: Final = "none"

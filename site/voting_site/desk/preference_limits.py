@@ -5,10 +5,10 @@ from __future__ import annotations
 
 from django.utils.translation import gettext as _
 
+from evote._core.manifest.question_validation import max_options
+from evote._core.params import ParameterSet
 from evote.manifest import JudgmentRule, RankingRule
-from evote.manifest.question_validation import max_options
 from evote.office.review.small_electorates import FEW_RANKING_VOTERS
-from evote.params import ParameterSet
 
 
 def describe_limits(rule: object, sizes: ParameterSet) -> list[str]:

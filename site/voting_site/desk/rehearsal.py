@@ -13,16 +13,16 @@ from typing import Final
 from django.utils.translation import gettext_lazy as _
 
 from evote import Office
+from evote._core.manifest.contests import AnyContest
+from evote._core.manifest.regime import SECOND_ROUND_SUFFIX, is_second_round
+from evote._core.manifest.templates import invent_candidates
+from evote._core.manifest.validation import check_capacity
 from evote.box import Phase
-from evote.demo.scripted_bureau import hold_ceremony, hold_tally, plan_answers
-from evote.demo.synthetic_voters import VotingPlan, cast_all
 from evote.errors import ParameterError
 from evote.frontend.files import make_folder, move, remove_tree
 from evote.manifest import Draft, Timetable
-from evote.manifest.contests import AnyContest
-from evote.manifest.regime import SECOND_ROUND_SUFFIX, is_second_round
-from evote.manifest.templates import invent_candidates
-from evote.manifest.validation import check_capacity
+from evote.testing.demo.scripted_bureau import hold_ceremony, hold_tally, plan_answers
+from evote.testing.demo.synthetic_voters import VotingPlan, cast_all
 from evote.verify import Engine
 from evote.verify.log_audit import Progress
 from voting_site.desk.election_folders import DeskElection, desk_file

@@ -18,10 +18,10 @@ from django.utils.timezone import override
 from django.utils.translation import gettext as _
 from django.views.decorators.http import require_GET, require_http_methods
 
+from evote._core.manifest.regime import council_contests
 from evote.errors import EvoteError
 from evote.languages import display_zone, using_zone
-from evote.manifest.regime import council_contests
-from evote.tables.people.names import whole_name
+from evote.storage.tables.people.names import whole_name
 from evote.web._hosting.screens.counting_notices import period_in_words
 from evote.web._hosting.screens.rendering import TEXT_SIZES
 from voting_site.desk.archive import is_archive_awaited, may_be_archived

@@ -9,14 +9,14 @@ from contextlib import suppress
 from django.http import HttpRequest
 
 from evote import Office
-from evote._folder.record_folder import ElectionFolder
-from evote.documents.record_reader import QuestionResult, read_contest_result
+from evote._core.manifest.regime import SECOND_ROUND_SUFFIX, regime_of
+from evote._core.seats.majority_and_motion_results import run_off_options
+from evote._core.seats.undecided_questions import is_undecided
 from evote.errors import EvoteError
 from evote.frontend.files import make_folder
-from evote.manifest.regime import SECOND_ROUND_SUFFIX, regime_of
 from evote.notices import collect_notices
-from evote.seats.majority_and_motion_results import run_off_options
-from evote.seats.undecided_questions import is_undecided
+from evote.office.documents.record_reader import QuestionResult, read_contest_result
+from evote.storage.election.record_folder import ElectionFolder
 from evote.storage.files import hold_lock
 from evote.web._hosting.result_publishing import is_published
 from voting_site.desk import birth_dates

@@ -9,7 +9,7 @@ from typing import Final
 
 from django.utils.translation import gettext_lazy as _
 
-from evote.tables.row_errors import BadLine, Faults
+from evote.storage.tables.row_errors import BadLine, Faults
 
 VOTER_HEADINGS: Final = {
     "voter_id": _("Number"),

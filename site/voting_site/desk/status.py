@@ -13,13 +13,13 @@ from django.conf import settings
 from django.utils.timezone import override
 from django.utils.translation import gettext as _
 
-from evote.box.election_phase import voters_finishing
+from evote._core.manifest.model import Election
+from evote._core.manifest.regime import Regime, may_be_civil_service, offered_regime
+from evote._core.manifest.voting_options import describe_regime, describe_round
 from evote.errors import EvoteError
 from evote.languages import describe_error, display_zone, using_zone, zone_in_words
 from evote.manifest import Timetable
-from evote.manifest.model import Election
-from evote.manifest.regime import Regime, may_be_civil_service, offered_regime
-from evote.manifest.voting_options import describe_regime, describe_round
+from evote.office.box.election_phase import voters_finishing
 from evote.office.lifecycle import ElectionStage
 from evote.office.remote.status import ExchangeStatus
 from evote.office.status_and_next_step import Agenda

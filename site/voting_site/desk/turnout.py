@@ -8,11 +8,11 @@ from dataclasses import dataclass
 
 from django.utils.translation import gettext as _
 
+from evote._core.manifest.contest_quorum import voters_for_quorum
+from evote._core.manifest.contests import AnyContest
+from evote._core.manifest.model import Election
+from evote._core.manifest.voter_anonymity_check import FEW
 from evote.box import BallotBox
-from evote.manifest.contest_quorum import voters_for_quorum
-from evote.manifest.contests import AnyContest
-from evote.manifest.model import Election
-from evote.manifest.voter_anonymity_check import FEW
 from voting_site.desk.election_folders import DeskElection
 from voting_site.desk.election_templates import titles_of
 

@@ -12,8 +12,8 @@ from django.shortcuts import redirect
 from django.utils.translation import gettext_lazy
 from django.views.decorators.http import require_GET
 
-from evote._folder.manifest_draft_file import DRAFT_FILE
-from evote._folder.record_folder import ElectionFolder
+from evote.storage.election.manifest_draft_file import DRAFT_FILE
+from evote.storage.election.record_folder import ElectionFolder
 from evote.storage.files import is_file, open_plain
 from evote.web._hosting.result_publishing import is_published, results_folder
 from evote.web._hosting.screens.page_locale import language

@@ -15,11 +15,11 @@ from typing import Final
 
 from django.conf import settings
 
-from evote.box.channel_changes import record_channel_change
-from evote.box.stores.throttled_problem_logging import log_for_operator
+from evote._core.record import paths
+from evote._core.record.operations_audit_log import ChannelChange
 from evote.frontend.files import write_durably
-from evote.record import paths
-from evote.record.operations_audit_log import ChannelChange
+from evote.office.box.channel_changes import record_channel_change
+from evote.office.box.stores.throttled_problem_logging import log_for_operator
 from evote.storage.files import hold_lock, is_file, read_bounded
 from evote.web._hosting.served_election import ELECTION_FAILURES
 from voting_site import site_settings

@@ -18,8 +18,8 @@ from django.utils import timezone
 from django.utils.translation import gettext as _
 from django.utils.translation import override
 
-from evote.box.integrity_problem_types import AlertKind
 from evote.languages import translate
+from evote.office.box.integrity_problem_types import AlertKind
 from evote.web._hosting.integrity.findings import NOTICE, UNCHECKED, Finding
 from evote.web._hosting.integrity.problems import describe_kind
 from evote.web._hosting.screens.page_locale import language

@@ -16,9 +16,9 @@ from fastapi import FastAPI
 
 from evote import BallotBox
 from evote.box import ProofProcesses
-from evote.box.integrity_problem_types import AlertKind
-from evote.box.stores.throttled_problem_logging import log_for_operator
 from evote.office import Exchange
+from evote.office.box.integrity_problem_types import AlertKind
+from evote.office.box.stores.throttled_problem_logging import log_for_operator
 from evote.phrases import Phrase
 from evote.web import create_app
 from evote.web._hosting.integrity.findings import Finding

@@ -19,10 +19,10 @@ from django.utils.translation import gettext as _
 from django.utils.translation import override
 
 from evote import PublicElection
-from evote.box.integrity_problem_types import AlertKind
-from evote.manifest.sealed_manifest import Software
+from evote._core.manifest.sealed_manifest import Software
+from evote._core.record.amendments import Amendment, SoftwareChange
 from evote.office import Exchange
-from evote.record.amendments import Amendment, SoftwareChange
+from evote.office.box.integrity_problem_types import AlertKind
 from evote.software import software
 from evote.storage.files import hold_lock, read_bounded
 from evote.web._hosting.integrity.findings import Finding

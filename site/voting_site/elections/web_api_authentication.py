@@ -14,7 +14,7 @@ from django.http import HttpRequest
 from starlette.exceptions import HTTPException
 from starlette.requests import Request
 
-from evote.box.stores.throttled_problem_logging import log_for_operator
+from evote.office.box.stores.throttled_problem_logging import log_for_operator
 from evote.web import BureauOnly, NotSignedIn
 from voting_site.accounts.session_ends import has_signed_out
 from voting_site.accounts.session_user import signed_in_user

@@ -14,7 +14,7 @@ from typing import Final
 from django.conf import settings
 from django.utils.translation import gettext as _
 
-from evote.box.stores.throttled_problem_logging import log_for_operator
+from evote.office.box.stores.throttled_problem_logging import log_for_operator
 from evote.web._hosting.probes import measure_disk
 from voting_site.health.staff_mail import email_staff, remember_contacts
 

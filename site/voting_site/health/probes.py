@@ -11,12 +11,12 @@ from typing import Final
 
 from django.conf import settings
 
-from evote._folder.restore_marker import restriction
-from evote._folder.spare_folder import configured_spare, writable_spare
-from evote.box.stores.throttled_problem_logging import log_for_operator
-from evote.manifest.sealed_manifest import Software
-from evote.record import paths
+from evote._core.manifest.sealed_manifest import Software
+from evote._core.record import paths
+from evote.office.box.stores.throttled_problem_logging import log_for_operator
 from evote.software import software
+from evote.storage.election.restore_marker import restriction
+from evote.storage.election.spare_folder import configured_spare, writable_spare
 from evote.web._hosting.probes import is_low, store_problems
 from evote.web._hosting.problems import Problems
 from evote.web._hosting.served_election import ELECTION_FAILURES

@@ -12,9 +12,9 @@ from django.conf import settings
 from django.core.mail import EmailMessage, get_connection
 from django.utils.translation import override
 
-from evote._folder.file_closure_markers import is_voter_data_purged
-from evote.box.stores.throttled_problem_logging import log_for_operator
-from evote.record import paths
+from evote._core.record import paths
+from evote.office.box.stores.throttled_problem_logging import log_for_operator
+from evote.storage.election.file_closure_markers import is_voter_data_purged
 from voting_site import site_settings
 from voting_site.outbox.mail import mail_server, uses_smtp
 from voting_site.providers.mail_headers import add_headers

@@ -15,7 +15,7 @@ from typing import Final
 
 from django.db import connection
 
-from evote.box.stores.throttled_problem_logging import log_for_operator
+from evote.office.box.stores.throttled_problem_logging import log_for_operator
 from voting_site.health.disks import watching_disks
 from voting_site.health.probes import PROBES, Values
 from voting_site.health.server import REPORT_TO

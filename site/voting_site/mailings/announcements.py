@@ -9,7 +9,7 @@ from __future__ import annotations
 from functools import cache
 from pathlib import Path
 
-from evote._folder.restore_marker import read_restored
+from evote.storage.election.restore_marker import read_restored
 from evote.web._hosting.announcements import Announcement, announcements
 from evote.web._hosting.screens.time_formatting import from_timestamp
 from evote.web._hosting.served_election import ELECTION_FAILURES

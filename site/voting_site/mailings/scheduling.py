@@ -16,7 +16,7 @@ from django.utils.crypto import salted_hmac
 from django.utils.module_loading import import_string
 from django.utils.translation import gettext as _
 
-from evote.record.amendments import HoursChange
+from evote._core.record.amendments import HoursChange
 from evote.web._hosting.screens.suspended_contests import resumed_at
 from evote.web._hosting.screens.time_formatting import from_timestamp
 from evote.web._hosting.screens.vote_status import vote_status_of

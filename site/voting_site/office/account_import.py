@@ -11,9 +11,9 @@ from typing import Any
 from django.contrib.auth.models import User
 from django.db import transaction
 
-from evote._folder.record_folder import ElectionFolder
 from evote.frontend.files import remove_file, write_durably
 from evote.phrases import Phrase
+from evote.storage.election.record_folder import ElectionFolder
 from evote.storage.file_location_type import Location
 from evote.storage.files import is_file
 from voting_site.accounts.models import Account, revoke_link, sign_out_everywhere

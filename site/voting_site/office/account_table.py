@@ -8,24 +8,24 @@ from dataclasses import replace
 from itertools import islice
 from typing import Final
 
-from evote._readers.roll.columns import ROLL_COLUMNS
-from evote._readers.roll.numbering import FIRST_VOTER_NUMBER, Person
 from evote.cli.terminal.i18n import translated
 from evote.errors import ParameterError
 from evote.notices import notice
 from evote.office import EligibilityRules
+from evote.office.readers.roll.columns import ROLL_COLUMNS
+from evote.office.readers.roll.numbering import FIRST_VOTER_NUMBER, Person
 from evote.phrases import Phrase
-from evote.tables.cell_shapes import cell_at
-from evote.tables.cell_text_cleaning import read_id
-from evote.tables.common_columns import EMAIL, FIRST_NAME, LAST_NAME, PHONE, VOTER_ID
-from evote.tables.header import Column, Header
-from evote.tables.people.email_addresses import mail_address
-from evote.tables.people.names import name_parts, whole_name
-from evote.tables.people.reader import PeopleReader
-from evote.tables.people.rpps import ORDRE_HEADING, RPPS_HEADING, RppsNumbers, rpps_place
-from evote.tables.postal_columns import find_postal_columns, postal_address, tidy_postal_cell
-from evote.tables.reading import TableReader
-from evote.tables.row_errors import BadLine, Faults
+from evote.storage.tables.cell_shapes import cell_at
+from evote.storage.tables.cell_text_cleaning import read_id
+from evote.storage.tables.common_columns import EMAIL, FIRST_NAME, LAST_NAME, PHONE, VOTER_ID
+from evote.storage.tables.header import Column, Header
+from evote.storage.tables.people.email_addresses import mail_address
+from evote.storage.tables.people.names import name_parts, whole_name
+from evote.storage.tables.people.reader import PeopleReader
+from evote.storage.tables.people.rpps import ORDRE_HEADING, RPPS_HEADING, RppsNumbers, rpps_place
+from evote.storage.tables.postal_columns import find_postal_columns, postal_address, tidy_postal_cell
+from evote.storage.tables.reading import TableReader
+from evote.storage.tables.row_errors import BadLine, Faults
 from voting_site.accounts.account_numbers import RPPS, doctor_numbers
 from voting_site.accounts.contact_validation import read_cell
 from voting_site.accounts.countries import country_in

@@ -20,10 +20,10 @@ from django.utils.translation import gettext as _
 from django.utils.translation import ngettext
 from django.views.decorators.http import require_http_methods
 
+from evote._core.record import paths
+from evote._core.record.signed_acts import Closing, MinutesAct, Opening
 from evote.box import Phase
-from evote.documents.question_text import contest_name
-from evote.record import paths
-from evote.record.signed_acts import Closing, MinutesAct, Opening
+from evote.office.documents.question_text import contest_name
 from evote.web._hosting.integrity import schedule
 from evote.web._hosting.integrity.findings import NOTICE, UNCHECKED
 from evote.web._hosting.screens.page_locale import language

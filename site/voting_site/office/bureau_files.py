@@ -8,7 +8,7 @@ from typing import Final
 from zipfile import ZIP_DEFLATED, ZipFile
 
 from evote import RecordFolder
-from evote.record import paths
+from evote._core.record import paths
 from evote.storage.files import file_names
 
 _MAX_FILE_BYTES: Final = 64 << 20

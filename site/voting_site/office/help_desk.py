@@ -12,8 +12,8 @@ from django.shortcuts import render
 from django.utils.translation import gettext_lazy as _
 from django.views.decorators.http import require_http_methods
 
-from evote.documents.question_text import contest_name
 from evote.errors import ParameterError
+from evote.office.documents.question_text import contest_name
 from voting_site.elections.registry import served_elections
 from voting_site.office.officer_sign_in import help_desk_or_organiser
 

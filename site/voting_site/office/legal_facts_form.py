@@ -11,7 +11,7 @@ from django import forms
 from django.conf import settings
 from django.utils.translation import gettext_lazy as _
 
-from evote.manifest.model import Election
+from evote._core.manifest.model import Election
 from evote.web._hosting.screens.french_notices import needs_french_notices
 from voting_site import site_settings
 from voting_site.form_validation import FormError

@@ -13,7 +13,7 @@ from django.urls import reverse
 from django.utils.translation import gettext as _
 from django.views.decorators.http import require_http_methods
 
-from evote.tables.people.email_addresses import mail_address
+from evote.storage.tables.people.email_addresses import mail_address
 from evote.web._hosting.screens.time_formatting import duration
 from voting_site.accounts.models import sends_texts
 from voting_site.accounts.rate_limits import MAX_TEST_MESSAGES, within_limit

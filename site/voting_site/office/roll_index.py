@@ -5,12 +5,12 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Mapping
 
-from evote._readers.roll.numbering import FIRST_VOTER_NUMBER, GivenNumbers, Person, same_people
-from evote.encoding.text_decoding import name_key
-from evote.record.attendance import MAX_VOTER_ID_LENGTH
-from evote.record.roll import RegisteredVoter
-from evote.tables.cell_text_cleaning import clean_cell, read_id
-from evote.tables.row_errors import BadLine
+from evote._core.encoding.text_decoding import name_key
+from evote._core.record.attendance import MAX_VOTER_ID_LENGTH
+from evote._core.record.roll import RegisteredVoter
+from evote.office.readers.roll.numbering import FIRST_VOTER_NUMBER, GivenNumbers, Person, same_people
+from evote.storage.tables.cell_text_cleaning import clean_cell, read_id
+from evote.storage.tables.row_errors import BadLine
 
 
 class RollIndex:

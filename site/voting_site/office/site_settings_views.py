@@ -15,7 +15,7 @@ from django.shortcuts import redirect, render
 from django.utils.translation import gettext as _
 from django.views.decorators.http import require_http_methods
 
-from evote.box.stores.throttled_problem_logging import log_for_operator
+from evote.office.box.stores.throttled_problem_logging import log_for_operator
 from evote.storage.files import hold_lock
 from evote.web._hosting.served_election import ELECTION_FAILURES
 from voting_site import first_run, site_settings

@@ -10,10 +10,10 @@ from typing import Any
 
 from django.utils.timezone import localtime
 
-from evote.manifest.contest_quorum import voters_for_quorum
-from evote.manifest.contests import AnyContest
-from evote.record import paths
-from evote.record.signed_acts import Closing, Opening
+from evote._core.manifest.contest_quorum import voters_for_quorum
+from evote._core.manifest.contests import AnyContest
+from evote._core.record import paths
+from evote._core.record.signed_acts import Closing, Opening
 from evote.web._hosting.screens.time_formatting import from_timestamp
 from voting_site.elections.registry import SiteElection
 

@@ -10,8 +10,8 @@ from django import forms
 from django.core.exceptions import ValidationError
 from django.utils.translation import gettext_lazy as _
 
-from evote.tables.people.email_addresses import mail_address
-from evote.tables.row_errors import BadLine
+from evote.storage.tables.people.email_addresses import mail_address
+from evote.storage.tables.row_errors import BadLine
 from voting_site.accounts.countries import country_in_address
 from voting_site.accounts.identifier_normalisation import normal_number, number_field
 from voting_site.accounts.models import Account, active_accounts, sends_texts

@@ -14,12 +14,12 @@ from django.utils.translation import gettext as _
 
 from evote.errors import EvoteError
 from evote.notices import collect_notices
-from evote.tables.common_columns import EMAIL, FIRST_NAME, LAST_NAME, PHONE, VOTER_ID
-from evote.tables.line_report import format_lines
-from evote.tables.people.reader import PeopleReader
-from evote.tables.postal_columns import POSTAL_COLUMNS
-from evote.tables.reading import TableReader
-from evote.tables.row_errors import BadLine, Faults
+from evote.storage.tables.common_columns import EMAIL, FIRST_NAME, LAST_NAME, PHONE, VOTER_ID
+from evote.storage.tables.line_report import format_lines
+from evote.storage.tables.people.reader import PeopleReader
+from evote.storage.tables.postal_columns import POSTAL_COLUMNS
+from evote.storage.tables.reading import TableReader
+from evote.storage.tables.row_errors import BadLine, Faults
 from voting_site.accounts.countries import country_in_address
 from voting_site.accounts.models import Account, accounts_with, read_number, sends_texts, voters_with_accounts
 from voting_site.accounts.national_phones import read_phone

@@ -13,8 +13,8 @@ from django.shortcuts import render
 from django.utils.crypto import salted_hmac
 from django.utils.translation import gettext as _
 
-from evote.manifest.contests import AnyContest
-from evote.tables.people.email_addresses import masked_email
+from evote._core.manifest.contests import AnyContest
+from evote.storage.tables.people.email_addresses import masked_email
 from evote.web._hosting.served_election import ELECTION_FAILURES
 from voting_site.accounts.contact_validation import masked_phone
 from voting_site.accounts.models import Account, active_accounts, sign_out_everywhere

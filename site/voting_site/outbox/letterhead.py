@@ -12,9 +12,9 @@ from django.core.mail import EmailMessage
 from django.utils.translation import gettext as _
 
 from evote import RecordFolder
+from evote._core.manifest.model import Election
+from evote._core.record import paths
 from evote.errors import EvoteError
-from evote.manifest.model import Election
-from evote.record import paths
 from voting_site.accounts.models import Account
 from voting_site.outbox.content import Route
 from voting_site.outbox.models import TEXT

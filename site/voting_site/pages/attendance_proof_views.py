@@ -21,10 +21,10 @@ from django.utils.translation import gettext as _
 from django.views.decorators.csrf import csrf_exempt
 from django.views.decorators.http import require_GET, require_http_methods, require_POST
 
+from evote._core.encoding.base64url import encode_base64url
+from evote._core.record.attendance import ATTENDANCE_NOTE_HEADER, AttendanceNote
 from evote.encoding import decode_base64url
-from evote.encoding.base64url import encode_base64url
 from evote.errors import REFUSALS
-from evote.record.attendance import ATTENDANCE_NOTE_HEADER, AttendanceNote
 from evote.web._hosting.screens.number_formatting import grouped_hex
 from evote.web._hosting.screens.page_locale import active_language
 from evote.web._hosting.screens.time_formatting import from_timestamp, time_with_zone

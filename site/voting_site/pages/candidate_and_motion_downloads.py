@@ -9,9 +9,9 @@ from django.http import FileResponse, Http404, HttpRequest, HttpResponse
 from django.utils.timezone import get_current_timezone_name
 from django.views.decorators.http import require_GET
 
-from evote.documents.render import render_candidate_lists
 from evote.errors import REFUSALS
 from evote.languages import Language, using_zone
+from evote.office.documents.render import render_candidate_lists
 from evote.web._hosting.screens.page_locale import language
 from evote.web._hosting.screens.question_text import file_kind
 from voting_site.elections.registry import SiteElection, election_or_404

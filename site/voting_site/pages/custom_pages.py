@@ -21,7 +21,7 @@ from django.utils.translation import gettext_lazy as _
 from django.views.decorators.http import require_GET
 from markdown_it import MarkdownIt
 
-from evote.encoding.text_decoding import decode_text
+from evote._core.encoding.text_decoding import decode_text
 from evote.errors import EvoteError
 from evote.storage.files import read_bounded
 from evote.web._hosting.screens.assets import default_emblem

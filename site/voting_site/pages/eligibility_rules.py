@@ -9,10 +9,10 @@ from typing import NamedTuple
 from django.utils.translation import gettext as _
 
 from evote import Office
-from evote._readers.roll.eligibility_rules import EligibilityRule
-from evote.manifest.model import Election
-from evote.manifest.regime import is_second_round
+from evote._core.manifest.model import Election
+from evote._core.manifest.regime import is_second_round
 from evote.office import EligibilityRules
+from evote.office.readers.roll.eligibility_rules import EligibilityRule
 from voting_site.pages.rule_values import in_words, may_overlap, values_of
 from voting_site.votes import current_vote
 

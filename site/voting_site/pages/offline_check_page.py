@@ -14,7 +14,7 @@ from django.shortcuts import render
 from django.utils.timezone import now
 from django.views.decorators.http import require_GET
 
-from evote.record import paths
+from evote._core.record import paths
 from evote.web._hosting.screens.assets import FONT, bundle_name, library_files, style_sheet
 from evote.web._hosting.screens.check_page import has_whole_log, page_settings, units_of
 from voting_site.elections.registry import SiteElection, served_elections

@@ -16,8 +16,8 @@ from django.template.loader import render_to_string
 from django.utils.crypto import salted_hmac
 from django.views.decorators.http import require_GET, require_POST
 
+from evote._core.manifest.contests import AnyContest
 from evote.errors import REFUSALS
-from evote.manifest.contests import AnyContest
 from evote.web._hosting.screens.check_page import units_as_json
 from evote.web._hosting.screens.contexts import (
     ballot_context,

@@ -10,7 +10,7 @@ from django.http import HttpRequest, HttpResponse
 from django.shortcuts import render
 from django.utils.translation import gettext as _
 
-from evote.record import paths
+from evote._core.record import paths
 from evote.web._hosting.screens.restore_notices import restore_state
 from evote.web._hosting.screens.suspended_contests import is_wholly_suspended
 from evote.web._hosting.screens.time_formatting import from_timestamp, time_with_zone

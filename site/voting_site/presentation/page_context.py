@@ -15,8 +15,8 @@ from django.template.loader import render_to_string
 from django.utils.html import format_html
 from django.utils.timezone import get_current_timezone_name
 
-from evote.documents.question_text import contest_name
-from evote.manifest.contests import AnyContest
+from evote._core.manifest.contests import AnyContest
+from evote.office.documents.question_text import contest_name
 from evote.web._hosting.screens import voter_contests as library_contests
 from evote.web._hosting.screens.contexts import election_context, voter_context
 from evote.web._hosting.screens.question_text import Subject, subject_of

@@ -10,7 +10,7 @@ from django.template.defaulttags import CsrfTokenNode
 from django.urls import reverse
 from django.utils.safestring import mark_safe
 
-from evote.documents.question_text import contest_name
+from evote.office.documents.question_text import contest_name
 from evote.web._hosting.screens import number_formatting, time_formatting
 from evote.web._hosting.screens.rendering import FILTERS, render_screen
 from evote.web._hosting.screens.voter_contests import VoterContest

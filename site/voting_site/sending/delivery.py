@@ -13,7 +13,7 @@ from django.conf import settings
 from django.db import Error as DatabaseError
 from django.db import connection
 
-from evote.box.stores.throttled_problem_logging import log_for_operator
+from evote.office.box.stores.throttled_problem_logging import log_for_operator
 from voting_site import sql
 from voting_site.mailings.recipients import Skipped, route_when_due
 from voting_site.outbox import channels, outcomes

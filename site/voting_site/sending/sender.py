@@ -16,8 +16,8 @@ from typing import Final
 from django.conf import settings
 from django.db import connection
 
-from evote.box.stores.throttled_problem_logging import log_for_operator
 from evote.frontend.files import make_folder
+from evote.office.box.stores.throttled_problem_logging import log_for_operator
 from evote.storage.files import try_lock
 from voting_site.mailings.announcements import announce_restores
 from voting_site.mailings.proxy_notices import announce_proxy_changes

@@ -16,10 +16,10 @@ from django.conf import settings
 from django.utils.translation import gettext as _
 
 from evote import Office, RecordFolder
-from evote._folder.file_closure_markers import is_voter_data_purged
-from evote._folder.restore_marker import read_restored, restriction
-from evote.record import paths
+from evote._core.record import paths
 from evote.standby import ServerStatus
+from evote.storage.election.file_closure_markers import is_voter_data_purged
+from evote.storage.election.restore_marker import read_restored, restriction
 from voting_site.health.staff_mail import email_staff
 from voting_site.standby.supervisor import FAILURES
 from voting_site.votes import all_votes, vote_of

@@ -15,9 +15,9 @@ from pathlib import Path
 from threading import Thread
 from typing import Final
 
-from evote.box.integrity_problem_types import AlertKind
-from evote.box.stores.throttled_problem_logging import log_for_operator
 from evote.errors import CouldNotCheck
+from evote.office.box.integrity_problem_types import AlertKind
+from evote.office.box.stores.throttled_problem_logging import log_for_operator
 from evote.software import software
 from evote.standby import (
     DatabaseStatus,

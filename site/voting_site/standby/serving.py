@@ -15,8 +15,8 @@ from threading import Event, Thread
 import click
 from django.conf import settings
 
-from evote.box.stores.throttled_problem_logging import log_for_operator
 from evote.cli.terminal.i18n import translated
+from evote.office.box.stores.throttled_problem_logging import log_for_operator
 from evote.standby import SharedFolder
 from voting_site.backup_state import delete_outdated_backups
 from voting_site.configuration import Configuration

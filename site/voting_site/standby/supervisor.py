@@ -15,8 +15,8 @@ from concurrent.futures import Future
 from enum import Enum, auto
 from typing import Final, Protocol
 
-from evote.box.stores.throttled_problem_logging import log_for_operator
 from evote.errors import EvoteError
+from evote.office.box.stores.throttled_problem_logging import log_for_operator
 
 FAILURES: Final = (EvoteError, OSError)
 """What is raised when a database or the disk fails."""

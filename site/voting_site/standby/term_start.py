@@ -23,8 +23,8 @@ from django.template.loader import get_template
 from django.urls import reverse
 
 from evote.box import ProofProcesses
-from evote.box.stores.throttled_problem_logging import log_for_operator
 from evote.errors import REFUSALS
+from evote.office.box.stores.throttled_problem_logging import log_for_operator
 from evote.standby import record_takeover, restrict_after_losses
 from voting_site import first_run
 from voting_site.elections.registry import proof_pool

@@ -14,19 +14,19 @@ Spec: BAL, CHK, REF
 
 from typing import TYPE_CHECKING
 
+from evote._core.crypto.fixed_base_exponentiation import base_table
 from evote._internal.lazy_imports import lazy_exports
 from evote.ballot.choice import Choice
 from evote.ballot.encrypt import EncryptedBallot, encrypt_ballot
-from evote.crypto.fixed_base_exponentiation import base_table
 
 if TYPE_CHECKING:
+    from evote._core.protocol.ballot_verification import verify_ballot
+    from evote._core.record.ballot_reference import SignedReference, verify_reference
     from evote.ballot.audit_codes import without_label
     from evote.ballot.checker import AuditedBallot, BallotChecker
     from evote.ballot.prepare import PreparedBallot, prepare_ballot
     from evote.ballot.receipt import sign_receipt
     from evote.ballot.receipt_qr_code import verify_site_host
-    from evote.protocol.ballot_verification import verify_ballot
-    from evote.record.ballot_reference import SignedReference, verify_reference
 
 
 __all__ = [
@@ -40,7 +40,7 @@ _HOMES = {
     "evote.ballot.prepare": ["PreparedBallot", "prepare_ballot"],
     "evote.ballot.receipt": ["sign_receipt"],
     "evote.ballot.receipt_qr_code": ["verify_site_host"],
-    "evote.protocol.ballot_verification": ["verify_ballot"],
-    "evote.record.ballot_reference": ["SignedReference", "verify_reference"],
+    "evote._core.protocol.ballot_verification": ["verify_ballot"],
+    "evote._core.record.ballot_reference": ["SignedReference", "verify_reference"],
 }
 __getattr__ = lazy_exports(__name__, _HOMES)

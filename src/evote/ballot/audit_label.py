@@ -11,8 +11,8 @@ from itertools import count
 from typing import Final
 from unicodedata import normalize
 
-from evote.crypto.fiat_shamir_transcript import framed_digest
-from evote.encoding.allowed_characters import HIDDEN, SPACES, character_class
+from evote._core.crypto.fiat_shamir_transcript import framed_digest
+from evote._core.encoding.allowed_characters import HIDDEN, SPACES, character_class
 
 _WHITE_SPACE: Final = character_class(f"9-D 85 2028-2029 {SPACES}")
 _INVISIBLE: Final = character_class(

@@ -10,10 +10,9 @@ from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Self
 
+from evote._core.manifest.answers import Answer
+from evote._core.manifest.contests import AnyContest, Contest
 from evote.errors import ParameterError, verify_type
-from evote.manifest import Contest
-from evote.manifest.answers import Answer
-from evote.manifest.contests import AnyContest
 
 
 @dataclass(frozen=True, slots=True)

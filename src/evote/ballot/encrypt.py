@@ -9,17 +9,22 @@ from __future__ import annotations
 from dataclasses import dataclass, field
 from functools import cached_property
 
+from evote._core.crypto.big_integer_arithmetic import RandomBits, random_bits
+from evote._core.crypto.fixed_base_exponentiation import PowerOfBase, signed_power
+from evote._core.crypto.merkle import leaf_hash
+from evote._core.proofs.ballot_validity import (
+    SelectionWitness,
+    encrypt_selection,
+    exponent_bits,
+    prove_selection,
+)
+from evote._core.protocol.roll_inclusion_check import verify_slot
+from evote._core.record.ballot import Ballot, Slot
+from evote._core.record.ballot_reference import Receipt, short_code, verify_reference
+from evote._core.record.log_entry import Entry, Kind
+from evote._core.record.sealed_election_data import PublicElection, verify_usable
 from evote.ballot.choice import Choice
-from evote.crypto.big_integer_arithmetic import RandomBits, random_bits
-from evote.crypto.fixed_base_exponentiation import PowerOfBase, signed_power
-from evote.crypto.merkle import leaf_hash
 from evote.errors import FaultyBoard, ParameterError, VerificationError, verify_type
-from evote.proofs.ballot_validity import SelectionWitness, encrypt_selection, exponent_bits, prove_selection
-from evote.protocol.roll_inclusion_check import verify_slot
-from evote.record.ballot import Ballot, Slot
-from evote.record.ballot_reference import Receipt, short_code, verify_reference
-from evote.record.log_entry import Entry, Kind
-from evote.record.sealed_election_data import PublicElection, verify_usable
 
 
 @dataclass(frozen=True)

@@ -6,12 +6,12 @@ Spec: REF-1
 
 from __future__ import annotations
 
-from evote.crypto.signed_notes import NoteSigner
+from evote._core.crypto.signed_notes import NoteSigner
+from evote._core.protocol.ballot_verification import is_verified, verify_ballot
+from evote._core.record.ballot import Ballot
+from evote._core.record.ballot_reference import Receipt, current_reference_key, make_receipt
+from evote._core.record.sealed_election_data import PublicElection, verify_usable
 from evote.errors import ParameterError, verify_type
-from evote.protocol.ballot_verification import is_verified, verify_ballot
-from evote.record.ballot import Ballot
-from evote.record.ballot_reference import Receipt, current_reference_key, make_receipt
-from evote.record.sealed_election_data import PublicElection, verify_usable
 
 
 def sign_receipt(

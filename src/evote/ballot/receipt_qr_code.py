@@ -11,8 +11,8 @@ import re
 from collections.abc import Callable
 from typing import TYPE_CHECKING, Final
 
+from evote._core.record.ballot_reference import Reference
 from evote.errors import ParameterError, StateError
-from evote.record.ballot_reference import Reference
 
 if TYPE_CHECKING:
     from segno import QRCode

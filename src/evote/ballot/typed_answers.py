@@ -10,10 +10,11 @@ import re
 from collections.abc import Iterator
 from typing import Final
 
-from evote.encoding.text_decoding import plain_words
+from evote._core.encoding.text_decoding import plain_words
+from evote._core.manifest.answers import Answer
+from evote._core.manifest.contests import QuestionContest
+from evote._core.manifest.questions import Question
 from evote.errors import ParameterError
-from evote.manifest import Question, QuestionContest
-from evote.manifest.answers import Answer
 from evote.phrases import Phrase
 
 _MARKS: Final = re.compile(r"([^=:]+)(?::([0-9]{1,4}(?:,[0-9]{1,4})*))?")

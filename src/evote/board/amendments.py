@@ -8,6 +8,12 @@ from __future__ import annotations
 
 from typing import Final
 
+from evote._core.manifest.timetable import Timetable
+from evote._core.protocol.record_building.acts import MAX_CLOCK_SKEW
+from evote._core.protocol.sum_verification import needs_opening
+from evote._core.record import paths
+from evote._core.record.amendments import Amendment, CancelChange, HoursChange
+from evote._core.record.log_entry import Kind
 from evote.board.context import Context, act_path, amendment_name
 from evote.board.count import read_sums
 from evote.board.endings import can_know_result, log_cancellation
@@ -17,12 +23,6 @@ from evote.board.notes import notes_row
 from evote.board.remarks import decision_rows
 from evote.board.tables import NO_ROWS, Rows, State
 from evote.errors import ParameterError, StateError, proposing
-from evote.manifest.timetable import Timetable
-from evote.protocol.record_building.acts import MAX_CLOCK_SKEW
-from evote.protocol.sum_verification import needs_opening
-from evote.record import paths
-from evote.record.amendments import Amendment, CancelChange, HoursChange
-from evote.record.log_entry import Kind
 
 _YEAR: Final = 366 * 24 * 3600
 _DROPPED: Final = "dropped/"

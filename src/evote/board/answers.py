@@ -9,17 +9,17 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import TypeVar
 
+from evote._core.protocol.record_building.count import share_files
+from evote._core.protocol.sum_verification import needs_opening
+from evote._core.protocol.tally import verify_shares
+from evote._core.record.remarks import MAX_DECISIONS_BYTES, decisions_name, publishable_remarks
+from evote._core.record.signatures import ActSignature, SignedAct
+from evote._core.record.tally import DecryptionShare
 from evote.board.context import Context, amendment_name
 from evote.board.count import awaits_shares, read_sums
 from evote.board.remarks import decision_rows
 from evote.board.tables import State
 from evote.errors import EncodingError, StateError, VerificationError
-from evote.protocol.record_building.count import share_files
-from evote.protocol.sum_verification import needs_opening
-from evote.protocol.tally import verify_shares
-from evote.record.remarks import MAX_DECISIONS_BYTES, decisions_name, publishable_remarks
-from evote.record.signatures import ActSignature, SignedAct
-from evote.record.tally import DecryptionShare
 
 Act = TypeVar("Act", bound=SignedAct)
 

@@ -12,6 +12,15 @@ from hashlib import sha256
 from types import MappingProxyType
 from typing import Literal, cast
 
+from evote._core.encoding.times import posix_seconds
+from evote._core.manifest.lot_drawing_model import Drawing, DrawingSubject
+from evote._core.protocol.casting_rules import verify_has_candidates
+from evote._core.protocol.gaps import unanswered_gap_error
+from evote._core.record.amendments import Amendment
+from evote._core.record.ballot import Slot
+from evote._core.record.ballot_reference import Receipt
+from evote._core.record.remarks import publishable_remarks
+from evote._core.record.sealed_election_data import PublicElection
 from evote.board.amendments import propose_extension
 from evote.board.answers import receive_answer
 from evote.board.casting import cast_ballot, find_receipt, mark_name
@@ -27,18 +36,9 @@ from evote.board.sealing import verify_can_propose
 from evote.board.steps import Awaited, Pass, run_pass
 from evote.board.tables import Tables
 from evote.board.transactions import InMemory, Table, Transactions
-from evote.encoding.times import posix_seconds
 from evote.errors import CouldNotCheck, EvoteError, ParameterError, verify_type
 from evote.keys.sealed_election import SealedElection, circle_of, place_of, roll_of, slot_key_of
-from evote.manifest.lot_drawing_model import Drawing, DrawingSubject
 from evote.phrases import printable
-from evote.protocol.casting_rules import verify_has_candidates
-from evote.protocol.gaps import unanswered_gap_error
-from evote.record.amendments import Amendment
-from evote.record.ballot import Slot
-from evote.record.ballot_reference import Receipt
-from evote.record.remarks import publishable_remarks
-from evote.record.sealed_election_data import PublicElection
 
 
 class Board:

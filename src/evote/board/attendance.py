@@ -8,12 +8,12 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 
+from evote._core.protocol.casting_rules import export_while_open_error, not_voted_error
+from evote._core.record.attendance import AttendanceNote
+from evote._core.record.attendance_list import in_list_order, write_attendance_list
 from evote.board.casting import VOTED, mark_name
 from evote.board.context import Context
 from evote.keys.sealed_election import place_of, roll_of
-from evote.protocol.casting_rules import export_while_open_error, not_voted_error
-from evote.record.attendance import AttendanceNote
-from evote.record.attendance_list import in_list_order, write_attendance_list
 
 
 def voted(board: Context) -> Mapping[tuple[str, str], int]:

@@ -9,26 +9,26 @@ from __future__ import annotations
 from contextlib import suppress
 from typing import Final
 
-from evote.board.context import Context
-from evote.board.copies import WITH_COPIES, Stored, find_copy, find_copy_unlocked, seen_row
-from evote.board.gaps import look_for_last_marks, mark_of, remember_mark
-from evote.board.grace import is_connected
-from evote.board.tables import State
-from evote.crypto.fixed_base_exponentiation import adaptive_power
-from evote.errors import REFUSALS, InvalidBallot, NotOpen, StateError
-from evote.keys.sealed_election import place_of
-from evote.protocol.ballot_verification import invalid_ballot, square_digest, verify_ballot_proof
-from evote.protocol.casting_rules import (
+from evote._core.crypto.fixed_base_exponentiation import adaptive_power
+from evote._core.protocol.ballot_verification import invalid_ballot, square_digest, verify_ballot_proof
+from evote._core.protocol.casting_rules import (
     already_voted_error,
     copied_ballot_error,
     parse_cast,
     verify_has_candidates,
     verify_place,
 )
-from evote.protocol.record_building.log import publication_slot
-from evote.record.ballot import Ballot, Slot
-from evote.record.ballot_reference import Receipt, make_receipt
-from evote.record.sealed_election_data import PublicElection, verify_not_cancelled
+from evote._core.protocol.record_building.log import publication_slot
+from evote._core.record.ballot import Ballot, Slot
+from evote._core.record.ballot_reference import Receipt, make_receipt
+from evote._core.record.sealed_election_data import PublicElection, verify_not_cancelled
+from evote.board.context import Context
+from evote.board.copies import WITH_COPIES, Stored, find_copy, find_copy_unlocked, seen_row
+from evote.board.gaps import look_for_last_marks, mark_of, remember_mark
+from evote.board.grace import is_connected
+from evote.board.tables import State
+from evote.errors import REFUSALS, InvalidBallot, NotOpen, StateError
+from evote.keys.sealed_election import place_of
 
 VOTED: Final = "voted/"
 WAITING: Final = "waiting/"

@@ -8,21 +8,21 @@ from __future__ import annotations
 
 from collections import Counter, defaultdict
 
+from evote._core.crypto.merkle import root_of_entries
+from evote._core.protocol.record_building.acts import make_closing, make_turnout, verify_marks_match
+from evote._core.record import paths
+from evote._core.record.ballot import Ballot
+from evote._core.record.log_entry import Kind
+from evote._core.record.log_tiles import CHECKPOINT
+from evote._core.record.signatures import SignedAct
+from evote._core.record.signed_acts import HOUR, Opening, turnout_span
 from evote.board.attendance import voted
 from evote.board.context import Context, act_path
 from evote.board.copies import deleted_rows
 from evote.board.grace import deleted_connections
 from evote.board.log import ballots_head, log_documents, published_ballots
 from evote.board.tables import RECORD, State
-from evote.crypto.merkle import root_of_entries
 from evote.keys.sealed_election import roll_of
-from evote.protocol.record_building.acts import make_closing, make_turnout, verify_marks_match
-from evote.record import paths
-from evote.record.ballot import Ballot
-from evote.record.log_entry import Kind
-from evote.record.log_tiles import CHECKPOINT
-from evote.record.signatures import SignedAct
-from evote.record.signed_acts import HOUR, Opening, turnout_span
 
 
 def propose_closing(board: Context, state: State, now: int) -> None:

@@ -7,17 +7,17 @@ from dataclasses import replace
 from hashlib import sha256
 from typing import Final
 
+from evote._core.protocol.slot_key import SlotKey
+from evote._core.record import paths
+from evote._core.record.amendments import Amendment
+from evote._core.record.quorum_text import describe_need
+from evote._core.record.sealed_election_data import PublicElection
+from evote._core.record.signatures import SignedAct
+from evote._core.record.signed_acts import Closing, MinutesAct, Opening, Seal
 from evote.board.running import Running
 from evote.board.tables import NO_ROWS, Rows, Stage, State, Tables, damaged_row, different_ages
 from evote.errors import EncodingError, NotOpen, VerificationError
 from evote.keys.sealed_election import SealedElection
-from evote.protocol.slot_key import SlotKey
-from evote.record import paths
-from evote.record.amendments import Amendment
-from evote.record.quorum_text import describe_need
-from evote.record.sealed_election_data import PublicElection
-from evote.record.signatures import SignedAct
-from evote.record.signed_acts import Closing, MinutesAct, Opening, Seal
 
 ACTS: Final[dict[Stage, type[SignedAct]]] = {
     "seal": Seal,

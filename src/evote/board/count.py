@@ -12,17 +12,12 @@ from collections.abc import Callable, Mapping
 from hashlib import sha256
 from typing import Literal
 
-from evote.board.context import Context, act_path
-from evote.board.log import log_documents, published_ballots, record_rows
-from evote.board.remarks import collected_remarks
-from evote.board.tables import State, damaged_row
-from evote.encoding.canonical_document_base import Document
-from evote.errors import ProtocolError, StateError
-from evote.manifest.lot_drawing_model import Drawing, DrawingSubject, verify_drawing
-from evote.protocol.ballot_verification import BallotAuditor, invalid_ballot
-from evote.protocol.minutes_derivation import MinutesContext, key_holders
-from evote.protocol.record_building.acts import make_end, make_minutes_act
-from evote.protocol.record_building.count import (
+from evote._core.encoding.canonical_document_base import Document
+from evote._core.manifest.lot_drawing_model import Drawing, DrawingSubject, verify_drawing
+from evote._core.protocol.ballot_verification import BallotAuditor, invalid_ballot
+from evote._core.protocol.minutes_derivation import MinutesContext, key_holders
+from evote._core.protocol.record_building.acts import make_end, make_minutes_act
+from evote._core.protocol.record_building.count import (
     Decided,
     decide,
     outcome_files,
@@ -30,15 +25,20 @@ from evote.protocol.record_building.count import (
     share_files,
     sum_files,
 )
-from evote.protocol.sum_verification import ClosingPoint, expected_sums, needs_opening
-from evote.protocol.tally import TallyResult
-from evote.record import paths
-from evote.record.checkpoint import Checkpoint
-from evote.record.log_entry import Kind
-from evote.record.quorum_text import describe_need
-from evote.record.signatures import SignedAct
-from evote.record.signed_acts import Closing, Opening
-from evote.record.tally import DecryptionShare, Sum
+from evote._core.protocol.sum_verification import ClosingPoint, expected_sums, needs_opening
+from evote._core.protocol.tally import TallyResult
+from evote._core.record import paths
+from evote._core.record.checkpoint import Checkpoint
+from evote._core.record.log_entry import Kind
+from evote._core.record.quorum_text import describe_need
+from evote._core.record.signatures import SignedAct
+from evote._core.record.signed_acts import Closing, Opening
+from evote._core.record.tally import DecryptionShare, Sum
+from evote.board.context import Context, act_path
+from evote.board.log import log_documents, published_ballots, record_rows
+from evote.board.remarks import collected_remarks
+from evote.board.tables import State, damaged_row
+from evote.errors import ProtocolError, StateError
 from evote.tally.combine import has_spare_share, open_sum
 
 

@@ -8,13 +8,13 @@ from __future__ import annotations
 
 from typing import Final
 
+from evote._core.record import paths
+from evote._core.record.key_share import ShareDestruction, verify_statement
+from evote._core.record.signed_acts import MinutesAct
 from evote.board.context import Context
 from evote.board.stored_shares import share_row
 from evote.board.tables import INBOX, State
 from evote.errors import StateError, VerificationError
-from evote.record import paths
-from evote.record.key_share import ShareDestruction, verify_statement
-from evote.record.signed_acts import MinutesAct
 
 DESTROYED: Final = "destroyed.json"
 

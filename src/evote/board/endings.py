@@ -8,6 +8,10 @@ from __future__ import annotations
 
 from typing import Final
 
+from evote._core.record import paths
+from evote._core.record.amendments import Amendment
+from evote._core.record.log_entry import Kind
+from evote._core.record.operations_audit_log import Event
 from evote.board.casting import WAITING
 from evote.board.context import Context, act_path, amendment_name
 from evote.board.copies import deleted_rows
@@ -17,10 +21,6 @@ from evote.board.notes import notes_row, read_notes
 from evote.board.publishing import publish_frozen
 from evote.board.server_key import SERVER_SHARE
 from evote.board.tables import INBOX, State
-from evote.record import paths
-from evote.record.amendments import Amendment
-from evote.record.log_entry import Kind
-from evote.record.operations_audit_log import Event
 
 _ABANDONMENT: Final = paths.event_path(1)  # a board logs no other event
 

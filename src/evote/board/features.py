@@ -8,9 +8,9 @@ from __future__ import annotations
 
 from collections.abc import Container
 
+from evote._core.manifest.model import Election
 from evote.board.tables import STATE
 from evote.errors import ParameterError
-from evote.manifest.model import Election
 from evote.phrases import Joined, Phrase
 
 

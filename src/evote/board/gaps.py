@@ -9,12 +9,12 @@ from __future__ import annotations
 from collections.abc import Iterable
 from typing import Final
 
+from evote._core.manifest.timetable import Timetable
+from evote._core.protocol.casting_rules import floor_to_minute
+from evote._core.protocol.gaps import Gap, TimeNote, applies_to, first_note, nothing_to_continue_error
 from evote.board.context import Context
 from evote.board.tables import Rows, State, damaged_row
 from evote.errors import EncodingError
-from evote.manifest.timetable import Timetable
-from evote.protocol.casting_rules import floor_to_minute
-from evote.protocol.gaps import Gap, TimeNote, applies_to, first_note, nothing_to_continue_error
 
 _NOTE: Final = "time-note"
 _COUNTED: Final = (

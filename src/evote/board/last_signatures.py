@@ -8,6 +8,9 @@ from __future__ import annotations
 
 from typing import Final
 
+from evote._core.protocol.record_building.acts import MAX_CLOCK_SKEW
+from evote._core.record.amendments import CANCELLED
+from evote._core.record.signatures import SignedAct
 from evote.board.context import Context
 from evote.board.count import end_record
 from evote.board.destruction import destroyed_shares
@@ -15,9 +18,6 @@ from evote.board.links import linked_ids
 from evote.board.server_key import SERVER_SHARE
 from evote.board.tables import State
 from evote.errors import StateError
-from evote.protocol.record_building.acts import MAX_CLOCK_SKEW
-from evote.record.amendments import CANCELLED
-from evote.record.signatures import SignedAct
 
 _LONGEST_WAIT: Final = 24 * 3600
 

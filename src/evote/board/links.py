@@ -10,6 +10,11 @@ import secrets
 from hashlib import sha256
 from typing import Final
 
+from evote._core.protocol.sum_verification import needs_opening
+from evote._core.protocol.tally import verify_shares
+from evote._core.record.amendments import CANCELLED
+from evote._core.record.signatures import ActSignature
+from evote._core.record.tally import DecryptionShare
 from evote.board.answers import misfiled_error, receive_answer
 from evote.board.context import ACTS, Context, amendment_name
 from evote.board.count import read_sums
@@ -17,11 +22,6 @@ from evote.board.destruction import DESTROYED, receive_destruction
 from evote.board.tables import State
 from evote.errors import EncodingError, ParameterError, StateError, VerificationError
 from evote.phrases import printable
-from evote.protocol.sum_verification import needs_opening
-from evote.protocol.tally import verify_shares
-from evote.record.amendments import CANCELLED
-from evote.record.signatures import ActSignature
-from evote.record.tally import DecryptionShare
 
 _TOKEN: Final = "token/"  # noqa: S105 - the name of a row
 _SIGNATURE: Final = "sign-"

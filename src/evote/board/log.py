@@ -11,17 +11,17 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping, Sequence
 from io import BytesIO
 
+from evote._core.crypto.merkle import EMPTY_ROOT
+from evote._core.encoding.canonical_document_base import Document
+from evote._core.protocol.record_building.log import checked_entries, extend_log
+from evote._core.record import log_tiles
+from evote._core.record.ballot_bundles import checked_ballots
+from evote._core.record.checkpoint import Checkpoint
+from evote._core.record.log_entry import Entry, Kind
+from evote._core.record.signed_acts import BallotsHead
 from evote.board.context import Context
 from evote.board.tables import RECORD, Rows, State, damaged_row
-from evote.crypto.merkle import EMPTY_ROOT
-from evote.encoding.canonical_document_base import Document
 from evote.errors import BoardInconsistency, EncodingError
-from evote.protocol.record_building.log import checked_entries, extend_log
-from evote.record import log_tiles
-from evote.record.ballot_bundles import checked_ballots
-from evote.record.checkpoint import Checkpoint
-from evote.record.log_entry import Entry, Kind
-from evote.record.signed_acts import BallotsHead
 
 _Line = tuple[Entry, bytes]
 

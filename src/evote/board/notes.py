@@ -8,12 +8,12 @@ from __future__ import annotations
 
 from typing import Annotated, ClassVar, Final, Literal
 
+from evote._core.encoding.canonical_document_base import Document
+from evote._core.encoding.fields import Count, Field, LongRemark, Text, Time
+from evote._core.manifest.lot_drawing_model import DrawingSubject
 from evote.board.context import Context
 from evote.board.tables import Rows, State, damaged_row
-from evote.encoding.canonical_document_base import Document
-from evote.encoding.fields import Count, Field, LongRemark, Text, Time
 from evote.errors import EncodingError
-from evote.manifest.lot_drawing_model import DrawingSubject
 
 _NOTES: Final = "notes"
 

@@ -14,14 +14,14 @@ from collections.abc import Container, Iterable, Iterator, Mapping
 from hashlib import sha256
 from typing import Final
 
+from evote._core.protocol.record_building.log import publication_order
+from evote._core.protocol.slot_key import SealedBallot
+from evote._core.record.log_tiles import TILE_WIDTH
 from evote.board.casting import WAITING
 from evote.board.context import Context
 from evote.board.copies import Stored, published_row
 from evote.board.log import head_of, log_ballots, published_ballots
 from evote.board.tables import State, damaged_row
-from evote.protocol.record_building.log import publication_order
-from evote.protocol.slot_key import SealedBallot
-from evote.record.log_tiles import TILE_WIDTH
 
 _PASS_BYTES: Final = 256 << 20  # of ballots held at once: 15,000 for ten lists
 _DELETED_AT_ONCE: Final = 1000  # casts wait for each transaction

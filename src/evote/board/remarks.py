@@ -9,16 +9,16 @@ from __future__ import annotations
 from collections.abc import Iterable
 from typing import Final
 
+from evote._core.record import paths
+from evote._core.record.amendments import CANCELLED
+from evote._core.record.remarks import MAX_OWN_REMARKS_CHARACTERS, MAX_REMARKS_CHANGES, publishable_remarks
+from evote._core.record.signed_acts import MinutesAct
 from evote.board.context import Context
 from evote.board.destruction import verify_can_be_signed_again
 from evote.board.gaps import answer_lines
 from evote.board.notes import commit_notes, read_notes
 from evote.board.tables import NO_ROWS, Rows, State
 from evote.errors import StateError
-from evote.record import paths
-from evote.record.amendments import CANCELLED
-from evote.record.remarks import MAX_OWN_REMARKS_CHARACTERS, MAX_REMARKS_CHANGES, publishable_remarks
-from evote.record.signed_acts import MinutesAct
 
 _DECISIONS: Final = "decisions"
 _COMMITTEE: Final = "committee"

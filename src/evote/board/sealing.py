@@ -6,14 +6,14 @@ Spec: BBD-5, ACT-1
 
 from __future__ import annotations
 
+from evote._core.encoding.canonical_document_base import Document
+from evote._core.record import paths
+from evote._core.record.log_entry import Kind
+from evote._core.record.signatures import SignedAct
 from evote.board.context import Context, act_path
 from evote.board.log import log_documents, record_rows
 from evote.board.tables import RECORD, State
-from evote.encoding.canonical_document_base import Document
 from evote.keys.sealed_election import SealedElection, attachments_of, circle_of, verify_attachments
-from evote.record import paths
-from evote.record.log_entry import Kind
-from evote.record.signatures import SignedAct
 
 
 def _set_up_files(board: Context) -> dict[str, Document]:

@@ -8,12 +8,12 @@ from __future__ import annotations
 
 from typing import Final
 
+from evote._core.crypto.key_wrapping import WrappingKey
+from evote._core.manifest.trustee_threshold_policy import SERVER
+from evote._core.record.key_share import KeyShare, KeyShareSecret
 from evote.board.context import Context
 from evote.board.tables import Rows, damaged_row
-from evote.crypto.key_wrapping import WrappingKey
 from evote.keys.share_encryption import secret_of_share
-from evote.manifest.trustee_threshold_policy import SERVER
-from evote.record.key_share import KeyShare, KeyShareSecret
 
 SERVER_SHARE: Final = "server-share"
 

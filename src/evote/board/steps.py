@@ -11,6 +11,16 @@ from contextlib import nullcontext
 from types import MappingProxyType
 from typing import Literal, NamedTuple
 
+from evote._core.manifest.lot_drawing_model import Drawing
+from evote._core.protocol.ballot_verification import verifying_proofs_once
+from evote._core.protocol.record_building.acts import MAX_CLOCK_SKEW, make_opening, verify_can_open
+from evote._core.protocol.record_building.log import last_slot
+from evote._core.record import paths
+from evote._core.record.amendments import Amendment
+from evote._core.record.log_entry import Kind
+from evote._core.record.remarks import publishable_remarks
+from evote._core.record.signatures import SignedAct
+from evote._core.record.signed_acts import Closing, MinutesAct, Opening
 from evote.board.amendments import settle_amendment
 from evote.board.answers import receive_answer
 from evote.board.closing import log_closing, propose_closing
@@ -35,16 +45,6 @@ from evote.board.server_key import answer_as_trustee, is_server_held
 from evote.board.tables import State
 from evote.board.ties import follow_count
 from evote.errors import StateError
-from evote.manifest.lot_drawing_model import Drawing
-from evote.protocol.ballot_verification import verifying_proofs_once
-from evote.protocol.record_building.acts import MAX_CLOCK_SKEW, make_opening, verify_can_open
-from evote.protocol.record_building.log import last_slot
-from evote.record import paths
-from evote.record.amendments import Amendment
-from evote.record.log_entry import Kind
-from evote.record.remarks import publishable_remarks
-from evote.record.signatures import SignedAct
-from evote.record.signed_acts import Closing, MinutesAct, Opening
 
 Awaited = Literal["trustees", "opening", "voters", "gap", "lots", "ended"]
 Outcome = Awaited | Literal["busy"]

@@ -8,10 +8,10 @@ from __future__ import annotations
 
 from typing import Final
 
+from evote._core.record.key_share import ShareCheck, verify_statement
 from evote.board.context import Context
 from evote.board.tables import INBOX, State
 from evote.errors import VerificationError
-from evote.record.key_share import ShareCheck, verify_statement
 
 CHECKED: Final = "checked.json"
 

@@ -37,6 +37,10 @@ from hashlib import sha256
 from types import MappingProxyType
 from typing import Annotated, BinaryIO, Final, Literal, TypeVar
 
+from evote._core.encoding.canonical_document_base import Document
+from evote._core.encoding.fields import Bytes, Count, Digest, Field, Identifier, Time
+from evote._core.record.log_tiles import CHECKPOINT
+from evote._core.record.paths import PROFESSIONS
 from evote.board.transactions import (
     Table,
     Transactions,
@@ -47,11 +51,7 @@ from evote.board.transactions import (
     rows_in,
     sizes_in,
 )
-from evote.encoding.canonical_document_base import Document
-from evote.encoding.fields import Bytes, Count, Digest, Field, Identifier, Time
 from evote.errors import CouldNotCheck, EncodingError, EvoteError, ParameterError, StateError
-from evote.record.log_tiles import CHECKPOINT
-from evote.record.paths import PROFESSIONS
 
 RECORD: Final = "record/"
 LOCK: Final = "lock"

@@ -9,12 +9,12 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Literal
 
+from evote._core.manifest.lot_drawing_model import Drawing, DrawingSubject, verify_drawing
+from evote._core.record import paths
 from evote.board.context import Context
 from evote.board.count import open_ties, publish_result
 from evote.board.notes import commit_notes, read_notes
 from evote.board.tables import State
-from evote.manifest.lot_drawing_model import Drawing, DrawingSubject, verify_drawing
-from evote.record import paths
 
 
 def noted_ties(board: Context, state: State) -> tuple[DrawingSubject, ...]:

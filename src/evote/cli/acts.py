@@ -8,8 +8,8 @@ from pathlib import Path
 
 import click
 
-from evote._folder.acts_awaiting_signatures import OPEN, SEAL, ActsFolder, amendment_number
-from evote._folder.record_folder import ElectionFolder
+from evote._core.record.amendments import Amendment
+from evote._core.record.quorum_text import describe_need, role_name
 from evote.cli.duty_options import CredentialOptions, SigningOptions, credential_options, signing_options
 from evote.cli.hosted import decisions
 from evote.cli.hosted.address import Place, VoteUrl, locate, place_argument
@@ -26,15 +26,15 @@ from evote.office.trustee.api import Trustee
 from evote.office.trustee.duties import DECRYPT
 from evote.office.trustee.proposal import signable_acts
 from evote.office.trustee.task import Task, verify_settled
+from evote.office.wizard.duty_dialogue import verify_statements_made
+from evote.office.wizard.prompts import show_lines
+from evote.office.wizard.remote.stage_text import describe_task
+from evote.office.wizard.share_operations import verify_duty
 from evote.phrases import Phrase
-from evote.record.amendments import Amendment
-from evote.record.quorum_text import describe_need, role_name
+from evote.storage.election.acts_awaiting_signatures import OPEN, SEAL, ActsFolder, amendment_number
+from evote.storage.election.record_folder import ElectionFolder
 from evote.storage.file_location_type import local_path
 from evote.storage.files import make_folder
-from evote.wizard.duty_dialogue import verify_statements_made
-from evote.wizard.prompts import show_lines
-from evote.wizard.remote.stage_text import describe_task
-from evote.wizard.share_operations import verify_duty
 
 
 @click.command()

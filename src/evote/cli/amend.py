@@ -8,20 +8,8 @@ from typing import Any
 
 import click
 
-from evote._folder.acts_awaiting_signatures import ActsFolder, amendment_name
-from evote._folder.record_folder import ElectionFolder
-from evote.cli.hosted import decisions
-from evote.cli.hosted.address import Place, UrlGroup, VoteUrl, locate, place_argument
-from evote.cli.terminal.console import say
-from evote.cli.terminal.i18n import translated, usage_error
-from evote.cli.terminal.options import actor_option, combined, folder_argument, signed_option
-from evote.cli.terminal.paper_voting import say_paper_hours
-from evote.cli.terminal.raw_keyboard_input import is_interactive
-from evote.documents.signed_act_text import describe_act, local_and_utc_time, name_contests
-from evote.errors import ParameterError
-from evote.manifest import PaperVoting
-from evote.office.organiser_api import Office
-from evote.record.amendments import (
+from evote._core.manifest.timetable import PaperVoting
+from evote._core.record.amendments import (
     CANCELLED,
     Amendment,
     CancelChange,
@@ -33,10 +21,22 @@ from evote.record.amendments import (
     SoftwareChange,
     SuspendChange,
 )
-from evote.record.operations_audit_log import ABANDONED
-from evote.record.sealed_election_data import PublicElection
-from evote.wizard.prompts import show_lines
-from evote.wizard.typed_time import TimeReader
+from evote._core.record.operations_audit_log import ABANDONED
+from evote._core.record.sealed_election_data import PublicElection
+from evote.cli.hosted import decisions
+from evote.cli.hosted.address import Place, UrlGroup, VoteUrl, locate, place_argument
+from evote.cli.terminal.console import say
+from evote.cli.terminal.i18n import translated, usage_error
+from evote.cli.terminal.options import actor_option, combined, folder_argument, signed_option
+from evote.cli.terminal.paper_voting import say_paper_hours
+from evote.cli.terminal.raw_keyboard_input import is_interactive
+from evote.errors import ParameterError
+from evote.office.documents.signed_act_text import describe_act, local_and_utc_time, name_contests
+from evote.office.organiser_api import Office
+from evote.office.wizard.prompts import show_lines
+from evote.office.wizard.typed_time import TimeReader
+from evote.storage.election.acts_awaiting_signatures import ActsFolder, amendment_name
+from evote.storage.election.record_folder import ElectionFolder
 
 reason_option = click.option("--reason", required=True, help="What happened (will be published).")
 contest_option = click.option(

@@ -10,7 +10,7 @@ from pathlib import Path
 
 import click
 
-from evote._folder.record_folder import ElectionFolder
+from evote._core.record.archive import Purge
 from evote.cli.hosted import decisions
 from evote.cli.hosted.address import Place, PlaceParameter, VoteUrl, locate
 from evote.cli.terminal import options
@@ -35,11 +35,11 @@ from evote.office.archive.purge import (
 from evote.office.archive.reader import audit_bundle, open_bundle, open_sealed_roll
 from evote.office.archive.writer import verify_name_is_free
 from evote.office.organiser_api import Office
+from evote.office.wizard.prompts import ask
 from evote.phrases import Phrase, printable
-from evote.record.archive import Purge
+from evote.storage.election.record_folder import ElectionFolder
 from evote.storage.files import is_file, is_folder
 from evote.storage.folder import create_file
-from evote.wizard.prompts import ask
 
 _MIN_CUSTODIANS = 2
 _MAX_LISTED = 10

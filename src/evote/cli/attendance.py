@@ -8,29 +8,29 @@ from pathlib import Path
 
 import click
 
+from evote._core.manifest.validation import issuer_key
+from evote._core.record import paths
+from evote._core.record.attendance import ATTENDANCE_NOTE_HEADER, AttendanceNote, AttendanceProof
+from evote._core.record.attendance_list import MAX_LIST_BYTES, read_attendance_list
+from evote._core.record.issuer_note import IssuerNote
+from evote._core.record.sealed_election_data import PublicElection, verify_usable
 from evote._internal.translatable_count_phrases import voters_in_words
-from evote._readers.roll.reading import MAX_ROLL_BYTES
-from evote.box.attendance_and_turnout import export_attendance, prove_attendance
-from evote.box.shared_box_resources import BoxContext
 from evote.cli.hosted.address import Place, VoteUrl, locate, place_argument
 from evote.cli.hosted.site import opened_vote
 from evote.cli.terminal import options
 from evote.cli.terminal.console import format_time, progress_bar, say, say_digest, say_each, say_json
 from evote.cli.terminal.i18n import Misuse, language_chosen, usage_error
 from evote.cli.terminal.options import FOLDER_PATH
-from evote.credentials.files import MAX_FILE_BYTES, VoterKeys, read_notes
-from evote.documents.attendance_list import ONLINE_ONLY
 from evote.errors import REFUSALS, CouldNotCheck, ParameterError, StateError, TooEarly
-from evote.manifest.validation import issuer_key
+from evote.office.box.attendance_and_turnout import export_attendance, prove_attendance
+from evote.office.box.shared_box_resources import BoxContext
+from evote.office.documents.attendance_list import ONLINE_ONLY
 from evote.office.organiser_api import Office
+from evote.office.readers.roll.reading import MAX_ROLL_BYTES
 from evote.office.signature_repair import repair_signatures
 from evote.office.trustee.paper_sheets import compare_with_roll_file
 from evote.phrases import Phrase, printable
-from evote.record import paths
-from evote.record.attendance import ATTENDANCE_NOTE_HEADER, AttendanceNote, AttendanceProof
-from evote.record.attendance_list import MAX_LIST_BYTES, read_attendance_list
-from evote.record.issuer_note import IssuerNote
-from evote.record.sealed_election_data import PublicElection, verify_usable
+from evote.storage.credentials.files import MAX_FILE_BYTES, VoterKeys, read_notes
 from evote.storage.files import open_plain, read_bounded, storing, write_durably
 from evote.verify.claims.attendance_proof_checks import (
     read_closing,

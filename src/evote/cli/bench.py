@@ -11,12 +11,14 @@ from typing import Final
 import click
 from rich.table import Table
 
+from evote._core.crypto.big_integer_arithmetic import product
+from evote._core.crypto.fixed_base_exponentiation import base_table
+from evote._core.params import DEFAULT_PARAMETERS, MAX_OPTIONS, PARAMETER_NAMES
 from evote.cli.terminal.console import console, progress_bar, say, say_json
 from evote.cli.terminal.i18n import translated
 from evote.cli.terminal.options import json_option
-from evote.crypto.big_integer_arithmetic import product
-from evote.crypto.fixed_base_exponentiation import base_table
-from evote.demo.crypto_benchmarks import (
+from evote.phrases import Phrase
+from evote.testing.demo.crypto_benchmarks import (
     Bench,
     Progress,
     Task,
@@ -25,8 +27,6 @@ from evote.demo.crypto_benchmarks import (
     table_memory,
     time_interleaved,
 )
-from evote.params import DEFAULT_PARAMETERS, MAX_OPTIONS, PARAMETER_NAMES
-from evote.phrases import Phrase
 
 _BATCHES: Final = (100, 1000)
 _LARGEST_BATCH: Final = 10_000

@@ -7,18 +7,18 @@ from pathlib import Path
 
 import click
 
-from evote._folder.checkpoint_monitor import record_fetcher, sealed_log_key, watch_log
-from evote._folder.record_folder import ElectionFolder
-from evote._folder.witness.quorum import count_cosignatures, import_cosignatures
+from evote._core.crypto.signed_notes import MAX_NOTE_BYTES, NoteKey
+from evote._core.record import paths
 from evote._internal.translatable_count_phrases import entries_in_words
 from evote.cli.terminal.console import say, say_digest, verify_not_a_record
 from evote.cli.terminal.error_to_exit_status import converting_errors
 from evote.cli.terminal.i18n import Misuse, Refusal
 from evote.cli.terminal.options import FILE_PATH, OrderedGroup, folder_argument
-from evote.crypto.signed_notes import MAX_NOTE_BYTES, NoteKey
 from evote.errors import StateError
 from evote.phrases import Joined
-from evote.record import paths
+from evote.storage.election.checkpoint_monitor import record_fetcher, sealed_log_key, watch_log
+from evote.storage.election.record_folder import ElectionFolder
+from evote.storage.election.witness.quorum import count_cosignatures, import_cosignatures
 from evote.storage.files import read_bounded
 
 

@@ -10,10 +10,10 @@ from pathlib import Path
 
 import click
 
-from evote._folder.hosting_note import read_hosting_note
-from evote._folder.manifest_draft_file import read_draft
-from evote._folder.record_folder import ElectionFolder
-from evote._folder.unsealed_key_record_reader import is_dealt_anew, read_keys
+from evote._core.manifest.draft import Draft
+from evote._core.record import paths
+from evote._core.record.key_share import KeyShareFile
+from evote._core.record.quorum_text import names_at
 from evote.cli.key_share import check_share, unlock_share
 from evote.cli.remote.commands import join_by_link
 from evote.cli.remote.trustee_link import LINK_VARIABLE, connecting, is_link, verify_not_a_link
@@ -24,12 +24,10 @@ from evote.cli.terminal.options import FILE_OR_FOLDER_PATH
 from evote.cli.terminal.prompts import ask_new_code
 from evote.cli.terminal.raw_keyboard_input import is_interactive
 from evote.cli.terminal.secret_input import ask_code, ask_without_echo, read_codes
-from evote.documents.bureau_members_text import describe_member, describe_substitutions
 from evote.keys.activation_codes import random_code
 from evote.keys.dkg.offline_trustee import AbsentTrusteeFile
 from evote.keys.dkg.participant import DkgParticipant
 from evote.keys.dkg.session_parameters import Invitation
-from evote.manifest import Draft
 from evote.notices import notice
 from evote.office.ceremony.dealer_key_generation import dealing_lock, read_verified_keys, verify_trustee_code
 from evote.office.ceremony.dkg_runner import await_invitation, read_opened_attempt
@@ -37,16 +35,18 @@ from evote.office.ceremony.dkg_transport import RelayClient, UsbTransport
 from evote.office.ceremony.quorum_decryption_drill import read_drill_progress
 from evote.office.ceremony.share_files import destroy_share_file, is_half_destroyed, read_share_file
 from evote.office.ceremony.share_handover import write_share
+from evote.office.documents.bureau_members_text import describe_member, describe_substitutions
 from evote.office.organiser_api import Office
 from evote.office.remote_client.local_copy import is_trustees_own_copy
 from evote.office.remote_client.relay_transport import ServerRelay
+from evote.office.wizard import dkg_menus, dkg_steps
+from evote.office.wizard.prompts import confirm
 from evote.phrases import Phrase
-from evote.record import paths
-from evote.record.key_share import KeyShareFile
-from evote.record.quorum_text import names_at
+from evote.storage.election.hosting_note import read_hosting_note
+from evote.storage.election.manifest_draft_file import read_draft
+from evote.storage.election.record_folder import ElectionFolder
+from evote.storage.election.unsealed_key_record_reader import is_dealt_anew, read_keys
 from evote.storage.files import make_folder, read_document
-from evote.wizard import dkg_menus, dkg_steps
-from evote.wizard.prompts import confirm
 
 
 @click.group(cls=options.DefaultCommandGroup)

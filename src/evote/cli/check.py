@@ -12,25 +12,25 @@ from pathlib import Path
 
 import click
 
-from evote._folder.ballot_lookup import FoundBallot, check_reference_in, find_code_in
-from evote._folder.closed_box import describe_found
-from evote._folder.record_folder import RecordFolder
+from evote._core.record import paths
+from evote._core.record.amendments import CANCELLED
+from evote._core.record.ballot import Ballot
+from evote._core.record.ballot_reference import Dispute, parse_code, read_reference, signed_references
+from evote._core.record.log_tiles import CHECKPOINT
+from evote._core.record.sealed_election_data import PublicElection
 from evote.cli.receipt_files import receipt_text
 from evote.cli.terminal import options
 from evote.cli.terminal.console import format_time, say, say_each, say_json
 from evote.cli.terminal.i18n import Misuse, Unchecked, usage_error
 from evote.errors import ParameterError
 from evote.notices import notice
+from evote.office.wizard.prompts import ask
 from evote.phrases import Phrase
-from evote.record import paths
-from evote.record.amendments import CANCELLED
-from evote.record.ballot import Ballot
-from evote.record.ballot_reference import Dispute, parse_code, read_reference, signed_references
-from evote.record.log_tiles import CHECKPOINT
-from evote.record.sealed_election_data import PublicElection
+from evote.storage.election.ballot_lookup import FoundBallot, check_reference_in, find_code_in
+from evote.storage.election.closed_box import describe_found
+from evote.storage.election.record_folder import RecordFolder
 from evote.storage.files import read_document, write_durably
 from evote.verify.claims.missing_ballot_dispute import SENTENCES, settle_dispute
-from evote.wizard.prompts import ask
 
 _MAX_RECEIPT_BYTES = 1 << 20
 _LOOKS_LIKE_REFERENCE = re.compile(

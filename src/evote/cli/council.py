@@ -8,19 +8,19 @@ from pathlib import Path
 
 import click
 
-from evote._folder.manifest_draft_file import read_draft
-from evote._readers.contest_names import find_college
+from evote._core.encoding.text_decoding import name_key
+from evote._core.manifest.contests import AnyContest
+from evote._core.manifest.regime import council_contests
+from evote._core.manifest.substitute_contest_pairing import candidate_names
 from evote.cli.documents import council_sheets
 from evote.cli.terminal.console import say
 from evote.cli.terminal.options import OrderedGroup, folder_argument, parse_assignments
-from evote.documents.works_council_details import COLLEGE_FIELDS, EMPLOYER_FIELDS
-from evote.encoding.text_decoding import name_key
 from evote.errors import ParameterError, StateError
-from evote.manifest.contests import AnyContest
-from evote.manifest.regime import council_contests
-from evote.manifest.substitute_contest_pairing import candidate_names
+from evote.office.documents.works_council_details import COLLEGE_FIELDS, EMPLOYER_FIELDS
+from evote.office.readers.contest_names import find_college
 from evote.office.setup.works_council import WorksCouncil
-from evote.tables.common_columns import read_sex
+from evote.storage.election.manifest_draft_file import read_draft
+from evote.storage.tables.common_columns import read_sex
 
 
 @click.group(cls=OrderedGroup)

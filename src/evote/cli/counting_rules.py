@@ -8,25 +8,26 @@ from pathlib import Path
 
 import click
 
-from evote._folder.record_folder import ElectionFolder
+from evote._core.manifest.candidate_ages import missing_ages
+from evote._core.manifest.draft import Draft
+from evote._core.manifest.questions import Question
+from evote._core.manifest.result_rules import AnswerRule
+from evote._core.record.roll import weighted_contests
 from evote.cli.terminal.console import say, say_each
 from evote.cli.terminal.i18n import usage_error
 from evote.cli.terminal.options import folder_argument
-from evote.documents.list_rule_text import describe_sharing
-from evote.documents.question_text import (
+from evote.errors import ParameterError
+from evote.office.documents.list_rule_text import describe_sharing
+from evote.office.documents.question_text import (
     describe_contest_quorum,
     describe_tie_rule,
     describe_winning_rule,
 )
-from evote.errors import ParameterError
-from evote.manifest import Draft, Question
-from evote.manifest.candidate_ages import missing_ages
-from evote.manifest.result_rules import AnswerRule
 from evote.office.organiser_api import Office
 from evote.office.setup.body_rules import body_rules, contests_of_body, describe_body_rules, with_body_rules
 from evote.office.setup.list_composition import list_length_warnings
 from evote.office.setup.validation import completed_draft
-from evote.record.roll import weighted_contests
+from evote.storage.election.record_folder import ElectionFolder
 
 
 @click.command(short_help="Show or set the counting rules of a body or a question.")

@@ -18,41 +18,42 @@ from typing import LiteralString
 
 import click
 
-from evote._folder.acts_awaiting_signatures import CLOSE, MINUTES, OPEN, SEAL, act_name, paper_name
-from evote._folder.manifest_draft_file import DRAFT_FILE
-from evote._folder.unsealed_key_record_reader import read_keys
-from evote.box import BallotBox
+from evote._core.manifest.ballot_encoding_plan import QuestionCount
+from evote._core.manifest.draft import Draft
+from evote._core.manifest.hospital_election_drafts import demonstration_with_hospital_rules, replay_2024
+from evote._core.manifest.sample_election_figures import COLLEGES, College
+from evote._core.manifest.sealed_manifest import Manifest
+from evote._core.manifest.templates import QUESTION_TEMPLATES, sample_key_policy, works_council
+from evote._core.params import DEFAULT_PARAMETERS, PARAMETER_NAMES
+from evote._core.protocol.paper_count import add_paper
+from evote._core.protocol.sum_verification import ContestCount
+from evote._core.record.paper import PaperAct
+from evote._core.record.tally import QuestionOutcome
 from evote.cli.terminal.console import console, format_digest, format_time, progress_bar, say, spinner
 from evote.cli.terminal.i18n import Unchecked, language_in_use, usage_error
 from evote.cli.terminal.options import FOLDER_PATH
 from evote.cli.terminal.prompts import tell
 from evote.cli.terminal.report_format import print_steps
 from evote.cli.terminal.winner_summary import winner_lines
-from evote.demo import scripted_bureau
-from evote.demo.paper_example import PAPER_COUNT, paper_draft, plan_online_votes
-from evote.demo.scripted_bureau import plan_answers, plan_voters
-from evote.demo.synthetic_voters import VotingPlan, cast_all, plan_2024
-from evote.documents.minutes import minutes_printout
-from evote.documents.record_reader import read_record
-from evote.documents.render import render_printout
 from evote.errors import StateError, TallyMismatch
-from evote.manifest import Draft, Manifest
-from evote.manifest.ballot_encoding_plan import QuestionCount
-from evote.manifest.hospital_election_drafts import demonstration_with_hospital_rules, replay_2024
-from evote.manifest.sample_election_figures import COLLEGES, College
-from evote.manifest.templates import QUESTION_TEMPLATES, sample_key_policy, works_council
+from evote.office.box.service import BallotBox
 from evote.office.count.pipeline import Outcome
+from evote.office.documents.minutes import minutes_printout
+from evote.office.documents.record_reader import read_record
+from evote.office.documents.render import render_printout
 from evote.office.organiser_api import Office
-from evote.params import DEFAULT_PARAMETERS, PARAMETER_NAMES
+from evote.office.wizard.results_summary import show_contest_result, show_results
 from evote.phrases import Phrase
-from evote.protocol.paper_count import add_paper
-from evote.protocol.sum_verification import ContestCount
-from evote.record.paper import PaperAct
-from evote.record.tally import QuestionOutcome
+from evote.storage.election.acts_awaiting_signatures import CLOSE, MINUTES, OPEN, SEAL, act_name, paper_name
+from evote.storage.election.manifest_draft_file import DRAFT_FILE
+from evote.storage.election.unsealed_key_record_reader import read_keys
 from evote.storage.files import exists, write_durably
+from evote.testing.demo import scripted_bureau
+from evote.testing.demo.paper_example import PAPER_COUNT, paper_draft, plan_online_votes
+from evote.testing.demo.scripted_bureau import plan_answers, plan_voters
+from evote.testing.demo.synthetic_voters import VotingPlan, cast_all, plan_2024
 from evote.verify import Engine, Report, VerifyOptions, audit_record, local_engine
 from evote.verify.paper_text import describe_paper_figures
-from evote.wizard.results_summary import show_contest_result, show_results
 
 REPLAYS = ("cspm-2024",)
 REPLAY_DISCLAIMER = Phrase("""\

@@ -10,7 +10,7 @@ from zoneinfo import ZoneInfo
 
 import click
 
-from evote._folder.record_folder import RecordFolder
+from evote._core.manifest.regime import is_second_round
 from evote.cli.terminal.console import progress_bar, say
 from evote.cli.terminal.i18n import Misuse, language_chosen, translated
 from evote.cli.terminal.options import (
@@ -22,13 +22,15 @@ from evote.cli.terminal.options import (
     verify_exist,
     workers_option,
 )
-from evote.documents.building_blocks import Printout
-from evote.documents.candidate_lists import lists_printout
-from evote.documents.formatting import LocaleFormatter
-from evote.documents.minutes import minutes_printout
-from evote.documents.missing_font_check import missing_fonts
-from evote.documents.record_reader import RecordContents
-from evote.documents.render import (
+from evote.errors import NoRecord
+from evote.languages import DEFAULT_ZONE, Language, zone_by_name
+from evote.office.documents.building_blocks import Printout
+from evote.office.documents.candidate_lists import lists_printout
+from evote.office.documents.formatting import LocaleFormatter
+from evote.office.documents.minutes import minutes_printout
+from evote.office.documents.missing_font_check import missing_fonts
+from evote.office.documents.record_reader import RecordContents
+from evote.office.documents.render import (
     as_unverified,
     find_record,
     read_counted,
@@ -36,13 +38,11 @@ from evote.documents.render import (
     render,
     would_replace,
 )
-from evote.documents.results_export import results_csv, results_json
-from evote.documents.results_spreadsheet import results_table
-from evote.documents.template_context import LayoutData, compose
-from evote.documents.works_council_form_figures import cerfa_csv
-from evote.errors import NoRecord
-from evote.languages import DEFAULT_ZONE, Language, zone_by_name
-from evote.manifest.regime import is_second_round
+from evote.office.documents.results_export import results_csv, results_json
+from evote.office.documents.results_spreadsheet import results_table
+from evote.office.documents.template_context import LayoutData, compose
+from evote.office.documents.works_council_form_figures import cerfa_csv
+from evote.storage.election.record_folder import RecordFolder
 from evote.storage.files import paths_in, write_durably
 from evote.verify.log_audit import Progress
 

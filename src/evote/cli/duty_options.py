@@ -13,8 +13,8 @@ from pathlib import Path
 
 import click
 
-from evote._folder.received_copy import is_copy_from_server
-from evote._folder.record_folder import ElectionFolder
+from evote._core.protocol.ballot_box_fingerprint import parse_fingerprint
+from evote._core.record.sealed_election_data import PublicElection
 from evote._internal.clock import system_clock
 from evote.cli.receipt_files import receipt_text
 from evote.cli.remote.trustee_link import connecting
@@ -40,11 +40,7 @@ from evote.office.trustee.task import (
     verify_paper_counted,
     verify_settled,
 )
-from evote.phrases import printable
-from evote.protocol.ballot_box_fingerprint import parse_fingerprint
-from evote.record.sealed_election_data import PublicElection
-from evote.storage.files import read_bounded
-from evote.wizard.duty_dialogue import (
+from evote.office.wizard.duty_dialogue import (
     NONE_RECEIVED,
     agrees_to_cancel,
     check_issuer_files,
@@ -58,7 +54,11 @@ from evote.wizard.duty_dialogue import (
     show_box_fingerprint,
     show_news,
 )
-from evote.wizard.prompts import tell
+from evote.office.wizard.prompts import tell
+from evote.phrases import printable
+from evote.storage.election.received_copy import is_copy_from_server
+from evote.storage.election.record_folder import ElectionFolder
+from evote.storage.files import read_bounded
 
 
 @dataclass(frozen=True, slots=True)

@@ -8,16 +8,16 @@ from pathlib import Path
 
 import click
 
-from evote._folder.operations_journal import Journal, read_chain
-from evote._folder.packed_record import open_if_packed
-from evote._folder.record_folder import ElectionFolder
+from evote._core.record import paths
+from evote._core.record.operations_audit_log import Event, translate_event_detail
 from evote.cli.terminal.console import console, format_time, say_json
 from evote.cli.terminal.i18n import translated
 from evote.cli.terminal.options import FILE_OR_FOLDER_PATH, json_option
 from evote.errors import StateError
 from evote.phrases import Phrase, printable
-from evote.record import paths
-from evote.record.operations_audit_log import Event, translate_event_detail
+from evote.storage.election.operations_journal import Journal, read_chain
+from evote.storage.election.packed_record import open_if_packed
+from evote.storage.election.record_folder import ElectionFolder
 from evote.storage.file_location_type import Location
 from evote.storage.files import is_file
 

@@ -10,7 +10,7 @@ import click
 from evote.cli.terminal.console import say, spinner
 from evote.cli.terminal.options import FOLDER_PATH, actor_option, folder_argument
 from evote.office.organiser_api import Office
-from evote.wizard.file_transfer import show_collected
+from evote.office.wizard.file_transfer import show_collected
 
 medium_argument = click.argument("folder", metavar="FOLDER", type=FOLDER_PATH)
 

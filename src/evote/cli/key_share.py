@@ -9,13 +9,13 @@ from pathlib import Path
 
 import click
 
-from evote._folder.record_folder import ElectionFolder
-from evote._folder.unsealed_key_record_reader import is_dealt_anew
+from evote._core.crypto.password_encryption import TOY_COST
+from evote._core.record.keys import KeyRecord
+from evote._core.record.quorum_text import describe_need, role_name
 from evote.cli.terminal import options
 from evote.cli.terminal.console import format_time, say, say_digest, say_json
 from evote.cli.terminal.prompts import ask_new_code
 from evote.cli.terminal.secret_input import ask_code, ask_without_echo
-from evote.crypto.password_encryption import TOY_COST
 from evote.errors import EvoteError
 from evote.keys.activation_codes import verify_new_code
 from evote.notices import notice
@@ -32,11 +32,11 @@ from evote.office.ceremony.share_files import (
 from evote.office.remote_client.local_copy import is_trustees_own_copy
 from evote.office.trustee.api import Trustee
 from evote.office.trustee_file_checks import read_share_availability
+from evote.office.wizard.share_operations import destroy_share, warn_before_destroying
 from evote.phrases import Phrase
-from evote.record.keys import KeyRecord
-from evote.record.quorum_text import describe_need, role_name
+from evote.storage.election.record_folder import ElectionFolder
+from evote.storage.election.unsealed_key_record_reader import is_dealt_anew
 from evote.storage.files import is_file
-from evote.wizard.share_operations import destroy_share, warn_before_destroying
 
 file_argument = click.argument("file", type=options.FILE_PATH)
 

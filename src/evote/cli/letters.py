@@ -10,9 +10,8 @@ from typing import Any, Final
 
 import click
 
-from evote._readers.proxies.table import MAX_PROXIES_BYTES
-from evote._readers.roll.reading import MAX_ROLL_BYTES
-from evote._readers.table_input import Table
+from evote._core.record import paths
+from evote._core.record.sealed_election_data import PublicElection
 from evote.cli.terminal.console import format_digest, progress_bar, say, say_each
 from evote.cli.terminal.i18n import Misuse, Refusal, language_in_use
 from evote.cli.terminal.options import (
@@ -29,17 +28,19 @@ from evote.cli.terminal.options import (
 )
 from evote.cli.terminal.secret_input import ask_secret, read_text
 from evote.cli.terminal.table_options import reading_table, table_options
-from evote.credentials.files import MAX_FILE_BYTES
 from evote.errors import StateError
-from evote.issuer import Batch, Issuer, LetterText
-from evote.issuer.encrypted_store import STORE
-from evote.issuer.issuer_api import KEYS, NOTES, verify_folder, verify_origin
-from evote.issuer.printing import PRINT, table_path, typesetter
 from evote.languages import LANGUAGES
+from evote.office.issuer.encrypted_store import STORE
+from evote.office.issuer.issuer_api import KEYS, NOTES, Issuer, verify_folder, verify_origin
+from evote.office.issuer.letter_text import LetterText
+from evote.office.issuer.printing import PRINT, table_path, typesetter
+from evote.office.issuer.state import Batch
 from evote.office.organiser_api import Office
+from evote.office.readers.proxies.table import MAX_PROXIES_BYTES
+from evote.office.readers.roll.reading import MAX_ROLL_BYTES
+from evote.office.readers.table_input import Table
 from evote.phrases import Phrase, printable
-from evote.record import paths
-from evote.record.sealed_election_data import PublicElection
+from evote.storage.credentials.files import MAX_FILE_BYTES
 from evote.storage.files import exists, read_bounded
 
 _TEXT_OPTIONS: Final = ("title", "site", "phone", "email", "checker", "language", "test")

@@ -12,40 +12,42 @@ from pathlib import Path
 
 import click
 
-from evote._folder.acts_awaiting_signatures import CLOSE, OPEN, SEAL, ActsFolder
-from evote._folder.manifest_draft_file import read_draft
-from evote._folder.record_folder import ElectionFolder
+from evote._core.manifest.candidate_checks import awaiting_candidates, short_name
+from evote._core.manifest.hospital_election_drafts import cspm_2024
+from evote._core.manifest.preference_rules import JudgmentRule, RankingRule
+from evote._core.manifest.question_validation import max_options
+from evote._core.manifest.regime import RegimeId
+from evote._core.manifest.roll_commitment import roll_digest
+from evote._core.manifest.sealed_manifest import Manifest
+from evote._core.manifest.templates import QUESTION_TEMPLATES, small_list_election
+from evote._core.manifest.voter_anonymity_check import ballots_to_cast, describe_turnout_risks
 from evote._internal.translatable_count_phrases import ballots_in_words
-from evote._readers.roll.eligibility_rules import RULES_FILE, EligibilityRules
-from evote.box import BallotBox, Phase
 from evote.cli.operator_commands import say_cosigned
 from evote.cli.terminal import options
 from evote.cli.terminal.console import format_time, say, say_digest, spinner
 from evote.cli.terminal.i18n import usage_error
 from evote.cli.terminal.paper_voting import say_paper_hours, say_paper_steps
-from evote.documents.question_text import describe_seats
-from evote.documents.signed_act_text import describe_act, describe_hours, describe_minimum
 from evote.errors import EvoteError, StateError
-from evote.manifest import JudgmentRule, Manifest, RankingRule
-from evote.manifest.candidate_checks import awaiting_candidates, short_name
-from evote.manifest.hospital_election_drafts import cspm_2024
-from evote.manifest.question_validation import max_options
-from evote.manifest.regime import RegimeId
-from evote.manifest.roll_commitment import roll_digest
-from evote.manifest.templates import QUESTION_TEMPLATES, small_list_election
-from evote.manifest.voter_anonymity_check import ballots_to_cast, describe_turnout_risks
+from evote.office.box.election_phase import Phase
+from evote.office.box.service import BallotBox
+from evote.office.documents.question_text import describe_seats
+from evote.office.documents.signed_act_text import describe_act, describe_hours, describe_minimum
 from evote.office.organiser_api import Office
+from evote.office.readers.roll.eligibility_rules import RULES_FILE, EligibilityRules
 from evote.office.review.changes_since_seal import changes_since_seal
 from evote.office.review.consequences import describe_list_rules
 from evote.office.review.small_electorates import FEW_RANKING_VOTERS
 from evote.office.setup.election_folder_creation import create_from_rehearsal
 from evote.office.setup.hosting import verify_stays_in_folder
 from evote.office.setup.second_round import create_second_round
+from evote.office.wizard.draft_display import show_body_rules, show_consequences
+from evote.office.wizard.prompts import confirm, show_lines
+from evote.office.wizard.sealing import show_check_list, show_review
 from evote.phrases import Phrase
+from evote.storage.election.acts_awaiting_signatures import CLOSE, OPEN, SEAL, ActsFolder
+from evote.storage.election.manifest_draft_file import read_draft
+from evote.storage.election.record_folder import ElectionFolder
 from evote.storage.files import write_durably
-from evote.wizard.draft_display import show_body_rules, show_consequences
-from evote.wizard.prompts import confirm, show_lines
-from evote.wizard.sealing import show_check_list, show_review
 
 _HOUR = 3600
 _EARLY = Phrase(" (before the sealed time, mode TEST)")

@@ -8,11 +8,8 @@ from typing import Any
 
 import click
 
-from evote._readers.candidates.cells import parse_bonus, parse_reserved_seats, parse_seats
-from evote._readers.candidates.columns import MAX_LISTS_BYTES
-from evote._readers.candidates.independents import ALONE, TOGETHER
-from evote._readers.candidates.profession_files import ProfessionFiles
-from evote._readers.candidates.reading import read_lists
+from evote._core.manifest.draft import Draft
+from evote._core.manifest.questions import Question
 from evote.cli.counting_rules import rules
 from evote.cli.documents import print_lists
 from evote.cli.terminal.console import say, say_digest, say_each
@@ -27,20 +24,24 @@ from evote.cli.terminal.options import (
 from evote.cli.terminal.prompts import confirm
 from evote.cli.terminal.raw_keyboard_input import is_interactive
 from evote.cli.terminal.table_options import reading_table, table_options
-from evote.documents.question_text import (
+from evote.errors import ParameterError
+from evote.notices import notice
+from evote.office.documents.question_text import (
     candidate_label,
     chooses_proposals,
     describe_joint_list,
     describe_reservations,
 )
-from evote.errors import ParameterError
-from evote.manifest import Draft, Question
-from evote.notices import notice
 from evote.office.organiser_api import Office
+from evote.office.readers.candidates.cells import parse_bonus, parse_reserved_seats, parse_seats
+from evote.office.readers.candidates.columns import MAX_LISTS_BYTES
+from evote.office.readers.candidates.independents import ALONE, TOGETHER
+from evote.office.readers.candidates.profession_files import ProfessionFiles
+from evote.office.readers.candidates.reading import read_lists
 from evote.office.setup.list_import import Removing
+from evote.office.wizard.table_questions import answer_open_questions
 from evote.phrases import Phrase
-from evote.tables.row_errors import BadLine
-from evote.wizard.table_questions import answer_open_questions
+from evote.storage.tables.row_errors import BadLine
 
 _yes_option = click.option(
     "--yes", "sure", is_flag=True, help="Take candidates off the ballot without asking."

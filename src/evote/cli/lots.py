@@ -8,8 +8,7 @@ from pathlib import Path
 
 import click
 
-from evote._folder.manifest_draft_file import read_draft
-from evote._folder.record_folder import ElectionFolder
+from evote._core.manifest.lot_drawing_model import Drawing, announcements_digest, tidy_name
 from evote.cli.hosted import decisions
 from evote.cli.hosted.address import Place, UrlGroup, VoteUrl, locate, place_argument
 from evote.cli.terminal.console import say, say_digest
@@ -18,17 +17,18 @@ from evote.cli.terminal.options import FILE_PATH, FOLDER_PATH, actor_option, fol
 from evote.cli.terminal.raw_keyboard_input import is_interactive
 from evote.cli.terminal.secret_input import ask_phrase
 from evote.errors import ParameterError, StateError
-from evote.manifest.lot_drawing_model import Drawing, announcements_digest, tidy_name
 from evote.office.lots.commit_reveal import DrawingTable, next_step, verify_all_ready
 from evote.office.lots.in_progress_drawing_files import FOLDER as DRAWS
 from evote.office.lots.in_progress_drawing_files import Announcement, Revelation, parse_step
 from evote.office.lots.manual_drawing_correction import correct_drawing
 from evote.office.lots.same_order_across_contests import copy_drawn_order
 from evote.office.setup.candidate_list_editing import apply_drawing, drawing_tables
+from evote.office.wizard.manual_lots import confirm_order, election_of
+from evote.office.wizard.prompts import confirm
+from evote.storage.election.manifest_draft_file import read_draft
+from evote.storage.election.record_folder import ElectionFolder
 from evote.storage.files import read_bounded
 from evote.verify.lot_drawing_summary import list_names
-from evote.wizard.manual_lots import confirm_order, election_of
-from evote.wizard.prompts import confirm
 
 _MAX_STEP_BYTES = 1 << 20
 

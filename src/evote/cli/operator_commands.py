@@ -8,17 +8,17 @@ from pathlib import Path
 
 import click
 
-from evote._folder.handed_over_marker import verify_not_handed_over
-from evote._folder.private_folder import private_folder
-from evote._folder.restore_marker import verify_unrestricted
-from evote.box import BallotBox, Phase
-from evote.box.service import waiting_ballots
-from evote.box.stores.throttled_problem_logging import ClockJumpDetector
+from evote._core.record.sealed_election_data import verify_not_cancelled
 from evote.cli.terminal.console import format_time, say, say_json, spinner
 from evote.cli.terminal.i18n import usage_error
 from evote.cli.terminal.options import actor_option, folder_argument, json_option, verify_is_election
 from evote.errors import StateError, StorageError
-from evote.record.sealed_election_data import verify_not_cancelled
+from evote.office.box.election_phase import Phase
+from evote.office.box.service import BallotBox, waiting_ballots
+from evote.office.box.stores.throttled_problem_logging import ClockJumpDetector
+from evote.storage.election.handed_over_marker import verify_not_handed_over
+from evote.storage.election.private_folder import private_folder
+from evote.storage.election.restore_marker import verify_unrestricted
 
 _POLL_SECONDS = 5
 

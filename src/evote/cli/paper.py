@@ -9,9 +9,7 @@ from pathlib import Path
 
 import click
 
-from evote._folder.received_copy import is_copy_from_server
-from evote._folder.record_folder import ElectionFolder
-from evote._readers.roll.reading import MAX_ROLL_BYTES
+from evote._core.protocol.paper_count import NO_PAPER
 from evote.cli.amend import TimeParameter
 from evote.cli.remote.trustee_link import connecting
 from evote.cli.terminal import options
@@ -20,17 +18,19 @@ from evote.cli.terminal.i18n import Refusal, language_chosen, language_in_use, u
 from evote.cli.terminal.paper_voting import say_paper_hours, say_paper_steps
 from evote.cli.terminal.prompts import confirm
 from evote.cli.terminal.raw_keyboard_input import is_interactive
-from evote.documents.paper_table import MAX_TABLE_BYTES, read_count_table, write_count_table
-from evote.documents.signed_act_text import describe_act
 from evote.errors import StateError
 from evote.office import Exchange
+from evote.office.documents.paper_table import MAX_TABLE_BYTES, read_count_table, write_count_table
+from evote.office.documents.signed_act_text import describe_act
 from evote.office.organiser_api import Office
+from evote.office.readers.roll.reading import MAX_ROLL_BYTES
 from evote.office.trustee.paper_sheets import prepare_paper_sheets
+from evote.office.wizard.paper_steps import ENTER_ANYWAY
+from evote.office.wizard.prompts import show_lines
 from evote.phrases import printable
-from evote.protocol.paper_count import NO_PAPER
+from evote.storage.election.received_copy import is_copy_from_server
+from evote.storage.election.record_folder import ElectionFolder
 from evote.storage.files import exists, holds, read_bounded, write_durably
-from evote.wizard.paper_steps import ENTER_ANYWAY
-from evote.wizard.prompts import show_lines
 
 
 @click.command()

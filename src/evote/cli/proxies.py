@@ -8,13 +8,13 @@ from typing import Any
 
 import click
 
-from evote._folder.record_folder import ElectionFolder
-from evote._readers.proxies.table import MAX_PROXIES_BYTES
 from evote.cli.terminal.console import say, say_each
 from evote.cli.terminal.options import FILE_PATH, OrderedGroup, actor_option, folder_argument
 from evote.cli.terminal.table_options import reading_table, table_options
-from evote.documents.proxy_text import describe_proxies
+from evote.office.documents.proxy_text import describe_proxies
 from evote.office.organiser_api import Office
+from evote.office.readers.proxies.table import MAX_PROXIES_BYTES
+from evote.storage.election.record_folder import ElectionFolder
 
 
 @click.group(cls=OrderedGroup)

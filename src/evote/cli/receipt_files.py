@@ -8,8 +8,8 @@ from contextlib import suppress
 from email import message_from_bytes
 from typing import Final
 
+from evote._core.encoding.text_decoding import decode
 from evote.cli.terminal.i18n import Misuse
-from evote.encoding.text_decoding import decode
 
 _ENCODED_MAIL: Final = re.compile(rb"(?im)^Content-Transfer-Encoding: *(base64|quoted-printable)")
 

@@ -9,36 +9,36 @@ from typing import Any, Final
 
 import click
 
-from evote._folder.manifest_draft_file import read_draft
-from evote._folder.record_folder import ElectionFolder
-from evote._folder.unsealed_key_record_reader import is_key_dealt
+from evote._core.manifest.draft import Draft
+from evote._core.manifest.roll_commitment import roll_digest
+from evote._core.manifest.voter_anonymity_check import ballots_to_cast
 from evote._internal.clock import system_clock
 from evote._internal.translatable_count_phrases import ballots_in_words, voters_in_words
-from evote._readers.roll.eligibility_rules import EligibilityRules
-from evote._readers.roll.prepared_roll import PreparedRoll
-from evote._readers.roll.reading import MAX_ROLL_BYTES, read_roll
-from evote._readers.roll.unknown_labels import UnknownLabelsError
 from evote.cli.terminal.console import progress_bar, say, say_digest, say_each, say_json, spinner
 from evote.cli.terminal.i18n import language_in_use, usage_error
 from evote.cli.terminal.options import FILE_PATH, OrderedGroup, actor_option, folder_argument, json_option
 from evote.cli.terminal.raw_keyboard_input import is_interactive
 from evote.cli.terminal.table_options import number_options, reading_table, table_options
-from evote.credentials.files import MAX_FILE_BYTES, VoterKeys
-from evote.documents.formatting import LocaleFormatter
-from evote.documents.posted_roll import posted_names, posted_roll_html
 from evote.languages import display_zone
-from evote.manifest import Draft
-from evote.manifest.roll_commitment import roll_digest
-from evote.manifest.voter_anonymity_check import ballots_to_cast
 from evote.notices import collect_notices, notice
+from evote.office.documents.formatting import LocaleFormatter
+from evote.office.documents.posted_roll import posted_names, posted_roll_html
 from evote.office.organiser_api import Office
+from evote.office.readers.roll.eligibility_rules import EligibilityRules
+from evote.office.readers.roll.prepared_roll import PreparedRoll
+from evote.office.readers.roll.reading import MAX_ROLL_BYTES, read_roll
+from evote.office.readers.roll.unknown_labels import UnknownLabelsError
 from evote.office.setup.election_folder_creation import roll_commitments
 from evote.office.setup.roll_details import default_rules
+from evote.office.wizard.label_questions import LabelQuestions
+from evote.office.wizard.number_questions import with_earlier_numbers
+from evote.office.wizard.table_questions import ask_open_questions
+from evote.storage.credentials.files import MAX_FILE_BYTES, VoterKeys
+from evote.storage.election.manifest_draft_file import read_draft
+from evote.storage.election.record_folder import ElectionFolder
+from evote.storage.election.unsealed_key_record_reader import is_key_dealt
 from evote.storage.files import read_bounded, write_durably
-from evote.tables.reading import TableReader
-from evote.wizard.label_questions import LabelQuestions
-from evote.wizard.number_questions import with_earlier_numbers
-from evote.wizard.table_questions import ask_open_questions
+from evote.storage.tables.reading import TableReader
 
 _MAX_EXCLUDED_SHOWN: Final = 20
 

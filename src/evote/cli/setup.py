@@ -10,8 +10,10 @@ from typing import Any
 
 import click
 
-from evote._folder.manifest_draft_file import DRAFT_FILE
-from evote._folder.record_folder import ElectionFolder
+from evote._core.manifest.ballot_options import PLACEHOLDER_OPTION_ID
+from evote._core.manifest.draft import Draft
+from evote._core.manifest.validation import verify_election
+from evote._core.record import paths
 from evote.board.features import verify_board_can_hold
 from evote.cli.amend import TimeParameter
 from evote.cli.hosted.address import UrlParameter, VoteUrl
@@ -21,17 +23,15 @@ from evote.cli.terminal.console import format_time, say
 from evote.cli.terminal.i18n import Refusal, usage_error
 from evote.cli.terminal.options import FILE_PATH, FOLDER_PATH, folder_argument
 from evote.cli.terminal.table_options import ignore_option, number_options, parse_choices
-from evote.manifest import Draft
-from evote.manifest.ballot_options import PLACEHOLDER_OPTION_ID
-from evote.manifest.validation import verify_election
 from evote.office.organiser_api import Office
 from evote.office.setup import civil_service_drafts as drafts
 from evote.office.setup.hosting import plan_hosting
-from evote.record import paths
+from evote.office.wizard.draft_display import show_body_rules, show_consequences
+from evote.office.wizard.prompts import confirm, tell
+from evote.office.wizard.sealing import show_review
+from evote.storage.election.manifest_draft_file import DRAFT_FILE
+from evote.storage.election.record_folder import ElectionFolder
 from evote.storage.files import exists
-from evote.wizard.draft_display import show_body_rules, show_consequences
-from evote.wizard.prompts import confirm, tell
-from evote.wizard.sealing import show_review
 
 
 @dataclass(frozen=True, slots=True)

@@ -8,31 +8,31 @@ from contextlib import contextmanager, suppress
 from dataclasses import dataclass, field, replace
 from pathlib import Path
 
+from evote._core.encoding.text_decoding import CODE_PAGES, decode
+from evote._core.manifest.civil_service_policy import civil_service_policy
+from evote._core.manifest.draft import Draft
+from evote._core.manifest.trustee_threshold_policy import KeyPolicy, Role
+from evote._core.manifest.voter_anonymity_check import ballots_to_cast
 from evote._internal.translatable_count_phrases import ballots_in_words, voters_in_words
-from evote._readers.bureau_table import MAX_BUREAU_BYTES, read_bureau
-from evote._readers.candidates.columns import MAX_LISTS_BYTES, names_no_known_body
-from evote._readers.candidates.new_contests import targets_of
-from evote._readers.candidates.profession_files import ProfessionFiles
-from evote._readers.candidates.reading import PreparedLists, read_lists
-from evote._readers.doubts import collect_doubts
-from evote._readers.roll.eligibility_rules import RULES_FILE, EligibilityRules
-from evote._readers.roll.prepared_roll import PreparedRoll
-from evote._readers.roll.reading import MAX_ROLL_BYTES
-from evote._readers.table_input import table_reader
 from evote.cli.lists import ask_for_roll_again
 from evote.cli.terminal.console import say, say_each, spinner
 from evote.cli.terminal.error_to_exit_status import print_notices
 from evote.cli.terminal.i18n import Refusal
 from evote.cli.terminal.raw_keyboard_input import is_interactive
-from evote.documents.bureau_members_text import describe_quorum, describe_trustees
-from evote.encoding.text_decoding import CODE_PAGES, decode
 from evote.errors import REFUSALS, ParameterError
-from evote.manifest import Draft, KeyPolicy
-from evote.manifest.civil_service_policy import civil_service_policy
-from evote.manifest.trustee_threshold_policy import Role
-from evote.manifest.voter_anonymity_check import ballots_to_cast
 from evote.notices import collect_notices, notice
+from evote.office.documents.bureau_members_text import describe_quorum, describe_trustees
 from evote.office.organiser_api import Office
+from evote.office.readers.bureau_table import MAX_BUREAU_BYTES, read_bureau
+from evote.office.readers.candidates.columns import MAX_LISTS_BYTES, names_no_known_body
+from evote.office.readers.candidates.new_contests import targets_of
+from evote.office.readers.candidates.profession_files import ProfessionFiles
+from evote.office.readers.candidates.reading import PreparedLists, read_lists
+from evote.office.readers.doubts import collect_doubts
+from evote.office.readers.roll.eligibility_rules import RULES_FILE, EligibilityRules
+from evote.office.readers.roll.prepared_roll import PreparedRoll
+from evote.office.readers.roll.reading import MAX_ROLL_BYTES
+from evote.office.readers.table_input import table_reader
 from evote.office.setup import civil_service_drafts as drafts
 from evote.office.setup.doubts import save_doubts
 from evote.office.setup.election_folder_creation import roll_commitments
@@ -42,21 +42,21 @@ from evote.office.setup.list_advice import command_advice
 from evote.office.setup.list_composition import import_warnings
 from evote.office.setup.list_import import save_lists
 from evote.office.setup.roll_details import applicable_rules, stored_rules
-from evote.phrases import Phrase
-from evote.storage.files import write_durably
-from evote.tables.flag_hints import choice_hints
-from evote.tables.reading import TableReader
-from evote.wizard.encoding_question import ask_about_encoding
-from evote.wizard.label_questions import LabelQuestions
-from evote.wizard.number_questions import with_earlier_numbers
-from evote.wizard.prompts import confirm
-from evote.wizard.roll_reading import read_roll_for_draft
-from evote.wizard.table_questions import (
+from evote.office.wizard.encoding_question import ask_about_encoding
+from evote.office.wizard.label_questions import LabelQuestions
+from evote.office.wizard.number_questions import with_earlier_numbers
+from evote.office.wizard.prompts import confirm
+from evote.office.wizard.roll_reading import read_roll_for_draft
+from evote.office.wizard.table_questions import (
     answer_open_questions,
     ask_about_columns,
     ask_about_lines,
     ask_about_remarks,
 )
+from evote.phrases import Phrase
+from evote.storage.files import write_durably
+from evote.storage.tables.flag_hints import choice_hints
+from evote.storage.tables.reading import TableReader
 
 
 @dataclass(slots=True)

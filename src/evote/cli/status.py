@@ -10,17 +10,11 @@ from typing import Any
 
 import click
 
-from evote._folder.log_writer import open_log
-from evote._folder.log_writer_state import STATE_FILE
-from evote._folder.lost_ballots import read_lost_ballots
-from evote._folder.manifest_draft_file import DRAFT_FILE, read_draft
-from evote._folder.operations_journal import Journal, publish_events
-from evote._folder.private_folder import private_folder
-from evote._folder.record_folder import ElectionFolder, RecordFolder
-from evote._folder.restore_marker import RESTRICTIONS, read_restored, restriction
-from evote._folder.unsealed_key_record_reader import is_dealt_anew, is_key_dealt
-from evote._folder.witness.quorum import count_cosignatures
-from evote.box import BallotBox, Phase, locks
+from evote._core.manifest.model import Election
+from evote._core.manifest.timetable import PaperVoting
+from evote._core.record import paths
+from evote._core.record.amendments import CANCELLED
+from evote._core.record.signed_acts import Closing, Opening
 from evote.cli.hosted.address import Place, VoteUrl, locate, place_argument
 from evote.cli.hosted.host import advise_hosting_without_key
 from evote.cli.hosted.status import show_hosted_folder, show_status
@@ -28,21 +22,29 @@ from evote.cli.terminal.console import format_time, say, say_json, verify_not_a_
 from evote.cli.terminal.options import json_option
 from evote.cli.terminal.prompts import say_mode, show_command, tell
 from evote.errors import REFUSALS, ParameterError
-from evote.manifest import PaperVoting
-from evote.manifest.model import Election
+from evote.office.box import locks
+from evote.office.box.election_phase import Phase
+from evote.office.box.service import BallotBox
 from evote.office.ceremony.share_handover import unclaimed_share_files
 from evote.office.election_facts import lacks_log_state
 from evote.office.organiser_api import Office
 from evote.office.setup.election_folder_creation import count_roll
 from evote.office.status_and_next_step import Agenda
 from evote.office.trustee_file_checks import read_share_availability
+from evote.office.wizard.dealer_key_generation_steps import remind_of_handover
 from evote.phrases import Phrase
-from evote.record import paths
-from evote.record.amendments import CANCELLED
-from evote.record.signed_acts import Closing, Opening
+from evote.storage.election.log_writer import open_log
+from evote.storage.election.log_writer_state import STATE_FILE
+from evote.storage.election.lost_ballots import read_lost_ballots
+from evote.storage.election.manifest_draft_file import DRAFT_FILE, read_draft
+from evote.storage.election.operations_journal import Journal, publish_events
+from evote.storage.election.private_folder import private_folder
+from evote.storage.election.record_folder import ElectionFolder, RecordFolder
+from evote.storage.election.restore_marker import RESTRICTIONS, read_restored, restriction
+from evote.storage.election.unsealed_key_record_reader import is_dealt_anew, is_key_dealt
+from evote.storage.election.witness.quorum import count_cosignatures
 from evote.storage.files import is_file
 from evote.verify.claims.remaining_key_shares_check import Availability
-from evote.wizard.dealer_key_generation_steps import remind_of_handover
 
 _PHASE_TEXTS = {
     Phase.DRAFT: Phrase("The election is being set up; nothing is sealed yet."),

@@ -10,10 +10,9 @@ from typing import cast
 
 import click
 
-from evote._folder.acts_awaiting_signatures import paper_number
-from evote._folder.received_copy import is_copy_from_server
-from evote._folder.record_folder import ElectionFolder
-from evote._folder.trustee_inbox import inbox_folder
+from evote._core.protocol.sum_verification import needs_opening
+from evote._core.record import paths
+from evote._core.record.quorum_text import describe_need, role_name
 from evote.cli.duty_options import BoxOptions, CredentialOptions, box_options, credential_options
 from evote.cli.hosted import decisions
 from evote.cli.hosted.address import Place, VoteUrl, locate, place_argument
@@ -29,26 +28,27 @@ from evote.cli.terminal.console import (
 from evote.cli.terminal.i18n import Refusal, usage_error
 from evote.cli.terminal.report_format import print_report
 from evote.cli.terminal.secret_input import read_text
-from evote.documents.signed_act_text import describe_box
 from evote.errors import StateError
 from evote.notices import notice
 from evote.office.ceremony.share_files import read_share_file
 from evote.office.count.decryption_shares import machine_in_use, posted_trustees
 from evote.office.count.remarks_for_minutes import Remarks
+from evote.office.documents.signed_act_text import describe_box
 from evote.office.organiser_api import Office
 from evote.office.trustee.decisions import with_decisions
 from evote.office.trustee.duties import DECRYPT
+from evote.office.wizard.announcement import show_announcement
+from evote.office.wizard.checking_period import save_list
+from evote.office.wizard.prompts import show_lines
+from evote.office.wizard.results_summary import show_results
+from evote.office.wizard.share_operations import verify_duty
 from evote.phrases import Phrase, printable
-from evote.protocol.sum_verification import needs_opening
-from evote.record import paths
-from evote.record.quorum_text import describe_need, role_name
+from evote.storage.election.acts_awaiting_signatures import paper_number
+from evote.storage.election.received_copy import is_copy_from_server
+from evote.storage.election.record_folder import ElectionFolder
+from evote.storage.election.trustee_inbox import inbox_folder
 from evote.tally.decrypt import ONLY_TO_DISPUTE
 from evote.verify import VerifiedClosing
-from evote.wizard.announcement import show_announcement
-from evote.wizard.checking_period import save_list
-from evote.wizard.prompts import show_lines
-from evote.wizard.results_summary import show_results
-from evote.wizard.share_operations import verify_duty
 
 
 @click.group(cls=options.DefaultCommandGroup)

@@ -11,26 +11,26 @@ from pathlib import Path
 
 import click
 
+from evote._core.manifest.answers import Answer
+from evote._core.manifest.contests import AnyContest, Contest, QuestionContest
+from evote._core.manifest.voter_anonymity_check import FEW
+from evote._core.protocol.roll_inclusion_check import verify_slot
+from evote._core.record.ballot import Ballot, Slot
+from evote._core.record.ballot_reference import Receipt
+from evote._core.record.sealed_election_data import PublicElection
 from evote.ballot import Choice, EncryptedBallot, encrypt_ballot
 from evote.ballot.receipt_qr_code import draw_qr, verify_qr_options
 from evote.ballot.typed_answers import GRADES_HINT, RANKING_HINT
-from evote.box import BallotBox, Phase
 from evote.cli.terminal.console import say
 from evote.cli.terminal.i18n import translated
 from evote.cli.terminal.options import FILE_PATH, folder_argument
 from evote.cli.terminal.secret_input import ask_without_echo, read_text
-from evote.credentials import Credential
-from evote.documents.question_text import how_to_vote, option_label
 from evote.errors import AlreadyVoted, InvalidBallot, ParameterError, StateError
-from evote.manifest import Contest, QuestionContest
-from evote.manifest.answers import Answer
-from evote.manifest.contests import AnyContest
-from evote.manifest.voter_anonymity_check import FEW
+from evote.office.box.election_phase import Phase
+from evote.office.box.service import BallotBox
+from evote.office.documents.question_text import how_to_vote, option_label
 from evote.phrases import Phrase
-from evote.protocol.roll_inclusion_check import verify_slot
-from evote.record.ballot import Ballot, Slot
-from evote.record.ballot_reference import Receipt
-from evote.record.sealed_election_data import PublicElection
+from evote.storage.credentials.credential import Credential
 from evote.storage.files import exists, read_document, write_durably
 
 

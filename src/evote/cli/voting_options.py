@@ -8,23 +8,24 @@ from typing import Final
 
 import click
 
-from evote._folder.record_folder import ElectionFolder
-from evote.cli.amend import paper_hours_options, with_paper_hours
-from evote.cli.terminal.console import say, say_each
-from evote.cli.terminal.i18n import usage_error
-from evote.cli.terminal.options import folder_argument, regime_option
-from evote.cli.terminal.paper_voting import say_paper_hours
-from evote.manifest import Draft, PaperVoting
-from evote.manifest.regime import RegimeId
-from evote.manifest.voting_options import (
+from evote._core.manifest.draft import Draft
+from evote._core.manifest.regime import RegimeId
+from evote._core.manifest.timetable import PaperVoting
+from evote._core.manifest.voting_options import (
     describe_regime,
     describe_round,
     describe_voting_options,
     verify_voting_options,
 )
+from evote.cli.amend import paper_hours_options, with_paper_hours
+from evote.cli.terminal.console import say, say_each
+from evote.cli.terminal.i18n import usage_error
+from evote.cli.terminal.options import folder_argument, regime_option
+from evote.cli.terminal.paper_voting import say_paper_hours
 from evote.office.organiser_api import Office
 from evote.office.setup.first_round_winners import verify_round, with_regime
 from evote.phrases import Phrase
+from evote.storage.election.record_folder import ElectionFolder
 
 _CHANNELS: Final = {"station": ("station",), "post": ("post",), "both": ("station", "post"), "none": ()}
 

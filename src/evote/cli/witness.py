@@ -8,16 +8,16 @@ from pathlib import Path
 
 import click
 
-from evote._folder.record_folder import RecordFolder, log_key
-from evote._folder.witness.client import cosign_record
-from evote._folder.witness.server import KEY_FILE, Witness, WitnessApp
+from evote._core.crypto.signed_notes import NoteKey
+from evote._core.record.sealed_election_data import PublicElection
 from evote.cli.terminal.console import say, say_digest
 from evote.cli.terminal.i18n import Refusal
 from evote.cli.terminal.options import FILE_PATH, FOLDER_PATH, OrderedGroup
-from evote.crypto.signed_notes import NoteKey
 from evote.errors import EncodingError, ParameterError, WrongFile, reason_of
 from evote.phrases import printable
-from evote.record.sealed_election_data import PublicElection
+from evote.storage.election.record_folder import RecordFolder, log_key
+from evote.storage.election.witness.client import cosign_record
+from evote.storage.election.witness.server import KEY_FILE, Witness, WitnessApp
 from evote.storage.files import is_file, is_folder, write_durably
 
 _MAX_REQUESTS = 64

@@ -9,30 +9,30 @@ from collections.abc import Iterator
 from contextlib import contextmanager, suppress
 from pathlib import Path
 
-from evote._folder.hosting_note import read_hosting_note
-from evote._folder.manifest_draft_file import read_draft
-from evote._folder.record_folder import ElectionFolder
-from evote.box.election_phase import Phase, log_phase
+from evote._core.manifest.regime import regime_of
+from evote._core.record.log_entry import LogPhase
+from evote._core.record.sealed_election_data import verify_not_cancelled
 from evote.cli.hosted.host import offer_hosting
 from evote.cli.terminal.console import format_time, say
 from evote.cli.terminal.i18n import Refusal, translated
 from evote.cli.terminal.prompts import show_command, tell
 from evote.cli.terminal.raw_keyboard_input import keyboard, signal_handler
 from evote.errors import EvoteError, StateError
-from evote.manifest.regime import regime_of
 from evote.office.archive.hold import read_hold
+from evote.office.box.election_phase import Phase, log_phase
 from evote.office.organiser_api import Office
+from evote.office.wizard.election_setup_session import run_ceremony
+from evote.office.wizard.open_shares import close_shares
+from evote.office.wizard.result_steps import undestroyed
+from evote.office.wizard.runner import PROGRESS_SAVED, QuitSession, quit_session
+from evote.office.wizard.sealing import show_election_id
+from evote.office.wizard.tally import run_tally
+from evote.office.wizard.trustee_machine_session import run_trustee_session
+from evote.office.wizard.ui import current_ui
 from evote.phrases import Phrase
-from evote.record.log_entry import LogPhase
-from evote.record.sealed_election_data import verify_not_cancelled
-from evote.wizard.election_setup_session import run_ceremony
-from evote.wizard.open_shares import close_shares
-from evote.wizard.result_steps import undestroyed
-from evote.wizard.runner import PROGRESS_SAVED, QuitSession, quit_session
-from evote.wizard.sealing import show_election_id
-from evote.wizard.tally import run_tally
-from evote.wizard.trustee_machine_session import run_trustee_session
-from evote.wizard.ui import current_ui
+from evote.storage.election.hosting_note import read_hosting_note
+from evote.storage.election.manifest_draft_file import read_draft
+from evote.storage.election.record_folder import ElectionFolder
 
 
 def run_ceremony_wizard(directory: Path, actor: str) -> None:

@@ -6,7 +6,7 @@ from typing import TYPE_CHECKING
 from evote._internal.lazy_imports import lazy_exports
 
 if TYPE_CHECKING:
-    from evote.box.stores.schema_removal import drop_shared_stores
+    from evote.office.box.stores.schema_removal import drop_shared_stores
     from evote.office.election_snapshot import load_snapshot, snapshot_election
     from evote.office.restore import restore_election
     from evote.software import client_folder
@@ -27,7 +27,7 @@ __all__ = [
 _HOMES = {
     "evote.office.restore": ["restore_election"],
     "evote.software": ["client_folder"],
-    "evote.box.stores.schema_removal": ["drop_shared_stores"],
+    "evote.office.box.stores.schema_removal": ["drop_shared_stores"],
     "evote.office.election_snapshot": ["load_snapshot", "snapshot_election"],
     "evote.storage.files": ["make_folder", "move", "remove_file", "remove_tree", "write_durably"],
 }

@@ -19,6 +19,8 @@ Spec: KEY, DRL
 
 from typing import TYPE_CHECKING
 
+from evote._core.record.key_share import KeyShare
+from evote._core.record.key_verification import verify_key_record
 from evote._internal.lazy_imports import lazy_exports
 from evote.keys.dealer import Deal, deal_keys
 from evote.keys.draft_sealing import (
@@ -31,8 +33,6 @@ from evote.keys.draft_sealing import (
 from evote.keys.sealed_election import SealedElection
 from evote.keys.share_encryption import decrypt_share, encrypt_share
 from evote.keys.trial_decryption_drill import contribute_to_drill, finish_drill, make_drill_shares
-from evote.record.key_share import KeyShare
-from evote.record.key_verification import verify_key_record
 
 if TYPE_CHECKING:
     from evote.keys.activation_codes import random_code

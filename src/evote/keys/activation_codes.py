@@ -18,7 +18,7 @@ from collections.abc import Iterable
 from contextlib import suppress
 from typing import Final
 
-from evote.crypto.password_encryption import PasswordBox, decrypt_with_password
+from evote._core.crypto.password_encryption import PasswordBox, decrypt_with_password
 from evote.errors import ParameterError, StateError
 from evote.phrases import Phrase
 

@@ -10,7 +10,7 @@ from collections.abc import Callable, Iterator
 from dataclasses import dataclass, field
 from functools import cached_property
 
-from evote.crypto.big_integer_arithmetic import (
+from evote._core.crypto.big_integer_arithmetic import (
     encode_number,
     inverse,
     mpz,
@@ -18,19 +18,19 @@ from evote.crypto.big_integer_arithmetic import (
     random_bits,
     secret_power,
 )
-from evote.crypto.paillier_phe_wrapper import decrypt_integer
-from evote.crypto.paillier_public_key import PublicKey, delta, verification_base
-from evote.crypto.safe_prime_generation import safe_prime_pair
-from evote.crypto.shamir import evaluate, random_polynomial
-from evote.crypto.signing import SigningKey
+from evote._core.crypto.paillier_phe_wrapper import decrypt_integer
+from evote._core.crypto.paillier_public_key import PublicKey, delta, verification_base
+from evote._core.crypto.safe_prime_generation import safe_prime_pair
+from evote._core.crypto.shamir import evaluate, random_polynomial
+from evote._core.crypto.signing import SigningKey
+from evote._core.manifest.model import Election
+from evote._core.manifest.trustee_threshold_policy import Group, KeyPolicy
+from evote._core.params import COEFFICIENT_EXTRA_BITS, INTEGER_SHARE_EXTRA_BITS
+from evote._core.proofs.modulus_certificate import prove_modulus
+from evote._core.record.key_share import KeyShare, KeyShareSecret
+from evote._core.record.key_verification import verify_key_record
+from evote._core.record.keys import CertificateRecord, KeyGroup, KeyRecord, TrusteeRecord
 from evote.errors import StateError, verify_type
-from evote.manifest import Group, KeyPolicy
-from evote.manifest.model import Election
-from evote.params import COEFFICIENT_EXTRA_BITS, INTEGER_SHARE_EXTRA_BITS
-from evote.proofs.modulus_certificate import prove_modulus
-from evote.record.key_share import KeyShare, KeyShareSecret
-from evote.record.key_verification import verify_key_record
-from evote.record.keys import CertificateRecord, KeyGroup, KeyRecord, TrusteeRecord
 
 
 @dataclass(frozen=True)

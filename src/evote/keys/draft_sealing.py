@@ -11,31 +11,32 @@ from collections.abc import Iterable, Mapping
 from dataclasses import replace
 from types import NoneType
 
-from evote.errors import ParameterError, verify_type
-from evote.keys.dealer import Deal
-from evote.keys.sealed_election import SealedElection, verify_attachments
-from evote.keys.sealed_roll import SealedRoll
-from evote.keys.trial_decryption_drill import contribute_to_drill, finish_drill, make_drill_shares
-from evote.manifest import Draft, Manifest
-from evote.manifest.candidate_ages import verify_ages, with_given_ages
-from evote.manifest.explicit_rule_defaults import complete_draft
-from evote.manifest.voter_anonymity_check import describe_turnout_risks
-from evote.notices import notice
-from evote.protocol.manifest_and_seal_building import (
+from evote._core.manifest.candidate_ages import verify_ages, with_given_ages
+from evote._core.manifest.draft import Draft
+from evote._core.manifest.explicit_rule_defaults import complete_draft
+from evote._core.manifest.sealed_manifest import Manifest
+from evote._core.manifest.voter_anonymity_check import describe_turnout_risks
+from evote._core.protocol.manifest_and_seal_building import (
     UNSPECIFIED_SOFTWARE,
     commit_to_roll,
     generate_service_keys,
     make_manifest,
     make_seal,
 )
-from evote.protocol.seal_verification import verify_proposed_seal, verify_sealed_circle
-from evote.record.key_share import KeyShare, sign_act
-from evote.record.key_verification import verify_key_record
-from evote.record.keys import CircleRecord, Drill, KeyRecord
-from evote.record.roll import Roll, verify_roll_keys
-from evote.record.sealed_election_data import PublicElection
-from evote.record.setup_verification import verify_setup
-from evote.record.signatures import ActSignature
+from evote._core.protocol.seal_verification import verify_proposed_seal, verify_sealed_circle
+from evote._core.record.key_share import KeyShare, sign_act
+from evote._core.record.key_verification import verify_key_record
+from evote._core.record.keys import CircleRecord, Drill, KeyRecord
+from evote._core.record.roll import Roll, verify_roll_keys
+from evote._core.record.sealed_election_data import PublicElection
+from evote._core.record.setup_verification import verify_setup
+from evote._core.record.signatures import ActSignature
+from evote.errors import ParameterError, verify_type
+from evote.keys.dealer import Deal
+from evote.keys.sealed_election import SealedElection, verify_attachments
+from evote.keys.sealed_roll import SealedRoll
+from evote.keys.trial_decryption_drill import contribute_to_drill, finish_drill, make_drill_shares
+from evote.notices import notice
 
 
 def seal_draft(draft: Draft, deal: Deal, voters: Roll | Iterable[str] | Mapping[str, int]) -> SealedElection:

@@ -12,21 +12,20 @@ from dataclasses import dataclass, field, replace
 from hashlib import sha256
 from typing import Annotated, ClassVar, Final, Literal, Self
 
-from evote.crypto.signed_notes import NoteSigner, signer_from_text, signer_to_text
-from evote.encoding import decode_base64url
-from evote.encoding.base64url import encode_base64url
-from evote.encoding.canonical_document_base import Document, Part
-from evote.encoding.fields import Bytes, Count, Digest, Field, Identifier
+from evote._core.crypto.signed_notes import NoteSigner, signer_from_text, signer_to_text
+from evote._core.encoding.base64url import decode_base64url, encode_base64url
+from evote._core.encoding.canonical_document_base import Document, Part
+from evote._core.encoding.fields import Bytes, Count, Digest, Field, Identifier
+from evote._core.manifest.model import Election
+from evote._core.params import MAX_PROFESSION_BYTES
+from evote._core.protocol.manifest_and_seal_building import ServiceKeys
+from evote._core.protocol.slot_key import VERSIONED_KEY_BYTES, SlotKey
+from evote._core.record.ballot import Slot
+from evote._core.record.keys import CircleRecord, Drill
+from evote._core.record.sealed_election_data import PublicElection
 from evote.errors import REFUSALS, EncodingError, NotEligible, ParameterError, UnknownContest, verify_type
 from evote.keys.sealed_roll import SealedRoll
-from evote.manifest.model import Election
-from evote.params import MAX_PROFESSION_BYTES
 from evote.phrases import printable
-from evote.protocol.manifest_and_seal_building import ServiceKeys
-from evote.protocol.slot_key import VERSIONED_KEY_BYTES, SlotKey
-from evote.record.ballot import Slot
-from evote.record.keys import CircleRecord, Drill
-from evote.record.sealed_election_data import PublicElection
 
 _MAX_BYTES: Final = 1 << 30
 # A list that names no limit gets a small one (ENC-6). Only the file's size may limit the roll.

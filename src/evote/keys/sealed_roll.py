@@ -12,15 +12,14 @@ from bisect import bisect_left
 from collections.abc import Iterable, Iterator, Mapping
 from functools import cached_property, partial
 
-from evote.crypto.merkle import HASH_BYTES, fold_level, leaf_hash, tree_inclusion, tree_root
-from evote.encoding import decode_base64url
-from evote.encoding.base64url import encode_base64url
-from evote.manifest import Manifest
-from evote.manifest.roll_commitment import RollCommitment
-from evote.record.attendance import AttendanceLine, roll_entry, units_by_section, unknown_section_error
-from evote.record.ballot import Slot
-from evote.record.roll import voter_salt
-from evote.record.roll_hashing import UnitHashes, hash_units
+from evote._core.crypto.merkle import HASH_BYTES, fold_level, leaf_hash, tree_inclusion, tree_root
+from evote._core.encoding.base64url import decode_base64url, encode_base64url
+from evote._core.manifest.roll_commitment import RollCommitment
+from evote._core.manifest.sealed_manifest import Manifest
+from evote._core.record.attendance import AttendanceLine, roll_entry, units_by_section, unknown_section_error
+from evote._core.record.ballot import Slot
+from evote._core.record.roll import voter_salt
+from evote._core.record.roll_hashing import UnitHashes, hash_units
 
 Right = tuple[str, str, str, int, str]
 """A voter's id, contest, section and weight, and the key of their voting code or ""."""

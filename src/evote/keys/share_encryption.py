@@ -6,17 +6,15 @@ Spec: KEY-5, KEY-9
 
 from __future__ import annotations
 
-from evote.crypto.big_integer_arithmetic import encode_number, secret_power
-from evote.crypto.paillier_public_key import verification_base
-from evote.crypto.password_encryption import (
+from evote._core.crypto.big_integer_arithmetic import encode_number, secret_power
+from evote._core.crypto.paillier_public_key import verification_base
+from evote._core.crypto.password_encryption import (
     STANDARD_COST,
     TOY_COST,
     PasswordCost,
     encrypt_with_password,
 )
-from evote.errors import EncodingError, FaultyTrustee, ParameterError
-from evote.keys.activation_codes import decrypt_with_code
-from evote.record.key_share import (
+from evote._core.record.key_share import (
     KeyShare,
     KeyShareFile,
     KeyShareHeader,
@@ -24,7 +22,9 @@ from evote.record.key_share import (
     SealedSecret,
     verify_own_share,
 )
-from evote.record.keys import KeyRecord
+from evote._core.record.keys import KeyRecord
+from evote.errors import EncodingError, FaultyTrustee, ParameterError
+from evote.keys.activation_codes import decrypt_with_code
 
 
 def encrypt_share(keys: KeyRecord, share: KeyShare, code: str) -> bytes:

@@ -10,11 +10,10 @@ import secrets
 from collections.abc import Sequence
 from functools import partial
 
-from evote.crypto.big_integer_arithmetic import mpz
-from evote.crypto.shamir import combine_shares, root_from_combination
-from evote.crypto.thread_pool import parallel_map
-from evote.errors import FaultyTrustee, InvalidProof, ParameterError, ProtocolError
-from evote.protocol.drill_verification import (
+from evote._core.crypto.big_integer_arithmetic import mpz
+from evote._core.crypto.shamir import combine_shares, root_from_combination
+from evote._core.crypto.thread_pool import parallel_map
+from evote._core.protocol.drill_verification import (
     drill_contexts,
     drill_seed,
     drill_share_table,
@@ -22,9 +21,10 @@ from evote.protocol.drill_verification import (
     verify_drill_roots,
     verify_drill_shares,
 )
-from evote.record.key_share import KeyShare, prove_share, verify_own_share
-from evote.record.keys import Drill, DrillContribution, DrillShares, KeyRecord
-from evote.record.quorum_text import names_at
+from evote._core.record.key_share import KeyShare, prove_share, verify_own_share
+from evote._core.record.keys import Drill, DrillContribution, DrillShares, KeyRecord
+from evote._core.record.quorum_text import names_at
+from evote.errors import FaultyTrustee, InvalidProof, ParameterError, ProtocolError
 
 
 def contribute_to_drill(keys: KeyRecord, share: KeyShare) -> DrillContribution:

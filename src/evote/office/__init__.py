@@ -6,9 +6,9 @@ from typing import TYPE_CHECKING
 from evote._internal.lazy_imports import lazy_exports
 
 if TYPE_CHECKING:
-    from evote._readers.roll.eligibility_rules import EligibilityRules
-    from evote._readers.roll.reading import read_roll
     from evote.office.lots.commit_reveal import DrawingTable
+    from evote.office.readers.roll.eligibility_rules import EligibilityRules
+    from evote.office.readers.roll.reading import read_roll
     from evote.office.remote.exchange import Exchange
     from evote.office.remote.seat import Seat
     from evote.office.remote.snapshot import RemoteDuty
@@ -18,7 +18,7 @@ if TYPE_CHECKING:
     from evote.office.trustee.pending import Duty
     from evote.office.trustee.preparation import prepare_duty
     from evote.office.trustee.task import Task
-    from evote.tables.reading import TableReader
+    from evote.storage.tables.reading import TableReader
 
 __all__ = [
     "DrawingTable",
@@ -41,13 +41,13 @@ _HOMES = {
     "evote.office.trustee.pending": ["Duty"],
     "evote.office.remote.seat": ["Seat"],
     "evote.office.lots.commit_reveal": ["DrawingTable"],
-    "evote._readers.roll.eligibility_rules": ["EligibilityRules"],
+    "evote.office.readers.roll.eligibility_rules": ["EligibilityRules"],
     "evote.office.remote.exchange": ["Exchange"],
     "evote.office.remote_client.remote_election": ["RemoteElection"],
     "evote.office.trustee.task": ["Task"],
     "evote.office.trustee.announcement": ["announce_end"],
     "evote.office.trustee.preparation": ["prepare_duty"],
-    "evote._readers.roll.reading": ["read_roll"],
-    "evote.tables.reading": ["TableReader"],
+    "evote.office.readers.roll.reading": ["read_roll"],
+    "evote.storage.tables.reading": ["TableReader"],
 }
 __getattr__ = lazy_exports(__name__, _HOMES)

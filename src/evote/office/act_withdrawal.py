@@ -9,7 +9,19 @@ from __future__ import annotations
 import time
 from typing import Final
 
-from evote._folder.acts_awaiting_signatures import (
+from evote._core.record.operations_audit_log import withdrawal
+from evote._core.record.signed_acts import Closing
+from evote.errors import StateError
+from evote.office.amendments import is_appliable
+from evote.office.box import locks
+from evote.office.box.shared_box_resources import BoxContext
+from evote.office.box.vote_opening_and_closing import is_pending_closing_valid
+from evote.office.ceremony.share_check_and_destruction import read_destructions
+from evote.office.count.proposed_paper_act import is_obsolete
+from evote.office.count.remarks_for_minutes import Remarks
+from evote.office.setup.sealing import PROPOSED_KEYS
+from evote.office.trustee.unrecorded_acts import complete_proposed_minutes, note_signers
+from evote.storage.election.acts_awaiting_signatures import (
     CLOSE,
     MINUTES,
     OPEN,
@@ -18,22 +30,10 @@ from evote._folder.acts_awaiting_signatures import (
     amendment_number,
     paper_number,
 )
-from evote._folder.operations_journal import SERVICE, Journal
-from evote._folder.paper_sheets_marker import are_sheets_fetched
-from evote._folder.record_folder import ElectionFolder
-from evote._folder.spare_copies import copy_step_files
-from evote.box import locks
-from evote.box.shared_box_resources import BoxContext
-from evote.box.vote_opening_and_closing import is_pending_closing_valid
-from evote.errors import StateError
-from evote.office.amendments import is_appliable
-from evote.office.ceremony.share_check_and_destruction import read_destructions
-from evote.office.count.proposed_paper_act import is_obsolete
-from evote.office.count.remarks_for_minutes import Remarks
-from evote.office.setup.sealing import PROPOSED_KEYS
-from evote.office.trustee.unrecorded_acts import complete_proposed_minutes, note_signers
-from evote.record.operations_audit_log import withdrawal
-from evote.record.signed_acts import Closing
+from evote.storage.election.operations_journal import SERVICE, Journal
+from evote.storage.election.paper_sheets_marker import are_sheets_fetched
+from evote.storage.election.record_folder import ElectionFolder
+from evote.storage.election.spare_copies import copy_step_files
 from evote.storage.file_location_type import Location
 from evote.storage.files import remove_tree
 

@@ -14,29 +14,11 @@ from dataclasses import replace
 from datetime import UTC, datetime
 from typing import Final
 
-from evote._folder.acts_awaiting_signatures import CLOSE, ActsFolder, amendment_name
-from evote._folder.file_repair import repair_acts
-from evote._folder.log_writer import LogWriter, open_log
-from evote._folder.operations_journal import Journal, publish_events
-from evote._folder.private_folder import private_folder
-from evote._folder.record_folder import ElectionFolder
-from evote._folder.restore_marker import read_restored, restriction, verify_unrestricted
-from evote._folder.time_note import is_held_up
-from evote._folder.witness.client import cosign_published
-from evote._internal.clock import Clock
-from evote.box import locks
-from evote.box.election_phase import Phase, log_phase, phase_of
-from evote.box.scheduled_ballot_publishing import publish_before_event
-from evote.box.service_keys import REFERENCE_KEY
-from evote.box.shared_box_resources import BoxContext
-from evote.crypto.signed_notes import NoteSigner
-from evote.errors import EncodingError, EvoteError, StateError, VerificationError, proposing
-from evote.office import endings
-from evote.phrases import Phrase
-from evote.protocol.gaps import unanswered_gap_error
-from evote.protocol.record_building.log import last_slot
-from evote.record import paths
-from evote.record.amendments import (
+from evote._core.crypto.signed_notes import NoteSigner
+from evote._core.protocol.gaps import unanswered_gap_error
+from evote._core.protocol.record_building.log import last_slot
+from evote._core.record import paths
+from evote._core.record.amendments import (
     BEFORE_CLOSING,
     Amendment,
     CancelChange,
@@ -49,9 +31,27 @@ from evote.record.amendments import (
     SuspendChange,
     amendment_deadline,
 )
-from evote.record.ballot_reference import current_reference_key
-from evote.record.log_entry import Entry, Kind, LogPhase
-from evote.record.sealed_election_data import PublicElection, verify_not_cancelled
+from evote._core.record.ballot_reference import current_reference_key
+from evote._core.record.log_entry import Entry, Kind, LogPhase
+from evote._core.record.sealed_election_data import PublicElection, verify_not_cancelled
+from evote._internal.clock import Clock
+from evote.errors import EncodingError, EvoteError, StateError, VerificationError, proposing
+from evote.office import endings
+from evote.office.box import locks
+from evote.office.box.election_phase import Phase, log_phase, phase_of
+from evote.office.box.scheduled_ballot_publishing import publish_before_event
+from evote.office.box.service_keys import REFERENCE_KEY
+from evote.office.box.shared_box_resources import BoxContext
+from evote.phrases import Phrase
+from evote.storage.election.acts_awaiting_signatures import CLOSE, ActsFolder, amendment_name
+from evote.storage.election.file_repair import repair_acts
+from evote.storage.election.log_writer import LogWriter, open_log
+from evote.storage.election.operations_journal import Journal, publish_events
+from evote.storage.election.private_folder import private_folder
+from evote.storage.election.record_folder import ElectionFolder
+from evote.storage.election.restore_marker import read_restored, restriction, verify_unrestricted
+from evote.storage.election.time_note import is_held_up
+from evote.storage.election.witness.client import cosign_published
 from evote.storage.file_location_type import Location
 from evote.storage.files import exists, move, storing
 from evote.storage.signing_key_files import load_key, save_key

@@ -11,18 +11,18 @@ from functools import cached_property
 from pathlib import Path
 from typing import Final
 
-from evote.box import locks
-from evote.box.copied_stores import find_damage
-from evote.box.election_phase import Phase
-from evote.box.scheduled_ballot_publishing import publish_rest
-from evote.box.shared_box_resources import BoxContext
-from evote.box.stores.ballot_sealing_key import held_key, slot_keys_in
-from evote.box.vote_opening_and_closing import close_vote
+from evote._core.protocol.slot_key import SlotKey
+from evote._core.record import paths
+from evote._core.record.log_entry import Kind
+from evote.office.box import locks
+from evote.office.box.copied_stores import find_damage
+from evote.office.box.election_phase import Phase
+from evote.office.box.scheduled_ballot_publishing import publish_rest
+from evote.office.box.shared_box_resources import BoxContext
+from evote.office.box.stores.ballot_sealing_key import held_key, slot_keys_in
+from evote.office.box.vote_opening_and_closing import close_vote
 from evote.office.log_replay import ReplayedLog
 from evote.phrases import Phrase
-from evote.protocol.slot_key import SlotKey
-from evote.record import paths
-from evote.record.log_entry import Kind
 
 _CLOSINGS: Final = ("acts/close.json", "record/close.json")
 

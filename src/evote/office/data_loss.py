@@ -9,24 +9,30 @@ from __future__ import annotations
 from collections.abc import Sequence
 from pathlib import Path
 
-from evote._folder.file_closure_markers import is_voter_data_purged
-from evote._folder.record_folder import ElectionFolder
-from evote._folder.restore_marker import RESTORED_FILE, Restored, RestoreOutcome, read_restored, restriction
-from evote._folder.spare_folder import LogHead, read_log_head
-from evote.box import locks
-from evote.box.election_phase import Phase, phase_of
-from evote.box.integrity_problem_types import AlertKind
-from evote.box.rollback_detection import HighWaterMark
-from evote.box.shared_box_resources import BoxContext
-from evote.box.store_consistency import verify_stores
-from evote.box.stores.ballot_sealing_key import SlotKeyFiles, slot_keys_in
-from evote.box.stores.throttled_problem_logging import log_for_operator
-from evote.encoding.canonical_document_base import Part
-from evote.encoding.fields import Time
+from evote._core.encoding.canonical_document_base import Part
+from evote._core.encoding.fields import Time
+from evote._core.record.checkpoint import Checkpoint
 from evote.errors import REFUSALS, StateError
+from evote.office.box import locks
+from evote.office.box.election_phase import Phase, phase_of
+from evote.office.box.integrity_problem_types import AlertKind
+from evote.office.box.rollback_detection import HighWaterMark
+from evote.office.box.shared_box_resources import BoxContext
+from evote.office.box.store_consistency import verify_stores
+from evote.office.box.stores.ballot_sealing_key import SlotKeyFiles, slot_keys_in
+from evote.office.box.stores.throttled_problem_logging import log_for_operator
 from evote.office.log_replay import ReplayedLog
 from evote.office.restore import restore_election
-from evote.record.checkpoint import Checkpoint
+from evote.storage.election.file_closure_markers import is_voter_data_purged
+from evote.storage.election.record_folder import ElectionFolder
+from evote.storage.election.restore_marker import (
+    RESTORED_FILE,
+    Restored,
+    RestoreOutcome,
+    read_restored,
+    restriction,
+)
+from evote.storage.election.spare_folder import LogHead, read_log_head
 from evote.storage.files import write_durably
 
 

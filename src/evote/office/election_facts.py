@@ -12,7 +12,26 @@ from __future__ import annotations
 from contextlib import suppress
 from functools import cached_property
 
-from evote._folder.acts_awaiting_signatures import (
+from evote._core.manifest.draft import Draft
+from evote._core.manifest.model import Election
+from evote._core.record import paths
+from evote._core.record.amendments import Amendment
+from evote._core.record.key_share import ShareCheck
+from evote._core.record.keys import Drill, KeyRecord
+from evote._core.record.log_entry import Kind
+from evote._core.record.log_tiles import CHECKPOINT
+from evote._core.record.sealed_election_data import PublicElection
+from evote._core.record.signed_acts import Opening
+from evote._core.record.tally import Sum
+from evote.errors import REFUSALS
+from evote.office.box.election_phase import Phase, phase_of, voting_phase
+from evote.office.ceremony.dealer_key_generation import describe_trustee_change, read_verified_keys
+from evote.office.ceremony.quorum_decryption_drill import DrillProgress, is_drilled, read_drill_progress
+from evote.office.count.decryption_shares import has_posted_shares
+from evote.office.count.tie_break_drawing_lookup import open_ties
+from evote.office.lots.commit_reveal import DrawingTable
+from evote.office.remote.stored_state import Meeting, StoredState, read_state, server_share_path
+from evote.storage.election.acts_awaiting_signatures import (
     CLOSE,
     MINUTES,
     OPEN,
@@ -21,38 +40,20 @@ from evote._folder.acts_awaiting_signatures import (
     CollectedSignatures,
     amendment_name,
 )
-from evote._folder.log_writer_state import STATE_FILE
-from evote._folder.manifest_draft_file import read_draft
-from evote._folder.paper_sheets_marker import are_sheets_fetched
-from evote._folder.record_folder import ElectionFolder
-from evote._folder.restore_marker import restriction
-from evote._folder.trustee_inbox import CHECKED, DESTROYED, inbox_folder
-from evote._folder.unsealed_key_record_reader import (
+from evote.storage.election.log_writer_state import STATE_FILE
+from evote.storage.election.manifest_draft_file import read_draft
+from evote.storage.election.paper_sheets_marker import are_sheets_fetched
+from evote.storage.election.record_folder import ElectionFolder
+from evote.storage.election.restore_marker import restriction
+from evote.storage.election.trustee_inbox import CHECKED, DESTROYED, inbox_folder
+from evote.storage.election.unsealed_key_record_reader import (
     DRILL_FILE,
     ceremony_folder,
     is_dealt_anew,
     is_key_dealt,
     read_keys,
 )
-from evote._folder.witness.quorum import Cosigned, count_cosignatures
-from evote.box.election_phase import Phase, phase_of, voting_phase
-from evote.errors import REFUSALS
-from evote.manifest import Draft
-from evote.manifest.model import Election
-from evote.office.ceremony.dealer_key_generation import describe_trustee_change, read_verified_keys
-from evote.office.ceremony.quorum_decryption_drill import DrillProgress, is_drilled, read_drill_progress
-from evote.office.count.decryption_shares import has_posted_shares
-from evote.office.count.tie_break_drawing_lookup import open_ties
-from evote.office.lots.commit_reveal import DrawingTable
-from evote.office.remote.stored_state import Meeting, StoredState, read_state, server_share_path
-from evote.record import Sum, paths
-from evote.record.amendments import Amendment
-from evote.record.key_share import ShareCheck
-from evote.record.keys import Drill, KeyRecord
-from evote.record.log_entry import Kind
-from evote.record.log_tiles import CHECKPOINT
-from evote.record.sealed_election_data import PublicElection
-from evote.record.signed_acts import Opening
+from evote.storage.election.witness.quorum import Cosigned, count_cosignatures
 from evote.storage.file_location_type import Location
 from evote.storage.files import is_file, is_folder, read_document
 

@@ -13,26 +13,26 @@ from contextlib import ExitStack, closing, contextmanager
 from dataclasses import dataclass
 from typing import BinaryIO, Final, Literal, cast
 
-from evote._folder.file_closure_markers import is_voter_data_purged
-from evote._folder.log_writer_state import STATE_FILE
-from evote._folder.private_folder import private_folder
-from evote._folder.restore_marker import RESTORE_PENDING_FILE, RESTORED_SIZE_FILE
+from evote._core.encoding.canonical_document_base import Document
+from evote._core.record.log_entry import LogPhase
 from evote._internal.clock import Clock, system_clock
-from evote.box import locks, proof_cache
-from evote.box.cast_stop import STOP_FILE
-from evote.box.election_phase import log_phase
-from evote.box.rollback_detection import HighWaterMark
-from evote.box.stores import row_dump
-from evote.box.stores.connect import open_stores, read_url, resolve_locations, save_locations
-from evote.box.stores.database import Database
-from evote.box.stores.database_locations import STORES_FILE, StoreLocations, StoresFile
-from evote.box.stores.shared_locations import assign_schema, other_stores_refused, shared_schema
-from evote.encoding.canonical_document_base import Document
 from evote.errors import CouldNotCheck, StateError, WrongFile
+from evote.office.box import locks, proof_cache
+from evote.office.box.cast_stop import STOP_FILE
+from evote.office.box.election_phase import log_phase
+from evote.office.box.rollback_detection import HighWaterMark
+from evote.office.box.stores import row_dump
+from evote.office.box.stores.connect import open_stores, read_url, resolve_locations, save_locations
+from evote.office.box.stores.database import Database
+from evote.office.box.stores.database_locations import STORES_FILE, StoreLocations, StoresFile
+from evote.office.box.stores.shared_locations import assign_schema, other_stores_refused, shared_schema
 from evote.office.remote.seat import advance_lock
 from evote.office.remote.stored_state import exchange_folder
 from evote.phrases import printable
-from evote.record.log_entry import LogPhase
+from evote.storage.election.file_closure_markers import is_voter_data_purged
+from evote.storage.election.log_writer_state import STATE_FILE
+from evote.storage.election.private_folder import private_folder
+from evote.storage.election.restore_marker import RESTORE_PENDING_FILE, RESTORED_SIZE_FILE
 from evote.storage.file_location_type import Location
 from evote.storage.files import (
     change_stamp,

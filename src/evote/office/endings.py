@@ -11,25 +11,31 @@ from __future__ import annotations
 from pathlib import Path
 from typing import Final
 
-from evote._folder.acts_awaiting_signatures import CLOSE, OPEN, ActsFolder, amendment_name, paper_name
-from evote._folder.file_closure_markers import FILE_CLOSED, is_destruction_requested
-from evote._folder.log_writer import LogWriter, open_log
-from evote._folder.operations_journal import Journal, election_detail, publish_events
-from evote._folder.private_folder import private_folder
-from evote._folder.record_folder import ElectionFolder
-from evote._folder.restore_marker import read_restored
-from evote.box import locks
-from evote.box.stores.ballot_sealing_key import SlotKeyFiles
-from evote.box.stores.database_locations import STORES_FILE, StoresFile
-from evote.box.vote_opening_and_closing import save_closing_checkpoint
+from evote._core.record import paths
+from evote._core.record.amendments import Amendment
+from evote._core.record.log_entry import Entry, Kind
+from evote._core.record.operations_audit_log import Event
+from evote._core.record.sealed_election_data import PublicElection, verify_not_cancelled
+from evote._core.record.signed_acts import Closing
 from evote.errors import ParameterError, StateError, verify_type
+from evote.office.box import locks
+from evote.office.box.stores.ballot_sealing_key import SlotKeyFiles
+from evote.office.box.stores.database_locations import STORES_FILE, StoresFile
+from evote.office.box.vote_opening_and_closing import save_closing_checkpoint
 from evote.office.count.decryption_shares import has_posted_shares
-from evote.record import paths
-from evote.record.amendments import Amendment
-from evote.record.log_entry import Entry, Kind
-from evote.record.operations_audit_log import Event
-from evote.record.sealed_election_data import PublicElection, verify_not_cancelled
-from evote.record.signed_acts import Closing
+from evote.storage.election.acts_awaiting_signatures import (
+    CLOSE,
+    OPEN,
+    ActsFolder,
+    amendment_name,
+    paper_name,
+)
+from evote.storage.election.file_closure_markers import FILE_CLOSED, is_destruction_requested
+from evote.storage.election.log_writer import LogWriter, open_log
+from evote.storage.election.operations_journal import Journal, election_detail, publish_events
+from evote.storage.election.private_folder import private_folder
+from evote.storage.election.record_folder import ElectionFolder
+from evote.storage.election.restore_marker import read_restored
 from evote.storage.file_location_type import Location
 from evote.storage.files import is_file, read_document, remove_tree, write_durably
 

@@ -10,13 +10,13 @@ from collections.abc import Iterable, Mapping, Sequence
 from hashlib import sha256
 from pathlib import Path
 
-from evote._folder import spare_copies
-from evote._folder.record_folder import MAX_FILE_BYTES, ElectionFolder
-from evote._folder.spare_folder import SPARE_MARK
+from evote._core.record.amendments import Amendment
+from evote._core.record.log_entry import Entry, Kind
 from evote.errors import REFUSALS
 from evote.office.remote.stored_state import StoredState, set_state
-from evote.record.amendments import Amendment
-from evote.record.log_entry import Entry, Kind
+from evote.storage.election import spare_copies
+from evote.storage.election.record_folder import MAX_FILE_BYTES, ElectionFolder
+from evote.storage.election.spare_folder import SPARE_MARK
 from evote.storage.files import holds, is_file, read_bounded, remove_file, write_durably
 
 

@@ -6,13 +6,13 @@ Spec: KEY-15
 
 from __future__ import annotations
 
-from evote.box.election_phase import Phase
+from evote._core.record.exposed_key import KeyState, exposed_group, exposed_key_notice
 from evote.errors import REFUSALS
 from evote.office.archive.hold import read_hold
+from evote.office.box.election_phase import Phase
 from evote.office.election_facts import ElectionFacts
 from evote.office.endings import read_abandonment
 from evote.phrases import Phrase
-from evote.record.exposed_key import KeyState, exposed_group, exposed_key_notice
 
 
 def read_key_notice(facts: ElectionFacts) -> Phrase | None:

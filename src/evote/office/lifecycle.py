@@ -13,16 +13,16 @@ from collections.abc import Iterator
 from enum import Enum
 from typing import TYPE_CHECKING, Final, Literal, NamedTuple
 
-from evote._folder.acts_awaiting_signatures import CLOSE, MINUTES, SEAL
-from evote._folder.file_closure_markers import is_destruction_requested
-from evote.box.election_phase import Phase
+from evote.office.box.election_phase import Phase
 from evote.office.ceremony.quorum_decryption_drill import position_of
 from evote.office.count.decryption_shares import awaits_spare_share
+from evote.storage.election.acts_awaiting_signatures import CLOSE, MINUTES, SEAL
+from evote.storage.election.file_closure_markers import is_destruction_requested
 
 if TYPE_CHECKING:
+    from evote._core.record.key_share import ShareCheck
+    from evote._core.record.sealed_election_data import PublicElection
     from evote.office.election_facts import ElectionFacts
-    from evote.record.key_share import ShareCheck
-    from evote.record.sealed_election_data import PublicElection
 
 SHARE_CHECK_SECONDS: Final = 2 * 24 * 3600  # before the opening: time to make a new key if a code is lost
 _CLOCK_SKEW_SECONDS: Final = 3600  # a trustee's own clock dates their statement

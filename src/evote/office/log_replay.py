@@ -11,20 +11,20 @@ from contextlib import suppress
 from itertools import islice
 from pathlib import Path
 
-from evote._folder.log_writer import LogWriter
-from evote._folder.log_writer_state import LOG_KEY
-from evote._folder.operations_journal import Journal
-from evote._folder.record_folder import ElectionFolder
-from evote._folder.routine_events import is_replayable, is_routine
-from evote._folder.spare_copies import read_append
-from evote._folder.spare_folder import LogHead, read_log_head
-from evote.crypto.merkle import leaf_hash, tree_root
-from evote.crypto.signed_notes import NoteSigner
+from evote._core.crypto.merkle import leaf_hash, tree_root
+from evote._core.crypto.signed_notes import NoteSigner
+from evote._core.record import log_tiles, paths
+from evote._core.record.log_entry import BALLOT_LINE, Entry, Kind
+from evote._core.record.operations_audit_log import ChainHead, Event
 from evote.errors import REFUSALS
 from evote.office.file_replay import ReplayedFiles
-from evote.record import log_tiles, paths
-from evote.record.log_entry import BALLOT_LINE, Entry, Kind
-from evote.record.operations_audit_log import ChainHead, Event
+from evote.storage.election.log_writer import LogWriter
+from evote.storage.election.log_writer_state import LOG_KEY
+from evote.storage.election.operations_journal import Journal
+from evote.storage.election.record_folder import ElectionFolder
+from evote.storage.election.routine_events import is_replayable, is_routine
+from evote.storage.election.spare_copies import read_append
+from evote.storage.election.spare_folder import LogHead, read_log_head
 from evote.storage.files import read_bounded, read_document, write_durably
 from evote.storage.signing_key_files import load_key
 

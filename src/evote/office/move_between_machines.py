@@ -9,24 +9,24 @@ from __future__ import annotations
 from contextlib import suppress
 from typing import Final
 
-from evote._folder.handed_over_marker import HANDED_OVER_FILE
-from evote._folder.log_writer_state import writer_lock
-from evote._folder.manifest_draft_file import read_draft
-from evote._folder.private_folder import private_folder
-from evote._folder.record_folder import ElectionFolder, RecordFolder
-from evote._folder.routine_events import RECEIVED
-from evote._folder.spare_folder import SPARE_FILE, read_log_head, writable_spare
+from evote._core.record import paths
+from evote._core.record.checkpoint import Checkpoint
+from evote._core.record.log_entry import LogPhase
 from evote._internal.clock import Clock
-from evote.box import locks
-from evote.box.election_phase import log_phase
-from evote.box.service_keys import SECRETS_KEY, create_service_keys, secrets_key_path
-from evote.box.shared_box_resources import BoxContext
-from evote.box.store_consistency import BallotScan, verify_stores
 from evote.errors import BoardInconsistency, StateError
+from evote.office.box import locks
+from evote.office.box.election_phase import log_phase
+from evote.office.box.service_keys import SECRETS_KEY, create_service_keys, secrets_key_path
+from evote.office.box.shared_box_resources import BoxContext
+from evote.office.box.store_consistency import BallotScan, verify_stores
 from evote.office.spare_erasure import detach_spare
-from evote.record import paths
-from evote.record.checkpoint import Checkpoint
-from evote.record.log_entry import LogPhase
+from evote.storage.election.handed_over_marker import HANDED_OVER_FILE
+from evote.storage.election.log_writer_state import writer_lock
+from evote.storage.election.manifest_draft_file import read_draft
+from evote.storage.election.private_folder import private_folder
+from evote.storage.election.record_folder import ElectionFolder, RecordFolder
+from evote.storage.election.routine_events import RECEIVED
+from evote.storage.election.spare_folder import SPARE_FILE, read_log_head, writable_spare
 from evote.storage.file_location_type import Location
 from evote.storage.files import is_file, read_bounded, remove_file, write_durably
 

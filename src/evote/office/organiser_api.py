@@ -11,37 +11,46 @@ from hashlib import sha256
 from pathlib import Path
 from typing import Any, Generic, NamedTuple, Self, TypedDict, Unpack, cast, overload
 
-from evote._folder.file_repair import repair_acts
-from evote._folder.manifest_draft_file import DRAFT_FILE, read_draft, write_draft
-from evote._folder.private_folder import private_folder
-from evote._folder.record_folder import ElectionFolder
+from evote._core.crypto.password_encryption import STANDARD_COST, TOY_COST
+from evote._core.crypto.signed_notes import NoteSigner
+from evote._core.manifest.ballot_options import Profession
+from evote._core.manifest.contest_sections import keep_sections
+from evote._core.manifest.draft import Draft
+from evote._core.manifest.lot_drawing_model import Drawing
+from evote._core.manifest.questions import Question
+from evote._core.manifest.timetable import PaperVoting
+from evote._core.manifest.validation import verify_election
+from evote._core.protocol.sum_verification import VerifiedClosing
+from evote._core.record import paths
+from evote._core.record.amendments import (
+    Amendment,
+    Cause,
+    Change,
+    HoursChange,
+    ResumeChange,
+    SoftwareChange,
+    SuspendChange,
+)
+from evote._core.record.archive import Archive
+from evote._core.record.operations_audit_log import Event
+from evote._core.record.paper import PaperAct, PaperContest
+from evote._core.record.roll import RegisteredVoter, Roll
+from evote._core.record.sealed_election_data import PublicElection
+from evote._core.record.signed_acts import Closing, Opening, Seal
 from evote._internal.clock import Clock, system_clock
-from evote._readers.candidates.columns import MAX_LISTS_BYTES
-from evote._readers.candidates.profession_files import ProfessionFiles, files_of_table
-from evote._readers.roll.eligibility_rules import EligibilityRules
-from evote._readers.roll.prepared_roll import PreparedRoll
-from evote._readers.table_input import Table, is_program_rows, table_reader
-from evote.box import BallotBox
-from evote.box.locks import sequencer_lock
-from evote.box.proxies import Proxy, read_proxies, revoke_proxy, verify_proxies
-from evote.box.proxy_connections import count_connected
-from evote.box.service_keys import secrets_key_path
-from evote.box.shared_box_resources import BoxContext
-from evote.credentials.files import VoterKeys
-from evote.crypto.password_encryption import STANDARD_COST, TOY_COST
-from evote.crypto.signed_notes import NoteSigner
-from evote.documents.bureau_members_text import describe_substitutions
 from evote.errors import REFUSALS, ParameterError, verify_type
 from evote.keys.activation_codes import verify_new_code
 from evote.keys.sealed_election import SealedElection
 from evote.languages import Language
-from evote.manifest import Draft, PaperVoting, Profession, Question
-from evote.manifest.contest_sections import keep_sections
-from evote.manifest.lot_drawing_model import Drawing
-from evote.manifest.validation import verify_election
 from evote.notices import notice
 from evote.office import amendments, endings, move_between_machines
 from evote.office.act_withdrawal import withdraw_act
+from evote.office.box.locks import sequencer_lock
+from evote.office.box.proxies import Proxy, read_proxies, revoke_proxy, verify_proxies
+from evote.office.box.proxy_connections import count_connected
+from evote.office.box.service import BallotBox
+from evote.office.box.service_keys import secrets_key_path
+from evote.office.box.shared_box_resources import BoxContext
 from evote.office.ceremony.dealer_key_generation import (
     dealing_lock,
     generate_share_files,
@@ -60,11 +69,17 @@ from evote.office.count.paper_acts import PaperStatus, propose_paper, read_paper
 from evote.office.count.pipeline import Outcome, finish_tally, start_tally
 from evote.office.count.remarks_for_minutes import Remarks
 from evote.office.count.tie_break_drawing_lookup import open_ties
+from evote.office.documents.bureau_members_text import describe_substitutions
 from evote.office.election_facts import ElectionFacts
 from evote.office.key_notice import read_key_notice
 from evote.office.lifecycle import ElectionStage, stage_of
 from evote.office.lots.commit_reveal import DrawingTable
 from evote.office.lots.manual_drawing_correction import correct_drawing
+from evote.office.readers.candidates.columns import MAX_LISTS_BYTES
+from evote.office.readers.candidates.profession_files import ProfessionFiles, files_of_table
+from evote.office.readers.roll.eligibility_rules import EligibilityRules
+from evote.office.readers.roll.prepared_roll import PreparedRoll
+from evote.office.readers.table_input import Table, is_program_rows, table_reader
 from evote.office.remote.key_changes import note_key_change
 from evote.office.review.checklist import CheckList, check_set_up
 from evote.office.review.checks import ReviewFinding, review_set_up
@@ -99,24 +114,12 @@ from evote.office.trustee.decisions import with_decisions
 from evote.office.trustee.unrecorded_acts import note_lapsed_amendments
 from evote.office.trustee_usb_file_exchange import Collected, Exported, collect_posts, export_election
 from evote.phrases import Phrase
-from evote.protocol.sum_verification import VerifiedClosing
-from evote.record import PaperContest, Seal, paths
-from evote.record.amendments import (
-    Amendment,
-    Cause,
-    Change,
-    HoursChange,
-    ResumeChange,
-    SoftwareChange,
-    SuspendChange,
-)
-from evote.record.archive import Archive
-from evote.record.operations_audit_log import Event
-from evote.record.paper import PaperAct
-from evote.record.roll import RegisteredVoter, Roll
-from evote.record.sealed_election_data import PublicElection
-from evote.record.signed_acts import Closing, Opening
 from evote.software import clear_software_cache, software
+from evote.storage.credentials.files import VoterKeys
+from evote.storage.election.file_repair import repair_acts
+from evote.storage.election.manifest_draft_file import DRAFT_FILE, read_draft, write_draft
+from evote.storage.election.private_folder import private_folder
+from evote.storage.election.record_folder import ElectionFolder
 from evote.storage.file_location_type import (
     Location,
     LocationLike,
@@ -868,7 +871,7 @@ class Office(Generic[LocationT_co]):
 
         The minutes carry a warning if verification fails.
         """
-        from evote.documents.render import write_minutes
+        from evote.office.documents.render import write_minutes
 
         return write_minutes(self.folder, as_location(file), language, self.workers, progress)
 
@@ -900,8 +903,8 @@ class Office(Generic[LocationT_co]):
             StateError: The vote is neither counted, cancelled nor abandoned (ARC-4).
             ParameterError: There are fewer than two keepers (ARC-2), or a code is weak (KEY-9).
         """
-        from evote.documents.render import render_documents
         from evote.office.archive.writer import ArchiveSettings, RollKeeper, make_archive
+        from evote.office.documents.render import render_documents
 
         manifest, out = self.election.manifest, as_location(out)
         if suffix_of(out) == ".tar":

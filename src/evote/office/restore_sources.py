@@ -10,12 +10,12 @@ from collections.abc import Sequence
 from contextlib import suppress
 from pathlib import Path
 
-from evote._folder.lost_ballots import ballots_ever_cast, read_lost_ballots
-from evote._folder.record_folder import ElectionFolder
-from evote._folder.spare_folder import SPARE_MARK, configured_spare, read_log_head
-from evote.box.rollback_detection import HighWaterMark
-from evote.box.stores.old_box import count_old_box
 from evote.errors import EvoteError
+from evote.office.box.rollback_detection import HighWaterMark
+from evote.office.box.stores.old_box import count_old_box
+from evote.storage.election.lost_ballots import ballots_ever_cast, read_lost_ballots
+from evote.storage.election.record_folder import ElectionFolder
+from evote.storage.election.spare_folder import SPARE_MARK, configured_spare, read_log_head
 from evote.storage.file_location_type import Location
 from evote.storage.files import is_file, read_bounded
 

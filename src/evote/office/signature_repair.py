@@ -14,11 +14,11 @@ from itertools import groupby
 from operator import itemgetter
 from typing import cast
 
-from evote.box import locks
-from evote.box.mark_signatures import unsigned_marks
-from evote.box.shared_box_resources import BoxContext
-from evote.box.stores.sql_voter_register import SqlRegister, dumped_signatures
-from evote.record.attendance import is_mark_signed
+from evote._core.record.attendance import is_mark_signed
+from evote.office.box import locks
+from evote.office.box.mark_signatures import unsigned_marks
+from evote.office.box.shared_box_resources import BoxContext
+from evote.office.box.stores.sql_voter_register import SqlRegister, dumped_signatures
 from evote.storage.file_location_type import Location
 
 

@@ -13,29 +13,13 @@ from collections.abc import Iterable
 from contextlib import ExitStack
 from pathlib import Path
 
-from evote._folder.file_closure_markers import is_destruction_requested, is_voter_data_purged
-from evote._folder.handed_over_marker import is_handed_over
-from evote._folder.log_writer_state import writer_lock
-from evote._folder.operations_journal import Journal
-from evote._folder.private_folder import private_folder
-from evote._folder.record_folder import ElectionFolder
-from evote._folder.restore_marker import restriction
-from evote._folder.spare_folder import (
-    SPARE_FILE,
-    SPARE_MARK,
-    configured_spare,
-    copy_log_head,
-    read_log_head,
-    verify_spare_not_ahead,
-    writable_spare,
-)
-from evote.box import locks
-from evote.box.election_phase import Phase, phase_of
-from evote.box.integrity_problem_types import AlertKind
-from evote.box.rollback_detection import HighWaterMark
-from evote.box.shared_box_resources import BoxContext
-from evote.box.stores.ballot_sealing_key import SlotKeyFiles, mark_spare, slot_keys_in
 from evote.errors import StorageError
+from evote.office.box import locks
+from evote.office.box.election_phase import Phase, phase_of
+from evote.office.box.integrity_problem_types import AlertKind
+from evote.office.box.rollback_detection import HighWaterMark
+from evote.office.box.shared_box_resources import BoxContext
+from evote.office.box.stores.ballot_sealing_key import SlotKeyFiles, mark_spare, slot_keys_in
 from evote.office.remote.host_key import HostKey
 from evote.office.remote.key_changes import copy_key_changes
 from evote.office.remote.seat import advance_lock
@@ -49,6 +33,22 @@ from evote.office.remote.server_key import (
 from evote.office.remote.stored_state import exchange_folder, make_private_folder
 from evote.office.spare_erasure import erase_spare
 from evote.phrases import printable
+from evote.storage.election.file_closure_markers import is_destruction_requested, is_voter_data_purged
+from evote.storage.election.handed_over_marker import is_handed_over
+from evote.storage.election.log_writer_state import writer_lock
+from evote.storage.election.operations_journal import Journal
+from evote.storage.election.private_folder import private_folder
+from evote.storage.election.record_folder import ElectionFolder
+from evote.storage.election.restore_marker import restriction
+from evote.storage.election.spare_folder import (
+    SPARE_FILE,
+    SPARE_MARK,
+    configured_spare,
+    copy_log_head,
+    read_log_head,
+    verify_spare_not_ahead,
+    writable_spare,
+)
 from evote.storage.file_location_type import Location
 from evote.storage.files import is_file, is_folder, paths_in, write_durably
 from evote.storage.folder_or_address import checked_path

@@ -8,17 +8,17 @@ from __future__ import annotations
 
 from pathlib import Path
 
-from evote._folder.record_folder import ElectionFolder
-from evote._folder.replaced_folder import mark_replaced
-from evote._folder.spare_folder import (
+from evote.office.box.stores.ballot_sealing_key import SlotKeyFiles
+from evote.office.remote.stored_shares import erase_files
+from evote.storage.election.record_folder import ElectionFolder
+from evote.storage.election.replaced_folder import mark_replaced
+from evote.storage.election.spare_folder import (
     SPARE_FILE,
     configured_spare,
     is_restored_elsewhere,
     is_spare_away,
     writable_spare,
 )
-from evote.box.stores.ballot_sealing_key import SlotKeyFiles
-from evote.office.remote.stored_shares import erase_files
 from evote.storage.file_location_type import Location
 from evote.storage.files import remove_file, remove_tree
 

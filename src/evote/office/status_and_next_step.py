@@ -11,27 +11,17 @@ from contextlib import suppress
 from dataclasses import dataclass, replace
 from typing import Final, Literal, get_args
 
-from evote._folder.acts_awaiting_signatures import (
-    CLOSE,
-    MINUTES,
-    OPEN,
-    SEAL,
-    ActsFolder,
-    act_name,
-    amendment_name,
-    amendment_number,
-    paper_number,
-)
-from evote._folder.hosting_note import read_hosting_note
-from evote._folder.record_folder import fallback_count_folder
+from evote._core.manifest.candidate_checks import awaiting_candidates
+from evote._core.manifest.lot_drawing_model import DrawingSubject
+from evote._core.manifest.validation import undrawn
+from evote._core.record.keys import KeyRecord
+from evote._core.record.quorum_text import describe_need, names_at
+from evote._core.record.sealed_election_data import PublicElection
 from evote._internal.clock import Clock, system_clock
-from evote.box.election_phase import Phase
-from evote.box.store_consistency import verify_unchanged_since_sealing
 from evote.errors import REFUSALS, StateError
-from evote.manifest.candidate_checks import awaiting_candidates
-from evote.manifest.lot_drawing_model import DrawingSubject
-from evote.manifest.validation import undrawn
 from evote.office.act_withdrawal import office_command
+from evote.office.box.election_phase import Phase
+from evote.office.box.store_consistency import verify_unchanged_since_sealing
 from evote.office.ceremony.dealer_key_generation import describe_trustee_change
 from evote.office.ceremony.quorum_decryption_drill import position_of
 from evote.office.count.decryption_shares import SPARE_SHARE
@@ -42,9 +32,19 @@ from evote.office.lots.commit_reveal import DrawingTable, next_step
 from evote.office.setup.election_folder_creation import count_roll, roll_commitments
 from evote.office.setup.open_questions import titled_questions
 from evote.phrases import Phrase
-from evote.record.keys import KeyRecord
-from evote.record.quorum_text import describe_need, names_at
-from evote.record.sealed_election_data import PublicElection
+from evote.storage.election.acts_awaiting_signatures import (
+    CLOSE,
+    MINUTES,
+    OPEN,
+    SEAL,
+    ActsFolder,
+    act_name,
+    amendment_name,
+    amendment_number,
+    paper_number,
+)
+from evote.storage.election.hosting_note import read_hosting_note
+from evote.storage.election.record_folder import fallback_count_folder
 from evote.storage.file_location_type import Location
 
 _COMMANDS: Final[dict[NextStep, Phrase]] = {

@@ -10,9 +10,21 @@ from collections.abc import Mapping
 from dataclasses import dataclass
 from typing import Final
 
-from evote._folder.acts_awaiting_signatures import SEAL, ActsFolder, act_of_signature
-from evote._folder.record_folder import ElectionFolder
-from evote._folder.trustee_inbox import (
+from evote._core.crypto.signing import verify_signature
+from evote._core.encoding.canonical_document_base import Document
+from evote._core.protocol.drill_verification import drill_contexts, drill_seed, verify_drill_shares
+from evote._core.protocol.sum_verification import find_invalid_shares
+from evote._core.record import paths
+from evote._core.record.key_share import ShareCheck, ShareDestruction, verify_statement
+from evote._core.record.keys import DrillContribution, DrillShares, KeyRecord
+from evote._core.record.sealed_election_data import PublicElection
+from evote._core.record.signatures import ActSignature
+from evote._core.record.tally import DecryptionShare, Sum
+from evote.errors import REFUSALS, StateError, VerificationError
+from evote.office.ceremony.quorum_decryption_drill import position_of
+from evote.storage.election.acts_awaiting_signatures import SEAL, ActsFolder, act_of_signature
+from evote.storage.election.record_folder import ElectionFolder
+from evote.storage.election.trustee_inbox import (
     CHECKED,
     DESTROYED,
     DRILL_CONTRIBUTION,
@@ -20,17 +32,6 @@ from evote._folder.trustee_inbox import (
     inbox_folder,
     share_name,
 )
-from evote.crypto.signing import verify_signature
-from evote.encoding.canonical_document_base import Document
-from evote.errors import REFUSALS, StateError, VerificationError
-from evote.office.ceremony.quorum_decryption_drill import position_of
-from evote.protocol.drill_verification import drill_contexts, drill_seed, verify_drill_shares
-from evote.protocol.sum_verification import find_invalid_shares
-from evote.record import DecryptionShare, Sum, paths
-from evote.record.key_share import ShareCheck, ShareDestruction, verify_statement
-from evote.record.keys import DrillContribution, DrillShares, KeyRecord
-from evote.record.sealed_election_data import PublicElection
-from evote.record.signatures import ActSignature
 from evote.storage.file_location_type import Location
 from evote.storage.files import is_file, read_bounded, read_document
 from evote.verify.claims.remaining_key_shares_check import Availability, share_availability

@@ -13,19 +13,18 @@ from contextlib import nullcontext, suppress
 from dataclasses import dataclass, field
 from typing import Final
 
-from evote._folder.file_repair import damaged_file_error
-from evote._folder.manifest_draft_file import DRAFT_FILE, read_draft
-from evote._folder.operations_journal import SERVICE
-from evote._folder.received_copy import COPIED, verify_no_links, verify_not_shared, verify_safe_to_use
-from evote._folder.record_folder import MAX_FILE_BYTES, ElectionFolder, max_file_bytes
-from evote._folder.trustee_inbox import DRILL_CONTRIBUTION, DRILL_SHARES, INBOX, inbox_folder
-from evote._folder.unsealed_key_record_reader import CEREMONY_FILES, CIRCLE_FILES, ceremony_folder
+from evote._core.encoding.canonical_document_base import Document
+from evote._core.record import paths
+from evote._core.record.key_share import KeyShareFile
+from evote._core.record.key_verification import verify_key_record
+from evote._core.record.keys import DrillContribution, KeyRecord
+from evote._core.record.signed_acts import Seal
+from evote._core.record.tally import DecryptionShare
 from evote._internal.clock import Clock, system_clock
 from evote._internal.progress import with_progress
-from evote.box import locks
-from evote.encoding.canonical_document_base import Document
 from evote.errors import REFUSALS, BoardInconsistency, CouldNotCheck, EvoteError, StateError, WrongFile
 from evote.notices import notice
+from evote.office.box import locks
 from evote.office.ceremony.dealer_key_generation import dealing_lock, read_circle, save_deal, superseded_keys
 from evote.office.ceremony.share_handover import read_share_files
 from evote.office.count.remarks_for_minutes import Remarks
@@ -34,10 +33,18 @@ from evote.office.trustee.decisions import add_decisions, decisions_file, has_de
 from evote.office.trustee.unrecorded_acts import complete_proposed_minutes
 from evote.office.trustee_file_checks import DEALT_KEYS, InboxValidator
 from evote.phrases import Phrase, printable
-from evote.record import DecryptionShare, Seal, paths
-from evote.record.key_share import KeyShareFile
-from evote.record.key_verification import verify_key_record
-from evote.record.keys import DrillContribution, KeyRecord
+from evote.storage.election.file_repair import damaged_file_error
+from evote.storage.election.manifest_draft_file import DRAFT_FILE, read_draft
+from evote.storage.election.operations_journal import SERVICE
+from evote.storage.election.received_copy import (
+    COPIED,
+    verify_no_links,
+    verify_not_shared,
+    verify_safe_to_use,
+)
+from evote.storage.election.record_folder import MAX_FILE_BYTES, ElectionFolder, max_file_bytes
+from evote.storage.election.trustee_inbox import DRILL_CONTRIBUTION, DRILL_SHARES, INBOX, inbox_folder
+from evote.storage.election.unsealed_key_record_reader import CEREMONY_FILES, CIRCLE_FILES, ceremony_folder
 from evote.storage.file_location_type import Location, is_within, name_below
 from evote.storage.files import (
     FolderEntry,

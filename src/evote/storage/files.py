@@ -19,7 +19,7 @@ from itertools import islice
 from pathlib import Path
 from typing import BinaryIO, Final, Generic, LiteralString, NamedTuple, TypeVar, cast
 
-from evote.encoding.canonical_document_base import Document
+from evote._core.encoding.canonical_document_base import Document
 from evote.errors import EncodingError, StorageError, WrongFile, concerning, is_about_the_file, storage_error
 from evote.notices import leave_alone
 from evote.phrases import printable

@@ -15,8 +15,8 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Annotated, Final, Literal, TypeVar
 
-from evote.encoding.canonical_document_base import Document
-from evote.encoding.fields import Field
+from evote._core.encoding.canonical_document_base import Document
+from evote._core.encoding.fields import Field
 from evote.errors import CouldNotCheck, EncodingError, ParameterError, StateError, reason_of
 from evote.phrases import printable
 from evote.storage.folder import FolderStorage, sync_folder

@@ -9,7 +9,7 @@ from __future__ import annotations
 from contextlib import suppress
 from typing import Final
 
-from evote.crypto.signed_notes import (
+from evote._core.crypto.signed_notes import (
     AnySigner,
     NamedSigner,
     signer_from_text,

@@ -17,9 +17,9 @@ from functools import lru_cache
 from pathlib import Path
 from typing import Any, BinaryIO, Final, LiteralString, NoReturn, cast
 
+from evote._core.record.possible_names import could_be_in_archive, could_be_in_record
 from evote.errors import VerificationError
 from evote.phrases import printable
-from evote.record.possible_names import could_be_in_archive, could_be_in_record
 from evote.storage.file_location_type import Location, StoragePath
 from evote.storage.files import change_stamp, open_plain, unreadable
 from evote.storage.interface import FileInfo, FileKind, Storage

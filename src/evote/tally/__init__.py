@@ -20,7 +20,7 @@
 Spec: SUM, SHR, RES
 """
 
-from evote.protocol.tally import TallyResult, VerifiedSums, add_ballots
+from evote._core.protocol.tally import TallyResult, VerifiedSums, add_ballots
 from evote.tally.combine import open_sums
 from evote.tally.decrypt import MemoryUsageLog, ShareUsageLog, decrypt_sums
 from evote.tally.published import read_outcomes, read_result

@@ -10,16 +10,16 @@ from collections.abc import Iterable, Iterator, Sequence
 from itertools import combinations, islice
 from typing import Final
 
-from evote.crypto.big_integer_arithmetic import mpz
-from evote.crypto.shamir import Quorum, combine_shares, root_from_combination
+from evote._core.crypto.big_integer_arithmetic import mpz
+from evote._core.crypto.shamir import Quorum, combine_shares, root_from_combination
+from evote._core.proofs.decrypted_sum_verification import decode_counts, open_with_root
+from evote._core.protocol.sum_verification import VerifiedClosing, needs_opening, opening_statement
+from evote._core.protocol.tally import TallyResult, VerifiedSums, verify_shares
+from evote._core.record.keys import KeyRecord
+from evote._core.record.quorum_text import describe_need
+from evote._core.record.sealed_election_data import PublicElection, verify_usable
+from evote._core.record.tally import DecryptionShare, Result, Sum
 from evote.errors import InvalidProof, ProtocolError, StateError, verify_type
-from evote.proofs.decrypted_sum_verification import decode_counts, open_with_root
-from evote.protocol.sum_verification import VerifiedClosing, needs_opening, opening_statement
-from evote.protocol.tally import TallyResult, VerifiedSums, verify_shares
-from evote.record.keys import KeyRecord
-from evote.record.quorum_text import describe_need
-from evote.record.sealed_election_data import PublicElection, verify_usable
-from evote.record.tally import DecryptionShare, Result, Sum
 
 MAX_QUORUMS: Final = 1024
 """How many quorums are tried for one sum. One forged share takes at most 201, under the largest key policy."""

@@ -9,12 +9,12 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import TypeVar
 
-from evote.encoding.canonical_document_base import Document
+from evote._core.encoding.canonical_document_base import Document
+from evote._core.protocol.tally import TallyResult
+from evote._core.record import paths
+from evote._core.record.sealed_election_data import PublicElection
+from evote._core.record.tally import AnyOutcome, DecryptionShare, Result, Sum, outcome_kind
 from evote.errors import NoRecord, TooEarly, VerificationError, verify_type
-from evote.protocol.tally import TallyResult
-from evote.record import paths
-from evote.record.sealed_election_data import PublicElection
-from evote.record.tally import AnyOutcome, DecryptionShare, Result, Sum, outcome_kind
 
 _Document = TypeVar("_Document", bound=Document)
 

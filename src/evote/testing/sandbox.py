@@ -18,17 +18,17 @@ from typing import Final, Self, cast
 from urllib.parse import quote
 from uuid import UUID
 
-from evote._folder.time_note import skip_to
+from evote._core.encoding.times import posix_seconds
+from evote._core.manifest.draft import Draft
+from evote._core.record.ballot_reference import Receipt
 from evote._internal.clock import system_clock
 from evote.ballot.choice import Choice
 from evote.ballot.encrypt import encrypt_ballot
 from evote.board import gaps
 from evote.board.api import context_of
-from evote.encoding.times import posix_seconds
 from evote.errors import EvoteError, ParameterError, StateError, verify_type
-from evote.manifest import Draft
 from evote.office.remote.host_key import HostKey
-from evote.record.ballot_reference import Receipt
+from evote.storage.election.time_note import skip_to
 from evote.storage.files import make_folder
 from evote.testing.simulated_trustees import SimulatedTrustees
 from evote.web._hosting.backup.folders import real_path

@@ -11,10 +11,9 @@ from functools import reduce
 from pathlib import Path
 from typing import Final
 
-from evote._folder.file_closure_markers import is_destruction_requested
-from evote._folder.unsealed_key_record_reader import KEYS_FILE
+from evote._core.crypto.password_encryption import TOY_COST
+from evote._core.record.keys import KeyRecord
 from evote.board.api import Board, context_of
-from evote.crypto.password_encryption import TOY_COST
 from evote.keys.dealer import deal_keys
 from evote.keys.share_encryption import open_key_share, seal_key_share
 from evote.office.ceremony.share_files import read_share_file
@@ -26,7 +25,8 @@ from evote.office.trustee.device import TrusteeDevice
 from evote.office.trustee.duties import Need
 from evote.office.trustee.preparation import prepare_duty
 from evote.office.trustee.task import Task, facts_of, meet_need, updated
-from evote.record.keys import KeyRecord
+from evote.storage.election.file_closure_markers import is_destruction_requested
+from evote.storage.election.unsealed_key_record_reader import KEYS_FILE
 from evote.storage.file_location_type import Location
 from evote.storage.files import is_file, write_durably
 

@@ -22,8 +22,8 @@ from typing import TYPE_CHECKING
 from evote._internal.lazy_imports import lazy_exports
 
 if TYPE_CHECKING:
-    from evote.protocol.sum_verification import VerifiedClosing
-    from evote.protocol.tally import verify_tally
+    from evote._core.protocol.sum_verification import VerifiedClosing
+    from evote._core.protocol.tally import verify_tally
     from evote.verify.audit import audit_record, verify_closing, verify_record
     from evote.verify.claims.reference_check import check_reference
     from evote.verify.local_workers import local_engine
@@ -50,11 +50,11 @@ _HOMES = {
     "evote.verify.parallel.engine": ["Engine"],
     "evote.verify.report": ["Finding", "Report"],
     "evote.verify.parallel.cache": ["VerificationCache"],
-    "evote.protocol.sum_verification": ["VerifiedClosing"],
+    "evote._core.protocol.sum_verification": ["VerifiedClosing"],
     "evote.verify.options_and_state": ["VerifyOptions"],
     "evote.verify.audit": ["audit_record", "verify_closing", "verify_record"],
     "evote.verify.claims.reference_check": ["check_reference"],
     "evote.verify.local_workers": ["local_engine"],
-    "evote.protocol.tally": ["verify_tally"],
+    "evote._core.protocol.tally": ["verify_tally"],
 }
 __getattr__ = lazy_exports(__name__, _HOMES)

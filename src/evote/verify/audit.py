@@ -11,10 +11,23 @@ from __future__ import annotations
 from contextlib import nullcontext, suppress
 from dataclasses import replace
 
-from evote._folder.acts_awaiting_signatures import MINUTES
-from evote._folder.log_reader import LogReader
-from evote._folder.packed_record import open_if_packed
-from evote._folder.record_folder import RecordFolder, UnverifiedRecord
+from evote._core.manifest.sealed_manifest import LaterFormat
+from evote._core.manifest.validation import verify_manifest
+from evote._core.protocol.drill_verification import verify_drill
+from evote._core.protocol.encrypted_unit_totals import empty_tallies, verify_ballots_fit_roll
+from evote._core.protocol.minutes_derivation import MinutesContext
+from evote._core.protocol.paper_count import add_paper
+from evote._core.protocol.sum_verification import ClosingPoint, VerifiedClosing, expected_sums, mark_verified
+from evote._core.record import paths
+from evote._core.record.amendments import CANCELLED
+from evote._core.record.checkpoint import Checkpoint
+from evote._core.record.key_verification import verify_key_record
+from evote._core.record.keys import Drill
+from evote._core.record.log_entry import Kind
+from evote._core.record.sealed_election_data import PublicElection, election_id, verify_digests
+from evote._core.record.setup_verification import verify_seal
+from evote._core.record.signed_acts import Closing, MinutesAct, Opening, Seal
+from evote._core.record.tally import Sum
 from evote.errors import (
     CouldNotCheck,
     EncodingError,
@@ -24,23 +37,12 @@ from evote.errors import (
     VerificationError,
     reason_of,
 )
-from evote.manifest.sealed_manifest import LaterFormat
-from evote.manifest.validation import verify_manifest
 from evote.notices import collect_notices
 from evote.phrases import Phrase
-from evote.protocol.drill_verification import verify_drill
-from evote.protocol.encrypted_unit_totals import empty_tallies, verify_ballots_fit_roll
-from evote.protocol.minutes_derivation import MinutesContext
-from evote.protocol.paper_count import add_paper
-from evote.protocol.sum_verification import ClosingPoint, VerifiedClosing, expected_sums, mark_verified
-from evote.record import Drill, Seal, Sum, paths
-from evote.record.amendments import CANCELLED
-from evote.record.checkpoint import Checkpoint
-from evote.record.key_verification import verify_key_record
-from evote.record.log_entry import Kind
-from evote.record.sealed_election_data import PublicElection, election_id, verify_digests
-from evote.record.setup_verification import verify_seal
-from evote.record.signed_acts import Closing, MinutesAct, Opening
+from evote.storage.election.acts_awaiting_signatures import MINUTES
+from evote.storage.election.log_reader import LogReader
+from evote.storage.election.packed_record import open_if_packed
+from evote.storage.election.record_folder import RecordFolder, UnverifiedRecord
 from evote.storage.file_location_type import RecordSource
 from evote.storage.tar_storage import is_on_disk
 from evote.verify.dkg_statement_check import audit_circle

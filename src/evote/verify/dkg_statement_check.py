@@ -6,10 +6,10 @@ Spec: ACT-1, DKG-9, REC-6
 
 from __future__ import annotations
 
+from evote._core.protocol.seal_verification import verify_sealed_circle
+from evote._core.record import paths
+from evote._core.record.keys import CircleRecord, KeyRecord
 from evote.phrases import Phrase
-from evote.protocol.seal_verification import verify_sealed_circle
-from evote.record import paths
-from evote.record.keys import CircleRecord, KeyRecord
 from evote.verify.options_and_state import AuditState
 from evote.verify.report import Report, Step
 

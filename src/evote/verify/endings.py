@@ -9,12 +9,12 @@ from __future__ import annotations
 from dataclasses import replace
 from typing import Final
 
+from evote._core.protocol.sum_verification import expected_sums
+from evote._core.record import paths
+from evote._core.record.amendments import Amendment
+from evote._core.record.log_entry import Kind
+from evote._core.record.operations_audit_log import MINUTE, Event
 from evote.errors import VerificationError
-from evote.protocol.sum_verification import expected_sums
-from evote.record import paths
-from evote.record.amendments import Amendment
-from evote.record.log_entry import Kind
-from evote.record.operations_audit_log import MINUTE, Event
 from evote.verify.options_and_state import AuditState
 from evote.verify.report import Report
 from evote.verify.tally_checks import audit_sums

@@ -9,15 +9,15 @@ from __future__ import annotations
 import hashlib
 from collections.abc import Container, Iterator
 
-from evote._folder.acts_awaiting_signatures import CLOSE, OPEN, amendment_name
-from evote._folder.operations_journal import election_detail, read_chain
+from evote._core.record import paths
+from evote._core.record.amendments import Amendment
+from evote._core.record.log_entry import Kind
+from evote._core.record.operations_audit_log import ABANDONED, withdrawal
+from evote._core.record.signatures import SignedAct
 from evote.errors import BoardInconsistency, VerificationError
 from evote.phrases import printable_prose
-from evote.record import paths
-from evote.record.amendments import Amendment
-from evote.record.log_entry import Kind
-from evote.record.operations_audit_log import ABANDONED, withdrawal
-from evote.record.signatures import SignedAct
+from evote.storage.election.acts_awaiting_signatures import CLOSE, OPEN, amendment_name
+from evote.storage.election.operations_journal import election_detail, read_chain
 from evote.verify.endings import COUNTED, verify_abandonment
 from evote.verify.options_and_state import AuditState
 from evote.verify.report import Report

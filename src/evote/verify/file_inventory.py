@@ -15,13 +15,13 @@ from contextlib import suppress
 from dataclasses import replace
 from typing import Final
 
-from evote._folder.record_folder import MAX_FILE_BYTES, RecordFolder
+from evote._core.record import paths
+from evote._core.record.log_entry import Kind
+from evote._core.record.log_tiles import CHECKPOINT, is_tile_path
+from evote._core.record.sealed_election_data import PublicElection
 from evote.errors import BoardInconsistency, CouldNotCheck, VerificationError, WrongFile
 from evote.phrases import Phrase
-from evote.record import paths
-from evote.record.log_entry import Kind
-from evote.record.log_tiles import CHECKPOINT, is_tile_path
-from evote.record.sealed_election_data import PublicElection
+from evote.storage.election.record_folder import MAX_FILE_BYTES, RecordFolder
 from evote.storage.file_location_type import name_below
 from evote.storage.files import digest_bounded, exists, holds, is_link, walk_files
 from evote.verify.report import Finding, Report, Step

@@ -9,10 +9,10 @@ from __future__ import annotations
 from contextlib import suppress
 from dataclasses import replace
 
-from evote._folder.packed_record import open_if_packed
-from evote._folder.record_folder import RecordFolder
+from evote._core.record.checkpoint import Checkpoint
 from evote.errors import REFUSALS, CouldNotCheck, StateError
-from evote.record.checkpoint import Checkpoint
+from evote.storage.election.packed_record import open_if_packed
+from evote.storage.election.record_folder import RecordFolder
 from evote.storage.file_location_type import RecordSource
 from evote.storage.tar_storage import is_on_disk
 from evote.verify.audit import audit_record

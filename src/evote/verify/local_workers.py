@@ -10,10 +10,10 @@ from collections.abc import Iterator
 from contextlib import ExitStack, contextmanager
 from pathlib import Path
 
+from evote._core.crypto.thread_pool import thread_limit
 from evote._internal.cpu_count import free_cores
 from evote._internal.host_process import can_start_python
 from evote._internal.process_pool import RespawningPool
-from evote.crypto.thread_pool import thread_limit
 from evote.storage.file_location_type import Location
 from evote.storage.tar_storage import is_on_disk
 from evote.verify.options_and_state import VerifyOptions

@@ -12,13 +12,13 @@ from dataclasses import dataclass, field, replace
 from tempfile import SpooledTemporaryFile
 from typing import Final, Self
 
-from evote._folder.log_reader import Bundle, LogPrefix, LogReader
+from evote._core.protocol.ballot_verification import BallotFinding, find_duplicates
+from evote._core.protocol.encrypted_unit_totals import Tallies, UnitTally, empty_tallies
+from evote._core.record.log_entry import Kind
+from evote._core.record.sealed_election_data import PublicElection
 from evote.errors import REFUSALS, CouldNotCheck, EncodingError, VerificationError
 from evote.phrases import Phrase
-from evote.protocol.ballot_verification import BallotFinding, find_duplicates
-from evote.protocol.encrypted_unit_totals import Tallies, UnitTally, empty_tallies
-from evote.record.log_entry import Kind
-from evote.record.sealed_election_data import PublicElection
+from evote.storage.election.log_reader import Bundle, LogPrefix, LogReader
 from evote.storage.file_location_type import StoragePath
 from evote.storage.tar_storage import is_on_disk
 from evote.verify.parallel.cache import (

@@ -9,8 +9,8 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from typing import Final
 
-from evote.manifest.lot_drawing_model import Drawing, DrawingSubject, announcements_digest
-from evote.manifest.model import Election
+from evote._core.manifest.lot_drawing_model import Drawing, DrawingSubject, announcements_digest
+from evote._core.manifest.model import Election
 from evote.phrases import Phrase
 
 SAME_ORDER: Final = "Même ordre que / same order as: "

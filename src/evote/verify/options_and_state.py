@@ -8,16 +8,16 @@ from __future__ import annotations
 
 from dataclasses import dataclass, field
 
-from evote._folder.record_folder import RecordFolder
-from evote.manifest.lot_drawing_model import Drawing
-from evote.protocol.encrypted_unit_totals import Tallies
-from evote.protocol.sum_verification import ClosingPoint
-from evote.record.checkpoint import Checkpoint
-from evote.record.log_entry import Kind
-from evote.record.paper import PaperAct
-from evote.record.sealed_election_data import PublicElection
-from evote.record.signed_acts import BallotsHead, Closing, MinutesAct, Opening
-from evote.record.tally import AnyOutcome
+from evote._core.manifest.lot_drawing_model import Drawing
+from evote._core.protocol.encrypted_unit_totals import Tallies
+from evote._core.protocol.sum_verification import ClosingPoint
+from evote._core.record.checkpoint import Checkpoint
+from evote._core.record.log_entry import Kind
+from evote._core.record.paper import PaperAct
+from evote._core.record.sealed_election_data import PublicElection
+from evote._core.record.signed_acts import BallotsHead, Closing, MinutesAct, Opening
+from evote._core.record.tally import AnyOutcome
+from evote.storage.election.record_folder import RecordFolder
 from evote.verify.parallel.cache import Certificate, VerificationCache
 from evote.verify.parallel.engine import Engine
 

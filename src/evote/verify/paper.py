@@ -6,12 +6,12 @@ Spec: PAP-3 to PAP-5, BRD-9
 
 from __future__ import annotations
 
-from evote._folder.acts_awaiting_signatures import paper_name
+from evote._core.protocol.paper_count import verify_paper_act
+from evote._core.record import paths
+from evote._core.record.log_entry import Kind
+from evote._core.record.paper import PaperAct
 from evote.errors import BoardInconsistency
-from evote.protocol.paper_count import verify_paper_act
-from evote.record import paths
-from evote.record.log_entry import Kind
-from evote.record.paper import PaperAct
+from evote.storage.election.acts_awaiting_signatures import paper_name
 from evote.verify.endings import COUNTED
 from evote.verify.event_chain_check import verify_not_withdrawn
 from evote.verify.options_and_state import AuditState

@@ -10,13 +10,12 @@ from collections.abc import Iterable, Iterator, Sequence
 from itertools import pairwise, zip_longest
 from typing import Final
 
-from evote.manifest import Manifest
-from evote.manifest.contests import title_with_college
+from evote._core.manifest.contests import title_with_college
+from evote._core.manifest.sealed_manifest import Manifest
+from evote._core.record.paper import PaperAct, PaperContest
+from evote._core.record.sealed_election_data import PublicElection
+from evote._core.record.signed_acts import Closing
 from evote.phrases import Joined, Phrase, utc
-from evote.record import PaperContest
-from evote.record.paper import PaperAct
-from evote.record.sealed_election_data import PublicElection
-from evote.record.signed_acts import Closing
 
 EXCEPT_PAPER: Final = Phrase("Verified, except for the paper ballots.")
 

@@ -13,9 +13,9 @@ from dataclasses import dataclass, field
 from time import monotonic
 from typing import Final, Literal, LiteralString
 
+from evote._core.record.amendments import CANCELLED
 from evote.errors import REFUSALS, EvoteError, TooEarly, VerificationError
 from evote.phrases import Phrase, printable
-from evote.record.amendments import CANCELLED
 from evote.verify.paper_text import EXCEPT_PAPER
 
 Stage = Literal["nothing", "sealed", "open", "closed", "end"]

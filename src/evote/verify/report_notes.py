@@ -10,18 +10,18 @@ from collections.abc import Iterator, Mapping
 from itertools import pairwise
 from typing import Final
 
-from evote.manifest import Manifest
-from evote.manifest.candidate_checks import undeclared_none_of_the_above
-from evote.manifest.motion_answer_recognition import abstention_options
-from evote.manifest.voter_anonymity_check import FEW, describe_exposed_voters
-from evote.params import LEGACY_PARAMETERS
+from evote._core.manifest.candidate_checks import undeclared_none_of_the_above
+from evote._core.manifest.motion_answer_recognition import abstention_options
+from evote._core.manifest.sealed_manifest import Manifest
+from evote._core.manifest.voter_anonymity_check import FEW, describe_exposed_voters
+from evote._core.params import LEGACY_PARAMETERS
+from evote._core.record import paths
+from evote._core.record.exposed_key import KeyState, exposed_key_notice
+from evote._core.record.reseal_and_amendment_incidents import Incident, incidents
+from evote._core.record.tally import AnyOutcome, Result
+from evote._core.seats.elected_candidates import double_mandates
+from evote._core.seats.list_election import describe_seats_not_passed_on
 from evote.phrases import Phrase, printable_prose, utc
-from evote.record import Result, paths
-from evote.record.exposed_key import KeyState, exposed_key_notice
-from evote.record.reseal_and_amendment_incidents import Incident, incidents
-from evote.record.tally import AnyOutcome
-from evote.seats.elected_candidates import double_mandates
-from evote.seats.list_election import describe_seats_not_passed_on
 from evote.verify.lot_drawing_summary import describe_drawings
 from evote.verify.options_and_state import AuditState
 from evote.verify.report import Report

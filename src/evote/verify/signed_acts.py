@@ -11,22 +11,30 @@ from dataclasses import replace
 from itertools import pairwise
 from typing import LiteralString
 
-from evote._folder.record_folder import RecordFolder
-from evote._folder.witness.quorum import count_cosignatures, verify_cosigned
+from evote._core.crypto.signed_notes import NoteKey
+from evote._core.crypto.signing import verify_signature
+from evote._core.manifest.sealed_manifest import Manifest
+from evote._core.manifest.timetable import Timetable
+from evote._core.protocol.encrypted_unit_totals import UnitTally, verify_marks
+from evote._core.protocol.sum_verification import ClosingPoint
+from evote._core.record import paths
+from evote._core.record.amendments import BEFORE_CLOSING, Amendment
+from evote._core.record.log_entry import Kind
+from evote._core.record.log_tiles import CHECKPOINT
+from evote._core.record.sealed_election_data import PublicElection
+from evote._core.record.signatures import SignedAct, verify_signed_act
+from evote._core.record.signed_acts import (
+    BallotsHead,
+    Closing,
+    ContestTurnout,
+    Opening,
+    RegisterAct,
+    turnout_span,
+)
 from evote._internal.translatable_count_phrases import ballots_in_words, marks_in_words
-from evote.crypto.signed_notes import NoteKey
-from evote.crypto.signing import verify_signature
 from evote.errors import BoardInconsistency, TallyMismatch, VerificationError
-from evote.manifest import Manifest, Timetable
-from evote.protocol.encrypted_unit_totals import UnitTally, verify_marks
-from evote.protocol.sum_verification import ClosingPoint
-from evote.record import paths
-from evote.record.amendments import BEFORE_CLOSING, Amendment
-from evote.record.log_entry import Kind
-from evote.record.log_tiles import CHECKPOINT
-from evote.record.sealed_election_data import PublicElection
-from evote.record.signatures import SignedAct, verify_signed_act
-from evote.record.signed_acts import BallotsHead, Closing, ContestTurnout, Opening, RegisterAct, turnout_span
+from evote.storage.election.record_folder import RecordFolder
+from evote.storage.election.witness.quorum import count_cosignatures, verify_cosigned
 from evote.verify.report import Report, Step
 
 

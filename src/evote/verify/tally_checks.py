@@ -9,14 +9,12 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from functools import partial
 
-from evote._folder.record_folder import RecordFolder
-from evote.errors import TallyMismatch, VerificationError
-from evote.manifest.contests import AnyContest
-from evote.manifest.lot_drawing_model import Drawing
-from evote.protocol.minutes_derivation import MinutesContext, derive_minutes, key_holders
-from evote.protocol.outcome_derivation import counting_order, derive_outcome
-from evote.protocol.record_building.acts import file_digests, minutes_digests
-from evote.protocol.sum_verification import (
+from evote._core.manifest.contests import AnyContest
+from evote._core.manifest.lot_drawing_model import Drawing
+from evote._core.protocol.minutes_derivation import MinutesContext, derive_minutes, key_holders
+from evote._core.protocol.outcome_derivation import counting_order, derive_outcome
+from evote._core.protocol.record_building.acts import file_digests, minutes_digests
+from evote._core.protocol.sum_verification import (
     ContestCount,
     count_contests,
     find_invalid_shares,
@@ -25,12 +23,14 @@ from evote.protocol.sum_verification import (
     verify_quorum,
     verify_result,
 )
-from evote.record import DecryptionShare, Result, Sum, paths
-from evote.record.key_share import ShareDestruction, verify_statement
-from evote.record.minutes import KeyHolder, minutes_kind
-from evote.record.sealed_election_data import PublicElection
-from evote.record.signed_acts import Closing, End, FileDigest, MinutesAct
-from evote.record.tally import AnyOutcome
+from evote._core.record import paths
+from evote._core.record.key_share import ShareDestruction, verify_statement
+from evote._core.record.minutes import KeyHolder, minutes_kind
+from evote._core.record.sealed_election_data import PublicElection
+from evote._core.record.signed_acts import Closing, End, FileDigest, MinutesAct
+from evote._core.record.tally import AnyOutcome, DecryptionShare, Result, Sum
+from evote.errors import TallyMismatch, VerificationError
+from evote.storage.election.record_folder import RecordFolder
 from evote.verify.file_inventory import file_digest
 from evote.verify.report import Step
 from evote.verify.signed_acts import verify_bureau_signatures

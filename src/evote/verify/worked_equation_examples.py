@@ -11,17 +11,18 @@ from __future__ import annotations
 from collections.abc import Callable, Iterator
 from typing import Final
 
-from evote.crypto.big_integer_arithmetic import mpz, power
-from evote.crypto.fixed_base_exponentiation import plain_power
-from evote.crypto.merkle import leaf_hash, root_of
-from evote.crypto.paillier_public_key import verification_base
+from evote._core.crypto.big_integer_arithmetic import mpz, power
+from evote._core.crypto.fixed_base_exponentiation import plain_power
+from evote._core.crypto.merkle import leaf_hash, root_of
+from evote._core.crypto.paillier_public_key import verification_base
+from evote._core.proofs.ballot_validity import SelectionProof, SelectionStatement, selection_challenge
+from evote._core.proofs.decrypted_sum_verification import decode_counts
+from evote._core.proofs.decryption import DecryptionProof, DecryptionStatement, decryption_challenge
+from evote._core.protocol.sum_verification import expected_sums, needs_opening, opening_statement, share_item
+from evote._core.record import paths
+from evote._core.record.ballot import Ballot
+from evote._core.record.tally import DecryptionShare, Result, Sum
 from evote.errors import REFUSALS
-from evote.proofs.ballot_validity import SelectionProof, SelectionStatement, selection_challenge
-from evote.proofs.decrypted_sum_verification import decode_counts
-from evote.proofs.decryption import DecryptionProof, DecryptionStatement, decryption_challenge
-from evote.protocol.sum_verification import expected_sums, needs_opening, opening_statement, share_item
-from evote.record import DecryptionShare, Result, Sum, paths
-from evote.record.ballot import Ballot
 from evote.verify.file_inventory import file_digest
 from evote.verify.options_and_state import AuditState
 from evote.verify.report import Report

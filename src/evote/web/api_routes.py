@@ -16,11 +16,11 @@ from fastapi import APIRouter, Path
 from starlette.requests import Request
 from starlette.responses import PlainTextResponse, Response
 
+from evote._core.encoding.base64url import encode_base64url
+from evote._core.record import paths
+from evote._core.record.ballot_reference import Receipt, parse_code
+from evote._core.record.log_tiles import CHECKPOINT
 from evote.ballot.receipt_qr_code import reference_url
-from evote.encoding.base64url import encode_base64url
-from evote.record import paths
-from evote.record.ballot_reference import Receipt, parse_code
-from evote.record.log_tiles import CHECKPOINT
 from evote.verify.file_inventory import is_known_file
 from evote.web import schemas
 from evote.web.document_response import REVALIDATE, has_cached

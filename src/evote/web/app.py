@@ -20,11 +20,11 @@ from starlette.datastructures import Headers, MutableHeaders
 from starlette.exceptions import HTTPException
 from starlette.types import ASGIApp, Lifespan, Message, Receive, Scope, Send
 
+from evote._core.record.ballot import Ballot
 from evote.ballot.receipt_qr_code import base_url
 from evote.board.api import Board
-from evote.box import BallotBox
 from evote.errors import EvoteError, ParameterError
-from evote.record.ballot import Ballot
+from evote.office.box.service import BallotBox
 from evote.storage.file_location_type import LocationLike
 from evote.web import api_routes
 from evote.web._board.box import BoardBox

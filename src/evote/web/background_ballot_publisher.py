@@ -16,9 +16,9 @@ from typing import Any, Final
 import anyio
 from anyio.to_thread import run_sync
 
-from evote.box import BallotBox
-from evote.box.stores.throttled_problem_logging import ClockJumpDetector, log_for_operator, log_if_slow
 from evote.errors import EvoteError, StorageError
+from evote.office.box.service import BallotBox
+from evote.office.box.stores.throttled_problem_logging import ClockJumpDetector, log_for_operator, log_if_slow
 
 log = logging.getLogger("evote.web")
 _SLOW_SECONDS: Final = 120.0

@@ -14,8 +14,8 @@ from typing import Final
 from starlette.requests import Request
 from starlette.responses import Response
 
-from evote.encoding.base64url import encode_base64url
-from evote.encoding.canonical_document_base import Document
+from evote._core.encoding.base64url import encode_base64url
+from evote._core.encoding.canonical_document_base import Document
 
 REVALIDATE: Final = "public, no-cache"
 _ZERO_WEIGHT: Final = re.compile(r"q=0(?:\.0*)?")

@@ -10,13 +10,13 @@ import io
 from functools import partial
 from typing import BinaryIO
 
-from evote._folder.record_folder import RecordFolder
-from evote.box import BallotBox
+from evote._core.record import paths
+from evote._core.record.checkpoint import Checkpoint
+from evote._core.record.log_tiles import MAX_ENTRY_BUNDLE_BYTES, narrow_tile, widen_path
 from evote.errors import NoRecord, ParameterError, TooEarly, WrongFile
+from evote.office.box.service import BallotBox
 from evote.phrases import printable
-from evote.record import paths
-from evote.record.checkpoint import Checkpoint
-from evote.record.log_tiles import MAX_ENTRY_BUNDLE_BYTES, narrow_tile, widen_path
+from evote.storage.election.record_folder import RecordFolder
 from evote.storage.file_location_type import LocationLike
 from evote.storage.files import open_plain
 from evote.web.errors import NotFound

@@ -21,9 +21,8 @@ from anyio.to_thread import run_sync
 from fastapi import Depends, Header
 from starlette.requests import Request
 
-from evote.box import Phase
-from evote.box.stores.throttled_problem_logging import log_for_operator
-from evote.encoding import decode_base64url
+from evote._core.encoding.base64url import decode_base64url
+from evote._core.record.sealed_election_data import PublicElection
 from evote.errors import (
     EncodingError,
     EvoteError,
@@ -32,7 +31,8 @@ from evote.errors import (
     StorageError,
     VerificationError,
 )
-from evote.record.sealed_election_data import PublicElection
+from evote.office.box.election_phase import Phase
+from evote.office.box.stores.throttled_problem_logging import log_for_operator
 from evote.web.document_response import ServedDocument
 from evote.web.errors import (
     VOTING_ERRORS,

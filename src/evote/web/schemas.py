@@ -9,14 +9,14 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Annotated, Any, Final, Literal
 
-from evote._folder.ballot_lookup import Presence, Waiting
-from evote._folder.closed_box import ClosingSigner
-from evote.box import Phase
-from evote.box.attendance_and_turnout import VoterStatus
-from evote.encoding.canonical_document_base import Part
-from evote.encoding.fields import Count, Field, Identifier, Text, Time, Title
-from evote.manifest.model import Mode
-from evote.record.ballot import Ballot
+from evote._core.encoding.canonical_document_base import Part
+from evote._core.encoding.fields import Count, Field, Identifier, Text, Time, Title
+from evote._core.manifest.model import Mode
+from evote._core.record.ballot import Ballot
+from evote.office.box.attendance_and_turnout import VoterStatus
+from evote.office.box.election_phase import Phase
+from evote.storage.election.ballot_lookup import Presence, Waiting
+from evote.storage.election.closed_box import ClosingSigner
 from evote.web.errors import (
     AnotherVoter,
     BodyTooLarge,

@@ -10,13 +10,13 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Any, BinaryIO, Protocol
 
-from evote._folder.ballot_lookup import FoundBallot, ReferenceVerdict
-from evote.box import Phase
-from evote.box.attendance_and_turnout import VoterStatus
+from evote._core.record.ballot import Slot
+from evote._core.record.ballot_reference import Receipt
+from evote._core.record.sealed_election_data import PublicElection
 from evote.languages import Language
-from evote.record.ballot import Slot
-from evote.record.ballot_reference import Receipt
-from evote.record.sealed_election_data import PublicElection
+from evote.office.box.attendance_and_turnout import VoterStatus
+from evote.office.box.election_phase import Phase
+from evote.storage.election.ballot_lookup import FoundBallot, ReferenceVerdict
 
 
 class ServedBox(Protocol):

@@ -30,14 +30,14 @@ from starlette.requests import ClientDisconnect, Request
 from starlette.responses import HTMLResponse, JSONResponse, Response
 from starlette.types import ASGIApp, Message, Receive, Scope, Send
 
+from evote._core.encoding.base64url import decode_base64url
+from evote._core.record.key_share import KeyShareFile
+from evote._core.record.tally import DecryptionShare
 from evote.board.api import Board
-from evote.encoding import decode_base64url
 from evote.errors import EncodingError, EvoteError
 from evote.languages import LANGUAGES, Language, translate
 from evote.office.remote.exchange import Exchange
 from evote.office.remote.refusal import ExchangeRefusal
-from evote.record import DecryptionShare
-from evote.record.key_share import KeyShareFile
 from evote.software import read_trustee_page
 from evote.web._board.exchange import BoardExchange
 from evote.web.app import SILENT, ResponseGuard

@@ -19,8 +19,8 @@ from django.core import mail
 from desk.combinations.plain_count import Count, Question
 from desk.combinations.plans import Plan
 from evote import verify_record
-from evote._folder.ballot_lookup import check_reference_in
-from evote._folder.record_folder import RecordFolder
+from evote.storage.election.ballot_lookup import check_reference_in
+from evote.storage.election.record_folder import RecordFolder
 from support.form_client import Tab, text_of
 from support.hosted_desk import mails_to
 from support.second_verifier import second_report

@@ -14,9 +14,9 @@ from starlette.types import ASGIApp
 from desk.combinations.plain_count import Question, Vote
 from desk.combinations.scenario import Elector
 from evote import Choice, PublicElection, Slot, encrypt_ballot
+from evote._core.encoding.base64url import encode_base64url
+from evote._core.manifest.contests import AnyContest
 from evote.credentials import Credential
-from evote.encoding.base64url import encode_base64url
-from evote.manifest.contests import AnyContest
 from support.authenticator import Authenticator
 from support.form_client import Tab
 from support.hosted_desk import mails_to

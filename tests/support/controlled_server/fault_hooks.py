@@ -27,9 +27,9 @@ from pathlib import Path
 
 import psycopg
 
-from evote.box import casting, scheduled_ballot_publishing, vote_opening_and_closing
+from evote._core.protocol.slot_key import SlotKey
+from evote.office.box import casting, scheduled_ballot_publishing, vote_opening_and_closing
 from evote.office.remote import advance
-from evote.protocol.slot_key import SlotKey
 from evote.standby import Lease
 from evote.storage import shared_connections
 from evote.storage.mirror.lookup import FileSystem

@@ -10,20 +10,13 @@ from pathlib import Path
 from unittest.mock import patch
 
 from evote import RecordFolder
-from evote.encoding.canonical_document_base import Part
+from evote._core.encoding.canonical_document_base import Part
 from evote.office.remote import advance
 from evote.software import software
 from evote.web._hosting import job_runner
 from evote.web._hosting.jobs import publish
 
-_PACKAGES = (
-    "evote._folder",
-    "evote.box",
-    "evote.office",
-    "evote.standby",
-    "evote.storage",
-    "evote.verify.claims",
-)
+_PACKAGES = ("evote.office", "evote.storage", "evote.verify.claims")
 _MODULES = (
     "voting_site.asgi",
     "voting_site.command",

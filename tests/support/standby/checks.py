@@ -9,8 +9,8 @@ from itertools import pairwise
 from pathlib import Path
 
 from evote import Receipt, RecordFolder
-from evote.crypto.merkle import leaf_hash, root_of
-from evote.record.checkpoint import Checkpoint
+from evote._core.crypto.merkle import leaf_hash, root_of
+from evote._core.record.checkpoint import Checkpoint
 from evote.verify import audit_record
 from support.second_verifier import second_report
 

@@ -7,7 +7,7 @@ import json
 import os
 from collections.abc import Iterator, Sequence
 
-from evote.crypto.hybrid_encryption import EncryptionKey
+from evote._core.crypto.hybrid_encryption import EncryptionKey
 from evote.standby import SharedFolder
 from evote.storage.mirror.rows import Row, _decrypt
 from support.shared_folders import sql

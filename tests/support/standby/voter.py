@@ -16,9 +16,9 @@ import httpx
 from benchmarks.first_hour.voter import _API_PAUSES, _PASSING, VoterError, _find, _token
 from bs4 import BeautifulSoup
 
+from evote._core.record.ballot import Slot
+from evote._core.record.sealed_election_data import PublicElection
 from evote.ballot import Choice, EncryptedBallot, encrypt_ballot
-from evote.record.ballot import Slot
-from evote.record.sealed_election_data import PublicElection
 from support.standby.checks import Acknowledgement, Observations
 from support.voter_client import check_receipt
 from support.waiting import DEADLINE

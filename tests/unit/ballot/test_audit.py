@@ -10,6 +10,11 @@ from dataclasses import replace
 
 import pytest
 
+from evote._core.crypto.signed_notes import NoteSigner
+from evote._core.manifest.answers import Answer
+from evote._core.manifest.ballot_encoding_plan import plan_ballot
+from evote._core.record.ballot import Slot
+from evote._core.record.sealed_election_data import PublicElection
 from evote.ballot import (
     AuditedBallot,
     BallotChecker,
@@ -20,12 +25,7 @@ from evote.ballot import (
     verify_ballot,
 )
 from evote.ballot.prepare import seed_stream
-from evote.crypto.signed_notes import NoteSigner
 from evote.errors import EvoteError
-from evote.manifest.answers import Answer
-from evote.manifest.ballot_encoding_plan import plan_ballot
-from evote.record.ballot import Slot
-from evote.record.sealed_election_data import PublicElection
 from fuzz.corpus import elections
 from support.questions import contest, question
 

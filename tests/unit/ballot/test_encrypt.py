@@ -5,13 +5,13 @@ import pickle
 
 import pytest
 
+from evote._core.crypto.fixed_base_exponentiation import plain_power
+from evote._core.crypto.merkle import leaf_hash
+from evote._core.record.ballot import Ballot, Slot
+from evote._core.record.ballot_reference import Receipt, short_code, sign_reference
+from evote._core.record.log_entry import Entry, Kind
 from evote.ballot import Choice, EncryptedBallot, encrypt_ballot
-from evote.crypto.fixed_base_exponentiation import plain_power
-from evote.crypto.merkle import leaf_hash
 from evote.errors import FaultyBoard, ParameterError, VerificationError
-from evote.record.ballot import Ballot, Slot
-from evote.record.ballot_reference import Receipt, short_code, sign_reference
-from evote.record.log_entry import Entry, Kind
 from support.simulator import CLOSES, OPENS, World, audit_ballots, contest, draft, sealed_manifest
 
 SLOT = Slot("one", "x", "one-x", 2)

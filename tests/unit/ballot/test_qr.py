@@ -12,6 +12,7 @@ import pytest
 import zxingcpp
 from PIL import Image
 
+from evote._core.record.ballot_reference import Reference
 from evote.ballot.receipt_qr_code import (
     draw_qr,
     qr_png,
@@ -21,7 +22,6 @@ from evote.ballot.receipt_qr_code import (
     verify_site_host,
 )
 from evote.errors import ParameterError, StateError
-from evote.record.ballot_reference import Reference
 
 REFERENCE = Reference(b"keyi", b"election", 1, bytes(range(32)), 1_718_180_400, bytes(range(100, 164)))
 HOST = "vote.example.org"

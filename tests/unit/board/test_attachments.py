@@ -8,7 +8,7 @@ import json
 import pytest
 
 from evote import Board, EncodingError, ParameterError, SqlBoard, StateError
-from evote.encoding.canonical_document_base import canonical_json
+from evote._core.encoding.canonical_document_base import canonical_json
 from evote.keys import SealedElection
 from evote.keys.sealed_election import attachments_of, without_attachments
 from support.board_election import CLOSES, OPENS, BoardElection, propose, with_manifesto

@@ -11,12 +11,12 @@ from unittest.mock import Mock
 import pytest
 
 from evote import NotOpen, SqlBoard
-from evote._sql_board import leases
-from evote._sql_board.database import Database
 from evote.board import steps
 from evote.board.api import context_of
 from evote.board.publishing import publish_frozen
 from evote.board.steps import Pass, run_pass
+from evote.storage.sql_board import leases
+from evote.storage.sql_board.database import Database
 from support.board_election import OPENS, BoardElection, make_draft
 from support.forgery import refused
 from support.gaps import as_if_real  # noqa: F401 - a fixture
@@ -96,7 +96,7 @@ def test_worker_leaves_a_step_to_its_holder_until_the_lease_expires(vote, server
 
 def test_advance_waits_for_the_holder(vote, server, monkeypatch) -> None:
     sleep = Mock(side_effect=lambda _: setattr(server, "now", server.now + 30))
-    monkeypatch.setattr("evote._sql_board.api.time.sleep", sleep)
+    monkeypatch.setattr("evote.storage.sql_board.api.time.sleep", sleep)
     with frozen_holder(vote, server):
         assert vote.board.advance(OPENS) == "voters"
     assert sleep.call_count == 2
@@ -191,5 +191,5 @@ def test_worker_that_wakes_up_does_not_shorten_the_wait_of_the_minutes(vote, ser
 
 def test_time_goes_on_during_a_pass_in_sqlite(vote, server, monkeypatch) -> None:
     server.now = None
-    monkeypatch.setattr("evote._sql_board.running.monotonic", Mock(side_effect=[0, 600]))
+    monkeypatch.setattr("evote.storage.sql_board.running.monotonic", Mock(side_effect=[0, 600]))
     assert context_of(vote.board).running.clock(OPENS)() == OPENS + 600

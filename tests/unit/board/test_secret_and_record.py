@@ -12,7 +12,7 @@ from datetime import UTC, datetime
 import pytest
 
 from evote import Board, EncodingError, NoRecord, ParameterError, TooEarly, VerificationError, tally, verify
-from evote.encoding.canonical_document_base import canonical_json
+from evote._core.encoding.canonical_document_base import canonical_json
 from evote.keys import SealedElection
 from evote.storage import read_files
 from support.board_election import CLOSES, OPENS, BoardElection, make_draft, propose

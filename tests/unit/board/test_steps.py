@@ -23,8 +23,8 @@ from evote import (
     encrypt_ballot,
     tally,
 )
+from evote._core.manifest.templates import small_policy
 from evote.manifest import Question, QuestionContest, Witness, drawn_by_hand
-from evote.manifest.templates import small_policy
 from evote.storage import copy_files
 from support.board_election import CLOSES, COUNCIL, OPENS, BoardElection, make_draft, propose
 from support.forgery import refused

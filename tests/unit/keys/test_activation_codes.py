@@ -5,7 +5,7 @@ from __future__ import annotations
 
 import pytest
 
-from evote.crypto.password_encryption import TOY_COST, encrypt_with_password
+from evote._core.crypto.password_encryption import TOY_COST, encrypt_with_password
 from evote.errors import ParameterError, StateError
 from evote.keys.activation_codes import MIN_NEW_CODE_LENGTH, decrypt_with_code, random_code, verify_new_code
 

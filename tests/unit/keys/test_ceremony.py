@@ -8,12 +8,17 @@ import itertools
 
 import pytest
 
-from evote.crypto.big_integer_arithmetic import mpz, power, product
-from evote.crypto.fiat_shamir_transcript import hash_to_unit
-from evote.crypto.paillier_public_key import verification_base
-from evote.crypto.password_encryption import TOY_COST
-from evote.crypto.shamir import combine_shares, lagrange_at_zero, root_from_combination
-from evote.encoding.base64url import encode_base64url
+from evote._core.crypto.big_integer_arithmetic import mpz, power, product
+from evote._core.crypto.fiat_shamir_transcript import hash_to_unit
+from evote._core.crypto.paillier_public_key import verification_base
+from evote._core.crypto.password_encryption import TOY_COST
+from evote._core.crypto.shamir import combine_shares, lagrange_at_zero, root_from_combination
+from evote._core.encoding.base64url import encode_base64url
+from evote._core.proofs.decryption import compute_decryption_share
+from evote._core.protocol.drill_verification import verify_drill
+from evote._core.record.key_share import KeyShareFile
+from evote._core.record.key_verification import verify_key_record
+from evote._core.record.keys import Drill, KeyRecord
 from evote.errors import (
     EvoteError,
     FaultyTrustee,
@@ -23,11 +28,6 @@ from evote.errors import (
 )
 from evote.keys.share_encryption import open_key_share, seal_key_share, verify_key_share
 from evote.keys.trial_decryption_drill import finish_drill, make_drill_shares
-from evote.proofs.decryption import compute_decryption_share
-from evote.protocol.drill_verification import verify_drill
-from evote.record.key_share import KeyShareFile
-from evote.record.key_verification import verify_key_record
-from evote.record.keys import Drill, KeyRecord
 from support.simulator import PLAN, dealt
 
 LAWFUL = [

@@ -5,14 +5,14 @@ from __future__ import annotations
 
 import pytest
 
-from evote.crypto import thread_pool
+from evote._core.crypto import thread_pool
+from evote._core.protocol import drill_verification as drill_module
+from evote._core.protocol.drill_verification import verify_drill
+from evote._core.record.key_verification import verify_key_record
+from evote._core.record.keys import Drill
 from evote.errors import FaultyTrustee, InvalidProof, VerificationError
 from evote.keys.dealer import deal_keys
 from evote.keys.trial_decryption_drill import finish_drill, make_drill_shares
-from evote.protocol import drill_verification as drill_module
-from evote.protocol.drill_verification import verify_drill
-from evote.record.key_verification import verify_key_record
-from evote.record.keys import Drill
 from evote.verify import audit
 from support.simulator import PLAN, dealt, small_world
 

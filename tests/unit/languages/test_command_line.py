@@ -22,9 +22,9 @@ from click.testing import CliRunner
 from evote.cli import main
 from evote.cli.terminal.console import format_time
 from evote.cli.terminal.i18n import command_language
-from evote.documents.building_blocks import DateTime
-from evote.documents.formatting import LocaleFormatter
 from evote.languages import display_zone
+from evote.office.documents.building_blocks import DateTime
+from evote.office.documents.formatting import LocaleFormatter
 from support.waiting import DEADLINE
 
 ENGLISH = re.compile(

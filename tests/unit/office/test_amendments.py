@@ -5,18 +5,19 @@ from __future__ import annotations
 
 import pytest
 
-from evote._folder.operations_journal import Journal
-from evote._folder.record_folder import RecordFolder
-from evote.box import BallotBox, Phase, election_integrity_check
-from evote.box.integrity_problem_types import AlertKind
+from evote._core.manifest.sealed_manifest import Software
+from evote._core.record import paths
+from evote._core.record.amendments import Change, HoursChange, ResumeChange, SoftwareChange, SuspendChange
+from evote._core.record.signed_acts import Closing
+from evote.box import BallotBox, Phase
 from evote.errors import AlreadyVoted, FaultyBoard, InvalidProposal, NotOpen, StateError, StorageError
-from evote.manifest.sealed_manifest import Software
 from evote.office.act_withdrawal import withdraw_act
 from evote.office.amendments import apply_amendment, propose_change, propose_reference_key
-from evote.record import paths
-from evote.record.amendments import Change, HoursChange, ResumeChange, SoftwareChange, SuspendChange
-from evote.record.signed_acts import Closing
+from evote.office.box import election_integrity_check
+from evote.office.box.integrity_problem_types import AlertKind
 from evote.storage import copy_files
+from evote.storage.election.operations_journal import Journal
+from evote.storage.election.record_folder import RecordFolder
 from evote.storage.files import exists, remove_tree
 from evote.verify import audit_record
 from support import honest_server as office
@@ -255,7 +256,7 @@ def test_voter_connected_before_suspension_can_cast_in_grace_after_resumption(wo
 
 def test_ballot_is_rejected_if_contest_is_suspended_during_proof_verification(world, monkeypatch) -> None:
     """Suspended while the proof is verified, the ballot is not taken."""
-    from evote.box import casting
+    from evote.office.box import casting
 
     box = world.enter()
     ballot, verify = encrypt(box, "bea", "board"), casting.verify_proof
@@ -319,7 +320,7 @@ def test_software_amendment_clears_software_changed_alert(world, monkeypatch) ->
 def test_vote_opens_with_changed_software_only_after_amendment(world_of, sealed, monkeypatch) -> None:
     world = world_of(sealed)
     other = Software.make(name="evote", release="next", digest=b"t" * 32)
-    monkeypatch.setattr("evote.box.store_consistency.software", lambda: other)
+    monkeypatch.setattr("evote.office.box.store_consistency.software", lambda: other)
     with refused(StateError, "ACT-2"):
         world.enter().open_vote()
     amend(world, SoftwareChange.make(software=other))

@@ -24,7 +24,6 @@ from evote import (
     encrypt_ballot,
     verify_record,
 )
-from evote._folder.restore_marker import RESTORED_FILE, Restored
 from evote.manifest import Contest, Question, QuestionContest, Timetable, toy_draft
 from evote.office import organiser_api as office_module
 from evote.office import prepare_duty
@@ -33,6 +32,7 @@ from evote.office.archive.reader import audit_bundle, open_bundle, open_sealed_r
 from evote.office.lifecycle import ElectionStage
 from evote.software import software
 from evote.storage import FileInfo, MemoryStorage, Storage, StoragePath, copy_files, read_files
+from evote.storage.election.restore_marker import RESTORED_FILE, Restored
 from support.credentials import Issuer
 from support.duties import perform_duty
 from support.hosted import HostedElection

@@ -4,10 +4,10 @@
 from __future__ import annotations
 
 from evote import Slot
+from evote._core.manifest.templates import QUESTION_TEMPLATES
+from evote._core.record.roll import RegisteredVoter
 from evote.manifest import KeyPolicy, Question
-from evote.manifest.templates import QUESTION_TEMPLATES
 from evote.office.review.ballot_box_size import large_box_warnings
-from evote.record.roll import RegisteredVoter
 
 
 def test_warning_begins_near_770000_rankings_of_ten_options() -> None:

@@ -5,8 +5,8 @@ import pytest
 from click.testing import CliRunner
 
 from evote import Office
+from evote._core.manifest.hospital_election_drafts import hospital_draft
 from evote.cli import main
-from evote.manifest.hospital_election_drafts import hospital_draft
 from evote.notices import collect_notices
 from evote.office.setup.body_rules import body_rules, with_body_rules
 from evote.office.setup.election_folder_creation import create_from_rehearsal

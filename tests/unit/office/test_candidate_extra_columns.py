@@ -6,11 +6,11 @@ from __future__ import annotations
 import pytest
 
 from evote import Office
+from evote._core.manifest.templates import works_council
 from evote.errors import ParameterError
-from evote.manifest.templates import works_council
 from evote.notices import collect_notices
 from evote.storage import MemoryStorage
-from evote.tables.reading import TableReader
+from evote.storage.tables.reading import TableReader
 
 
 def table(heading: str, first: str, second: str) -> str:

@@ -6,15 +6,15 @@ from __future__ import annotations
 import pytest
 
 from evote import Office
-from evote._readers.candidates.cells import parse_rank, parse_unions
-from evote._readers.candidates.table import read_candidates
-from evote._readers.candidates.targets import CandidateTarget
+from evote._core.manifest.templates import works_council
 from evote.errors import ParameterError
-from evote.manifest.templates import works_council
+from evote.office.readers.candidates.cells import parse_rank, parse_unions
+from evote.office.readers.candidates.table import read_candidates
+from evote.office.readers.candidates.targets import CandidateTarget
 from evote.office.review.checklist import check_set_up
 from evote.storage import MemoryStorage
-from evote.tables.reading import TableReader
-from evote.tables.row_errors import BadLine, Faults
+from evote.storage.tables.reading import TableReader
+from evote.storage.tables.row_errors import BadLine, Faults
 
 TARGETS = [
     CandidateTarget(f"{title.lower()}{suffix}", (title,), college, kind)

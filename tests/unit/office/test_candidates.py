@@ -10,9 +10,7 @@ from random import Random
 import pytest
 
 from evote import Office
-from evote.demo.scripted_bureau import plan_answers
-from evote.errors import ParameterError
-from evote.manifest.templates import (
+from evote._core.manifest.templates import (
     QUESTION_TEMPLATES,
     association,
     board,
@@ -20,11 +18,13 @@ from evote.manifest.templates import (
     small_list_election,
     works_council,
 )
-from evote.manifest.threshold import NOTHING
+from evote._core.manifest.threshold import NOTHING
+from evote.errors import ParameterError
 from evote.notices import collect_notices
 from evote.office.setup import candidate_list_editing, list_import
 from evote.office.setup.election_folder_creation import create_from_rehearsal
 from evote.storage import MemoryStorage
+from evote.testing.demo.scripted_bureau import plan_answers
 from support.forgery import refused
 
 OPENS = 1_900_000_000

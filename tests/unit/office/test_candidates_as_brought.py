@@ -6,14 +6,14 @@ from __future__ import annotations
 import pytest
 
 from evote import Office
-from evote._readers.candidates.table import read_candidates
-from evote._readers.candidates.targets import CandidateTarget
+from evote._core.manifest.templates import works_council
 from evote.errors import ParameterError
-from evote.manifest.templates import works_council
 from evote.notices import collect_notices
+from evote.office.readers.candidates.table import read_candidates
+from evote.office.readers.candidates.targets import CandidateTarget
 from evote.storage import MemoryStorage
-from evote.tables.reading import TableReader
-from evote.tables.row_errors import Faults
+from evote.storage.tables.reading import TableReader
+from evote.storage.tables.row_errors import Faults
 from support.spreadsheets import TABLES
 
 PEOPLE = CandidateTarget("chair", ("Chair",), "All", "", "people")

@@ -7,16 +7,16 @@ from pathlib import Path
 import pytest
 
 from evote import Office
-from evote._readers.candidates.bodies import BodyFinder
-from evote._readers.candidates.new_contests import targets_of
+from evote._core.manifest.candidate_checks import awaiting_candidates
+from evote._core.manifest.hospital_election_drafts import cspm_2024, hospital_draft
+from evote._core.manifest.templates import small_list_election, works_council
 from evote.errors import ParameterError
-from evote.manifest.candidate_checks import awaiting_candidates
-from evote.manifest.hospital_election_drafts import cspm_2024, hospital_draft
-from evote.manifest.templates import small_list_election, works_council
 from evote.notices import collect_notices
 from evote.office import EligibilityRules, read_roll
+from evote.office.readers.candidates.bodies import BodyFinder
+from evote.office.readers.candidates.new_contests import targets_of
 from evote.storage import MemoryStorage
-from evote.tables.row_errors import BadLine
+from evote.storage.tables.row_errors import BadLine
 
 EXAMPLE = Path(__file__).parents[3] / "examples" / "hospital"
 OPENS = 1_900_000_000

@@ -12,20 +12,20 @@ from unittest.mock import patch
 import pytest
 
 from evote import Office
-from evote._folder.manifest_draft_file import read_draft, write_draft
-from evote._folder.unsealed_key_record_reader import read_keys
-from evote.box.stores.sql_voter_register import SqlRegister
+from evote._core.manifest.templates import small_list_election
+from evote._core.record.key_verification import verify_key_record
+from evote._core.record.roll import Roll
 from evote.errors import StateError, VerificationError
 from evote.manifest import Contest
-from evote.manifest.templates import small_list_election
 from evote.office import Exchange
+from evote.office.box.stores.sql_voter_register import SqlRegister
 from evote.office.review.checklist import check_set_up
 from evote.office.setup import election_folder_creation as setup
 from evote.office.setup.election_folder_creation import create_from_rehearsal
 from evote.office.setup.sealing import seal_election
-from evote.record.key_verification import verify_key_record
-from evote.record.roll import Roll
 from evote.storage import MemoryStorage, StoragePath, read_files
+from evote.storage.election.manifest_draft_file import read_draft, write_draft
+from evote.storage.election.unsealed_key_record_reader import read_keys
 from evote.storage.files import exists, write_durably
 from support.honest_server import copy_into_memory, set_up
 from support.shortcuts import bypassed

@@ -9,14 +9,14 @@ from fractions import Fraction
 
 import pytest
 
-from evote.documents.minutes import minutes_printout
-from evote.documents.question_text import describe_contest_quorum
-from evote.documents.results_export import results_csv, results_json
-from evote.documents.results_spreadsheet import results_table
-from evote.documents.signed_act_text import describe_questions
+from evote._core.manifest.candidate_ages import with_numbered_candidates
+from evote._core.manifest.contest_quorum import voters_for_quorum
 from evote.manifest import Question, QuestionContest, Threshold
-from evote.manifest.candidate_ages import with_numbered_candidates
-from evote.manifest.contest_quorum import voters_for_quorum
+from evote.office.documents.minutes import minutes_printout
+from evote.office.documents.question_text import describe_contest_quorum
+from evote.office.documents.results_export import results_csv, results_json
+from evote.office.documents.results_spreadsheet import results_table
+from evote.office.documents.signed_act_text import describe_questions
 from evote.office.setup.second_round import second_draft
 from support.document_text import minutes, words
 from support.sample_question_results import Held, meeting, read, votes

@@ -8,15 +8,15 @@ from concurrent.futures import ThreadPoolExecutor
 import pytest
 
 from evote import BallotBox, Choice, Draft, KeyPolicy, Office, Trustee, encrypt_ballot
-from evote._folder.unsealed_key_record_reader import ceremony_folder
-from evote.crypto.password_encryption import TOY_COST
+from evote._core.crypto.password_encryption import TOY_COST
+from evote._core.manifest.candidate_checks import without_candidates
+from evote._core.manifest.result_rules import AnswerRule
 from evote.errors import StateError
 from evote.keys.share_encryption import seal_key_share
 from evote.manifest import Contest, MostVotesRule, Option, Question, QuestionContest, Threshold, Timetable
-from evote.manifest.candidate_checks import without_candidates
-from evote.manifest.result_rules import AnswerRule
 from evote.office.archive.purge import read_purge, unknown_files
 from evote.storage import MemoryStorage, StoragePath, copy_files
+from evote.storage.election.unsealed_key_record_reader import ceremony_folder
 from evote.verify import audit_record
 from support.duties import perform_duty
 from support.second_verifier import SECOND

@@ -9,12 +9,12 @@ from types import SimpleNamespace
 
 import pytest
 
+from evote._core.manifest.candidate_checks import with_options
+from evote._core.manifest.explicit_rule_defaults import complete_draft
+from evote._core.manifest.motion_answer_recognition import motion_answers
+from evote._core.manifest.result_rules import AnswerRule
 from evote.errors import ParameterError
 from evote.manifest import Question, QuestionContest, Threshold, real_draft, toy_draft
-from evote.manifest.candidate_checks import with_options
-from evote.manifest.explicit_rule_defaults import complete_draft
-from evote.manifest.motion_answer_recognition import motion_answers
-from evote.manifest.result_rules import AnswerRule
 from evote.office.review.checks import CHECKS
 from evote.office.review.consequences import describe_consequences
 from evote.office.review.set_up import SetUp

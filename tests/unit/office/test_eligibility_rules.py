@@ -8,14 +8,14 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from evote import Office
-from evote._readers.contest_names import find_college
-from evote._readers.roll.eligibility_rules import MAX_RULES_BYTES
+from evote._core.manifest.hospital_election_drafts import cspm_2024
 from evote.errors import ParameterError
-from evote.manifest.hospital_election_drafts import cspm_2024
 from evote.office import EligibilityRules, read_roll
+from evote.office.readers.contest_names import find_college
+from evote.office.readers.roll.eligibility_rules import MAX_RULES_BYTES
 from evote.storage import MemoryStorage
-from evote.tables.people.stray_rows import is_total_row
-from evote.tables.reading import TableReader
+from evote.storage.tables.people.stray_rows import is_total_row
+from evote.storage.tables.reading import TableReader
 from support.small_election import make_draft
 
 CSPM, ANNEX, SMALL = cspm_2024(1_900_000_000), EligibilityRules.of_cspm_2024(), make_draft()

@@ -11,14 +11,14 @@ from unittest.mock import Mock
 import pytest
 
 from evote import BallotBox, Choice, KeyPolicy, Trustee, encrypt_ballot, verify_record
-from evote._folder.log_writer import LogWriter
+from evote._core.record.log_entry import Kind
 from evote.box import Phase
 from evote.errors import InvalidProposal, NotOpen, ParameterError, StateError, TooEarly
 from evote.office.archive.purge import read_purge
 from evote.office.remote.refusal import ExchangeRefusal
 from evote.office.remote.snapshot import RemoteDuty
 from evote.office.trustee.preparation import prepare_duty
-from evote.record.log_entry import Kind
+from evote.storage.election.log_writer import LogWriter
 from support.forgery import refused
 from support.hosted import CLOSES, CODE, OPENS, TRUSTEES, HostedElection, hosted_draft
 from support.hosted_stages import HostedAt, hosted_at, with_endings_at

@@ -10,17 +10,17 @@ from unittest.mock import patch
 import pytest
 
 from evote import BallotBox, verify_record
-from evote._folder.log_writer import open_log
-from evote._folder.operations_journal import Journal, publish_events
-from evote._folder.record_folder import ElectionFolder
-from evote._folder.restore_marker import Restored, restriction
-from evote.box.channel_changes import record_channel_change
-from evote.box.shared_box_resources import BoxContext
+from evote._core.record.checkpoint import Checkpoint
+from evote._core.record.log_entry import Entry, Kind
 from evote.errors import StateError, StorageError
+from evote.office.box.channel_changes import record_channel_change
+from evote.office.box.shared_box_resources import BoxContext
 from evote.office.spare import attach_spare
-from evote.record.checkpoint import Checkpoint
-from evote.record.log_entry import Entry, Kind
 from evote.storage import read_files
+from evote.storage.election.log_writer import open_log
+from evote.storage.election.operations_journal import Journal, publish_events
+from evote.storage.election.record_folder import ElectionFolder
+from evote.storage.election.restore_marker import Restored, restriction
 from support.dying import Died, SimulatedDying
 from support.folders import copy_folder
 from support.hosted import OPENS, HostedElection, hosted_draft
@@ -145,7 +145,7 @@ def test_step_with_private_data_gives_read_only_even_with_the_whole_old_journal(
         old.exchange.cancel_vote(reason="A list is missing.")
         old.play("alice", "bruno", "chloe")
     elif entry == "reception":
-        with patch("evote.box.stores.encrypted_ballot_store.SealedBallots.rotate_key"):
+        with patch("evote.office.box.stores.encrypted_ballot_store.SealedBallots.rotate_key"):
             old.office.take_over()
     elif entry == "proxy":
         Journal(old.folder / "private").record("proxies-changed", actor="alice", now=old.clock.now)

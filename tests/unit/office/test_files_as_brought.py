@@ -11,17 +11,17 @@ from unittest.mock import patch
 import pytest
 
 from evote import Office
-from evote._readers.candidates.table import read_candidates
-from evote._readers.candidates.targets import FULL, CandidateTarget
-from evote._readers.table_input import table_reader
+from evote._core.manifest.templates import QUESTION_TEMPLATES
 from evote.errors import ParameterError, WrongFile
 from evote.manifest import Question
-from evote.manifest.templates import QUESTION_TEMPLATES
 from evote.notices import collect_notices
 from evote.office import EligibilityRules, read_roll
+from evote.office.readers.candidates.table import read_candidates
+from evote.office.readers.candidates.targets import FULL, CandidateTarget
+from evote.office.readers.table_input import table_reader
 from evote.storage import MemoryStorage
-from evote.tables.reading import TableReader
-from evote.tables.row_errors import Faults
+from evote.storage.tables.reading import TableReader
+from evote.storage.tables.row_errors import Faults
 from support.spreadsheets import TABLES
 
 NOW = 1_900_000_000
@@ -355,6 +355,6 @@ def test_file_of_too_many_bytes_is_refused_with_the_limit_and_the_way_on(tmp_pat
 
 
 def test_rule_looks_for_no_family_of_contests_unless_the_voter_has_a_cell_of_contests():
-    with patch("evote._readers.roll.builder.contest_family", return_value=[]) as family:
+    with patch("evote.office.readers.roll.builder.contest_family", return_value=[]) as family:
         assert names("Id;Nom;Corps\n1;Roy;A\n", f"Corps;Scrutins\nA;{MOTION.contests[0].id}\n") == ["Roy"]
     family.assert_not_called()  # each call goes through all contests

@@ -9,9 +9,9 @@ from pathlib import Path
 import pytest
 
 from evote import Contest, Office, keys, toy_draft
+from evote._core.manifest.candidate_ages import without_numbering
 from evote.errors import EncodingError, ParameterError
 from evote.manifest import Draft, Manifest
-from evote.manifest.candidate_ages import without_numbering
 
 LISTS = {"Blue": ["Ada Roy", "Bo Duc"], "Green": ["Cy Lys", "Di Fay"]}
 COUNCIL = Contest.of_lists("Council", LISTS, seats=2)

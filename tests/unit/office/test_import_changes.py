@@ -8,10 +8,10 @@ from collections.abc import Callable
 import pytest
 
 from evote import Office
+from evote._core.manifest.hospital_election_drafts import hospital_draft
+from evote._core.manifest.templates import board, small_list_election, works_council
 from evote.errors import ParameterError
 from evote.languages import translate
-from evote.manifest.hospital_election_drafts import hospital_draft
-from evote.manifest.templates import board, small_list_election, works_council
 from evote.notices import collect_notices
 from evote.office.setup.import_changes import report_changes
 from evote.storage import MemoryStorage

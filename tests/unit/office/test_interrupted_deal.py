@@ -10,8 +10,8 @@ from unittest.mock import patch
 import pytest
 
 from evote import Office
+from evote._core.manifest.templates import small_list_election
 from evote.errors import WrongFile
-from evote.manifest.templates import small_list_election
 from evote.notices import collect_notices
 from evote.office.ceremony.dealer_key_generation import RandomCodes
 from evote.office.ceremony.interrupted_deal import INTERRUPTED

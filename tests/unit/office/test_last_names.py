@@ -9,16 +9,16 @@ from html import unescape
 import pytest
 
 from evote import BallotBox, KeyPolicy, Office
-from evote.box.last_names import LAST_NAMES_FILE, read_last_names
-from evote.documents.alphabetical_order import listed_name
+from evote._core.record.attendance import AttendanceLine
+from evote._core.record.attendance_list import read_attendance_list, write_attendance_list
 from evote.notices import collect_notices
 from evote.office.archive.purge import delete_voter_data
+from evote.office.box.last_names import LAST_NAMES_FILE, read_last_names
+from evote.office.documents.alphabetical_order import listed_name
 from evote.office.setup.doubts import read_doubts, save_doubts
 from evote.office.setup.election_folder_creation import roll_commitments
 from evote.office.setup.second_round import _remaining_roll
 from evote.office.trustee.paper_sheets import prepare_paper_sheets
-from evote.record.attendance import AttendanceLine
-from evote.record.attendance_list import read_attendance_list, write_attendance_list
 from evote.storage import MemoryStorage
 from evote.storage.files import is_file, write_durably
 from support.hosted import HostedElection

@@ -6,16 +6,16 @@ from __future__ import annotations
 import pytest
 
 from evote import Office, StateError, Trustee
-from evote._folder.record_folder import ElectionFolder
-from evote._folder.witness.quorum import import_cosignatures
-from evote.box.election_phase import is_past_grace, voters_finishing
-from evote.crypto.cosignatures import WitnessSigner
-from evote.crypto.signed_notes import split_note
+from evote._core.crypto.cosignatures import WitnessSigner
+from evote._core.crypto.signed_notes import split_note
+from evote._core.record import paths
 from evote.manifest import Timetable, Witness
+from evote.office.box.election_phase import is_past_grace, voters_finishing
 from evote.office.lifecycle import PROJECTIONS, ElectionStage
 from evote.office.trustee.pending import pending_duties
-from evote.record import paths
 from evote.storage import MemoryStorage, StoragePath, read_files
+from evote.storage.election.record_folder import ElectionFolder
+from evote.storage.election.witness.quorum import import_cosignatures
 from evote.storage.files import remove_file, write_durably
 from support.duties import perform_duty
 from support.hosted import CLOSES, CODE, GRACE_ENDS, OPENS, TRUSTEES, HostedElection, hosted_draft

@@ -9,12 +9,12 @@ from pathlib import Path
 import pytest
 
 from evote import Contest, Office, toy_draft
+from evote._core.manifest.explicit_rule_defaults import format_version
+from evote._core.protocol.manifest_and_seal_building import make_manifest
 from evote.errors import ParameterError
 from evote.languages import translate
 from evote.manifest import Threshold
-from evote.manifest.explicit_rule_defaults import format_version
 from evote.office.review.consequences import describe_consequences
-from evote.protocol.manifest_and_seal_building import make_manifest
 
 COUNCIL = Contest.of_lists("Council", {"Blue": ["Ada", "Bo"], "Green": ["Cy", "Di"]}, seats=2)
 

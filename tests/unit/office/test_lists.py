@@ -10,15 +10,15 @@ from pathlib import Path
 
 import pytest
 
-from evote._folder.manifest_draft_file import read_draft, write_draft
+from evote._core.manifest.ballot_options import Partner
 from evote.errors import EvoteError, ParameterError, StateError, StorageError
 from evote.manifest import Contest, drawn_by_hand
-from evote.manifest.ballot_options import Partner
 from evote.notices import collect_notices
 from evote.office.setup import election_folder_creation as setup
 from evote.office.setup.candidate_list_editing import apply_drawing, bind_profession
 from evote.office.setup.list_import import import_lists
 from evote.storage import MemoryStorage, StoragePath, read_files
+from evote.storage.election.manifest_draft_file import read_draft, write_draft
 from support.forgery import refused
 from support.honest_server import open_office, two_contests
 

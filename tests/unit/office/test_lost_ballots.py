@@ -5,9 +5,9 @@ from __future__ import annotations
 
 from pathlib import Path
 
-from evote._folder.lost_ballots import note_lost_ballots
-from evote._folder.spare_folder import SPARE_MARK
 from evote.office.restore_sources import count_lost_ballots
+from evote.storage.election.lost_ballots import note_lost_ballots
+from evote.storage.election.spare_folder import SPARE_MARK
 
 
 def test_figure_is_neither_forgotten_nor_counted_twice(tmp_path: Path) -> None:

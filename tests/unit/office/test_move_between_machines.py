@@ -8,11 +8,11 @@ from pathlib import Path
 import pytest
 
 from evote import Office
-from evote._folder.log_writer import open_log
-from evote._folder.operations_journal import Journal
+from evote._core.record.log_entry import Entry, Kind
 from evote.errors import StateError
-from evote.record.log_entry import Entry, Kind
 from evote.storage import read_files
+from evote.storage.election.log_writer import open_log
+from evote.storage.election.operations_journal import Journal
 from support.honest_server import Clock, copy, encrypt, enter, open_office, set_up
 from support.shared import built_once
 

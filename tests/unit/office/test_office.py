@@ -9,15 +9,15 @@ from pathlib import Path
 import pytest
 
 from evote import Office, StateError, Trustee
-from evote._folder.record_folder import ElectionFolder
+from evote._core.record import paths
 from evote.manifest import Draft
 from evote.office import organiser_api as office_module
 from evote.office import prepare_duty
 from evote.office.status_and_next_step import Agenda
 from evote.office.trustee.pending import Duty
-from evote.record import paths
 from evote.software import software
 from evote.storage import MemoryStorage, StoragePath, read_files
+from evote.storage.election.record_folder import ElectionFolder
 from evote.storage.files import exists, write_durably
 from support.simulator import contest, small_world
 from support.small_election import OPENS, Clock, World

@@ -8,17 +8,17 @@ from pathlib import Path
 
 import pytest
 
-from evote._readers.candidates.reading import read_lists
+from evote._core.manifest.templates import small_list_election
 from evote.errors import ParameterError
 from evote.keys import deal_keys, propose_seal, run_drill
 from evote.manifest import Draft
-from evote.manifest.templates import small_list_election
 from evote.notices import collect_notices
 from evote.office import read_roll
 from evote.office.organiser_api import Office
+from evote.office.readers.candidates.reading import read_lists
 from evote.office.setup.election_folder_creation import create_from_rehearsal
 from evote.office.setup.sealing import seal_election
-from evote.tables.reading import TableReader
+from evote.storage.tables.reading import TableReader
 from support.small_election import OPENS
 
 _TEMPLATE = small_list_election(OPENS)

@@ -7,21 +7,21 @@ from unittest.mock import patch
 import pytest
 
 from evote import KeyPolicy, ParameterError, RecordFolder, StateError, Trustee
-from evote._folder.log_writer import LogWriter
-from evote._folder.log_writer_state import LOG_KEY, STATE_FILE
-from evote.documents.render import read_verified
+from evote._core.protocol.paper_count import add_paper
+from evote._core.protocol.sum_verification import count_contests
+from evote._core.record.minutes import QuestionMinutes
+from evote._core.record.paper import PaperAct
 from evote.errors import InvalidProposal
 from evote.keys import deal_keys, propose_seal, run_drill
 from evote.notices import collect_notices
 from evote.office import prepare_duty
+from evote.office.documents.render import read_verified
 from evote.office.endings import end_of_voting
 from evote.office.remote.snapshot import RemoteDuty
 from evote.office.trustee.proposal import read_verified_closing
-from evote.protocol.paper_count import add_paper
-from evote.protocol.sum_verification import count_contests
 from evote.record import PaperContest, PaperQuestion
-from evote.record.minutes import QuestionMinutes
-from evote.record.paper import PaperAct
+from evote.storage.election.log_writer import LogWriter
+from evote.storage.election.log_writer_state import LOG_KEY, STATE_FILE
 from evote.verify.report import no_progress
 from support import document_text
 from support.hosted import CLOSES, CODE, HostedElection, hosted_draft

@@ -4,13 +4,13 @@
 import pytest
 
 from evote import KeyPolicy, StateError, Trustee
-from evote._folder.record_folder import ElectionFolder
 from evote.errors import InvalidProposal
 from evote.manifest import Contest
 from evote.office import prepare_duty
 from evote.office.remote.snapshot import RemoteDuty
 from evote.office.spare import attach_spare
 from evote.record import PaperContest, PaperQuestion
+from evote.storage.election.record_folder import ElectionFolder
 from support.hosted import CODE, HostedElection, hosted_draft
 from support.known_primes import known_primes
 from support.paper import COUNT, PAPER, paper_at, paper_draft

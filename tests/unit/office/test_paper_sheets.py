@@ -11,14 +11,14 @@ import pytest
 from click.testing import CliRunner
 
 from evote import BallotBox, KeyPolicy, Office
+from evote._core.record.attendance import AttendanceLine
+from evote._core.record.attendance_list import read_attendance_list, write_attendance_list
 from evote.cli import main
 from evote.errors import REFUSALS, CouldNotCheck, NotOpen, StateError, VerificationError
 from evote.office.remote.snapshot import RemoteDuty
 from evote.office.remote_client.server_state import parse_state
 from evote.office.spare import attach_spare
 from evote.office.trustee.paper_sheets import prepare_paper_sheets
-from evote.record.attendance import AttendanceLine
-from evote.record.attendance_list import read_attendance_list, write_attendance_list
 from evote.storage import MemoryStorage, StoragePath
 from support.hosted import CLOSES, GRACE_ENDS, HostedElection
 from support.paper import COUNT, PAPER, paper_at, paper_draft

@@ -9,17 +9,17 @@ from dataclasses import replace
 
 import pytest
 
-from evote._readers.candidates.table import read_candidates
-from evote._readers.candidates.targets import CandidateTarget
-from evote._readers.proxies.table import read_proxy_table
+from evote._core.manifest.templates import QUESTION_TEMPLATES
+from evote._core.record.roll import RegisteredVoter
 from evote.errors import ParameterError
-from evote.issuer.input_tables import read_voters
-from evote.manifest.templates import QUESTION_TEMPLATES
 from evote.notices import collect_notices
 from evote.office import read_roll
-from evote.record.roll import RegisteredVoter
-from evote.tables.reading import TableReader
-from evote.tables.row_errors import Faults
+from evote.office.issuer.input_tables import read_voters
+from evote.office.readers.candidates.table import read_candidates
+from evote.office.readers.candidates.targets import CandidateTarget
+from evote.office.readers.proxies.table import read_proxy_table
+from evote.storage.tables.reading import TableReader
+from evote.storage.tables.row_errors import Faults
 from support.people_layouts import assert_exactly_or_named, random_layout
 from support.proxy_layouts import random_proxy_layout
 

@@ -4,12 +4,12 @@
 import pytest
 
 from evote import Office
-from evote._readers.candidates import profession_files
-from evote._readers.candidates.profession_files import ProfessionFiles
+from evote._core.manifest.templates import small_list_election
 from evote.errors import ParameterError
-from evote.manifest.templates import small_list_election
+from evote.office.readers.candidates import profession_files
+from evote.office.readers.candidates.profession_files import ProfessionFiles
 from evote.storage import MemoryStorage
-from evote.tables.row_errors import BadLine
+from evote.storage.tables.row_errors import BadLine
 
 FILES = {
     "professions/Che\u0302ne.PDF": b"%PDF-1",

@@ -6,11 +6,11 @@ from uuid import UUID
 import pytest
 
 from evote import Office, ParameterError
-from evote._readers.table_input import table_reader
+from evote._core.manifest.templates import QUESTION_TEMPLATES
 from evote.manifest import Contest, toy_draft
-from evote.manifest.templates import QUESTION_TEMPLATES
 from evote.notices import collect_notices
 from evote.office import read_roll
+from evote.office.readers.table_input import table_reader
 from evote.office.trustee.paper_sheets import compare_with_roll_file
 from evote.storage import MemoryStorage
 

@@ -5,14 +5,14 @@ from __future__ import annotations
 
 import pytest
 
-from evote._readers.proxies.table import read_proxy_table
+from evote._core.record.roll import RegisteredVoter
 from evote.errors import ParameterError
 from evote.notices import collect_notices
-from evote.record.roll import RegisteredVoter
-from evote.tables.flag_hints import flag_hints
-from evote.tables.line_report import LineReason
-from evote.tables.reading import TableReader
-from evote.tables.row_errors import Faults
+from evote.office.readers.proxies.table import read_proxy_table
+from evote.storage.tables.flag_hints import flag_hints
+from evote.storage.tables.line_report import LineReason
+from evote.storage.tables.reading import TableReader
+from evote.storage.tables.row_errors import Faults
 
 NAMES = ("Maëlle Aubert", "Yanis Benali", "Odile Carrel", "Félix Dumas", "Paul Aubert", "Mme Zoé Roy")
 VOTERS = [RegisteredVoter(f"00{41 + at}", name, ()) for at, name in enumerate(NAMES)]

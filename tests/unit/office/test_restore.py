@@ -8,13 +8,13 @@ from pathlib import Path
 import pytest
 
 from evote import verify_record
-from evote._folder.restore_marker import continuation, last_continuation, read_restored, restriction
-from evote.box.cast_stop import STOP_FILE
 from evote.errors import CouldNotCheck, NotOpen, StateError, StorageError
+from evote.office.box.cast_stop import STOP_FILE
 from evote.office.restore import mark_read_only
 from evote.office.spare import attach_spare
 from evote.office.spare_erasure import detach_spare
 from evote.storage import read_files
+from evote.storage.election.restore_marker import continuation, last_continuation, read_restored, restriction
 from evote.web._hosting.screens.restore_notices import restore_state
 from support.hosted import HostedElection
 from support.hosted_stages import hosted_at  # noqa: F401 - a fixture

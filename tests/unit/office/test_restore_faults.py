@@ -12,13 +12,13 @@ from pathlib import Path
 import pytest
 
 from evote import BallotBox, Choice, KeyPolicy, encrypt_ballot
-from evote._folder.restore_marker import restriction
-from evote.box.channel_changes import record_channel_change
 from evote.errors import CouldNotCheck, StateError
 from evote.office.archive.purge import delete_due
+from evote.office.box.channel_changes import record_channel_change
 from evote.office.remote.file_closure import FileClosure
 from evote.office.spare import attach_spare, unused_spares
 from evote.storage import read_files
+from evote.storage.election.restore_marker import restriction
 from support.dying import Died, SimulatedDying
 from support.folders import copy_folder
 from support.hosted import GRACE_ENDS, HostedElection, hosted_draft

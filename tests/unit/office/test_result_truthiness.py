@@ -9,12 +9,12 @@ from pathlib import Path
 import pytest
 
 from evote import Office, audit_record
-from evote._folder.ballot_lookup import ReferenceVerdict
-from evote._folder.witness.client import CosignResult
-from evote._folder.witness.quorum import Cosigned
 from evote.errors import StateError
 from evote.office.count.pipeline import Outcome
 from evote.office.trustee_usb_file_exchange import Collected
+from evote.storage.election.ballot_lookup import ReferenceVerdict
+from evote.storage.election.witness.client import CosignResult
+from evote.storage.election.witness.quorum import Cosigned
 from evote.storage.files import remove_tree, write_durably
 from evote.verify.claims.missing_ballot_dispute import Settlement
 from evote.verify.claims.remaining_key_shares_check import share_availability

@@ -6,15 +6,15 @@ from __future__ import annotations
 import pytest
 
 from evote import Office
-from evote._readers.roll.prepared_roll import PreparedRoll
-from evote.box import locks
+from evote._core.manifest.hospital_election_drafts import cspm_2024
+from evote._core.manifest.templates import QUESTION_TEMPLATES, small_list_election
+from evote._core.record.ballot import Slot
+from evote._core.record.roll import RegisteredVoter, Roll
 from evote.languages import translate, using_zone
 from evote.manifest import Contest, Draft, PaperVoting, Question, QuestionContest
-from evote.manifest.hospital_election_drafts import cspm_2024
-from evote.manifest.templates import QUESTION_TEMPLATES, small_list_election
+from evote.office.box import locks
+from evote.office.readers.roll.prepared_roll import PreparedRoll
 from evote.office.review.checklist import KEY_CHECKS
-from evote.record.ballot import Slot
-from evote.record.roll import RegisteredVoter, Roll
 from evote.storage import MemoryStorage, read_files
 from support.small_election import OPENS
 

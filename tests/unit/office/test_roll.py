@@ -10,15 +10,15 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from evote._readers.roll.reading import parse_roll
+from evote._core.manifest.roll_commitment import RollCommitment
+from evote._core.record.attendance import unit_trees
+from evote._core.record.ballot import Slot
+from evote._core.record.roll import Roll
 from evote.errors import ParameterError
-from evote.manifest.roll_commitment import RollCommitment
-from evote.record.attendance import unit_trees
-from evote.record.ballot import Slot
-from evote.record.roll import Roll
-from evote.tables import row_errors
-from evote.tables.common_columns import FIRST_NAME
-from evote.tables.header import Header
+from evote.office.readers.roll.reading import parse_roll
+from evote.storage.tables import row_errors
+from evote.storage.tables.common_columns import FIRST_NAME
+from evote.storage.tables.header import Header
 from support.small_election import ROLL, make_draft
 
 DRAFT = make_draft()

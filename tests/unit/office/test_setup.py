@@ -9,16 +9,16 @@ from pathlib import Path
 
 import pytest
 
-from evote._folder.manifest_draft_file import read_draft, write_draft
-from evote._folder.unsealed_key_record_reader import ceremony_folder
+from evote._core.crypto.signed_notes import NoteKey
 from evote.box import Phase
-from evote.box.service_keys import create_service_keys, load_service_keys
-from evote.box.stores.interfaces import PublishedBallot
-from evote.crypto.signed_notes import NoteKey
 from evote.errors import EncodingError, EvoteError, ParameterError, StateError, VerificationError
 from evote.manifest import Draft, Manifest, Profession
+from evote.office.box.service_keys import create_service_keys, load_service_keys
+from evote.office.box.stores.interfaces import PublishedBallot
 from evote.office.setup import election_folder_creation, sealing
 from evote.office.setup.sealing import seal_election
+from evote.storage.election.manifest_draft_file import read_draft, write_draft
+from evote.storage.election.unsealed_key_record_reader import ceremony_folder
 from evote.storage.files import remove_file, write_durably
 from evote.verify import audit_record
 from support.small_election import OPENS, ROLL, World, make_draft

@@ -9,7 +9,7 @@ from pathlib import Path
 import pytest
 
 from evote import Office, StateError
-from evote.box import store_consistency
+from evote.office.box import store_consistency
 from evote.software import software
 from support.small_election import World
 

@@ -10,9 +10,9 @@ from unittest.mock import patch
 import pytest
 
 from evote import BallotBox, StateError
-from evote.box.integrity_problem_types import AlertKind
-from evote.crypto.fiat_shamir_transcript import framed_digest
+from evote._core.crypto.fiat_shamir_transcript import framed_digest
 from evote.errors import StorageError
+from evote.office.box.integrity_problem_types import AlertKind
 from evote.software import first_software_digest, software_digest
 from evote.storage.installed_files import InstalledFile
 from evote.verify.parallel.cache import VerificationCache

@@ -14,12 +14,12 @@ from unittest.mock import patch
 import pytest
 
 from evote import BallotBox, verify_record
-from evote._folder.paper_sheets_marker import are_sheets_fetched
-from evote._folder.record_folder import ElectionFolder
-from evote.box.stores.ballot_sealing_key import hold_key
-from evote.box.stores.encrypted_ballot_store import SealedBallots
+from evote.office.box.stores.ballot_sealing_key import hold_key
+from evote.office.box.stores.encrypted_ballot_store import SealedBallots
 from evote.office.spare import attach_spare
 from evote.storage import read_files
+from evote.storage.election.paper_sheets_marker import are_sheets_fetched
+from evote.storage.election.record_folder import ElectionFolder
 from evote.verify.parallel.cache import state_folder
 from support.dying import Died, SimulatedDying
 from support.folders import copy_folder

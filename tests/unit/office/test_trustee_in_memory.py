@@ -15,12 +15,12 @@ from evote import (
     encrypt_ballot,
     verify_record,
 )
-from evote._folder.unsealed_key_record_reader import is_key_dealt, read_keys
 from evote.manifest import KeyPolicy
 from evote.office.ceremony import dealer_key_generation
 from evote.office.ceremony.share_files import read_share_file, recode_share_file
 from evote.office.ceremony.share_handover import hand_over, unclaimed_share_files, write_share
 from evote.storage import MemoryStorage, StoragePath, read_files
+from evote.storage.election.unsealed_key_record_reader import is_key_dealt, read_keys
 from evote.storage.file_location_type import is_within
 from evote.storage.files import write_durably
 from support.duties import perform_duty

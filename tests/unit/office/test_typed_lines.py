@@ -7,10 +7,10 @@ import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
-from evote._readers.agenda.items import read_items
-from evote._readers.doubts import collect_doubts
 from evote.notices import collect_notices
-from evote.tables.row_errors import Faults
+from evote.office.readers.agenda.items import read_items
+from evote.office.readers.doubts import collect_doubts
+from evote.storage.tables.row_errors import Faults
 from support.properties import examples
 
 

@@ -5,14 +5,14 @@ from __future__ import annotations
 
 import pytest
 
-from evote._readers.agenda.lines import MAX_TITLE_LENGTH
-from evote._readers.agenda.majority_words import majority_doubt
-from evote._readers.candidates.table import read_candidates
-from evote._readers.candidates.targets import CandidateTarget
-from evote._readers.candidates.typed_candidates import TypedOffice, offices_in
 from evote.notices import collect_notices
-from evote.tables.reading import TableReader
-from evote.tables.row_errors import Faults
+from evote.office.readers.agenda.lines import MAX_TITLE_LENGTH
+from evote.office.readers.agenda.majority_words import majority_doubt
+from evote.office.readers.candidates.table import read_candidates
+from evote.office.readers.candidates.targets import CandidateTarget
+from evote.office.readers.candidates.typed_candidates import TypedOffice, offices_in
+from evote.storage.tables.reading import TableReader
+from evote.storage.tables.row_errors import Faults
 
 PLAIN = "/0: Ada Roy, Bo Duc"
 TWO = "Chair/0: Ada Roy, Bo Duc | Treasurer/0: Cy Lys"

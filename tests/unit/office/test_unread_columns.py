@@ -5,12 +5,12 @@ from __future__ import annotations
 
 import pytest
 
-from evote._readers.candidates.reading import read_lists
-from evote._readers.roll.reading import read_roll
-from evote.encoding.text_decoding import name_key
-from evote.manifest.templates import QUESTION_TEMPLATES, small_list_election
+from evote._core.encoding.text_decoding import name_key
+from evote._core.manifest.templates import QUESTION_TEMPLATES, small_list_election
 from evote.notices import collect_notices
-from evote.tables.reading import TableReader
+from evote.office.readers.candidates.reading import read_lists
+from evote.office.readers.roll.reading import read_roll
+from evote.storage.tables.reading import TableReader
 from support.small_election import OPENS
 
 PEOPLE = ["Alpha;Ada Roy", "Alpha;Bo Duc", "Alpha;Cy Lys", "Beta;Di Val", "Beta;Eve Ray", "Beta;Fay Ito"]

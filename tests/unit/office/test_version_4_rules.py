@@ -10,17 +10,17 @@ from fractions import Fraction
 import pytest
 
 from evote import BallotBox, Choice, KeyPolicy, Office, Trustee, encrypt_ballot
-from evote._folder.unsealed_key_record_reader import ceremony_folder
-from evote.crypto.password_encryption import TOY_COST
-from evote.documents.minutes import minutes_printout
-from evote.documents.record_reader import read_record
-from evote.documents.results_export import results_json
-from evote.documents.results_spreadsheet import results_table
+from evote._core.crypto.password_encryption import TOY_COST
+from evote._core.manifest.templates import QUESTION_TEMPLATES, template_draft
 from evote.keys.share_encryption import seal_key_share
 from evote.manifest import Question, QuestionContest
-from evote.manifest.templates import QUESTION_TEMPLATES, template_draft
+from evote.office.documents.minutes import minutes_printout
+from evote.office.documents.record_reader import read_record
+from evote.office.documents.results_export import results_json
+from evote.office.documents.results_spreadsheet import results_table
 from evote.office.setup.second_round import second_draft
 from evote.storage import MemoryStorage, StoragePath, copy_files
+from evote.storage.election.unsealed_key_record_reader import ceremony_folder
 from evote.verify import audit_record
 from support.document_text import minutes, words
 from support.duties import perform_duty

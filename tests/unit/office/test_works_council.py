@@ -8,9 +8,14 @@ from fractions import Fraction
 import pytest
 
 from evote import Office
-from evote.documents.works_council_details import COLLEGE_FIELDS, EMPLOYER_FIELDS, CouncilDetails, DetailField
+from evote._core.manifest.templates import works_council
 from evote.errors import ParameterError
-from evote.manifest.templates import works_council
+from evote.office.documents.works_council_details import (
+    COLLEGE_FIELDS,
+    EMPLOYER_FIELDS,
+    CouncilDetails,
+    DetailField,
+)
 from evote.office.review.checklist import check_set_up
 from evote.office.setup.first_round_winners import FIRST_ROUND_FILE, FirstRound
 from evote.office.setup.list_balance import judge_list

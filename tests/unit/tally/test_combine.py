@@ -5,10 +5,10 @@ import itertools
 
 import pytest
 
+from evote._core.protocol.sum_verification import verify_result
+from evote._core.record.tally import DecryptionShare
 from evote.errors import ParameterError, ProtocolError, StateError, TallyMismatch
 from evote.office.trustee.share_usage import FileShareUsageLog
-from evote.protocol.sum_verification import verify_result
-from evote.record.tally import DecryptionShare
 from evote.tally import combine
 from evote.tally.combine import open_sum
 from evote.tally.decrypt import decrypt_sums

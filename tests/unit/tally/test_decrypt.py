@@ -8,11 +8,11 @@ from functools import partial
 
 import pytest
 
+from evote._core.protocol.sum_verification import find_invalid_shares, is_marked, mark_verified
+from evote._core.record.amendments import Amendment, CancelChange, HoursChange
+from evote._core.record.sealed_election_data import PublicElection
 from evote.errors import ParameterError, StateError
 from evote.office.trustee.share_usage import FileShareUsageLog
-from evote.protocol.sum_verification import find_invalid_shares, is_marked, mark_verified
-from evote.record.amendments import Amendment, CancelChange, HoursChange
-from evote.record.sealed_election_data import PublicElection
 from evote.tally import MemoryUsageLog
 from evote.tally.decrypt import decrypt_sums
 from evote.verify import VerifiedClosing, verify_closing

@@ -11,16 +11,16 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from evote.crypto.merkle import root_of
-from evote.crypto.signed_notes import NoteSigner
-from evote.crypto.signing import SigningKey
+from evote._core.crypto.merkle import root_of
+from evote._core.crypto.signed_notes import NoteSigner
+from evote._core.crypto.signing import SigningKey
+from evote._core.manifest.roll_commitment import count_weights
+from evote._core.protocol.encrypted_unit_totals import verify_marks
+from evote._core.record.attendance import AttendanceLine, AttendanceProof, mark_message, unit_trees
+from evote._core.record.roll import voter_salt
+from evote._core.record.sealed_election_data import PublicElection
+from evote._core.record.signed_acts import Closing
 from evote.errors import VerificationError
-from evote.manifest.roll_commitment import count_weights
-from evote.protocol.encrypted_unit_totals import verify_marks
-from evote.record.attendance import AttendanceLine, AttendanceProof, mark_message, unit_trees
-from evote.record.roll import voter_salt
-from evote.record.sealed_election_data import PublicElection
-from evote.record.signed_acts import Closing
 from evote.verify.claims.attendance_proof_checks import verify_attendance, verify_attendance_list, verify_roll
 from support.sealed_roll import SALT, attendance_proof, close, crowd, held, line, marked, seal
 from support.simulator import OPENS

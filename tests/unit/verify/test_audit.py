@@ -8,13 +8,13 @@ from unittest.mock import Mock
 
 import pytest
 
-from evote._folder.record_folder import log_key
+from evote._core.protocol.encrypted_unit_totals import UnitTally
+from evote._core.record import paths
+from evote._core.record.amendments import HoursChange
+from evote._core.record.log_entry import Kind
+from evote._core.record.signed_acts import Closing, Opening, UnitMarks
 from evote.errors import CouldNotCheck, TooEarly, VerificationError
-from evote.protocol.encrypted_unit_totals import UnitTally
-from evote.record import paths
-from evote.record.amendments import HoursChange
-from evote.record.log_entry import Kind
-from evote.record.signed_acts import Closing, Opening, UnitMarks
+from evote.storage.election.record_folder import log_key
 from evote.storage.files import (
     write_durably,
 )

@@ -16,12 +16,12 @@ from unittest.mock import patch
 
 import pytest
 
-from evote.encoding.canonical_document_base import canonical_json
+from evote._core.encoding.canonical_document_base import canonical_json
+from evote._core.record import paths
+from evote._core.record.keys import Drill
+from evote._core.record.log_entry import Kind
+from evote._core.record.signed_acts import Closing
 from evote.errors import BoardInconsistency, CouldNotCheck, VerificationError
-from evote.record import paths
-from evote.record.keys import Drill
-from evote.record.log_entry import Kind
-from evote.record.signed_acts import Closing
 from evote.software import first_software_digest
 from evote.verify import Engine, VerificationCache, VerifyOptions, audit_record, verify_closing
 from evote.verify.claims.proposed_acts import verify_proposed_closing

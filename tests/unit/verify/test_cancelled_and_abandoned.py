@@ -5,11 +5,11 @@ from __future__ import annotations
 
 import pytest
 
-from evote._folder.operations_journal import election_detail
+from evote._core.record import paths
+from evote._core.record.amendments import CancelChange
+from evote._core.record.log_entry import Kind
 from evote.errors import TooEarly, VerificationError
-from evote.record import paths
-from evote.record.amendments import CancelChange
-from evote.record.log_entry import Kind
+from evote.storage.election.operations_journal import election_detail
 from evote.verify import audit_record, verify_closing, verify_record
 from evote.verify.signed_acts import verify_amendment_in_time
 from records.honest import Election, only_sealed

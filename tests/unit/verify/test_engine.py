@@ -18,13 +18,13 @@ from unittest.mock import patch
 
 import pytest
 
+from evote._core.encoding.base64url import encode_base64url
+from evote._core.encoding.canonical_document_base import canonical_json
+from evote._core.proofs.ballot_validity import verify_selection
+from evote._core.record.ballot import Ballot
+from evote._core.record.log_entry import Kind
 from evote.encoding import decode_base64url
-from evote.encoding.base64url import encode_base64url
-from evote.encoding.canonical_document_base import canonical_json
 from evote.errors import InvalidProof
-from evote.proofs.ballot_validity import verify_selection
-from evote.record.ballot import Ballot
-from evote.record.log_entry import Kind
 from evote.verify import Engine, VerifyOptions, audit_record
 from evote.verify.parallel.engine import BundlePart, LogPart, PartQueue, read_election, verify_part
 from support.ports import reserved_port
@@ -243,7 +243,7 @@ def test_audit_takes_no_verdict_from_a_worker_with_other_software(short) -> None
             future = Future()
             with (
                 patch("evote.verify.parallel.engine.first_software_digest", return_value=bytes(32)),
-                patch("evote.protocol.ballot_verification.find_invalid_selections", return_value={}),
+                patch("evote._core.protocol.ballot_verification.find_invalid_selections", return_value={}),
             ):
                 future.set_result(fn(*args, **kwargs))
             return future

@@ -5,9 +5,9 @@ from __future__ import annotations
 
 import pytest
 
-from evote.record import paths
-from evote.record.log_entry import Entry, Kind
-from evote.record.operations_audit_log import Event
+from evote._core.record import paths
+from evote._core.record.log_entry import Entry, Kind
+from evote._core.record.operations_audit_log import Event
 from evote.storage.files import (
     move,
     remove_file,

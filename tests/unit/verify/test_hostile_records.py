@@ -5,11 +5,11 @@ from __future__ import annotations
 
 import pytest
 
+from evote._core.record import paths
+from evote._core.record.checkpoint import Checkpoint
+from evote._core.record.log_entry import Kind
+from evote._core.record.signed_acts import Closing
 from evote.errors import VerificationError
-from evote.record import paths
-from evote.record.checkpoint import Checkpoint
-from evote.record.log_entry import Kind
-from evote.record.signed_acts import Closing
 from evote.storage.files import (
     remove_file,
 )

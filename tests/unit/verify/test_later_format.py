@@ -13,12 +13,12 @@ import pytest
 from click.testing import CliRunner
 
 from evote import BallotBox, PublicElection, audit_record
-from evote.box.integrity_problem_types import AlertKind
+from evote._core.encoding.base64url import encode_base64url
+from evote._core.encoding.canonical_document_base import canonical_json
 from evote.cli import main
-from evote.encoding.base64url import encode_base64url
-from evote.encoding.canonical_document_base import canonical_json
 from evote.errors import CouldNotCheck, VerificationError
 from evote.manifest import Manifest
+from evote.office.box.integrity_problem_types import AlertKind
 from support.exposed_keys import unpack_exposed_keys
 from support.second_verifier import SECOND, second_report
 

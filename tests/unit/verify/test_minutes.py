@@ -5,9 +5,9 @@ from __future__ import annotations
 
 import pytest
 
-from evote.record import paths
-from evote.record.minutes import Minutes, Ratio
-from evote.record.tally import SeatsRecord
+from evote._core.record import paths
+from evote._core.record.minutes import Minutes, Ratio
+from evote._core.record.tally import SeatsRecord
 from evote.verify import audit_record
 from support.simulator import CLOSES, OPENS, World, in_memory, small_world
 

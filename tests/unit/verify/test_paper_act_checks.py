@@ -5,14 +5,14 @@ from __future__ import annotations
 
 import pytest
 
-from evote._folder.acts_awaiting_signatures import paper_name
+from evote._core.protocol.paper_count import verify_paper_act
+from evote._core.protocol.sum_verification import is_marked
+from evote._core.record import paths
+from evote._core.record.operations_audit_log import withdrawal
+from evote._core.record.paper import PaperAct
+from evote._core.record.signed_acts import Closing
 from evote.errors import VerificationError
-from evote.protocol.paper_count import verify_paper_act
-from evote.protocol.sum_verification import is_marked
-from evote.record import paths
-from evote.record.operations_audit_log import withdrawal
-from evote.record.paper import PaperAct
-from evote.record.signed_acts import Closing
+from evote.storage.election.acts_awaiting_signatures import paper_name
 from evote.verify import verify_closing
 from evote.verify.audit import run_audit
 from evote.verify.options_and_state import VerifyOptions

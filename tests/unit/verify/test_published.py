@@ -7,16 +7,16 @@ from collections.abc import Callable
 
 import pytest
 
-from evote._folder.ballot_lookup import find_code_in
-from evote.crypto.merkle import leaf_hash
+from evote._core.crypto.merkle import leaf_hash
+from evote._core.record import paths
+from evote._core.record.ballot_reference import short_code
+from evote._core.record.key_share import sign_statement, verify_statement
+from evote._core.record.signatures import ActSignature, TrusteeSignature, verify_signed_act
+from evote._core.record.signed_acts import Closing, End, MinutesAct
+from evote._core.record.tally import Sum
 from evote.errors import BoardInconsistency, VerificationError
 from evote.office.ceremony.share_check_and_destruction import sign_destruction_statement
-from evote.record import paths
-from evote.record.ballot_reference import short_code
-from evote.record.key_share import sign_statement, verify_statement
-from evote.record.signatures import ActSignature, TrusteeSignature, verify_signed_act
-from evote.record.signed_acts import Closing, End, MinutesAct
-from evote.record.tally import Sum
+from evote.storage.election.ballot_lookup import find_code_in
 from evote.storage.files import (
     move,
     walk_files,

@@ -8,9 +8,9 @@ from dataclasses import replace
 
 import pytest
 
+from evote._core.record import paths
+from evote._core.record.signed_acts import Closing
 from evote.errors import EvoteError
-from evote.record import paths
-from evote.record.signed_acts import Closing
 from evote.storage.files import (
     remove_file,
 )
@@ -47,7 +47,7 @@ def more_marks(world: World) -> None:
 
 def open_checkpoint(world: World) -> None:
     """Name the opening's place as that of the closing."""
-    from evote.record.checkpoint import Checkpoint
+    from evote._core.record.checkpoint import Checkpoint
 
     reader = world.reader()
     early = Checkpoint(reader.checkpoint.origin, 2, reader.root_at(2))
@@ -55,7 +55,7 @@ def open_checkpoint(world: World) -> None:
 
 
 def larger_checkpoint(world: World) -> None:
-    from evote.record.checkpoint import Checkpoint
+    from evote._core.record.checkpoint import Checkpoint
 
     reader = world.reader()
     late = Checkpoint(reader.checkpoint.origin, reader.checkpoint.size + 1, b"r" * 32)

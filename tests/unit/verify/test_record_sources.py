@@ -11,10 +11,10 @@ from unittest.mock import Mock
 import pytest
 
 from evote import RecordFolder
-from evote._folder.ballot_lookup import _ballot_at
-from evote._folder.log_reader import LogReader
 from evote.errors import NoRecord, ParameterError, VerificationError
 from evote.storage import MemoryStorage, StoragePath, copy_files, read_files
+from evote.storage.election.ballot_lookup import _ballot_at
+from evote.storage.election.log_reader import LogReader
 from evote.storage.file_location_type import RecordSource
 from evote.storage.folder import FolderStorage
 from evote.verify import (

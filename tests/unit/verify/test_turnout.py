@@ -5,9 +5,9 @@ from __future__ import annotations
 
 import pytest
 
+from evote._core.record import paths
+from evote._core.record.signed_acts import HOUR, Closing, ContestTurnout, TurnoutCell
 from evote.errors import VerificationError
-from evote.record import paths
-from evote.record.signed_acts import HOUR, Closing, ContestTurnout, TurnoutCell
 from evote.verify import audit_record
 from evote.verify.signed_acts import verify_turnout
 from support.forgery import refused

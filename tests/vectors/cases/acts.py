@@ -7,8 +7,8 @@ from collections.abc import Iterator
 from dataclasses import asdict
 from typing import Any
 
-from evote.crypto.signed_notes import NoteSigner
-from evote.record.amendments import (
+from evote._core.crypto.signed_notes import NoteSigner
+from evote._core.record.amendments import (
     Amendment,
     CancelChange,
     HoursChange,
@@ -17,11 +17,11 @@ from evote.record.amendments import (
     SoftwareChange,
     SuspendChange,
 )
-from evote.record.attendance import unit_trees
-from evote.record.attendance_list import write_attendance_list
-from evote.record.ballot import Slot
-from evote.record.operations_audit_log import Event
-from evote.record.signed_acts import ContestMinutes, MinutesAct
+from evote._core.record.attendance import unit_trees
+from evote._core.record.attendance_list import write_attendance_list
+from evote._core.record.ballot import Slot
+from evote._core.record.operations_audit_log import Event
+from evote._core.record.signed_acts import ContestMinutes, MinutesAct
 from support.sealed_roll import attendance_proof
 from vectors.cases.elections import CLOSES, OPENS, ORIGIN, ROLL_SALT, TOY
 from vectors.cases.file import VectorFile

@@ -7,14 +7,19 @@ from collections.abc import Iterator
 from itertools import count
 from typing import Any
 
-from evote.crypto.big_integer_arithmetic import encode_number, mpz, power
-from evote.crypto.fixed_base_exponentiation import plain_power
-from evote.crypto.paillier_public_key import PublicKey
-from evote.params import parameter_set
-from evote.proofs.ballot_statement import Clauses
-from evote.proofs.ballot_validity import SelectionStatement, SelectionWitness, encrypt_option, prove_selection
-from evote.record.ballot import Slot
-from evote.record.ballot_reference import Reference, short_code, sign_reference
+from evote._core.crypto.big_integer_arithmetic import encode_number, mpz, power
+from evote._core.crypto.fixed_base_exponentiation import plain_power
+from evote._core.crypto.paillier_public_key import PublicKey
+from evote._core.params import parameter_set
+from evote._core.proofs.ballot_statement import Clauses
+from evote._core.proofs.ballot_validity import (
+    SelectionStatement,
+    SelectionWitness,
+    encrypt_option,
+    prove_selection,
+)
+from evote._core.record.ballot import Slot
+from evote._core.record.ballot_reference import Reference, short_code, sign_reference
 from support.toy_keys import restated
 from vectors.cases.elections import CLOSES, LARGE, OPENS, STAGES, TOY, Stage, Vote
 from vectors.cases.file import VectorFile

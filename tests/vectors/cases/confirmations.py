@@ -6,12 +6,12 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from typing import Any
 
-from evote._folder.log_writer import LogWriter
-from evote._folder.record_folder import RecordFolder
-from evote.crypto.merkle import EMPTY_ROOT
-from evote.record.ballot_reference import sign_reference
-from evote.record.log_entry import Entry, Kind
-from evote.record.signed_acts import BallotsHead
+from evote._core.crypto.merkle import EMPTY_ROOT
+from evote._core.record.ballot_reference import sign_reference
+from evote._core.record.log_entry import Entry, Kind
+from evote._core.record.signed_acts import BallotsHead
+from evote.storage.election.log_writer import LogWriter
+from evote.storage.election.record_folder import RecordFolder
 from support.simulator import in_memory
 from vectors.cases.ballots import PUBLISH_BY
 from vectors.cases.elections import TOY

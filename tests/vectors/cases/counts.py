@@ -6,7 +6,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 from typing import Any
 
-from evote.manifest.ballot_encoding_plan import plan_ballot
+from evote._core.manifest.ballot_encoding_plan import plan_ballot
 from support.forged_counts import CONTESTS, ELECTION, FORGERIES, UNIT, Count, honest
 from vectors.cases.elections import TOY
 from vectors.cases.file import VectorFile

@@ -7,9 +7,9 @@ from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from typing import Any
 
-from evote.crypto.signed_notes import NoteSigner, sign_note
-from evote.crypto.signing import SigningKey
-from evote.record.signed_acts import Seal
+from evote._core.crypto.signed_notes import NoteSigner, sign_note
+from evote._core.crypto.signing import SigningKey
+from evote._core.record.signed_acts import Seal
 from support.second_verifier import SECOND
 from support.signed_roll import (
     Line,

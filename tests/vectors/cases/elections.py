@@ -12,26 +12,21 @@ from functools import cached_property
 from pathlib import Path
 from typing import Any, Final
 
-from evote._folder.log_writer import LogWriter
-from evote.ballot import Choice, EncryptedBallot, encrypt_ballot
-from evote.crypto.big_integer_arithmetic import mpz
-from evote.crypto.merkle import leaf_hash
-from evote.crypto.signed_notes import NoteSigner
-from evote.crypto.signing import SigningKey
-from evote.keys.dealer import Deal, deal_keys
-from evote.keys.trial_decryption_drill import contribute_to_drill, finish_drill, make_drill_shares
-from evote.manifest import Draft, Manifest
-from evote.manifest.roll_commitment import RollCommitment
-from evote.manifest.sealed_manifest import Software
-from evote.record.attendance import AttendanceLine, unit_trees
-from evote.record.ballot import Slot
-from evote.record.key_share import KeyShare
-from evote.record.keys import Drill
-from evote.record.log_entry import Entry, Kind
-from evote.record.roll import voter_salt
-from evote.record.sealed_election_data import PublicElection
-from evote.record.signatures import SignedAct, TrusteeSignature
-from evote.record.signed_acts import (
+from evote._core.crypto.big_integer_arithmetic import mpz
+from evote._core.crypto.merkle import leaf_hash
+from evote._core.crypto.signed_notes import NoteSigner
+from evote._core.crypto.signing import SigningKey
+from evote._core.manifest.roll_commitment import RollCommitment
+from evote._core.manifest.sealed_manifest import Software
+from evote._core.record.attendance import AttendanceLine, unit_trees
+from evote._core.record.ballot import Slot
+from evote._core.record.key_share import KeyShare
+from evote._core.record.keys import Drill
+from evote._core.record.log_entry import Entry, Kind
+from evote._core.record.roll import voter_salt
+from evote._core.record.sealed_election_data import PublicElection
+from evote._core.record.signatures import SignedAct, TrusteeSignature
+from evote._core.record.signed_acts import (
     Closing,
     ContestTurnout,
     Opening,
@@ -40,6 +35,11 @@ from evote.record.signed_acts import (
     merge_hours,
     turnout_span,
 )
+from evote.ballot import Choice, EncryptedBallot, encrypt_ballot
+from evote.keys.dealer import Deal, deal_keys
+from evote.keys.trial_decryption_drill import contribute_to_drill, finish_drill, make_drill_shares
+from evote.manifest import Draft, Manifest
+from evote.storage.election.log_writer import LogWriter
 from support.exposed_keys import earlier_dealer
 from vectors.cases.seeded_random import SOURCE, Recorder
 

@@ -6,9 +6,9 @@ from __future__ import annotations
 import json
 from collections.abc import Iterator
 
-from evote.crypto.signing import SigningKey
-from evote.encoding.allowed_characters import HIDDEN, SPACES
-from evote.encoding.canonical_document_base import canonical_json
+from evote._core.crypto.signing import SigningKey
+from evote._core.encoding.allowed_characters import HIDDEN, SPACES
+from evote._core.encoding.canonical_document_base import canonical_json
 from vectors.cases.elections import STAGES
 from vectors.cases.file import VectorFile
 from vectors.library_outputs import text_of

@@ -7,14 +7,14 @@ from collections import Counter
 from collections.abc import Iterator
 from typing import Any
 
-from evote.encoding.canonical_document_base import Document
+from evote._core.encoding.canonical_document_base import Document
+from evote._core.manifest.ballot_options import Partner
+from evote._core.manifest.contests import AnyContest
+from evote._core.manifest.reserved_seats import with_reserved_seats
+from evote._core.manifest.result_rules import AnswerRule
+from evote._core.manifest.threshold import HALF
+from evote._core.record.keys import KeyRecord
 from evote.manifest import Candidate, Manifest, Profession, Question, SeatsRule, Threshold
-from evote.manifest.ballot_options import Partner
-from evote.manifest.contests import AnyContest
-from evote.manifest.reserved_seats import with_reserved_seats
-from evote.manifest.result_rules import AnswerRule
-from evote.manifest.threshold import HALF
-from evote.record.keys import KeyRecord
 from records.dkg_keys import made_in_a_circle
 from records.honest import small_bureau
 from support.questions import contest, question

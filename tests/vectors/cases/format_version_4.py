@@ -7,8 +7,8 @@ from collections import Counter
 from collections.abc import Mapping
 from typing import Any
 
+from evote._core.manifest.threshold import HALF
 from evote.manifest import Manifest, MostVotesRule, Question
-from evote.manifest.threshold import HALF
 from support.questions import contest, judgment, named, question, ranking
 from support.simulator import draft, sealed_manifest
 from vectors.cases.elections import TOY

@@ -6,8 +6,8 @@ from __future__ import annotations
 from collections import Counter
 from collections.abc import Mapping
 
+from evote._core.manifest.regime import REGIMES
 from evote.manifest import CountsRule, Manifest, MostVotesRule, Question, Threshold
-from evote.manifest.regime import REGIMES
 from support.questions import contest, judgment, named, question, ranking
 from support.simulator import draft, sealed_manifest
 from vectors.cases.elections import TOY

@@ -6,15 +6,15 @@ from __future__ import annotations
 from collections.abc import Iterator
 from typing import Any
 
-from evote.crypto.big_integer_arithmetic import is_prime, mpz
-from evote.crypto.paillier_public_key import ModulusCertificate, PublicKey
-from evote.crypto.password_encryption import TOY_COST
-from evote.crypto.signed_notes import NoteKey
+from evote._core.crypto.big_integer_arithmetic import is_prime, mpz
+from evote._core.crypto.paillier_public_key import ModulusCertificate, PublicKey
+from evote._core.crypto.password_encryption import TOY_COST
+from evote._core.crypto.signed_notes import NoteKey
+from evote._core.params import parameter_set
+from evote._core.proofs.modulus_certificate import prove_modulus
+from evote._core.record.key_share import ShareCheck, ShareDestruction, sign_statement
 from evote.keys.share_encryption import seal_key_share
 from evote.manifest import drawn_by_hand
-from evote.params import parameter_set
-from evote.proofs.modulus_certificate import prove_modulus
-from evote.record.key_share import ShareCheck, ShareDestruction, sign_statement
 from vectors.cases import format_version_3
 from vectors.cases.elections import CLOSES, LARGE, OPENS, ORIGIN, STAGES, TOY
 from vectors.cases.file import VectorFile

@@ -6,12 +6,12 @@ from __future__ import annotations
 from collections.abc import Iterator
 from typing import Any
 
-from evote._folder.witness.server import Submission
-from evote.crypto.cosignatures import WitnessSigner
-from evote.crypto.merkle import EMPTY_ROOT, consistency_proof, inclusion_proof, leaf_hash, root_of
-from evote.crypto.signed_notes import NoteSigner, encode_base64, sign_note
-from evote.record.checkpoint import Checkpoint
-from evote.record.log_tiles import pack_ballot, pack_entries, unpack_entries
+from evote._core.crypto.cosignatures import WitnessSigner
+from evote._core.crypto.merkle import EMPTY_ROOT, consistency_proof, inclusion_proof, leaf_hash, root_of
+from evote._core.crypto.signed_notes import NoteSigner, encode_base64, sign_note
+from evote._core.record.checkpoint import Checkpoint
+from evote._core.record.log_tiles import pack_ballot, pack_entries, unpack_entries
+from evote.storage.election.witness.server import Submission
 from vectors.cases.elections import OPENS, ORIGIN, TOY
 from vectors.cases.file import VectorFile
 from vectors.cases.seeded_random import SOURCE

@@ -6,11 +6,11 @@ from __future__ import annotations
 from collections import Counter
 from typing import Any
 
+from evote._core.manifest.threshold import HALF
+from evote._core.record.amendments import Amendment, HoursChange
+from evote._core.record.paper import PaperAct
+from evote._core.record.signed_acts import Closing, UnitMarks, turnout_span
 from evote.manifest import Manifest, PaperVoting
-from evote.manifest.threshold import HALF
-from evote.record.amendments import Amendment, HoursChange
-from evote.record.paper import PaperAct
-from evote.record.signed_acts import Closing, UnitMarks, turnout_span
 from records.paper import STATION_AND_POST, figures, sheet
 from support.questions import contest, judgment, named, question, ranking
 from support.simulator import CLOSES, OPENS, one_cell_each

@@ -5,11 +5,11 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
+from evote._core.manifest.ballot_encoding_plan import plan_ballot
+from evote._core.manifest.result_rules import AnswerRule
+from evote._core.manifest.threshold import HALF
 from evote.ballot import Choice
 from evote.manifest import CountsRule, MostVotesRule, QuestionContest, SeatsRule, Threshold
-from evote.manifest.ballot_encoding_plan import plan_ballot
-from evote.manifest.result_rules import AnswerRule
-from evote.manifest.threshold import HALF
 from support.questions import contest, question
 from vectors.cases.file import VectorFile
 from vectors.cases.seeded_random import SOURCE

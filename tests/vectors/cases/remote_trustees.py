@@ -5,11 +5,11 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from evote.crypto.password_encryption import PasswordCost
+from evote._core.crypto.password_encryption import PasswordCost
+from evote._core.protocol.drill_verification import drill_contexts, drill_seed
+from evote._core.record.signed_acts import MinutesAct
 from evote.keys.dkg.short_authentication_string import damm_digit
 from evote.keys.share_encryption import seal_key_share
-from evote.protocol.drill_verification import drill_contexts, drill_seed
-from evote.record.signed_acts import MinutesAct
 from support.dkg import EARLY, invited, seeded
 from vectors.cases.elections import CLOSES, STAGES, TOY, Stage
 from vectors.cases.file import VectorFile

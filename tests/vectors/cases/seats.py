@@ -7,8 +7,14 @@ from collections.abc import Iterator, Sequence
 from itertools import count
 from typing import Any
 
+from evote._core.manifest.lot_drawing_model import (
+    Attempt,
+    Drawing,
+    DrawingSecret,
+    DrawingSubject,
+    Participant,
+)
 from evote.manifest import drawn_by_hand
-from evote.manifest.lot_drawing_model import Attempt, Drawing, DrawingSecret, DrawingSubject, Participant
 from vectors.cases.elections import ORIGIN, TOY
 from vectors.cases.file import VectorFile
 from vectors.library_outputs import plain, text_of

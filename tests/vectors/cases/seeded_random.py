@@ -7,10 +7,10 @@ import hashlib
 import secrets
 from typing import Final, Self
 
+from evote._core.crypto import thread_pool
+from evote._core.crypto.big_integer_arithmetic import mpz
+from evote._core.crypto.signing import SigningKey
 from evote.ballot import encrypt
-from evote.crypto import thread_pool
-from evote.crypto.big_integer_arithmetic import mpz
-from evote.crypto.signing import SigningKey
 from evote.keys import dealer
 
 PRIMES: Final = {

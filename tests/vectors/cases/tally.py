@@ -8,11 +8,11 @@ from collections.abc import Iterator
 from functools import cache
 from typing import Any
 
-from evote.crypto.big_integer_arithmetic import mpz
-from evote.crypto.fixed_base_exponentiation import chain_power
-from evote.proofs import ballot_validity
-from evote.record.ballot import proof_bytes
-from evote.record.tally import DecryptionShare
+from evote._core.crypto.big_integer_arithmetic import mpz
+from evote._core.crypto.fixed_base_exponentiation import chain_power
+from evote._core.proofs import ballot_validity
+from evote._core.record.ballot import proof_bytes
+from evote._core.record.tally import DecryptionShare
 from vectors.cases.elections import QUORUM, STAGES, TOY, Stage, Vote
 from vectors.cases.file import VectorFile
 from vectors.cases.seeded_random import SOURCE
@@ -75,7 +75,7 @@ def _closing(stage: Stage) -> dict[str, Any]:
 
 
 def _base64(text: str) -> bytes:
-    from evote.crypto.signed_notes import decode_base64
+    from evote._core.crypto.signed_notes import decode_base64
 
     return decode_base64(text)
 

@@ -13,30 +13,23 @@ from typing import Any, Final
 from unittest.mock import patch
 
 from evote import Office
-from evote._folder.acts_awaiting_signatures import ActsFolder
-from evote._folder.log_writer import LogWriter
-from evote.ballot import Choice, encrypt_ballot
-from evote.crypto.big_integer_arithmetic import mpz
-from evote.crypto.merkle import leaf_hash
-from evote.crypto.signed_notes import NoteSigner
-from evote.crypto.signing import SigningKey
-from evote.keys.dealer import deal_keys
-from evote.keys.trial_decryption_drill import contribute_to_drill, finish_drill, make_drill_shares
-from evote.manifest import Draft, Manifest, PaperVoting
-from evote.manifest.roll_commitment import RollCommitment
-from evote.office.count.decryption_shares import post_decryption_shares
-from evote.record import PaperContest, PaperQuestion, paths
-from evote.record.amendments import Amendment, CancelChange, Change, ReferenceKeyChange
-from evote.record.attendance import AttendanceLine, unit_trees
-from evote.record.ballot import Slot
-from evote.record.ballot_reference import short_code, sign_reference
-from evote.record.key_share import KeyShare
-from evote.record.keys import Drill, KeyRecord
-from evote.record.log_entry import Entry, Kind
-from evote.record.paper import PaperAct
-from evote.record.sealed_election_data import PublicElection
-from evote.record.signatures import SignedAct, TrusteeSignature
-from evote.record.signed_acts import (
+from evote._core.crypto.big_integer_arithmetic import mpz
+from evote._core.crypto.merkle import leaf_hash
+from evote._core.crypto.signed_notes import NoteSigner
+from evote._core.crypto.signing import SigningKey
+from evote._core.manifest.roll_commitment import RollCommitment
+from evote._core.record import paths
+from evote._core.record.amendments import Amendment, CancelChange, Change, ReferenceKeyChange
+from evote._core.record.attendance import AttendanceLine, unit_trees
+from evote._core.record.ballot import Slot
+from evote._core.record.ballot_reference import short_code, sign_reference
+from evote._core.record.key_share import KeyShare
+from evote._core.record.keys import Drill, KeyRecord
+from evote._core.record.log_entry import Entry, Kind
+from evote._core.record.paper import PaperAct
+from evote._core.record.sealed_election_data import PublicElection
+from evote._core.record.signatures import SignedAct, TrusteeSignature
+from evote._core.record.signed_acts import (
     Closing,
     ContestTurnout,
     MinutesAct,
@@ -46,6 +39,14 @@ from evote.record.signed_acts import (
     merge_hours,
     turnout_span,
 )
+from evote.ballot import Choice, encrypt_ballot
+from evote.keys.dealer import deal_keys
+from evote.keys.trial_decryption_drill import contribute_to_drill, finish_drill, make_drill_shares
+from evote.manifest import Draft, Manifest, PaperVoting
+from evote.office.count.decryption_shares import post_decryption_shares
+from evote.record import PaperContest, PaperQuestion
+from evote.storage.election.acts_awaiting_signatures import ActsFolder
+from evote.storage.election.log_writer import LogWriter
 from evote.storage.signing_key_files import save_key
 from evote.tally import MemoryUsageLog
 from support.second_verifier import SECOND

@@ -7,7 +7,7 @@ from collections.abc import Iterator, Sequence
 from datetime import UTC, datetime, timedelta
 from typing import Final
 
-from evote.record.amendments import CancelChange, HoursChange
+from evote._core.record.amendments import CancelChange, HoursChange
 from vectors.cases.elections import CLOSES, OPENS
 from vectors.cases.file import VectorFile
 from vectors.cases.trustee_copies import Copies

@@ -7,10 +7,10 @@ from collections.abc import Iterator
 from dataclasses import replace
 from typing import Any, Final
 
-from evote.record.amendments import CancelChange, SuspendChange
-from evote.record.ballot_reference import Reference
-from evote.record.paper import PaperAct
-from evote.record.signatures import SignedAct
+from evote._core.record.amendments import CancelChange, SuspendChange
+from evote._core.record.ballot_reference import Reference
+from evote._core.record.paper import PaperAct
+from evote._core.record.signatures import SignedAct
 from vectors.cases.elections import CLOSES, OPENS
 from vectors.cases.file import VectorFile
 from vectors.cases.trustee_copies import NEW_KEY, NEW_SIGNER, PAPER_ENDS, Copies

@@ -7,7 +7,7 @@ from collections.abc import Iterator
 from functools import partial
 from typing import Final
 
-from evote.record.amendments import CancelChange
+from evote._core.record.amendments import CancelChange
 from vectors.cases.file import VectorFile
 from vectors.cases.trustee_copies import PAPER_ENDS, Copies
 from vectors.cases.trustee_duties import COMPARED, Cases

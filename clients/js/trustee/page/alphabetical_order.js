@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// How the printed list names and sorts electors, as `documents/alphabetical_order.py` does (DOC-11).
+// How the printed list names and sorts electors, as `office/documents/alphabetical_order.py` does (DOC-11).
 
 import { plainWords } from "../verify/roll-file.js";
 

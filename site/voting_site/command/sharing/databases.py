@@ -12,8 +12,8 @@ from typing import Final
 
 from click import ClickException
 
-from evote.box.stores.postgresql_probe import probe_shared_databases
 from evote.cli.terminal.i18n import translated
+from evote.office.box.stores.postgresql_probe import probe_shared_databases
 
 _DATABASES: Final = ("site", "register", "box", "files")
 _QUERY: Final = """

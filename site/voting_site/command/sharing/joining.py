@@ -15,8 +15,8 @@ from typing import Annotated, Final, Literal
 from click import ClickException, UsageError
 from pydantic import AfterValidator, BaseModel, ConfigDict, Field
 
+from evote._core.encoding.text_decoding import decode_text
 from evote.cli.terminal.i18n import translated
-from evote.encoding.text_decoding import decode_text
 from evote.errors import REFUSALS
 from evote.frontend.files import make_folder, remove_file, write_durably
 from evote.standby import Mirror, SharedFolder

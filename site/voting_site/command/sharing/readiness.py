@@ -15,9 +15,9 @@ import click
 import django
 from django.conf import settings
 
-from evote.box.stores.postgresql_probe import probe_shared_databases
 from evote.cli.terminal.i18n import translated
 from evote.errors import EvoteError
+from evote.office.box.stores.postgresql_probe import probe_shared_databases
 from evote.standby import DatabaseWatch, Lease, Mirror, NotActive, ServerStatus, SharedFolder
 from voting_site.configuration import FOLDER
 

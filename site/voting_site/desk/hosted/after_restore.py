@@ -10,7 +10,7 @@ import time
 
 from django.utils.translation import gettext as _
 
-from evote._folder.restore_marker import read_restored
+from evote.storage.election.restore_marker import read_restored
 from voting_site.desk.hosted.amendment_text import pending_amendment
 from voting_site.desk.status import ElectionStatus, NextStep
 

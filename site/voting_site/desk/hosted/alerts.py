@@ -14,8 +14,8 @@ from django.conf import settings
 from django.urls import reverse
 from django.utils.translation import gettext as _
 
-from evote._folder.restore_marker import read_restored
 from evote.office.remote.status import Alert
+from evote.storage.election.restore_marker import read_restored
 from evote.web._hosting.problems import exchange_alerts
 from evote.web._hosting.screens.page_locale import language
 from voting_site.desk.hosted.restore_summary import describe_backup

@@ -5,8 +5,7 @@ from __future__ import annotations
 
 from django.utils.translation import gettext as _
 
-from evote._folder.restore_marker import read_restored
-from evote.record.amendments import (
+from evote._core.record.amendments import (
     Amendment,
     CancelChange,
     HoursChange,
@@ -14,6 +13,7 @@ from evote.record.amendments import (
     SoftwareChange,
     SuspendChange,
 )
+from evote.storage.election.restore_marker import read_restored
 from evote.storage.files import is_file, read_bounded
 from evote.web._hosting.screens.paper_notices import PaperNotices
 from evote.web._hosting.screens.time_formatting import day_and_time, from_timestamp

@@ -12,9 +12,9 @@ from django.utils.translation import gettext as _
 from django.views.decorators.http import require_GET
 
 from evote import BallotBox
-from evote._folder.record_folder import ElectionFolder
-from evote.box.stores.shared_locations import has_own_databases
+from evote.office.box.stores.shared_locations import has_own_databases
 from evote.office.remote.file_closure import FileClosure
+from evote.storage.election.record_folder import ElectionFolder
 from evote.web._hosting.result_publishing import is_published
 from evote.web._hosting.screens.time_formatting import from_timestamp
 from voting_site.backup_state import record_erasure

@@ -12,9 +12,9 @@ from django.conf import settings
 from django.core.exceptions import ValidationError
 from django.utils.translation import gettext as _
 
+from evote._core.manifest.regime import advises_stored_shares, is_own_copy_advised
 from evote.manifest import KeyPolicy
-from evote.manifest.regime import advises_stored_shares, is_own_copy_advised
-from evote.tables.people.email_addresses import mail_address
+from evote.storage.tables.people.email_addresses import mail_address
 from voting_site.desk.election_folders import LAPTOP, SERVER, TRUSTEES
 from voting_site.desk.prepare import key_policy_form
 from voting_site.desk.prepare.key_policy_form import BureauForm

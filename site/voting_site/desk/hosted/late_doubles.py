@@ -7,7 +7,7 @@ from typing import Final
 
 from django.utils.translation import gettext as _
 
-from evote.tables.people.doubles import Doubles
+from evote.storage.tables.people.doubles import Doubles
 from voting_site.desk.roll.voter_table import Row, VoterTable, address_of, full_name, is_nameless
 from voting_site.form_validation import FormError
 

@@ -10,11 +10,11 @@ from django.http import HttpRequest, HttpResponse
 from django.shortcuts import redirect
 from django.utils.translation import gettext as _
 
-from evote.encoding.text_decoding import plain_words
+from evote._core.encoding.text_decoding import plain_words
 from evote.office.setup.works_council import WorksCouncil
-from evote.tables.cell_text_cleaning import clean_cell
-from evote.tables.postal_columns import POSTAL_NAMES
-from evote.tables.row_errors import BadLine
+from evote.storage.tables.cell_text_cleaning import clean_cell
+from evote.storage.tables.postal_columns import POSTAL_NAMES
+from evote.storage.tables.row_errors import BadLine
 from voting_site.bilingual_settings import in_language
 from voting_site.desk.election_folders import DeskElection
 from voting_site.desk.hosted import late_doubles

@@ -14,15 +14,15 @@ from functools import cached_property
 from django.utils import translation
 from django.utils.translation import gettext as _
 
-from evote._readers.roll.numbering import GivenNumbers, UnclearPerson
-from evote._readers.roll.prepared_roll import PreparedRoll
-from evote.credentials.files import VoterKeys, voter_with_unusable_key
+from evote._core.manifest.model import Election
+from evote._core.manifest.voter_anonymity_check import rare_weights
+from evote._core.record.roll import RegisteredVoter
 from evote.frontend.files import remove_file
-from evote.manifest.model import Election
-from evote.manifest.voter_anonymity_check import rare_weights
 from evote.notices import collect_notices
 from evote.office import EligibilityRules
-from evote.record.roll import RegisteredVoter
+from evote.office.readers.roll.numbering import GivenNumbers, UnclearPerson
+from evote.office.readers.roll.prepared_roll import PreparedRoll
+from evote.storage.credentials.files import VoterKeys, voter_with_unusable_key
 from evote.storage.files import hold_lock, is_file
 from voting_site.desk.election_folders import DeskElection, read_json, write_json
 from voting_site.desk.election_templates import titles_of

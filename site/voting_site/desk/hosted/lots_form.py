@@ -15,10 +15,10 @@ from typing import Any, Final
 
 from django.utils.translation import gettext as _
 
+from evote._core.manifest.lot_drawing_model import Drawing, DrawingSubject
+from evote._core.manifest.model import Election
 from evote.errors import StateError
 from evote.languages import translate
-from evote.manifest.lot_drawing_model import Drawing, DrawingSubject
-from evote.manifest.model import Election
 from evote.office.count.provisional_results import read_provisional_results
 from evote.office.setup.candidate_list_editing import apply_drawing, drawing_tables
 from evote.web._hosting.screens.page_locale import language

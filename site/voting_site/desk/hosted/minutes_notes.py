@@ -12,7 +12,7 @@ from django.utils import translation
 from django.utils.translation import gettext as _
 from django.utils.translation import ngettext
 
-from evote.encoding.text_decoding import name_key
+from evote._core.encoding.text_decoding import name_key
 from evote.errors import StateError
 from evote.storage.files import hold_lock
 from evote.web._hosting.result_publishing import is_published

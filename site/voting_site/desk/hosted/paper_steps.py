@@ -5,8 +5,8 @@ from __future__ import annotations
 
 from django.utils.translation import gettext as _
 
-from evote._folder.record_folder import ElectionFolder
-from evote.record import paths
+from evote._core.record import paths
+from evote.storage.election.record_folder import ElectionFolder
 from voting_site.desk.status import ElectionStatus
 
 

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from django.utils.translation import gettext as _
 
-from evote._folder.restore_marker import read_restored
+from evote.storage.election.restore_marker import read_restored
 from evote.web._hosting.screens.time_formatting import day_and_time, from_timestamp
 from voting_site.accounts.models import active_accounts
 from voting_site.desk.election_folders import DeskElection

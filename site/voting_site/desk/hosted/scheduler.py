@@ -13,8 +13,8 @@ from typing import Final
 
 from django.conf import settings
 
-from evote._folder.file_closure_markers import is_destruction_requested
 from evote.errors import EvoteError, StateError
+from evote.storage.election.file_closure_markers import is_destruction_requested
 from evote.storage.files import hold_lock
 from evote.web._hosting.clock import VoteClock
 from evote.web._hosting.host import Host

@@ -11,11 +11,11 @@ from typing import Any, Final, NamedTuple
 
 from django.utils.translation import gettext as _
 
-from evote._readers.agenda.answers import is_abstention
-from evote._readers.agenda.items import note_unused_ages
-from evote._readers.agenda.lines import MAX_TITLE_LENGTH
 from evote.manifest import Draft
 from evote.notices import collect_notices
+from evote.office.readers.agenda.answers import is_abstention
+from evote.office.readers.agenda.items import note_unused_ages
+from evote.office.readers.agenda.lines import MAX_TITLE_LENGTH
 from voting_site.desk.hosted import simple_blocks
 from voting_site.desk.hosted.simple_blocks import MOTION, OFFICE, Block
 from voting_site.desk.prepare import ballot_form, motion_box

@@ -12,8 +12,8 @@ from django.http import HttpRequest, HttpResponse, QueryDict
 from django.shortcuts import redirect
 from django.utils.translation import gettext as _
 
-from evote._readers.doubts import collect_doubts
 from evote.notices import collect_notices
+from evote.office.readers.doubts import collect_doubts
 from evote.office.setup.ballot_doubts import update_ballot_doubts
 from evote.storage.files import hold_lock
 from voting_site.desk.backend import backend

@@ -8,9 +8,9 @@ from collections.abc import Mapping
 from operator import attrgetter
 from typing import Any, Final
 
-from evote._folder.manifest_draft_file import read_stored_draft
 from evote.languages import display_zone
 from evote.manifest import Draft
+from evote.storage.election.manifest_draft_file import read_stored_draft
 from voting_site.desk.election_folders import TRUSTEES, DeskElection
 from voting_site.desk.prepare import timetable_form
 from voting_site.desk.prepare.optimistic_locking import digest_of

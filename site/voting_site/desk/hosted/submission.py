@@ -9,8 +9,8 @@ from typing import Any
 from django.http import HttpRequest
 from django.utils.translation import gettext as _
 
+from evote._core.manifest.regime import is_own_copy_advised
 from evote.errors import StateError
-from evote.manifest.regime import is_own_copy_advised
 from evote.office.remote.snapshot import Snapshot
 from evote.web._hosting.screens.page_locale import language
 from voting_site.desk.election_folders import LAPTOP, SERVER

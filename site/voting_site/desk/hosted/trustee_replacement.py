@@ -9,7 +9,7 @@ from django.http import HttpRequest, HttpResponse
 from django.shortcuts import redirect
 from django.utils.translation import gettext as _
 
-from evote.encoding.text_decoding import name_key
+from evote._core.encoding.text_decoding import name_key
 from evote.manifest import Member
 from voting_site.desk.election_folders import claim_unique_name
 from voting_site.desk.hosted import trustee_mail

@@ -14,11 +14,11 @@ from pathlib import Path
 from typing import Final
 from urllib.parse import urlsplit
 
-from evote._folder.manifest_draft_file import DRAFT_FILE
-from evote.crypto.password_encryption import decrypt_with_key, encrypt_with_key
+from evote._core.crypto.password_encryption import decrypt_with_key, encrypt_with_key
 from evote.errors import REFUSALS, EvoteError
 from evote.frontend.files import make_folder, move, remove_tree, write_durably
 from evote.office import RemoteElection
+from evote.storage.election.manifest_draft_file import DRAFT_FILE
 from evote.storage.files import hold_lock, is_file, read_bounded
 from evote.verify.parallel.cache import state_folder
 from evote.web._hosting.screens.page_locale import language

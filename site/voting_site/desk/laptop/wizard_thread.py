@@ -17,11 +17,11 @@ from typing import Any, Final, Literal
 from django.utils import translation
 from django.utils.translation import gettext_lazy as _
 
+from evote._core.manifest.model import Election
 from evote.errors import EvoteError
 from evote.languages import Language, describe_error, using_zone
-from evote.manifest.model import Election
+from evote.office.wizard.runner import QuitSession
 from evote.verify.log_audit import Progress
-from evote.wizard.runner import QuitSession
 from voting_site.desk.election_folders import DeskElection
 from voting_site.desk.ids_to_titles_in_messages import with_names
 

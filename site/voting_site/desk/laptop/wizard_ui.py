@@ -10,18 +10,18 @@ from pathlib import Path
 
 from django.utils.translation import gettext_lazy as _
 
+from evote._core.manifest.model import Mode
+from evote._core.record.remarks import publishable_remarks, tidy_remarks
 from evote.errors import REFUSALS, EvoteError
 from evote.frontend.files import make_folder, remove_tree, write_durably
 from evote.keys import random_code
 from evote.languages import Language
-from evote.manifest.model import Mode
+from evote.office.wizard.runner import QuitSession
+from evote.office.wizard.ui import GoBack, PathPurpose, RemarksDraft, ShareFinder, WizardUI
 from evote.phrases import Phrase, printable
-from evote.record.remarks import publishable_remarks, tidy_remarks
 from evote.storage.files import is_file, is_folder
 from evote.verify import Report
 from evote.verify.log_audit import Progress
-from evote.wizard.runner import QuitSession
-from evote.wizard.ui import GoBack, PathPurpose, RemarksDraft, ShareFinder, WizardUI
 from voting_site.desk.election_folders import desk_file
 from voting_site.desk.laptop.usb_drives import mounted_drives
 from voting_site.desk.laptop.wizard_thread import Answer, WizardThread

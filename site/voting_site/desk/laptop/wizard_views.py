@@ -13,16 +13,16 @@ from django.shortcuts import redirect
 from django.utils.translation import gettext_lazy as _
 from django.views.decorators.http import require_GET, require_POST
 
+from evote._core.record.key_share import KeyShareFile
 from evote.errors import VerificationError
+from evote.office.wizard.election_setup_session import run_ceremony
+from evote.office.wizard.remote.session import run_remote_session
+from evote.office.wizard.tally import run_tally
+from evote.office.wizard.trustee_machine_session import run_trustee_session
 from evote.phrases import printable
-from evote.record.key_share import KeyShareFile
 from evote.storage.files import read_bounded
 from evote.web._hosting.result_publishing import publish
 from evote.web._hosting.screens.page_locale import language
-from evote.wizard.election_setup_session import run_ceremony
-from evote.wizard.remote.session import run_remote_session
-from evote.wizard.tally import run_tally
-from evote.wizard.trustee_machine_session import run_trustee_session
 from voting_site.desk import encrypted_election_transfer
 from voting_site.desk.election_folders import DeskElection
 from voting_site.desk.laptop import local_test_site, station_link

@@ -13,10 +13,10 @@ from django.shortcuts import redirect
 from django.utils.translation import gettext as _
 from django.views.decorators.http import require_GET, require_POST
 
-from evote.documents.paper_act_text import describe_early_station
-from evote.documents.paper_form import count_as_text, count_sheet
 from evote.errors import CouldNotCheck, StateError
 from evote.languages import display_zone
+from evote.office.documents.paper_act_text import describe_early_station
+from evote.office.documents.paper_form import count_as_text, count_sheet
 from evote.web._hosting.screens.number_formatting import grouped_hex
 from evote.web._hosting.screens.page_locale import language
 from voting_site.desk.backend import backend

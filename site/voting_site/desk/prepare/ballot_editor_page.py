@@ -11,19 +11,19 @@ from typing import Any
 from django.http import Http404, HttpRequest
 from django.utils.translation import gettext as _
 
-from evote._readers.agenda.majority_words import majority_warnings
-from evote._readers.doubts import collect_doubts
-from evote.documents.missing_font_check import missing_fonts
-from evote.documents.works_council_details import CouncilDetails
+from evote._core.manifest.candidate_checks import is_invented
+from evote._core.manifest.list_rule_validation import allows_list_rules
+from evote._core.manifest.regime import council_contests
+from evote._core.params import MAX_PROFESSION_BYTES
 from evote.errors import ParameterError
 from evote.manifest import Draft
-from evote.manifest.candidate_checks import is_invented
-from evote.manifest.list_rule_validation import allows_list_rules
-from evote.manifest.regime import council_contests
 from evote.notices import collect_notices
+from evote.office.documents.missing_font_check import missing_fonts
+from evote.office.documents.works_council_details import CouncilDetails
+from evote.office.readers.agenda.majority_words import majority_warnings
+from evote.office.readers.doubts import collect_doubts
 from evote.office.setup.ballot_doubts import update_ballot_doubts
 from evote.office.setup.works_council import WorksCouncil
-from evote.params import MAX_PROFESSION_BYTES
 from voting_site.desk import birth_dates
 from voting_site.desk.election_folders import DeskElection
 from voting_site.desk.election_templates import TEMPLATES

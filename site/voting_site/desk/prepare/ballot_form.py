@@ -11,8 +11,12 @@ from typing import Any, Final, Literal
 
 from django.utils.translation import gettext as _
 
-from evote._readers.agenda.items import is_meant_as_age
-from evote._readers.candidates.targets import option_kind
+from evote._core.manifest.ballot_options import PLACEHOLDER_OPTION_ID
+from evote._core.manifest.contests import AnyContest
+from evote._core.manifest.motion_answer_recognition import abstention_options
+from evote._core.manifest.option_names import means_none_of_the_above
+from evote._core.manifest.result_rules import AnswerRule, uses_ages
+from evote._core.manifest.substitute_contest_pairing import is_titled_substitutes
 from evote.manifest import (
     Candidate,
     Draft,
@@ -23,12 +27,8 @@ from evote.manifest import (
     RankingRule,
     SeatsRule,
 )
-from evote.manifest.ballot_options import PLACEHOLDER_OPTION_ID
-from evote.manifest.contests import AnyContest
-from evote.manifest.motion_answer_recognition import abstention_options
-from evote.manifest.option_names import means_none_of_the_above
-from evote.manifest.result_rules import AnswerRule, uses_ages
-from evote.manifest.substitute_contest_pairing import is_titled_substitutes
+from evote.office.readers.agenda.items import is_meant_as_age
+from evote.office.readers.candidates.targets import option_kind
 from voting_site.desk.election_templates import ElectionTemplate
 from voting_site.desk.prepare import list_rule_fields, majority_quorum_fields
 from voting_site.desk.prepare.candidate_lines import (

@@ -11,11 +11,15 @@ from typing import Any, Final
 
 from django.utils.translation import gettext as _
 
-from evote._readers.agenda.answers import is_abstention
-from evote._readers.agenda.lines import MAX_TITLE_LENGTH
-from evote._readers.candidates.cells import parse_reserved_seats
-from evote.encoding.allowed_characters import is_visible_title
-from evote.encoding.text_decoding import plain_words
+from evote._core.encoding.allowed_characters import is_visible_title
+from evote._core.encoding.text_decoding import plain_words
+from evote._core.manifest.candidate_checks import without_candidates
+from evote._core.manifest.contests import AnyContest
+from evote._core.manifest.list_rule_validation import seats_rule_errors
+from evote._core.manifest.motion_answer_recognition import abstention_options
+from evote._core.manifest.questions import in_drawn_order
+from evote._core.manifest.reserved_seats import with_reserved_seats
+from evote._core.manifest.result_rules import AnswerRule
 from evote.manifest import (
     Contest,
     CountsRule,
@@ -27,14 +31,10 @@ from evote.manifest import (
     SeatsRule,
     Section,
 )
-from evote.manifest.candidate_checks import without_candidates
-from evote.manifest.contests import AnyContest
-from evote.manifest.list_rule_validation import seats_rule_errors
-from evote.manifest.motion_answer_recognition import abstention_options
-from evote.manifest.questions import in_drawn_order
-from evote.manifest.reserved_seats import with_reserved_seats
-from evote.manifest.result_rules import AnswerRule
-from evote.tables.row_errors import BadLine
+from evote.office.readers.agenda.answers import is_abstention
+from evote.office.readers.agenda.lines import MAX_TITLE_LENGTH
+from evote.office.readers.candidates.cells import parse_reserved_seats
+from evote.storage.tables.row_errors import BadLine
 from voting_site.desk.election_folders import claim_unique_name
 from voting_site.desk.prepare import list_rule_fields, majority_quorum_fields, preference_form
 from voting_site.desk.prepare.ballot_form import (

@@ -13,12 +13,12 @@ from typing import Final
 from django.utils.translation import gettext as _
 from django.utils.translation import ngettext
 
-from evote._readers.candidates.targets import option_kind
-from evote.encoding.text_decoding import plain_words
+from evote._core.encoding.text_decoding import plain_words
+from evote._core.manifest.ballot_options import MAX_UNION_PARTS, Partner
 from evote.manifest import Candidate, CandidateList, Option, Question
-from evote.manifest.ballot_options import MAX_UNION_PARTS, Partner
-from evote.tables.birth_date_parsing import contains_date
-from evote.tables.cell_text_cleaning import whole_number
+from evote.office.readers.candidates.targets import option_kind
+from evote.storage.tables.birth_date_parsing import contains_date
+from evote.storage.tables.cell_text_cleaning import whole_number
 from voting_site.desk.election_folders import claim_unique_name
 from voting_site.desk.prepare.ballot_form import (
     PROPOSALS,

@@ -9,9 +9,9 @@ from dataclasses import dataclass
 
 from django.utils.translation import gettext as _
 
-from evote.documents.question_text import describe_contest_quorum
+from evote._core.manifest.contests import AnyContest
 from evote.manifest import Draft
-from evote.manifest.contests import AnyContest
+from evote.office.documents.question_text import describe_contest_quorum
 from evote.web._hosting.screens.question_text import QuestionText, question_texts
 from voting_site.desk.tie_rule_text import ties_in_words
 from voting_site.form_validation import translated

@@ -9,12 +9,12 @@ from typing import NamedTuple
 
 from django.utils.translation import gettext as _
 
-from evote._readers.candidates.ages import AgeColumn
+from evote._core.manifest.result_rules import uses_ages
 from evote.errors import ParameterError
 from evote.manifest import Question
-from evote.manifest.result_rules import uses_ages
-from evote.tables.birth_date_parsing import parse_birth_date
-from evote.tables.cell_text_cleaning import whole_number
+from evote.office.readers.candidates.ages import AgeColumn
+from evote.storage.tables.birth_date_parsing import parse_birth_date
+from evote.storage.tables.cell_text_cleaning import whole_number
 from voting_site.desk.prepare.ballot_form import OLDEST, QuestionForm
 from voting_site.form_validation import FaultsByLine, FormError, translated
 

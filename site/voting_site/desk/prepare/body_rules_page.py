@@ -14,7 +14,7 @@ from django.utils.translation import gettext as _
 from evote.errors import ParameterError
 from evote.manifest import Draft
 from evote.office.setup.body_rules import BodyRules, body_rules, with_body_rules
-from evote.tables.cell_text_cleaning import whole_number
+from evote.storage.tables.cell_text_cleaning import whole_number
 from voting_site.desk.election_folders import DeskElection
 from voting_site.desk.prepare.ballot_saving import has_template_ballots
 from voting_site.desk.prepare.optimistic_locking import locking_context, verify_current

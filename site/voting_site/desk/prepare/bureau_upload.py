@@ -11,13 +11,13 @@ from django.core import signing
 from django.http import HttpRequest
 from django.utils.translation import gettext as _
 
-from evote._readers.bureau_table import MAX_BUREAU_BYTES, BureauLine, bureau_faults, read_bureau_lines
-from evote._readers.doubts import collect_doubts
+from evote._core.manifest._committee_order import officers_first
 from evote.errors import ParameterError
-from evote.manifest._committee_order import officers_first
 from evote.notices import collect_notices, notice
+from evote.office.readers.bureau_table import MAX_BUREAU_BYTES, BureauLine, bureau_faults, read_bureau_lines
+from evote.office.readers.doubts import collect_doubts
 from evote.office.setup.doubts import save_doubts
-from evote.tables.reading import TableReader
+from evote.storage.tables.reading import TableReader
 from voting_site.desk.column_menus import TablePreview
 from voting_site.desk.prepare.key_policy_form import BureauForm
 from voting_site.desk.spreadsheet_headings import VOTER_HEADINGS

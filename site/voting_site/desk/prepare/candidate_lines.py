@@ -7,8 +7,8 @@ import re
 from collections.abc import Mapping
 from typing import NamedTuple
 
-from evote._readers.agenda.items import is_meant_as_age
-from evote.tables.common_columns import read_sex
+from evote.office.readers.agenda.items import is_meant_as_age
+from evote.storage.tables.common_columns import read_sex
 from voting_site.form_validation import clean_line
 
 

@@ -16,8 +16,8 @@ from django.core import signing
 from django.http import HttpRequest
 from django.utils.translation import gettext as _
 
-from evote._readers.candidates.columns import MAX_LISTS_BYTES
-from evote.tables.reading import TableReader
+from evote.office.readers.candidates.columns import MAX_LISTS_BYTES
+from evote.storage.tables.reading import TableReader
 from voting_site.desk.column_menus import TablePreview
 from voting_site.desk.open_questions import needs_columns
 from voting_site.desk.spreadsheet_headings import CANDIDATE_HEADINGS

@@ -10,8 +10,8 @@ from typing import Any
 from django.http import HttpRequest, HttpResponse
 from django.shortcuts import redirect
 
+from evote._core.manifest.validation import verify_election
 from evote.languages import display_zone, using_zone
-from evote.manifest.validation import verify_election
 from voting_site import time_zones
 from voting_site.desk.backend import backend
 from voting_site.desk.election_folders import DeskElection

@@ -11,11 +11,16 @@ from django.shortcuts import redirect
 from django.utils.translation import gettext as _
 from django.views.decorators.http import require_GET
 
-from evote.documents.works_council_details import COLLEGE_FIELDS, EMPLOYER_FIELDS, CouncilDetails, DetailField
+from evote._core.manifest.ballot_options import PLACEHOLDER_OPTION_ID
+from evote._core.manifest.contests import AnyContest
+from evote._core.manifest.regime import council_contests, council_question
 from evote.errors import ParameterError
-from evote.manifest.ballot_options import PLACEHOLDER_OPTION_ID
-from evote.manifest.contests import AnyContest
-from evote.manifest.regime import council_contests, council_question
+from evote.office.documents.works_council_details import (
+    COLLEGE_FIELDS,
+    EMPLOYER_FIELDS,
+    CouncilDetails,
+    DetailField,
+)
 from evote.office.setup.works_council import WorksCouncil
 from evote.web._hosting.result_publishing import is_published
 from evote.web._hosting.security_headers import CSP_HEADER, PUBLISHED_POLICY

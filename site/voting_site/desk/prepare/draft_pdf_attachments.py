@@ -9,10 +9,10 @@ from pathlib import Path
 
 from django.utils.translation import gettext as _
 
-from evote._folder.record_folder import ElectionFolder
+from evote._core.params import MAX_PROFESSION_BYTES
 from evote.frontend.files import write_durably
 from evote.manifest import Profession
-from evote.params import MAX_PROFESSION_BYTES
+from evote.storage.election.record_folder import ElectionFolder
 from evote.storage.files import is_file, read_bounded
 from voting_site.form_validation import FormError
 

@@ -12,15 +12,15 @@ from django.shortcuts import redirect
 from django.utils.translation import gettext as _
 from django.views.decorators.http import require_GET, require_POST
 
-from evote._folder.manifest_draft_file import DRAFT_FILE
-from evote._folder.record_folder import ElectionFolder
-from evote.encoding.text_decoding import decode_text_file
+from evote._core.encoding.text_decoding import decode_text_file
+from evote._core.manifest.regime import is_second_round
+from evote._core.manifest.validation import verify_election
+from evote._core.params import MAX_PROFESSION_BYTES
+from evote._core.record.roll import weighted_contests
 from evote.languages import using_zone
 from evote.manifest import Draft, Manifest
-from evote.manifest.regime import is_second_round
-from evote.manifest.validation import verify_election
-from evote.params import MAX_PROFESSION_BYTES
-from evote.record.roll import weighted_contests
+from evote.storage.election.manifest_draft_file import DRAFT_FILE
+from evote.storage.election.record_folder import ElectionFolder
 from evote.storage.files import read_bounded
 from voting_site import time_zones
 from voting_site.desk import second_round

@@ -5,17 +5,17 @@ from __future__ import annotations
 
 from dataclasses import replace
 
-from evote._folder.record_folder import ElectionFolder
+from evote._core.manifest.contests import AnyContest
+from evote._core.manifest.regime import SECOND_ROUND_SUFFIX, council_contests
 from evote.frontend.files import write_durably
 from evote.manifest import Draft
-from evote.manifest.contests import AnyContest
-from evote.manifest.regime import SECOND_ROUND_SUFFIX, council_contests
 from evote.office.setup.first_round_winners import FIRST_ROUND_FILE
 from evote.office.setup.list_details import carry_list_details
 from evote.office.setup.open_questions import carry_questions
 from evote.office.setup.works_council import WorksCouncil
+from evote.storage.election.record_folder import ElectionFolder
 from evote.storage.files import is_file
-from evote.tables.postal_columns import POSTAL_NAMES
+from evote.storage.tables.postal_columns import POSTAL_NAMES
 from evote.web._hosting.result_publishing import is_published
 from voting_site.desk import birth_dates
 from voting_site.desk.backend import backend

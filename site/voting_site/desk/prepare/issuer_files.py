@@ -10,14 +10,14 @@ from typing import Final
 from django.core.files.uploadedfile import UploadedFile
 from django.utils.translation import gettext as _
 
-from evote.credentials.files import MAX_FILE_BYTES, VoterKeys
+from evote._core.manifest.model import Election
+from evote._core.manifest.regime import SECOND_ROUND_SUFFIX
+from evote._core.record.roll import RegisteredVoter
 from evote.encoding import decode_base64url
 from evote.errors import REFUSALS
-from evote.manifest.model import Election
-from evote.manifest.regime import SECOND_ROUND_SUFFIX
-from evote.record.roll import RegisteredVoter
-from evote.tables.postal_columns import postal_address
-from evote.tables.writing import write_table
+from evote.storage.credentials.files import MAX_FILE_BYTES, VoterKeys
+from evote.storage.tables.postal_columns import postal_address
+from evote.storage.tables.writing import write_table
 from voting_site.desk.backend import backend
 from voting_site.desk.election_folders import DeskElection
 from voting_site.desk.roll import issued_numbers, voter_import

@@ -11,15 +11,15 @@ from typing import Any, Final
 
 from django.utils.translation import gettext as _
 
-from evote.documents.bureau_members_text import describe_quorum
-from evote.encoding.allowed_characters import without_joiners
-from evote.encoding.text_decoding import name_key
+from evote._core.encoding.allowed_characters import without_joiners
+from evote._core.encoding.text_decoding import name_key
+from evote._core.manifest._committee_order import officers_first
+from evote._core.manifest.civil_service_policy import civil_service_policy
+from evote._core.manifest.templates import sample_key_policy
+from evote._core.params import MAX_GROUP_SIZE
+from evote._core.record.quorum_text import role_name
 from evote.manifest import Group, KeyPolicy, Member
-from evote.manifest._committee_order import officers_first
-from evote.manifest.civil_service_policy import civil_service_policy
-from evote.manifest.templates import sample_key_policy
-from evote.params import MAX_GROUP_SIZE
-from evote.record.quorum_text import role_name
+from evote.office.documents.bureau_members_text import describe_quorum
 from voting_site.desk.election_folders import claim_unique_name
 from voting_site.desk.election_templates import TEMPLATES
 from voting_site.desk_names import slug

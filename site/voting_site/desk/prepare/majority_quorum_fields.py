@@ -11,8 +11,8 @@ from typing import Final
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
-from evote._readers.agenda.office_headings import number_in_words
 from evote.manifest import Threshold
+from evote.office.readers.agenda.office_headings import number_in_words
 from voting_site.form_validation import FormError
 
 MORE_THAN_HALF: Final = ">1/2"

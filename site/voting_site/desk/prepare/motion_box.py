@@ -18,7 +18,7 @@ from typing import Any, Final
 from django.utils.translation import gettext as _
 
 from evote.notices import collect_notices
-from evote.tables.cell_text_cleaning import whole_number
+from evote.storage.tables.cell_text_cleaning import whole_number
 from voting_site.desk.prepare.ballot_form import BallotForm, QuestionForm, assign_keys, new_question
 from voting_site.desk.prepare.typed_lines import read_box, verify_number_of_motions
 from voting_site.form_validation import FormError, clean_line, collect_errors

@@ -8,8 +8,8 @@ from django.shortcuts import redirect
 from django.utils import timezone
 from django.views.decorators.http import require_GET
 
-from evote.documents.posted_roll import posted_names
-from evote.tables.people.names import name_parts
+from evote.office.documents.posted_roll import posted_names
+from evote.storage.tables.people.names import name_parts
 from evote.web._hosting.screens.time_formatting import day
 from voting_site.desk.rendering import election_view, render_page
 from voting_site.desk.roll import voter_import

@@ -9,14 +9,14 @@ from functools import partial
 
 from django.utils.translation import gettext as _
 
+from evote._core.manifest.contests import AnyContest
+from evote._core.manifest.preference_rules import MAX_GRADES
+from evote._core.manifest.question_validation import max_options
+from evote._core.manifest.validation import check_capacity
+from evote._core.params import ParameterSet
 from evote.errors import ParameterError
 from evote.manifest import Draft, JudgmentRule, RankingRule
-from evote.manifest.contests import AnyContest
-from evote.manifest.preference_rules import MAX_GRADES
-from evote.manifest.question_validation import max_options
-from evote.manifest.validation import check_capacity
-from evote.params import ParameterSet
-from evote.tables.cell_text_cleaning import whole_number
+from evote.storage.tables.cell_text_cleaning import whole_number
 from voting_site.desk.prepare.ballot_form import OLDEST, BallotForm, QuestionForm, emptied
 from voting_site.desk.prepare.ballot_option_parsing import verify_distinct
 from voting_site.form_validation import FormError, clean_line, collect_errors, parse_title

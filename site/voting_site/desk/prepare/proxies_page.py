@@ -11,9 +11,9 @@ from django.shortcuts import redirect
 from django.utils.translation import gettext as _
 from django.views.decorators.http import require_POST
 
-from evote._readers.proxies.table import MAX_PROXIES_BYTES
-from evote.documents.proxy_text import describe_proxies
 from evote.notices import collect_notices
+from evote.office.documents.proxy_text import describe_proxies
+from evote.office.readers.proxies.table import MAX_PROXIES_BYTES
 from evote.web._hosting.result_publishing import is_published
 from evote.web._hosting.screens.page_locale import language
 from voting_site.desk.prepare import proxy_upload

@@ -10,13 +10,13 @@ from typing import Any, Final
 
 from django.utils.translation import gettext as _
 
-from evote._readers.proxies.table import MAX_PROXIES_BYTES, read_proxy_table
 from evote.errors import ParameterError
 from evote.frontend.files import make_folder, remove_file, write_durably
 from evote.notices import collect_notices, notice
+from evote.office.readers.proxies.table import MAX_PROXIES_BYTES, read_proxy_table
 from evote.storage.files import hold_lock, read_bounded
-from evote.tables.reading import TableReader
-from evote.tables.row_errors import Faults
+from evote.storage.tables.reading import TableReader
+from evote.storage.tables.row_errors import Faults
 from voting_site.desk.column_menus import TablePreview
 from voting_site.desk.election_folders import DeskElection, read_json, write_json
 from voting_site.form_validation import FormError

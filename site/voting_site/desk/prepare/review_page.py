@@ -11,16 +11,16 @@ from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
 from evote import Office
+from evote._core.manifest.regime import REGIMES
+from evote._core.manifest.substitute_contest_pairing import candidates_in_both
+from evote._core.record.roll import weighted_contests
 from evote.manifest import Draft
-from evote.manifest.regime import REGIMES
-from evote.manifest.substitute_contest_pairing import candidates_in_both
 from evote.office.review.checks import ReviewFinding
 from evote.office.review.key_coalition_check import key_coalition_warnings
 from evote.office.setup.body_rules import body_rules
 from evote.office.setup.first_round_winners import with_regime
 from evote.office.setup.open_questions import titled_questions
 from evote.office.setup.works_council import WorksCouncil
-from evote.record.roll import weighted_contests
 from voting_site.desk.prepare import (
     ballot_summary,
     contest_summary,

@@ -11,10 +11,10 @@ from typing import Any, Final
 
 from django.utils.translation import gettext as _
 
+from evote._core.manifest.voter_anonymity_check import rare_weights
+from evote._core.record.roll import RegisteredVoter
 from evote.manifest import Draft
-from evote.manifest.voter_anonymity_check import rare_weights
 from evote.office.review.checks import ReviewFinding
-from evote.record.roll import RegisteredVoter
 from voting_site.desk.election_folders import DeskElection
 from voting_site.desk.roll.vote_weight_privacy_check import weights_of
 from voting_site.form_validation import FormError, translated

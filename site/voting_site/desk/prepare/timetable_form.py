@@ -12,10 +12,10 @@ from zoneinfo import ZoneInfo
 
 from django.utils.translation import gettext as _
 
+from evote._core.manifest.templates import daily_publication_times
+from evote._core.manifest.timetable import MAX_GRACE
 from evote.languages import display_zone, zone_by_name
 from evote.manifest import Draft, Timetable
-from evote.manifest.templates import daily_publication_times
-from evote.manifest.timetable import MAX_GRACE
 from evote.web._hosting.screens.time_formatting import time_of_day
 from voting_site.form_validation import FormError, collect_errors
 

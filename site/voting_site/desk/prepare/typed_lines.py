@@ -10,9 +10,9 @@ from typing import Final
 
 from django.utils.translation import gettext as _
 
-from evote._readers.agenda.items import HeadingAmongCandidates, note_unused_ages, read_items
 from evote.manifest import Draft
-from evote.tables.row_errors import BadLine
+from evote.office.readers.agenda.items import HeadingAmongCandidates, note_unused_ages, read_items
+from evote.storage.tables.row_errors import BadLine
 from voting_site.desk.prepare.ballot_form import BallotForm, QuestionForm, from_question
 from voting_site.form_validation import FaultsByLine, FormError, collect_errors, translated
 

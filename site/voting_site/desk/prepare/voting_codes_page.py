@@ -10,10 +10,10 @@ from django.shortcuts import redirect
 from django.utils.translation import gettext as _
 from django.views.decorators.http import require_GET
 
-from evote._folder.record_folder import ElectionFolder
+from evote._core.record import paths
 from evote.box import BallotBox
 from evote.frontend.files import make_folder
-from evote.record import paths
+from evote.storage.election.record_folder import ElectionFolder
 from evote.storage.files import hold_lock
 from evote.web._hosting.result_publishing import is_published
 from voting_site.desk.backend import backend

@@ -10,9 +10,9 @@ from typing import Final
 from django.core.exceptions import ValidationError
 from django.utils.translation import gettext as _
 
-from evote.tables.cell_text_cleaning import clean_cell
-from evote.tables.people.email_addresses import mail_address
-from evote.tables.row_errors import BadLine
+from evote.storage.tables.cell_text_cleaning import clean_cell
+from evote.storage.tables.people.email_addresses import mail_address
+from evote.storage.tables.row_errors import BadLine
 from voting_site.accounts.account_numbers import RPPS
 from voting_site.accounts.countries import country_in
 from voting_site.accounts.identifier_normalisation import normal_number, plain_number

@@ -9,10 +9,10 @@ from typing import Final
 
 from django.utils.translation import gettext as _
 
+from evote._core.manifest.model import Election
 from evote.errors import ParameterError
-from evote.manifest.model import Election
 from evote.notices import collect_notices
-from evote.tables.reading import TableReader
+from evote.storage.tables.reading import TableReader
 from evote.web._hosting.screens.page_locale import language
 from voting_site.desk.roll.voter_spreadsheet_parsing import read_table
 from voting_site.desk.roll.voter_table import Row, VoterTable

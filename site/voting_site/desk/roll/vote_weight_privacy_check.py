@@ -6,7 +6,7 @@ from __future__ import annotations
 from collections import Counter, defaultdict
 from collections.abc import Iterable
 
-from evote.record.roll import RegisteredVoter
+from evote._core.record.roll import RegisteredVoter
 from voting_site.desk.election_folders import DeskElection
 
 

@@ -7,9 +7,9 @@ from collections.abc import Collection, Iterable, Mapping
 from dataclasses import replace
 from typing import Any, Final
 
-from evote._readers.roll.numbering import GivenNumbers, Person, UnclearPerson, same_people
+from evote.office.readers.roll.numbering import GivenNumbers, Person, UnclearPerson, same_people
 from evote.office.setup.voter_numbers import given_numbers, has_numbers, remember_numbers
-from evote.tables.postal_columns import postal_address
+from evote.storage.tables.postal_columns import postal_address
 from voting_site.desk.election_folders import DeskElection
 from voting_site.desk.roll import issued_numbers
 from voting_site.desk.roll.voter_table import Row, VoterTable, full_name

@@ -8,12 +8,12 @@ from dataclasses import dataclass
 
 from django.utils.translation import gettext as _
 
-from evote._readers.roll.builder import RollBuilder
-from evote._readers.roll.prepared_roll import PreparedRoll
-from evote.manifest.model import Election
-from evote.tables.cell_text_cleaning import clean_cell, clean_name
-from evote.tables.people.stray_rows import is_total_row
-from evote.tables.row_errors import BadLine
+from evote._core.manifest.model import Election
+from evote.office.readers.roll.builder import RollBuilder
+from evote.office.readers.roll.prepared_roll import PreparedRoll
+from evote.storage.tables.cell_text_cleaning import clean_cell, clean_name
+from evote.storage.tables.people.stray_rows import is_total_row
+from evote.storage.tables.row_errors import BadLine
 from voting_site.desk.roll.account_validation import CONTACTS, validate_account
 from voting_site.desk.roll.voter_table import (
     NAME_COLUMNS,

@@ -10,26 +10,31 @@ from typing import Final
 
 from django.utils.translation import gettext as _
 
-from evote._readers.body_names import ContestName
-from evote._readers.roll.builder import RollBuilder
-from evote._readers.roll.columns import ROLL_COLUMNS
-from evote._readers.roll.numbering import FIRST_VOTER_NUMBER
-from evote._readers.roll.reading import MAX_ROLL_BYTES
-from evote._readers.swapped_tables import note_swap
-from evote.encoding.text_decoding import plain_words
-from evote.manifest.model import Election
+from evote._core.encoding.text_decoding import plain_words
+from evote._core.manifest.model import Election
 from evote.office import EligibilityRules
-from evote.tables.common_columns import EMAIL, PHONE
-from evote.tables.header import Column, Header
-from evote.tables.people.email_addresses import mail_address
-from evote.tables.people.names import whole_name
-from evote.tables.people.personal_columns import PersonalColumns
-from evote.tables.people.reader import PeopleReader
-from evote.tables.people.rpps import ORDRE_HEADING, rpps_place
-from evote.tables.people.unread_values import counting_unread_values
-from evote.tables.postal_columns import POSTAL_COLUMNS, POSTAL_NAMES, find_postal_columns, tidy_postal_cell
-from evote.tables.reading import TableReader
-from evote.tables.writing import write_table
+from evote.office.readers.body_names import ContestName
+from evote.office.readers.roll.builder import RollBuilder
+from evote.office.readers.roll.columns import ROLL_COLUMNS
+from evote.office.readers.roll.numbering import FIRST_VOTER_NUMBER
+from evote.office.readers.roll.reading import MAX_ROLL_BYTES
+from evote.office.readers.swapped_tables import note_swap
+from evote.storage.tables.common_columns import EMAIL, PHONE
+from evote.storage.tables.header import Column, Header
+from evote.storage.tables.people.email_addresses import mail_address
+from evote.storage.tables.people.names import whole_name
+from evote.storage.tables.people.personal_columns import PersonalColumns
+from evote.storage.tables.people.reader import PeopleReader
+from evote.storage.tables.people.rpps import ORDRE_HEADING, rpps_place
+from evote.storage.tables.people.unread_values import counting_unread_values
+from evote.storage.tables.postal_columns import (
+    POSTAL_COLUMNS,
+    POSTAL_NAMES,
+    find_postal_columns,
+    tidy_postal_cell,
+)
+from evote.storage.tables.reading import TableReader
+from evote.storage.tables.writing import write_table
 from voting_site.accounts.account_numbers import RPPS
 from voting_site.accounts.contact_validation import without_decimals
 from voting_site.desk.election_templates import LICENCES, MEMBERS, STAFF

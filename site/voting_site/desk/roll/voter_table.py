@@ -9,14 +9,14 @@ from typing import Any, Final
 
 from django.utils.translation import gettext as _
 
-from evote.encoding.text_decoding import name_key
+from evote._core.encoding.text_decoding import name_key
 from evote.office import EligibilityRules
-from evote.tables.cell_text_cleaning import Verbatim, clean_cell
-from evote.tables.common_columns import LAST_NAME
-from evote.tables.people.doubles import person_key
-from evote.tables.people.names import whole_name
-from evote.tables.postal_columns import POSTAL_NAMES
-from evote.tables.row_errors import BadLine
+from evote.storage.tables.cell_text_cleaning import Verbatim, clean_cell
+from evote.storage.tables.common_columns import LAST_NAME
+from evote.storage.tables.people.doubles import person_key
+from evote.storage.tables.people.names import whole_name
+from evote.storage.tables.postal_columns import POSTAL_NAMES
+from evote.storage.tables.row_errors import BadLine
 from voting_site.accounts.account_numbers import RPPS
 from voting_site.desk.spreadsheet_headings import VOTER_HEADINGS
 

@@ -8,7 +8,7 @@ from collections.abc import Iterable, Iterator
 
 from django.utils.translation import gettext as _
 
-from evote.tables.people.personal_columns import PersonalColumns
+from evote.storage.tables.people.personal_columns import PersonalColumns
 from voting_site.accounts.countries import country_in
 from voting_site.accounts.national_phones import describe_phones
 from voting_site.desk.roll.voter_table import Row, VoterTable, full_name

@@ -11,14 +11,14 @@ from typing import Any, Final
 
 from django.utils.translation import gettext as _
 
-from evote._readers.doubts import collect_doubts
-from evote._readers.roll.reading import MAX_ROLL_BYTES
 from evote.errors import ParameterError
 from evote.frontend.files import make_folder, remove_file, write_durably
 from evote.office import EligibilityRules
+from evote.office.readers.doubts import collect_doubts
+from evote.office.readers.roll.reading import MAX_ROLL_BYTES
 from evote.storage.files import is_file, read_bounded
-from evote.tables.line_report import LineReason
-from evote.tables.reading import TableReader
+from evote.storage.tables.line_report import LineReason
+from evote.storage.tables.reading import TableReader
 from voting_site.desk.column_menus import TablePreview
 from voting_site.desk.election_folders import DeskElection, read_json, write_json
 from voting_site.desk.election_templates import TEMPLATES

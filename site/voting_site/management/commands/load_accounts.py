@@ -17,9 +17,9 @@ from evote.errors import EvoteError
 from evote.notices import collect_notices
 from evote.office.setup.voter_numbers import given_numbers, has_numbers
 from evote.storage.files import read_bounded
-from evote.tables.flag_hints import flag_hints
-from evote.tables.line_report import parse_lines
-from evote.tables.reading import TableReader
+from evote.storage.tables.flag_hints import flag_hints
+from evote.storage.tables.line_report import parse_lines
+from evote.storage.tables.reading import TableReader
 from voting_site.accounts.models import voters_with_accounts
 from voting_site.form_validation import as_sentence
 from voting_site.management.terminal_progress import showing_progress

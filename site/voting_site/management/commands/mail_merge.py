@@ -10,7 +10,7 @@ from django.core.management.base import CommandError
 
 from evote.errors import StorageError
 from evote.frontend.files import write_durably
-from evote.tables.writing import write_table
+from evote.storage.tables.writing import write_table
 from voting_site.accounts.models import active_accounts, by_last_name
 from voting_site.accounts.voter_usernames import voter_id
 from voting_site.management.vote_option import VoteCommand, chosen_vote

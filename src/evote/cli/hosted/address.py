@@ -10,11 +10,11 @@ from urllib.parse import urlsplit
 
 import click
 
-from evote._folder.hosting_note import read_hosting_note
 from evote.ballot.receipt_qr_code import base_url
 from evote.cli.terminal.i18n import Misuse
 from evote.cli.terminal.options import OrderedGroup
 from evote.errors import ParameterError
+from evote.storage.election.hosting_note import read_hosting_note
 from evote.storage.folder_or_address import is_address
 
 

@@ -6,7 +6,7 @@ from __future__ import annotations
 from collections.abc import Callable, Sequence
 from typing import TYPE_CHECKING
 
-from evote._folder.acts_awaiting_signatures import amendment_number
+from evote._core.record.operations_audit_log import ABANDONED
 from evote.cli.hosted.address import VoteUrl
 from evote.cli.hosted.site import no_votes_error, opened_site, opened_vote
 from evote.cli.hosted.status import CONTINUE, say_awaited, say_stage
@@ -16,7 +16,7 @@ from evote.cli.terminal.prompts import confirm, show_command, tell
 from evote.cli.terminal.raw_keyboard_input import is_interactive
 from evote.errors import ParameterError, StateError
 from evote.phrases import Phrase
-from evote.record.operations_audit_log import ABANDONED
+from evote.storage.election.acts_awaiting_signatures import amendment_number
 
 if TYPE_CHECKING:
     from evote.web.elections.database.vote import DatabaseVote

@@ -11,18 +11,18 @@ from typing import TYPE_CHECKING, Final, LiteralString
 
 import click
 
-from evote._folder.hosting_note import HostingNote, read_hosting_note
-from evote._folder.unsealed_key_record_reader import is_key_dealt
+from evote._core.manifest.draft import Draft
+from evote._core.manifest.validation import undrawn
 from evote.cli.hosted.address import Place, UrlParameter, VoteUrl, place_argument
 from evote.cli.hosted.site import is_configured, opened_site, opened_vote
 from evote.cli.terminal.i18n import Refusal, escape_controls, translated, usage_error
 from evote.cli.terminal.options import verify_is_election
 from evote.cli.terminal.prompts import confirm, show_command, tell
 from evote.errors import StateError
-from evote.manifest import Draft
-from evote.manifest.validation import undrawn
 from evote.office.organiser_api import Office
 from evote.phrases import Phrase
+from evote.storage.election.hosting_note import HostingNote, read_hosting_note
+from evote.storage.election.unsealed_key_record_reader import is_key_dealt
 
 if TYPE_CHECKING:
     from evote.web.elections.vote import Vote

@@ -7,16 +7,16 @@ from collections.abc import Iterator
 from pathlib import Path
 from typing import TYPE_CHECKING, Final
 
-from evote._folder.acts_awaiting_signatures import amendment_number
+from evote._core.record.amendments import CANCELLED
+from evote._core.record.operations_audit_log import ABANDONED
 from evote.cli.hosted.address import VoteUrl
 from evote.cli.hosted.site import is_configured, opened_vote
 from evote.cli.terminal.console import format_time, say, say_json
 from evote.cli.terminal.i18n import language_in_use
 from evote.cli.terminal.prompts import say_mode, show_command, tell
+from evote.office.wizard.remote.stage_text import STAGE_TEXTS
 from evote.phrases import Phrase
-from evote.record.amendments import CANCELLED
-from evote.record.operations_audit_log import ABANDONED
-from evote.wizard.remote.stage_text import STAGE_TEXTS
+from evote.storage.election.acts_awaiting_signatures import amendment_number
 
 if TYPE_CHECKING:
     from evote.office.remote.status import Alert, ExchangeStatus

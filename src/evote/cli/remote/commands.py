@@ -14,9 +14,6 @@ from subprocess import list2cmdline
 
 import click
 
-from evote._folder.acts_awaiting_signatures import OPEN
-from evote._folder.manifest_draft_file import read_draft
-from evote._folder.record_folder import ElectionFolder
 from evote.cli.remote.trustee_link import connecting, is_link, verify_not_a_link
 from evote.cli.terminal import options
 from evote.cli.terminal.console import progress_bar, say, say_each
@@ -28,12 +25,20 @@ from evote.cli.wizard import require_terminal, resumable_session
 from evote.office.ceremony.dealer_key_generation import verify_trustee_code
 from evote.office.remote_client.remote_election import RemoteElection
 from evote.office.remote_client.server_state import RemoteState, is_over
+from evote.office.wizard.remote.session import run_remote_session
+from evote.office.wizard.remote.stage_text import (
+    describe_alerts,
+    describe_awaited,
+    describe_refused,
+    describe_stage,
+)
+from evote.office.wizard.remote.trustee_files import TrusteeFiles
+from evote.office.wizard.remote.trustee_session import RemoteTrusteeSession
+from evote.office.wizard.ui import current_ui
 from evote.phrases import Phrase, printable
-from evote.wizard.remote.session import run_remote_session
-from evote.wizard.remote.stage_text import describe_alerts, describe_awaited, describe_refused, describe_stage
-from evote.wizard.remote.trustee_files import TrusteeFiles
-from evote.wizard.remote.trustee_session import RemoteTrusteeSession
-from evote.wizard.ui import current_ui
+from evote.storage.election.acts_awaiting_signatures import OPEN
+from evote.storage.election.manifest_draft_file import read_draft
+from evote.storage.election.record_folder import ElectionFolder
 
 
 def _command_line(*words: object) -> Phrase:

@@ -11,12 +11,12 @@ from typing import Any, LiteralString
 
 from rich.console import Console
 
+from evote._core.record import paths
 from evote._internal.progress import watching_progress
 from evote.cli.terminal.i18n import translated
 from evote.errors import ParameterError
 from evote.languages import hour_in_words
 from evote.phrases import Phrase, printable
-from evote.record import paths
 from evote.storage.files import is_file
 
 

@@ -72,7 +72,7 @@ def running_command(context: click.Context) -> Iterator[None]:
         try:
             with converting_errors(), interrupts:
                 from evote.cli.terminal.wizard_ui import TerminalUI
-                from evote.wizard.ui import using_ui
+                from evote.office.wizard.ui import using_ui
 
                 with using_ui(TerminalUI()):
                     yield

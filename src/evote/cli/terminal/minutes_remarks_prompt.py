@@ -11,16 +11,16 @@ from textwrap import shorten
 
 import click
 
+from evote._core.record.remarks import publishable_remarks, tidy_remarks
 from evote.cli.terminal.prompts import ask_path, ask_text, press_enter
 from evote.cli.terminal.raw_keyboard_input import keyboard
 from evote.cli.terminal.secret_input import read_text
 from evote.office.count.remarks_for_minutes import Remarks
+from evote.office.wizard.prompts import BACK, MenuEntry, choose, choose_entry, confirm, tell, tell_each
+from evote.office.wizard.remote.remarks import RemoteRemarks
+from evote.office.wizard.runner import QUIT_ENTRY, run_with_retry
 from evote.phrases import Phrase
-from evote.record.remarks import publishable_remarks, tidy_remarks
 from evote.storage.file_location_type import local_path
-from evote.wizard.prompts import BACK, MenuEntry, choose, choose_entry, confirm, tell, tell_each
-from evote.wizard.remote.remarks import RemoteRemarks
-from evote.wizard.runner import QUIT_ENTRY, run_with_retry
 
 
 def write_observations(remarks: Remarks | RemoteRemarks) -> str:

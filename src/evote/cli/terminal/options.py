@@ -17,14 +17,14 @@ from typing import Any, ClassVar
 
 import click
 
-from evote._folder.packed_record import open_if_packed
-from evote._folder.record_folder import ElectionFolder, RecordFolder
+from evote._core.manifest.regime import REGIMES
+from evote._core.record import paths
 from evote.cli.terminal.i18n import Misuse, translated
 from evote.cli.terminal.raw_keyboard_input import keyboard
 from evote.errors import NoRecord, StateError, TooEarly
-from evote.manifest.regime import REGIMES
 from evote.phrases import printable
-from evote.record import paths
+from evote.storage.election.packed_record import open_if_packed
+from evote.storage.election.record_folder import ElectionFolder, RecordFolder
 from evote.storage.files import exists
 from evote.storage.folder_or_address import is_address
 

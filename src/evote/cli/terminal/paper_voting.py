@@ -3,8 +3,8 @@
 
 from __future__ import annotations
 
+from evote._core.manifest.timetable import PaperVoting
 from evote.cli.terminal.console import format_time, say
-from evote.manifest import PaperVoting
 from evote.storage.file_location_type import Location
 
 

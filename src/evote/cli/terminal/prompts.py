@@ -25,12 +25,12 @@ from evote.cli.terminal.console import console, say
 from evote.cli.terminal.i18n import translated
 from evote.cli.terminal.raw_keyboard_input import Echo, keyboard, signal_handler
 from evote.errors import REFUSALS, StorageError
+from evote.office.wizard.ui import GoBack
 from evote.phrases import Phrase, printable
 from evote.storage.files import exists
-from evote.wizard.ui import GoBack
 
 if TYPE_CHECKING:  # every command loads this module
-    from evote.manifest.model import Mode
+    from evote._core.manifest.model import Mode
 
 _WIDTH: Final = 78
 _YES: Final = ("y", "yes", "o", "oui")

@@ -9,9 +9,9 @@ from pathlib import Path
 
 import click
 
+from evote._core.encoding.text_decoding import decode_text_file
 from evote.cli.terminal.i18n import Refusal, translated
 from evote.cli.terminal.raw_keyboard_input import keyboard
-from evote.encoding.text_decoding import decode_text_file
 from evote.errors import ParameterError
 from evote.phrases import Phrase, printable
 from evote.storage.files import read_bounded

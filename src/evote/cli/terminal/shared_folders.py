@@ -11,8 +11,8 @@ from __future__ import annotations
 from contextlib import AbstractContextManager
 from pathlib import Path
 
-from evote._folder.received_copy import is_copy, verify_not_shared, verify_plain, verify_safe_to_use
-from evote._folder.record_folder import ElectionFolder
+from evote.storage.election.received_copy import is_copy, verify_not_shared, verify_plain, verify_safe_to_use
+from evote.storage.election.record_folder import ElectionFolder
 from evote.storage.shared_folder import SharedFolder, trusting_only
 
 

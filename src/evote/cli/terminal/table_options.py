@@ -10,17 +10,17 @@ from typing import Any
 
 import click
 
-from evote._readers.table_input import read_table_file
 from evote.cli.terminal.console import say
 from evote.cli.terminal.i18n import translated, usage_error
 from evote.cli.terminal.options import combined
 from evote.errors import ParameterError
 from evote.notices import notice
+from evote.office.readers.table_input import read_table_file
 from evote.phrases import Joined, Phrase, printable, quote_argument
-from evote.tables.flag_hints import flag_hints
-from evote.tables.header import column_letter
-from evote.tables.line_report import parse_lines
-from evote.tables.reading import TableReader
+from evote.storage.tables.flag_hints import flag_hints
+from evote.storage.tables.header import column_letter
+from evote.storage.tables.line_report import parse_lines
+from evote.storage.tables.reading import TableReader
 
 
 def parse_choices(_context: click.Context, _option: click.Parameter, given: Sequence[str]) -> dict[str, str]:

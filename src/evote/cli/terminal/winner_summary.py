@@ -6,19 +6,20 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator
 from typing import Final
 
+from evote._core.manifest.contests import AnyContest
+from evote._core.manifest.questions import Question
+from evote._core.manifest.sealed_manifest import Manifest
+from evote._core.record.tally import QuestionOutcome
 from evote.cli.terminal.i18n import translated
-from evote.documents.outcome_text import describe_verdict
-from evote.documents.question_text import contest_name, elects_pairs, seats_in_words
-from evote.documents.works_council_results_text import (
+from evote.office.count.pipeline import Outcome
+from evote.office.documents.outcome_text import describe_verdict
+from evote.office.documents.question_text import contest_name, elects_pairs, seats_in_words
+from evote.office.documents.works_council_results_text import (
     describe_outdated_seats,
     describe_passed_over,
     full_members_of,
 )
-from evote.manifest import Manifest, Question
-from evote.manifest.contests import AnyContest
-from evote.office.count.pipeline import Outcome
 from evote.phrases import Phrase
-from evote.record.tally import QuestionOutcome
 
 _COLUMNS: Final = 80
 _INDENT: Final = "  "

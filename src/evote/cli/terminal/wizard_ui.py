@@ -12,11 +12,11 @@ from typing import TYPE_CHECKING, cast
 from evote.cli.terminal import console, prompts
 from evote.cli.terminal.i18n import language_in_use, translated
 from evote.languages import Language
+from evote.office.wizard.ui import PathPurpose, RemarksDraft, ShareFinder, WizardUI
 from evote.phrases import Phrase, printable
-from evote.wizard.ui import PathPurpose, RemarksDraft, ShareFinder, WizardUI
 
 if TYPE_CHECKING:  # every command loads this module
-    from evote.manifest.model import Mode
+    from evote._core.manifest.model import Mode
     from evote.office.count.remarks_for_minutes import Remarks
     from evote.verify.report import Report
 
@@ -81,7 +81,7 @@ class TerminalUI(WizardUI):
 
     def ask_remarks(self, remarks: RemarksDraft) -> str:
         from evote.cli.terminal.minutes_remarks_prompt import ask_own_remarks, write_observations
-        from evote.wizard.remote.remarks import RemoteRemarks
+        from evote.office.wizard.remote.remarks import RemoteRemarks
 
         if isinstance(remarks, RemoteRemarks) and remarks.is_personal:
             return ask_own_remarks()

@@ -12,18 +12,11 @@ from typing import Final
 
 import click
 
-from evote._folder.record_folder import MAX_FILE_BYTES
-from evote._internal.translatable_count_phrases import entries_in_words
-from evote.cli.terminal.console import console, format_digest, format_time, say
-from evote.cli.terminal.i18n import escape_controls, translated
-from evote.cli.terminal.options import FILE_PATH
-from evote.crypto.signed_notes import parse_signature, split_note
-from evote.encoding import decode_base64url
-from evote.errors import EncodingError, EvoteError, ParameterError
-from evote.phrases import Phrase
-from evote.record.checkpoint import Checkpoint
-from evote.record.log_entry import Entry
-from evote.record.log_tiles import (
+from evote._core.crypto.signed_notes import parse_signature, split_note
+from evote._core.encoding.base64url import decode_base64url
+from evote._core.record.checkpoint import Checkpoint
+from evote._core.record.log_entry import Entry
+from evote._core.record.log_tiles import (
     BALLOT_LENGTH_BYTES,
     CHECKPOINT,
     MAX_BALLOT_BUNDLE_BYTES,
@@ -32,8 +25,15 @@ from evote.record.log_tiles import (
     split_hashes,
     unpack_entries,
 )
-from evote.record.signatures import SignedAct
-from evote.record.signed_acts import Closing, Opening, Seal
+from evote._core.record.signatures import SignedAct
+from evote._core.record.signed_acts import Closing, Opening, Seal
+from evote._internal.translatable_count_phrases import entries_in_words
+from evote.cli.terminal.console import console, format_digest, format_time, say
+from evote.cli.terminal.i18n import escape_controls, translated
+from evote.cli.terminal.options import FILE_PATH
+from evote.errors import EncodingError, EvoteError, ParameterError
+from evote.phrases import Phrase
+from evote.storage.election.record_folder import MAX_FILE_BYTES
 from evote.storage.files import read_bounded
 
 _KINDS: Final = {

@@ -7,12 +7,12 @@ from collections.abc import Mapping
 from pathlib import Path
 from typing import Final
 
-from evote._folder.record_folder import RecordFolder
+from evote._core.record.attendance_list import read_attendance_list
+from evote._core.record.sealed_election_data import PublicElection
 from evote.ballot import BallotChecker
-from evote.credentials.files import VoterKeys, read_notes
 from evote.phrases import Phrase
-from evote.record.attendance_list import read_attendance_list
-from evote.record.sealed_election_data import PublicElection
+from evote.storage.credentials.files import VoterKeys, read_notes
+from evote.storage.election.record_folder import RecordFolder
 from evote.storage.files import is_file
 from evote.verify.claims.attendance_proof_checks import read_closing
 from evote.verify.claims.credential_checks import verify_credentials

@@ -12,7 +12,7 @@ from __future__ import annotations
 from collections.abc import Callable, Generator, Iterable, Sequence
 from typing import TypeAlias, TypeVar
 
-from evote.crypto.big_integer_arithmetic import encode_number, mpz
+from evote._core.crypto.big_integer_arithmetic import encode_number, mpz
 from evote.errors import ProtocolError
 from evote.keys.dkg.messages import Items, RoundItems
 

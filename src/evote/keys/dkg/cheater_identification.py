@@ -16,9 +16,9 @@ from dataclasses import dataclass
 from itertools import count
 from typing import Annotated, ClassVar, Final, Literal
 
-from evote.crypto.signing import SIGNATURE_BYTES
-from evote.encoding.canonical_document_base import Document
-from evote.encoding.fields import Bytes, Field
+from evote._core.crypto.signing import SIGNATURE_BYTES
+from evote._core.encoding.canonical_document_base import Document
+from evote._core.encoding.fields import Bytes, Field
 from evote.errors import ProtocolError, StateError
 from evote.keys.dkg.messages import (
     SignedDigest,

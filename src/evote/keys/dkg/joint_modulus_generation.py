@@ -12,16 +12,17 @@ from collections.abc import Sequence
 from dataclasses import dataclass, field
 from typing import Final
 
-from evote.crypto.big_integer_arithmetic import inverse, is_unit, mpz, power, product, secret_power
-from evote.crypto.fiat_shamir_transcript import challenge
-from evote.crypto.paillier_public_key import PublicKey
-from evote.crypto.replicated_sharing import (
+from evote._core.crypto.big_integer_arithmetic import inverse, is_unit, mpz, power, product, secret_power
+from evote._core.crypto.fiat_shamir_transcript import challenge
+from evote._core.crypto.paillier_public_key import PublicKey
+from evote._core.crypto.replicated_sharing import (
     PUBLIC,
     AdditiveShares,
     PrimeCandidates,
     ReplicatedShares,
     without_small_factors,
 )
+from evote._core.proofs.modulus_certificate import square_challenges
 from evote.errors import ProtocolError
 from evote.keys.dkg.broadcast_rounds import (
     ItemBound,
@@ -33,7 +34,6 @@ from evote.keys.dkg.broadcast_rounds import (
 )
 from evote.keys.dkg.messages import Items, RoundItems, max_candidates, round_limit_error
 from evote.keys.dkg.session_parameters import Invitation
-from evote.proofs.modulus_certificate import square_challenges
 
 _MU_EXTRA_BITS: Final = 256  # bits by which mu exceeds n: the length of the challenge t
 _PSI_OFFSET_BITS: Final = 160  # psi_0 = 2^160 n keeps D above the constants that are subtracted from it

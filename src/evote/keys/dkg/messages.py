@@ -14,8 +14,8 @@ from collections.abc import Sequence
 from contextlib import suppress
 from typing import Final, NamedTuple
 
-from evote.crypto.fiat_shamir_transcript import framed_digest, u32
-from evote.crypto.signing import SIGNATURE_BYTES, SigningKey, is_public_key, verify_signature
+from evote._core.crypto.fiat_shamir_transcript import framed_digest, u32
+from evote._core.crypto.signing import SIGNATURE_BYTES, SigningKey, is_public_key, verify_signature
 from evote.errors import InvalidSignature, ProtocolError
 from evote.keys.dkg.session_parameters import Invitation
 

@@ -9,12 +9,15 @@ from __future__ import annotations
 import secrets
 from typing import ClassVar, Literal
 
-from evote.crypto.big_integer_arithmetic import encode_number, mpz, power, product, secret_power
-from evote.crypto.hybrid_encryption import EncryptionKey
-from evote.crypto.paillier_public_key import verification_base
-from evote.crypto.password_encryption import PasswordCost, encrypt_with_password
-from evote.crypto.signing import SIGNATURE_BYTES, SigningKey
-from evote.encoding.canonical_document_base import Document
+from evote._core.crypto.big_integer_arithmetic import encode_number, mpz, power, product, secret_power
+from evote._core.crypto.hybrid_encryption import EncryptionKey
+from evote._core.crypto.paillier_public_key import verification_base
+from evote._core.crypto.password_encryption import PasswordCost, encrypt_with_password
+from evote._core.crypto.signing import SIGNATURE_BYTES, SigningKey
+from evote._core.encoding.canonical_document_base import Document
+from evote._core.params import MOD_ROOTS
+from evote._core.record.key_share import KeyShareSecret, SealedSecret
+from evote._core.record.keys import CircleRecord, KeyRecord
 from evote.errors import FaultyTrustee, StateError, VerificationError
 from evote.keys.activation_codes import decrypt_with_code
 from evote.keys.dkg.broadcast_rounds import item_to_number
@@ -29,9 +32,6 @@ from evote.keys.dkg.messages import (
 from evote.keys.dkg.participant import DealMessages
 from evote.keys.dkg.protocol import DEAL, decrypt_subshares
 from evote.keys.dkg.session_parameters import AbsentTrusteeKeys
-from evote.params import MOD_ROOTS
-from evote.record.key_share import KeyShareSecret, SealedSecret
-from evote.record.keys import CircleRecord, KeyRecord
 
 
 class AbsentTrusteeFile(Document):

@@ -11,17 +11,17 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 from typing import Annotated, ClassVar, Literal
 
-from evote.crypto.big_integer_arithmetic import encode_number
-from evote.crypto.signing import SIGNATURE_BYTES, SigningKey
-from evote.encoding.canonical_document_base import Document
-from evote.encoding.fields import Bytes, Count, Digest, Field
+from evote._core.crypto.big_integer_arithmetic import encode_number
+from evote._core.crypto.signing import SIGNATURE_BYTES, SigningKey
+from evote._core.encoding.canonical_document_base import Document
+from evote._core.encoding.fields import Bytes, Count, Digest, Field
+from evote._core.record.key_share import KeyShareSecret
+from evote._core.record.key_verification import verify_circle, verify_key_record
+from evote._core.record.keys import CircleRecord, KeyRecord
 from evote.errors import InvalidSignature, ProtocolError, StateError
 from evote.keys.dkg.messages import OPENING_ROUND, RoundItems, Transcript, encode_body, sign_message
 from evote.keys.dkg.protocol import ACCEPT, DEAL, JOINED, DkgOutput, participant_steps
 from evote.keys.dkg.session_parameters import Invitation
-from evote.record.key_share import KeyShareSecret
-from evote.record.key_verification import verify_circle, verify_key_record
-from evote.record.keys import CircleRecord, KeyRecord
 
 Messages = Annotated[tuple[Bytes, ...], Field(min_length=3, max_length=9)]
 """The signed messages of one round, one per participant."""

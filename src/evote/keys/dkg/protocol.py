@@ -13,12 +13,16 @@ from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Final
 
-from evote.crypto.big_integer_arithmetic import encode_number, mpz, power, product, secret_power
-from evote.crypto.fiat_shamir_transcript import framed_digest, u32
-from evote.crypto.hybrid_encryption import TAG_BYTES, EncryptionKey, is_encryption_key
-from evote.crypto.paillier_public_key import PublicKey, delta, verification_base
-from evote.crypto.replicated_sharing import ReplicatedShares, ToleratedSet, draw
-from evote.crypto.shamir import evaluate
+from evote._core.crypto.big_integer_arithmetic import encode_number, mpz, power, product, secret_power
+from evote._core.crypto.fiat_shamir_transcript import framed_digest, u32
+from evote._core.crypto.hybrid_encryption import TAG_BYTES, EncryptionKey, is_encryption_key
+from evote._core.crypto.paillier_public_key import PublicKey, delta, verification_base
+from evote._core.crypto.replicated_sharing import ReplicatedShares, ToleratedSet, draw
+from evote._core.crypto.shamir import evaluate
+from evote._core.params import COEFFICIENT_EXTRA_BITS, MOD_ROOTS
+from evote._core.proofs.modulus_certificate import root_challenges
+from evote._core.record.key_verification import verify_key_record
+from evote._core.record.keys import CertificateRecord, KeyGroup, KeyRecord, TrusteeRecord
 from evote.errors import REFUSALS, ProtocolError
 from evote.keys.dkg.broadcast_rounds import (
     ItemBound,
@@ -31,10 +35,6 @@ from evote.keys.dkg.broadcast_rounds import (
 from evote.keys.dkg.joint_modulus_generation import certify_and_invert, find_modulus
 from evote.keys.dkg.messages import RoundItems, encode_body, next_chain
 from evote.keys.dkg.session_parameters import Invitation
-from evote.params import COEFFICIENT_EXTRA_BITS, MOD_ROOTS
-from evote.proofs.modulus_certificate import root_challenges
-from evote.record.key_verification import verify_key_record
-from evote.record.keys import CertificateRecord, KeyGroup, KeyRecord, TrusteeRecord
 
 # The names of the last three rounds.
 DEAL = "deal"

@@ -12,20 +12,19 @@ from contextlib import suppress
 from functools import cached_property
 from typing import Annotated, Final, Literal, Self
 
-from evote.crypto.hybrid_encryption import EncryptionKey, is_encryption_key
-from evote.crypto.replicated_sharing import AccessStructure
-from evote.crypto.signing import SigningKey, is_public_key, verify_signature
-from evote.encoding.canonical_document_base import Document, Part
-from evote.encoding.fields import Digest, Field, Identifier, PublicKeyBytes, SignatureBytes, Text
+from evote._core.crypto.hybrid_encryption import EncryptionKey, is_encryption_key
+from evote._core.crypto.replicated_sharing import AccessStructure
+from evote._core.crypto.signing import SigningKey, is_public_key, verify_signature
+from evote._core.encoding.canonical_document_base import Document, Part
+from evote._core.encoding.fields import Digest, Field, Identifier, PublicKeyBytes, SignatureBytes, Text
+from evote._core.manifest.model import Election, Mode
+from evote._core.manifest.trustee_threshold_policy import KeyPolicy, verify_policy
+from evote._core.params import ParameterSet, parameter_set
+from evote._core.record.key_coalitions import unsafe_coalitions
+from evote._core.record.key_verification import are_names_distinct
+from evote._core.record.keys import Absence
 from evote.errors import InvalidSignature, ParameterError
-from evote.manifest import KeyPolicy
-from evote.manifest.model import Election, Mode
-from evote.manifest.trustee_threshold_policy import verify_policy
-from evote.params import ParameterSet, parameter_set
 from evote.phrases import Phrase
-from evote.record.key_coalitions import unsafe_coalitions
-from evote.record.key_verification import are_names_distinct
-from evote.record.keys import Absence
 
 MIN_PARTICIPANTS = 3
 MAX_PARTICIPANTS = 9

@@ -16,7 +16,7 @@ import secrets
 from collections.abc import Sequence
 from typing import Final
 
-from evote.crypto.fiat_shamir_transcript import framed_digest, u32
+from evote._core.crypto.fiat_shamir_transcript import framed_digest, u32
 from evote.errors import ParameterError, ProtocolError, StateError
 from evote.keys.dkg.session_parameters import Invitation
 

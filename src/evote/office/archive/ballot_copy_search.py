@@ -19,7 +19,7 @@ from enum import IntEnum
 from pathlib import Path
 from typing import IO, Final
 
-from evote.encoding.base64url import encode_base64url
+from evote._core.encoding.base64url import encode_base64url
 from evote.errors import StorageError
 from evote.storage.files import open_plain
 

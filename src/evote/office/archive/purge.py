@@ -16,29 +16,18 @@ from fnmatch import fnmatchcase
 from pathlib import Path
 from typing import Final
 
-from evote._folder.file_closure_markers import (
-    DESTRUCTION_REQUESTED,
-    VOTER_DATA_PURGED,
-    is_destruction_requested,
-    is_voter_data_purged,
-    provisional_result_time,
-)
-from evote._folder.log_writer_state import STATE_FILE
-from evote._folder.lost_ballots import LOST_BALLOTS_FILE
-from evote._folder.manifest_draft_file import DRAFT_FILE
-from evote._folder.operations_journal import Journal
-from evote._folder.record_folder import ElectionFolder
-from evote._folder.restore_marker import RESTORED_FILE
-from evote._folder.spare_folder import REPLACED_FILE, RESTORE_ID_FILE
-from evote.box.service_keys import KEY_FILES
-from evote.box.stores.database_locations import STORES_FILE
-from evote.box.stores.schema_removal import drop_shared_stores
+from evote._core.manifest.model import Election
+from evote._core.manifest.regime import regime_of
+from evote._core.record import paths
+from evote._core.record.archive import ARCHIVE_README, CONTENTS, Purge, PurgeEntry
+from evote._core.record.signed_acts import MinutesAct, Seal
 from evote.errors import ParameterError, StateError
-from evote.manifest.model import Election
-from evote.manifest.regime import regime_of
 from evote.office.archive.declared_shares import SHARE_ITEM
 from evote.office.archive.hold import verify_no_hold
 from evote.office.archive.reader import PURGE_FILE, open_bundle, read_contents
+from evote.office.box.service_keys import KEY_FILES
+from evote.office.box.stores.database_locations import STORES_FILE
+from evote.office.box.stores.schema_removal import drop_shared_stores
 from evote.office.endings import (
     ABANDONED_FILE,
     end_of_voting,
@@ -48,9 +37,20 @@ from evote.office.endings import (
 )
 from evote.office.setup.first_round_winners import FIRST_ROUND_FILE
 from evote.phrases import Phrase, printable
-from evote.record import Seal, paths
-from evote.record.archive import ARCHIVE_README, CONTENTS, Purge, PurgeEntry
-from evote.record.signed_acts import MinutesAct
+from evote.storage.election.file_closure_markers import (
+    DESTRUCTION_REQUESTED,
+    VOTER_DATA_PURGED,
+    is_destruction_requested,
+    is_voter_data_purged,
+    provisional_result_time,
+)
+from evote.storage.election.log_writer_state import STATE_FILE
+from evote.storage.election.lost_ballots import LOST_BALLOTS_FILE
+from evote.storage.election.manifest_draft_file import DRAFT_FILE
+from evote.storage.election.operations_journal import Journal
+from evote.storage.election.record_folder import ElectionFolder
+from evote.storage.election.restore_marker import RESTORED_FILE
+from evote.storage.election.spare_folder import REPLACED_FILE, RESTORE_ID_FILE
 from evote.storage.file_location_type import Location, name_below
 from evote.storage.files import (
     entries_of,

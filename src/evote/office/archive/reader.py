@@ -11,16 +11,17 @@ from collections.abc import Iterator
 from contextlib import contextmanager, suppress
 from typing import IO, Final, LiteralString
 
-from evote.crypto.password_encryption import decrypt_with_key
-from evote.crypto.signed_notes import NoteKey
-from evote.crypto.signing import verify_signature
+from evote._core.crypto.password_encryption import decrypt_with_key
+from evote._core.crypto.signed_notes import NoteKey
+from evote._core.crypto.signing import verify_signature
+from evote._core.record import paths
+from evote._core.record.archive import CONTENTS, ROLL_DATA, ROLL_HEADER, Archive, ArchivedFile, SealedRoll
+from evote._core.record.attendance_list import MAX_LIST_BYTES
+from evote._core.record.signed_acts import Seal
 from evote.errors import REFUSALS, EvoteError, StateError, VerificationError, WrongFile
 from evote.keys.activation_codes import decrypt_with_code
 from evote.notices import leave_alone
 from evote.phrases import printable
-from evote.record import Seal, paths
-from evote.record.archive import CONTENTS, ROLL_DATA, ROLL_HEADER, Archive, ArchivedFile, SealedRoll
-from evote.record.attendance_list import MAX_LIST_BYTES
 from evote.storage.file_location_type import Location, StoragePath, name_below
 from evote.storage.files import is_file, is_folder, is_leftover, open_plain, walk_files
 from evote.storage.tar_headers import DamagedTar

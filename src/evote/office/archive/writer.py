@@ -16,24 +16,10 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Final
 
-from evote._folder.log_writer_state import LOG_KEY
-from evote._folder.manifest_draft_file import DRAFT_FILE
-from evote._folder.record_folder import ElectionFolder, max_file_bytes
-from evote._folder.trustee_inbox import CHECKED, DESTROYED
-from evote._folder.unsealed_key_record_reader import CEREMONY_FILES
-from evote._internal.progress import with_progress
-from evote.box.attendance_and_turnout import export_attendance
-from evote.box.election_phase import Phase
-from evote.box.service_keys import REGISTER_KEY, load_service_key
-from evote.box.shared_box_resources import BoxContext
-from evote.crypto.password_encryption import PasswordCost, encrypt_with_key, encrypt_with_password
-from evote.crypto.signed_notes import NoteSigner
-from evote.errors import REFUSALS, ParameterError, StateError, WrongFile, storage_error
-from evote.office.endings import end_of_voting, read_abandonment
-from evote.office.trustee_file_checks import InboxValidator
-from evote.phrases import Phrase, printable
-from evote.record import paths
-from evote.record.archive import (
+from evote._core.crypto.password_encryption import PasswordCost, encrypt_with_key, encrypt_with_password
+from evote._core.crypto.signed_notes import NoteSigner
+from evote._core.record import paths
+from evote._core.record.archive import (
     ARCHIVE_README,
     CONTENTS,
     ROLL_DATA,
@@ -43,7 +29,21 @@ from evote.record.archive import (
     RollLock,
     SealedRoll,
 )
-from evote.record.key_share import SealedSecret
+from evote._core.record.key_share import SealedSecret
+from evote._internal.progress import with_progress
+from evote.errors import REFUSALS, ParameterError, StateError, WrongFile, storage_error
+from evote.office.box.attendance_and_turnout import export_attendance
+from evote.office.box.election_phase import Phase
+from evote.office.box.service_keys import REGISTER_KEY, load_service_key
+from evote.office.box.shared_box_resources import BoxContext
+from evote.office.endings import end_of_voting, read_abandonment
+from evote.office.trustee_file_checks import InboxValidator
+from evote.phrases import Phrase, printable
+from evote.storage.election.log_writer_state import LOG_KEY
+from evote.storage.election.manifest_draft_file import DRAFT_FILE
+from evote.storage.election.record_folder import ElectionFolder, max_file_bytes
+from evote.storage.election.trustee_inbox import CHECKED, DESTROYED
+from evote.storage.election.unsealed_key_record_reader import CEREMONY_FILES
 from evote.storage.file_location_type import Location, local_path, name_below, suffix_of
 from evote.storage.files import (
     exists,

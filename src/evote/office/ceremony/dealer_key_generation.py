@@ -10,13 +10,29 @@ from collections.abc import Iterator, Mapping
 from contextlib import contextmanager
 from typing import Final
 
-from evote._folder.hosting_note import read_hosting_note
-from evote._folder.manifest_draft_file import read_draft
-from evote._folder.operations_journal import SERVICE, Journal
-from evote._folder.received_copy import verify_safe_to_use
-from evote._folder.record_folder import ElectionFolder
-from evote._folder.trustee_inbox import INBOX
-from evote._folder.unsealed_key_record_reader import (
+from evote._core.crypto.password_encryption import STANDARD_COST, TOY_COST
+from evote._core.manifest.draft import Draft
+from evote._core.manifest.model import Election
+from evote._core.manifest.trustee_threshold_policy import Member
+from evote._core.record import paths
+from evote._core.record.key_share import KeyShareFile
+from evote._core.record.key_verification import verify_circle, verify_key_policy, verify_key_record
+from evote._core.record.keys import CircleRecord, KeyRecord
+from evote._core.record.operations_audit_log import Operation
+from evote._internal.clock import Clock, system_clock
+from evote.board.features import verify_board_can_hold
+from evote.errors import ParameterError, StateError, VerificationError
+from evote.keys.activation_codes import random_code, verify_new_code
+from evote.keys.dealer import deal_keys
+from evote.keys.share_encryption import seal_key_share
+from evote.phrases import Phrase
+from evote.storage.election.hosting_note import read_hosting_note
+from evote.storage.election.manifest_draft_file import read_draft
+from evote.storage.election.operations_journal import SERVICE, Journal
+from evote.storage.election.received_copy import verify_safe_to_use
+from evote.storage.election.record_folder import ElectionFolder
+from evote.storage.election.trustee_inbox import INBOX
+from evote.storage.election.unsealed_key_record_reader import (
     CIRCLE_FILES,
     DRILL_FILE,
     KEYS_FILE,
@@ -25,21 +41,6 @@ from evote._folder.unsealed_key_record_reader import (
     is_key_dealt,
     read_keys,
 )
-from evote._internal.clock import Clock, system_clock
-from evote.board.features import verify_board_can_hold
-from evote.crypto.password_encryption import STANDARD_COST, TOY_COST
-from evote.errors import ParameterError, StateError, VerificationError
-from evote.keys.activation_codes import random_code, verify_new_code
-from evote.keys.dealer import deal_keys
-from evote.keys.share_encryption import seal_key_share
-from evote.manifest import Draft, Member
-from evote.manifest.model import Election
-from evote.phrases import Phrase
-from evote.record import paths
-from evote.record.key_share import KeyShareFile
-from evote.record.key_verification import verify_circle, verify_key_policy, verify_key_record
-from evote.record.keys import CircleRecord, KeyRecord
-from evote.record.operations_audit_log import Operation
 from evote.storage.file_location_type import Location
 from evote.storage.files import (
     exists,

@@ -12,10 +12,10 @@ import os
 from pathlib import Path
 from typing import Final
 
-from evote._folder.unsealed_key_record_reader import ceremony_folder, is_key_dealt, read_keys
+from evote._core.record.keys import KeyRecord
 from evote.office.ceremony.dealer_key_generation import superseded_keys
 from evote.phrases import Phrase
-from evote.record.keys import KeyRecord
+from evote.storage.election.unsealed_key_record_reader import ceremony_folder, is_key_dealt, read_keys
 from evote.storage.file_location_type import Location
 from evote.storage.files import is_file, read_bounded, remove_file, write_durably
 

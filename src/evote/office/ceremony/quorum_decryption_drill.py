@@ -15,24 +15,24 @@ from dataclasses import dataclass
 from itertools import product
 from typing import TypeVar
 
-from evote._folder.operations_journal import SERVICE
-from evote._folder.trustee_inbox import DRILL_CONTRIBUTION, DRILL_SHARES, inbox_folder, post
-from evote._folder.unsealed_key_record_reader import DRILL_FILE, ceremony_folder
-from evote._internal.clock import Clock, system_clock
-from evote.errors import REFUSALS, EncodingError, StateError, VerificationError, WrongFile
-from evote.keys.trial_decryption_drill import contribute_to_drill, finish_drill, make_drill_shares
-from evote.office.ceremony.dealer_key_generation import read_circle, record_key_operation
-from evote.office.ceremony.replaced_keys import KeyNotes
-from evote.protocol.drill_verification import (
+from evote._core.protocol.drill_verification import (
     drill_contexts,
     drill_seed,
     remember_valid,
     verify_drill,
     verify_drill_shares,
 )
-from evote.record.key_share import KeyShare
-from evote.record.keys import Drill, DrillContribution, DrillShares, KeyRecord
-from evote.record.quorum_text import names_at
+from evote._core.record.key_share import KeyShare
+from evote._core.record.keys import Drill, DrillContribution, DrillShares, KeyRecord
+from evote._core.record.quorum_text import names_at
+from evote._internal.clock import Clock, system_clock
+from evote.errors import REFUSALS, EncodingError, StateError, VerificationError, WrongFile
+from evote.keys.trial_decryption_drill import contribute_to_drill, finish_drill, make_drill_shares
+from evote.office.ceremony.dealer_key_generation import read_circle, record_key_operation
+from evote.office.ceremony.replaced_keys import KeyNotes
+from evote.storage.election.operations_journal import SERVICE
+from evote.storage.election.trustee_inbox import DRILL_CONTRIBUTION, DRILL_SHARES, inbox_folder, post
+from evote.storage.election.unsealed_key_record_reader import DRILL_FILE, ceremony_folder
 from evote.storage.file_location_type import Location
 from evote.storage.files import is_file, read_document, remove_file, write_durably
 

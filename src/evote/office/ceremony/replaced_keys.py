@@ -20,17 +20,22 @@ from hashlib import sha256
 from pathlib import Path
 from typing import Final, Literal
 
-from evote._folder.received_copy import SYNC, is_copy_from_server
-from evote._folder.record_folder import ElectionFolder
-from evote._folder.unsealed_key_record_reader import DRILL_FILE, ceremony_folder, is_key_dealt, read_keys
+from evote._core.manifest.model import Election
+from evote._core.record import paths
+from evote._core.record.keys import Drill, KeyRecord
 from evote.errors import REFUSALS, EvoteError, StateError
-from evote.manifest.model import Election
 from evote.notices import notice
 from evote.office.ceremony.dealer_key_generation import superseded_keys
 from evote.office.ceremony.share_files import ELECTION_LABEL
 from evote.phrases import printable
-from evote.record import paths
-from evote.record.keys import Drill, KeyRecord
+from evote.storage.election.received_copy import SYNC, is_copy_from_server
+from evote.storage.election.record_folder import ElectionFolder
+from evote.storage.election.unsealed_key_record_reader import (
+    DRILL_FILE,
+    ceremony_folder,
+    is_key_dealt,
+    read_keys,
+)
 from evote.storage.file_location_type import Location
 from evote.storage.files import exists, is_file, paths_in, read_bounded, read_document, write_durably
 from evote.verify.parallel.cache import state_folder

@@ -10,13 +10,8 @@ from collections.abc import Iterator
 from contextlib import suppress
 from typing import Literal
 
-from evote._folder.acts_awaiting_signatures import MINUTES, ActsFolder
-from evote._folder.record_folder import ElectionFolder
-from evote._folder.trustee_inbox import DESTROYED, inbox_folder
-from evote.errors import REFUSALS, StateError
-from evote.phrases import Phrase
-from evote.record import paths
-from evote.record.key_share import (
+from evote._core.record import paths
+from evote._core.record.key_share import (
     KeyShare,
     ShareCheck,
     ShareDestruction,
@@ -24,9 +19,14 @@ from evote.record.key_share import (
     verify_own_share,
     verify_statement,
 )
-from evote.record.sealed_election_data import PublicElection
-from evote.record.signatures import verify_trustee_signature
-from evote.record.signed_acts import MinutesAct
+from evote._core.record.sealed_election_data import PublicElection
+from evote._core.record.signatures import verify_trustee_signature
+from evote._core.record.signed_acts import MinutesAct
+from evote.errors import REFUSALS, StateError
+from evote.phrases import Phrase
+from evote.storage.election.acts_awaiting_signatures import MINUTES, ActsFolder
+from evote.storage.election.record_folder import ElectionFolder
+from evote.storage.election.trustee_inbox import DESTROYED, inbox_folder
 from evote.storage.file_location_type import Location
 from evote.storage.files import is_file, read_document
 from evote.verify.audit import audit_record

@@ -15,8 +15,8 @@ from glob import escape
 from pathlib import Path, PurePosixPath
 from typing import Final
 
-from evote._folder.trustee_inbox import DESTROYED, inbox_folder, post
-from evote.crypto.password_encryption import decrypt_with_password, encrypt_with_password
+from evote._core.crypto.password_encryption import decrypt_with_password, encrypt_with_password
+from evote._core.record.key_share import KeyShareFile, SealedSecret, ShareDestruction
 from evote.errors import (
     CouldNotCheck,
     EncodingError,
@@ -29,7 +29,7 @@ from evote.errors import (
 from evote.keys.activation_codes import decrypt_with_code
 from evote.notices import notice
 from evote.phrases import printable
-from evote.record.key_share import KeyShareFile, SealedSecret, ShareDestruction
+from evote.storage.election.trustee_inbox import DESTROYED, inbox_folder, post
 from evote.storage.file_location_type import Location, is_on_plain_disk
 from evote.storage.files import (
     exists,

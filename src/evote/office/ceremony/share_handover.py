@@ -9,16 +9,16 @@ from contextlib import contextmanager, suppress
 from pathlib import Path
 from typing import Final, cast
 
-from evote._folder.received_copy import is_copy
-from evote._folder.unsealed_key_record_reader import is_key_dealt, read_keys
+from evote._core.manifest.draft import Draft
+from evote._core.record.key_share import KeyShareFile
 from evote.errors import REFUSALS, CouldNotCheck, EvoteError, ParameterError, WrongFile
-from evote.manifest import Draft
 from evote.notices import notice
 from evote.office.ceremony.replaced_keys import copy_notes
 from evote.office.ceremony.share_files import create_share_file, destroy_share_file
 from evote.office.ceremony.share_locations import notes_folder
 from evote.phrases import printable
-from evote.record.key_share import KeyShareFile
+from evote.storage.election.received_copy import is_copy
+from evote.storage.election.unsealed_key_record_reader import is_key_dealt, read_keys
 from evote.storage.file_location_type import Location, is_within
 from evote.storage.files import (
     AnyLocation,

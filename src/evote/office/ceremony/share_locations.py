@@ -12,11 +12,11 @@ from hashlib import sha256
 from pathlib import Path
 from typing import Final
 
-from evote._folder.record_folder import ElectionFolder
-from evote._folder.unsealed_key_record_reader import ceremony_folder
+from evote._core.record.keys import KeyRecord
 from evote.errors import EvoteError
 from evote.notices import notice
-from evote.record.keys import KeyRecord
+from evote.storage.election.record_folder import ElectionFolder
+from evote.storage.election.unsealed_key_record_reader import ceremony_folder
 from evote.storage.file_location_type import Location
 from evote.storage.files import is_file, read_bounded, write_durably
 from evote.verify.parallel.cache import state_folder

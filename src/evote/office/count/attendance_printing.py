@@ -6,17 +6,17 @@ Spec: ATT-7, ATT-11, PRX-4
 
 from __future__ import annotations
 
-from evote.box.attendance_and_turnout import export_attendance
-from evote.box.last_names import with_last_names
-from evote.box.proxies import count_represented, holder_of, read_proxies
-from evote.box.roll_proofs import is_closed
-from evote.box.shared_box_resources import BoxContext
-from evote.documents.attendance_list import attendance_printout
-from evote.documents.building_blocks import Printout
-from evote.documents.render import render_printout
+from evote._core.record.attendance_list import read_attendance_list
 from evote.errors import StateError
 from evote.languages import Language
-from evote.record.attendance_list import read_attendance_list
+from evote.office.box.attendance_and_turnout import export_attendance
+from evote.office.box.last_names import with_last_names
+from evote.office.box.proxies import count_represented, holder_of, read_proxies
+from evote.office.box.roll_proofs import is_closed
+from evote.office.box.shared_box_resources import BoxContext
+from evote.office.documents.attendance_list import attendance_printout
+from evote.office.documents.building_blocks import Printout
+from evote.office.documents.render import render_printout
 from evote.verify.claims.attendance_proof_checks import read_closing, verify_attendance_list
 
 

@@ -13,19 +13,19 @@ from collections.abc import Iterator, Mapping
 from contextlib import ExitStack, contextmanager
 from dataclasses import dataclass
 
-from evote._folder.file_repair import restore_signed_file
-from evote._folder.log_writer import LogWriter, open_log
-from evote._folder.operations_journal import Journal, publish_events
-from evote._folder.record_folder import ElectionFolder
+from evote._core.encoding.canonical_document_base import Document
+from evote._core.record import paths
+from evote._core.record.log_entry import Entry, Kind
+from evote._core.record.operations_audit_log import Operation
+from evote._core.record.sealed_election_data import PublicElection, verify_not_cancelled
 from evote._internal.clock import Clock
-from evote.box import locks
-from evote.box.other_software import record_other_software
-from evote.encoding.canonical_document_base import Document
 from evote.errors import REFUSALS, EvoteError, StateError
-from evote.record import paths
-from evote.record.log_entry import Entry, Kind
-from evote.record.operations_audit_log import Operation
-from evote.record.sealed_election_data import PublicElection, verify_not_cancelled
+from evote.office.box import locks
+from evote.office.box.other_software import record_other_software
+from evote.storage.election.file_repair import restore_signed_file
+from evote.storage.election.log_writer import LogWriter, open_log
+from evote.storage.election.operations_journal import Journal, publish_events
+from evote.storage.election.record_folder import ElectionFolder
 from evote.storage.files import remove_tree
 
 

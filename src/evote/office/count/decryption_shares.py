@@ -10,17 +10,17 @@ from collections.abc import Collection, Sequence
 from contextlib import suppress
 from typing import Final
 
-from evote._folder.file_repair import damaged_file_error
-from evote._folder.record_folder import ElectionFolder
-from evote._folder.trustee_inbox import inbox_folder, post, share_name
+from evote._core.protocol.sum_verification import VerifiedClosing, find_invalid_shares, needs_opening
+from evote._core.record import paths
+from evote._core.record.key_share import KeyShare
+from evote._core.record.keys import KeyRecord
+from evote._core.record.quorum_text import describe_need
+from evote._core.record.tally import DecryptionShare, Machine, Sum
 from evote.errors import REFUSALS, EvoteError, StateError
 from evote.phrases import Joined, Phrase
-from evote.protocol.sum_verification import VerifiedClosing, find_invalid_shares, needs_opening
-from evote.record import DecryptionShare, Sum, paths
-from evote.record.key_share import KeyShare
-from evote.record.keys import KeyRecord
-from evote.record.quorum_text import describe_need
-from evote.record.tally import Machine
+from evote.storage.election.file_repair import damaged_file_error
+from evote.storage.election.record_folder import ElectionFolder
+from evote.storage.election.trustee_inbox import inbox_folder, post, share_name
 from evote.storage.file_location_type import Location
 from evote.storage.files import exists, is_file, paths_in, read_bounded, read_document, write_durably
 from evote.tally.combine import has_spare_share

@@ -10,16 +10,18 @@ from collections.abc import Iterable, Sequence
 from contextlib import nullcontext
 from dataclasses import dataclass
 
-from evote._folder.acts_awaiting_signatures import MINUTES, ActsFolder, paper_name, paper_number
-from evote._folder.file_closure_markers import FILE_CLOSED, is_destruction_requested
-from evote._folder.operations_journal import Journal, publish_events
-from evote._folder.record_folder import ElectionFolder
-from evote._folder.restore_marker import RESTRICTIONS, restriction
-from evote.box import locks
+from evote._core.manifest.sealed_manifest import Manifest
+from evote._core.protocol.paper_count import NO_PAPER, verify_paper_act
+from evote._core.record import paths
+from evote._core.record.amendments import CANCELLED
+from evote._core.record.log_entry import Entry, Kind
+from evote._core.record.operations_audit_log import withdrawal
+from evote._core.record.paper import PaperAct, PaperContest
+from evote._core.record.signed_acts import Closing
 from evote.errors import StateError, proposing
 from evote.languages import hour_in_words
-from evote.manifest import Manifest
 from evote.notices import notice
+from evote.office.box import locks
 from evote.office.count.count_stage_publishing import recovered_log
 from evote.office.count.proposed_paper_act import are_minutes_final, is_obsolete
 from evote.office.count.remarks_for_minutes import Remarks
@@ -27,13 +29,11 @@ from evote.office.endings import is_cancellation_signed
 from evote.office.lots.in_progress_drawing_files import forget_called_ties
 from evote.office.trustee.unrecorded_acts import note_signers
 from evote.phrases import Phrase
-from evote.protocol.paper_count import NO_PAPER, verify_paper_act
-from evote.record import PaperContest, paths
-from evote.record.amendments import CANCELLED
-from evote.record.log_entry import Entry, Kind
-from evote.record.operations_audit_log import withdrawal
-from evote.record.paper import PaperAct
-from evote.record.signed_acts import Closing
+from evote.storage.election.acts_awaiting_signatures import MINUTES, ActsFolder, paper_name, paper_number
+from evote.storage.election.file_closure_markers import FILE_CLOSED, is_destruction_requested
+from evote.storage.election.operations_journal import Journal, publish_events
+from evote.storage.election.record_folder import ElectionFolder
+from evote.storage.election.restore_marker import RESTRICTIONS, restriction
 from evote.storage.file_location_type import Location
 from evote.storage.files import remove_tree
 from evote.verify.paper_text import describe_small_paper_changes

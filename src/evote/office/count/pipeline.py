@@ -15,13 +15,18 @@ from dataclasses import dataclass, field
 from functools import partial
 from typing import Generic
 
-from evote._folder.acts_awaiting_signatures import MINUTES, ActsFolder
-from evote._folder.operations_journal import SERVICE, election_detail
-from evote._folder.record_folder import ElectionFolder, RecordFolder
-from evote._folder.restore_marker import verify_not_halted
-from evote._folder.witness.client import cosign_published
+from evote._core.encoding.canonical_document_base import Document
+from evote._core.protocol.minutes_derivation import MinutesContext, key_holders
+from evote._core.protocol.paper_count import add_paper
+from evote._core.protocol.record_building.acts import make_end, make_minutes_act
+from evote._core.protocol.record_building.count import outcome_files, result_files, share_files, sum_files
+from evote._core.protocol.sum_verification import VerifiedClosing, verify_paper_counted
+from evote._core.record import paths
+from evote._core.record.log_entry import Kind
+from evote._core.record.sealed_election_data import verify_not_cancelled
+from evote._core.record.signed_acts import MinutesAct
+from evote._core.record.tally import AnyOutcome, DecryptionShare, Result, outcome_kind
 from evote._internal.clock import Clock, system_clock
-from evote.encoding.canonical_document_base import Document
 from evote.errors import REFUSALS, EvoteError, ProtocolError, StateError, VerificationError
 from evote.notices import notice
 from evote.office.ceremony.share_check_and_destruction import read_destructions
@@ -38,16 +43,11 @@ from evote.office.count.proposed_paper_act import with_unlogged_paper
 from evote.office.count.remarks_for_minutes import Remarks
 from evote.office.count.tie_break_drawing_lookup import decide_contests
 from evote.phrases import Phrase
-from evote.protocol.minutes_derivation import MinutesContext, key_holders
-from evote.protocol.paper_count import add_paper
-from evote.protocol.record_building.acts import make_end, make_minutes_act
-from evote.protocol.record_building.count import outcome_files, result_files, share_files, sum_files
-from evote.protocol.sum_verification import VerifiedClosing, verify_paper_counted
-from evote.record import paths
-from evote.record.log_entry import Kind
-from evote.record.sealed_election_data import verify_not_cancelled
-from evote.record.signed_acts import MinutesAct
-from evote.record.tally import AnyOutcome, DecryptionShare, Result, outcome_kind
+from evote.storage.election.acts_awaiting_signatures import MINUTES, ActsFolder
+from evote.storage.election.operations_journal import SERVICE, election_detail
+from evote.storage.election.record_folder import ElectionFolder, RecordFolder
+from evote.storage.election.restore_marker import verify_not_halted
+from evote.storage.election.witness.client import cosign_published
 from evote.storage.file_location_type import Location, LocationT_co
 from evote.storage.files import checkpoint_lock, is_folder, write_durably
 from evote.storage.private_folder_permissions import protect

@@ -8,13 +8,13 @@ from __future__ import annotations
 
 from dataclasses import replace
 
-from evote._folder.acts_awaiting_signatures import ActsFolder, paper_number
-from evote._folder.record_folder import ElectionFolder
+from evote._core.protocol.paper_count import verify_paper_act
+from evote._core.protocol.sum_verification import VerifiedClosing, mark_verified
+from evote._core.record.paper import PaperAct
 from evote.office.count.remarks_for_minutes import Remarks
 from evote.office.remote.stored_state import read_state
-from evote.protocol.paper_count import verify_paper_act
-from evote.protocol.sum_verification import VerifiedClosing, mark_verified
-from evote.record.paper import PaperAct
+from evote.storage.election.acts_awaiting_signatures import ActsFolder, paper_number
+from evote.storage.election.record_folder import ElectionFolder
 from evote.storage.file_location_type import Location
 
 

@@ -10,23 +10,23 @@ from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from typing import ClassVar, Literal
 
-from evote._folder.record_folder import ElectionFolder
-from evote.documents.outcome_text import (
+from evote._core.encoding.canonical_document_base import Document
+from evote._core.encoding.fields import Digest
+from evote._core.manifest.lot_drawing_model import Drawing
+from evote._core.manifest.sealed_manifest import Manifest
+from evote._core.protocol.outcome_derivation import provisional_outcomes
+from evote._core.protocol.sum_verification import ContestCount
+from evote._core.record.sealed_election_data import PublicElection
+from evote._core.record.tally import QuestionOutcome
+from evote.office.documents.outcome_text import (
     describe_candidate_tie,
     describe_scores,
     describe_totals,
     describe_verdict,
 )
-from evote.documents.question_text import contest_name, describe_tie_rule, describe_winning_rule
-from evote.encoding.canonical_document_base import Document
-from evote.encoding.fields import Digest
-from evote.manifest import Manifest
-from evote.manifest.lot_drawing_model import Drawing
+from evote.office.documents.question_text import contest_name, describe_tie_rule, describe_winning_rule
 from evote.phrases import Phrase
-from evote.protocol.outcome_derivation import provisional_outcomes
-from evote.protocol.sum_verification import ContestCount
-from evote.record.sealed_election_data import PublicElection
-from evote.record.tally import QuestionOutcome
+from evote.storage.election.record_folder import ElectionFolder
 from evote.storage.file_location_type import Location, LocationLike, as_location
 from evote.storage.files import is_file, read_document, write_durably
 

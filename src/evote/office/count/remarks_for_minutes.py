@@ -10,17 +10,17 @@ from collections.abc import Iterator
 from contextlib import contextmanager
 from typing import Final
 
-from evote._folder.acts_awaiting_signatures import MINUTES, ActsFolder
-from evote._folder.operations_journal import Journal
-from evote._folder.record_folder import ElectionFolder
-from evote.box import locks
-from evote.encoding.text_decoding import decode_text_file
+from evote._core.encoding.text_decoding import decode_text_file
+from evote._core.record import paths
+from evote._core.record.operations_audit_log import withdrawal
+from evote._core.record.remarks import publishable_remarks
+from evote._core.record.signed_acts import MinutesAct
 from evote.errors import StateError
+from evote.office.box import locks
 from evote.phrases import printable
-from evote.record import paths
-from evote.record.operations_audit_log import withdrawal
-from evote.record.remarks import publishable_remarks
-from evote.record.signed_acts import MinutesAct
+from evote.storage.election.acts_awaiting_signatures import MINUTES, ActsFolder
+from evote.storage.election.operations_journal import Journal
+from evote.storage.election.record_folder import ElectionFolder
 from evote.storage.file_location_type import Location
 from evote.storage.files import (
     holds,

@@ -8,16 +8,16 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
+from evote._core.manifest.lot_drawing_model import Drawing, DrawingSubject
+from evote._core.protocol.record_building.count import decide
+from evote._core.protocol.sum_verification import ContestCount
+from evote._core.record.sealed_election_data import PublicElection
+from evote._core.record.tally import AnyOutcome
 from evote.errors import StateError
-from evote.manifest.lot_drawing_model import Drawing, DrawingSubject
 from evote.office.count.provisional_results import save_provisional_results
 from evote.office.lots.commit_reveal import DrawingTable, next_step
 from evote.office.lots.in_progress_drawing_files import call_for_tie, called_tie
 from evote.phrases import Joined, Phrase
-from evote.protocol.record_building.count import decide
-from evote.protocol.sum_verification import ContestCount
-from evote.record.sealed_election_data import PublicElection
-from evote.record.tally import AnyOutcome
 from evote.storage.file_location_type import Location
 
 

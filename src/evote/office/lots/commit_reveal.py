@@ -12,9 +12,7 @@ import secrets
 from collections.abc import Sequence
 from typing import Literal
 
-from evote.errors import ParameterError, StateError
-from evote.manifest import drawn_by_hand
-from evote.manifest.lot_drawing_model import (
+from evote._core.manifest.lot_drawing_model import (
     MAX_ATTEMPTS,
     MAX_PARTICIPANTS,
     SALT_BYTES,
@@ -23,9 +21,11 @@ from evote.manifest.lot_drawing_model import (
     DrawingSecret,
     DrawingSubject,
     Participant,
+    drawn_by_hand,
     tidy_name,
     verify_drawing,
 )
+from evote.errors import ParameterError, StateError
 from evote.office.lots.in_progress_drawing_files import (
     Announcement,
     AttemptStatus,

@@ -16,15 +16,9 @@ from contextlib import contextmanager, suppress
 from dataclasses import dataclass
 from typing import Annotated, Final, Literal
 
-from evote._folder.manifest_draft_file import DRAFT_FILE, read_draft
-from evote._folder.received_copy import verify_safe_to_use
-from evote._folder.record_folder import ElectionFolder
-from evote._folder.spare_copies import copy_step_files
-from evote._folder.spare_folder import configured_spare
-from evote.encoding.canonical_document_base import Document
-from evote.encoding.fields import Count, Digest, Field, Text, Title
-from evote.errors import EncodingError, ParameterError, StateError, storage_error
-from evote.manifest.lot_drawing_model import (
+from evote._core.encoding.canonical_document_base import Document
+from evote._core.encoding.fields import Count, Digest, Field, Text, Title
+from evote._core.manifest.lot_drawing_model import (
     MAX_ATTEMPTS,
     MAX_PARTICIPANTS,
     Attempt,
@@ -33,8 +27,14 @@ from evote.manifest.lot_drawing_model import (
     DrawingSubject,
     Participant,
 )
+from evote.errors import EncodingError, ParameterError, StateError, storage_error
 from evote.notices import leave_alone
 from evote.phrases import printable
+from evote.storage.election.manifest_draft_file import DRAFT_FILE, read_draft
+from evote.storage.election.received_copy import verify_safe_to_use
+from evote.storage.election.record_folder import ElectionFolder
+from evote.storage.election.spare_copies import copy_step_files
+from evote.storage.election.spare_folder import configured_spare
 from evote.storage.file_location_type import Location
 from evote.storage.files import (
     AnyDocument,
@@ -257,7 +257,7 @@ class DrawingFiles:
         self._write(_DRAWING, drawing)
         private = ElectionFolder(self._directory).private
         if self._subject.purpose != "lists" and configured_spare(private):
-            from evote.box.locks import sequencer_lock  # a participant's copy needs no box
+            from evote.office.box.locks import sequencer_lock  # a participant's copy needs no box
 
             with sequencer_lock(private):
                 copy_step_files(private)  # or a restore would let the lots be drawn again (BAK-8)

@@ -9,16 +9,15 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import Final
 
-from evote._folder.acts_awaiting_signatures import MINUTES, ActsFolder
+from evote._core.manifest.lot_drawing_model import Drawing, DrawingSubject, drawn_by_hand
 from evote.errors import StateError
 from evote.languages import Language, translate
-from evote.manifest import drawn_by_hand
-from evote.manifest.lot_drawing_model import Drawing, DrawingSubject
 from evote.office.act_withdrawal import withdraw_act
 from evote.office.count.remarks_for_minutes import Remarks
 from evote.office.lots.in_progress_drawing_files import DrawingFiles
 from evote.office.setup.candidate_list_editing import apply_drawing, verify_lists_editable
 from evote.phrases import Phrase
+from evote.storage.election.acts_awaiting_signatures import MINUTES, ActsFolder
 from evote.storage.file_location_type import Location
 from evote.verify.lot_drawing_summary import is_copied_drawing
 

@@ -10,7 +10,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
 
-from evote.manifest import Question
+from evote._core.manifest.questions import Question
 from evote.office.lots.in_progress_drawing_files import DrawingFiles
 from evote.phrases import Phrase
 from evote.storage.file_location_type import Location

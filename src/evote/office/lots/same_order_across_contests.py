@@ -8,11 +8,11 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Sequence
 
-from evote._folder.manifest_draft_file import read_draft
-from evote.manifest.lot_drawing_model import Drawing, DrawingSubject
-from evote.manifest.model import Election
+from evote._core.manifest.lot_drawing_model import Drawing, DrawingSubject
+from evote._core.manifest.model import Election
 from evote.office.lots.commit_reveal import DrawingTable
 from evote.office.setup.candidate_list_editing import apply_drawing, lists_to_draw
+from evote.storage.election.manifest_draft_file import read_draft
 from evote.storage.file_location_type import Location
 from evote.verify.lot_drawing_summary import SAME_ORDER
 

@@ -8,21 +8,21 @@ from __future__ import annotations
 
 from collections.abc import Callable
 
-from evote._folder.operations_journal import Journal, election_detail
-from evote._folder.paper_sheets_marker import are_sheets_fetched
-from evote._folder.record_folder import ElectionFolder
-from evote.box import locks
-from evote.box.attendance_and_turnout import attendance_csv, log_export
-from evote.box.election_phase import Phase
-from evote.box.roll_proofs import build_unit_trees
-from evote.box.shared_box_resources import BoxContext
 from evote.languages import translate
+from evote.office.box import locks
+from evote.office.box.attendance_and_turnout import attendance_csv, log_export
+from evote.office.box.election_phase import Phase
+from evote.office.box.roll_proofs import build_unit_trees
+from evote.office.box.shared_box_resources import BoxContext
 from evote.office.lifecycle import ElectionStage
 from evote.office.remote.refusal import ExchangeRefusal
 from evote.office.remote.snapshot import Snapshot
 from evote.office.remote.stored_state import state_lock
 from evote.office.trustee.paper_sheets import EXPORT_REASON
 from evote.phrases import Phrase
+from evote.storage.election.operations_journal import Journal, election_detail
+from evote.storage.election.paper_sheets_marker import are_sheets_fetched
+from evote.storage.election.record_folder import ElectionFolder
 
 
 def export_list(read_snapshot: Callable[[], Snapshot], participant: str) -> bytes:

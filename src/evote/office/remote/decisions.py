@@ -10,16 +10,16 @@ from collections.abc import Sequence
 from contextlib import suppress
 from typing import Final
 
-from evote._folder.acts_awaiting_signatures import amendment_name
-from evote.encoding.canonical_document_base import Part
-from evote.encoding.fields import Remark, Text
+from evote._core.encoding.canonical_document_base import Part
+from evote._core.encoding.fields import Remark, Text
+from evote._core.manifest.lot_drawing_model import DrawingSubject, tidy_name
+from evote._core.manifest.timetable import Timetable
+from evote._core.record.amendments import Amendment
 from evote.errors import EncodingError, EvoteError, ParameterError, StateError
-from evote.manifest.lot_drawing_model import DrawingSubject, tidy_name
-from evote.manifest.timetable import Timetable
 from evote.office.organiser_api import Office
 from evote.office.remote.snapshot import Snapshot
 from evote.phrases import Joined, Phrase, Translated
-from evote.record.amendments import Amendment
+from evote.storage.election.acts_awaiting_signatures import amendment_name
 from evote.storage.file_location_type import Location
 
 _YEAR: Final = 366 * 86_400

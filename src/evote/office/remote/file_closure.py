@@ -9,9 +9,6 @@ from __future__ import annotations
 from collections.abc import Callable, Collection
 from dataclasses import dataclass
 
-from evote._folder.file_closure_markers import DESTRUCTION_REQUESTED, is_destruction_requested
-from evote._folder.record_folder import ElectionFolder
-from evote._folder.replaced_folder import verify_may_erase
 from evote.office.archive import purge
 from evote.office.remote.exchange import Exchange
 from evote.office.remote.seat import advance_lock
@@ -20,6 +17,9 @@ from evote.office.remote.snapshot import Snapshot
 from evote.office.remote.stored_shares import erase_shares, stored_keys
 from evote.office.remote.stored_state import set_state, state_lock
 from evote.office.spare_erasure import detach_spare
+from evote.storage.election.file_closure_markers import DESTRUCTION_REQUESTED, is_destruction_requested
+from evote.storage.election.record_folder import ElectionFolder
+from evote.storage.election.replaced_folder import verify_may_erase
 from evote.storage.files import write_durably
 
 

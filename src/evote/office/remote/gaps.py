@@ -9,9 +9,15 @@ from __future__ import annotations
 import math
 from typing import Final
 
-from evote._folder.record_folder import ElectionFolder
-from evote._folder.spare_folder import is_spare_away
-from evote._folder.time_note import (
+from evote._core.manifest.timetable import Timetable
+from evote._core.protocol.gaps import PASS_SECONDS, Gap, TimeNote, applies_to, first_note
+from evote._core.record import paths
+from evote._internal.clock import Clock
+from evote.office.remote.snapshot import Snapshot
+from evote.phrases import Phrase
+from evote.storage.election.record_folder import ElectionFolder
+from evote.storage.election.spare_folder import is_spare_away
+from evote.storage.election.time_note import (
     WITHOUT_SPARE,
     awaits_spare,
     gap_of,
@@ -21,12 +27,6 @@ from evote._folder.time_note import (
     read_note,
     write_note,
 )
-from evote._internal.clock import Clock
-from evote.manifest.timetable import Timetable
-from evote.office.remote.snapshot import Snapshot
-from evote.phrases import Phrase
-from evote.protocol.gaps import PASS_SECONDS, Gap, TimeNote, applies_to, first_note
-from evote.record import paths
 from evote.storage.file_location_type import Location
 from evote.storage.files import is_file, remove_file, write_durably
 

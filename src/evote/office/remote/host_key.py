@@ -12,7 +12,7 @@ from dataclasses import dataclass
 from itertools import pairwise
 from typing import Final
 
-from evote.crypto.key_wrapping import WrappingKey
+from evote._core.crypto.key_wrapping import WrappingKey
 from evote.errors import ParameterError
 
 VARIABLE: Final = "EVOTE_KEY"

@@ -12,10 +12,10 @@ from collections.abc import Sequence
 from contextlib import suppress
 from pathlib import Path
 
-from evote._folder.record_folder import ElectionFolder
-from evote._folder.spare_folder import SPARE_MARK, spare_key_changes, write_spare_key_changes
 from evote.errors import CouldNotCheck, EvoteError
 from evote.office.remote.stored_state import read_state, set_state, update_state
+from evote.storage.election.record_folder import ElectionFolder
+from evote.storage.election.spare_folder import SPARE_MARK, spare_key_changes, write_spare_key_changes
 from evote.storage.file_location_type import Location
 from evote.storage.files import is_file
 

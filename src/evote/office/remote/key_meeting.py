@@ -10,7 +10,9 @@ from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
 
-from evote._folder.unsealed_key_record_reader import CIRCLE_FILES, KEYS_FILE, ceremony_folder
+from evote._core.record import paths
+from evote._core.record.key_verification import verify_key_record
+from evote._core.record.keys import KeyRecord
 from evote.errors import StateError
 from evote.keys.dkg.session_parameters import Invitation
 from evote.office.ceremony.dealer_key_generation import (
@@ -27,9 +29,7 @@ from evote.office.remote.relay import FileRelay, remove_other_attempts
 from evote.office.remote.snapshot import Snapshot
 from evote.office.remote.stored_state import StoredState, read_state, set_state, state_lock, update_state
 from evote.office.remote.used_keys import UsedKeys
-from evote.record import paths
-from evote.record.key_verification import verify_key_record
-from evote.record.keys import KeyRecord
+from evote.storage.election.unsealed_key_record_reader import CIRCLE_FILES, KEYS_FILE, ceremony_folder
 from evote.storage.file_location_type import Location, as_location
 
 

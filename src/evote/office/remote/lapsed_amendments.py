@@ -11,13 +11,13 @@ from __future__ import annotations
 from contextlib import suppress
 from typing import Final
 
+from evote._core.record.amendments import Amendment
 from evote.office.amendments import SERVER_SIGNING_SECONDS, NoLongerProposed, propose_early_closing
 from evote.office.lifecycle import ElectionStage
 from evote.office.organiser_api import Office
 from evote.office.remote.snapshot import Snapshot
 from evote.office.remote.stored_state import Lapse, set_state
 from evote.phrases import Phrase
-from evote.record.amendments import Amendment
 from evote.storage.file_location_type import Location
 
 _MAX_SIGNING_SECONDS: Final = 300

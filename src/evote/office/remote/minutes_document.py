@@ -9,14 +9,14 @@ from __future__ import annotations
 from hashlib import sha256
 from typing import Final
 
-from evote._folder.acts_awaiting_signatures import MINUTES
+from evote._core.record.signed_acts import MinutesAct
 from evote.errors import CouldNotCheck
 from evote.languages import LANGUAGES, Language, using_zone
 from evote.office.lifecycle import ElectionStage
 from evote.office.remote.refusal import ExchangeRefusal, absent
 from evote.office.remote.snapshot import Snapshot
 from evote.office.remote.stored_state import exchange_folder, lock_path
-from evote.record.signed_acts import MinutesAct
+from evote.storage.election.acts_awaiting_signatures import MINUTES
 from evote.storage.files import hold_lock, is_file, paths_in, read_bounded, remove_file, write_durably
 
 _MAX_BYTES: Final = 256 << 20
@@ -24,7 +24,7 @@ _MAX_BYTES: Final = 256 << 20
 
 def read_minutes(snapshot: Snapshot, language: Language, zone: str, *, draft: bool) -> bytes:
     """Return the document. Each version is rendered once, so that requests cannot keep the server busy."""
-    from evote.documents.render import render_trustees_minutes
+    from evote.office.documents.render import render_trustees_minutes
 
     if language not in LANGUAGES:
         raise absent()

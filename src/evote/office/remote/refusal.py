@@ -10,9 +10,9 @@ from collections.abc import Iterator
 from contextlib import contextmanager
 from typing import Final, Literal, LiteralString
 
+from evote._core.record.key_share import ShareCheck
 from evote.errors import REFUSALS, EvoteError, StateError
 from evote.phrases import Phrase
-from evote.record.key_share import ShareCheck
 
 _MAX_CLOCK_SKEW: Final = 24 * 3600  # seconds
 RefusalKind = Literal["unknown", "forbidden", "absent", "conflict", "replaced", "too-large", "invalid"]

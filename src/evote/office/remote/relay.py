@@ -13,7 +13,7 @@ import re
 from functools import cached_property
 from typing import Final
 
-from evote.crypto.signing import SIGNATURE_BYTES
+from evote._core.crypto.signing import SIGNATURE_BYTES
 from evote.keys.dkg.messages import (
     OPENING_ROUND,
     Transcript,

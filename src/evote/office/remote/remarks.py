@@ -8,7 +8,9 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
-from evote._folder.acts_awaiting_signatures import MINUTES
+from evote._core.record import paths
+from evote._core.record.remarks import MAX_OWN_REMARKS_CHARACTERS, MAX_REMARKS_CHANGES, publishable_remarks
+from evote._core.record.signed_acts import MinutesAct
 from evote.errors import StateError
 from evote.languages import Language, translate
 from evote.office.count.remarks_for_minutes import Remarks, propose_with_remarks
@@ -20,9 +22,7 @@ from evote.office.remote.snapshot import STATION, Snapshot
 from evote.office.remote.stored_state import TrusteeRemarks, organiser_remarks_path
 from evote.office.trustee.unrecorded_acts import missing_statements
 from evote.phrases import Phrase
-from evote.record import paths
-from evote.record.remarks import MAX_OWN_REMARKS_CHARACTERS, MAX_REMARKS_CHANGES, publishable_remarks
-from evote.record.signed_acts import MinutesAct
+from evote.storage.election.acts_awaiting_signatures import MINUTES
 from evote.storage.file_location_type import Location
 from evote.storage.files import is_file, read_bounded
 

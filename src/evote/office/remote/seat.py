@@ -12,12 +12,13 @@ from contextlib import AbstractContextManager
 from dataclasses import dataclass, field
 from typing import Any, BinaryIO, Final
 
-from evote._folder.acts_awaiting_signatures import act_of_signature
-from evote._folder.file_closure_markers import FILE_CLOSED, is_destruction_requested
-from evote._folder.trustee_inbox import DESTROYED, inbox_folder, post
-from evote.box.election_phase import Phase
+from evote._core.record import paths
+from evote._core.record.amendments import CANCELLED
+from evote._core.record.key_share import KeyShareFile, ShareCheck
+from evote._core.record.tally import DecryptionShare
 from evote.languages import Language
 from evote.office.archive.hold import KEEP_SHARES, read_hold
+from evote.office.box.election_phase import Phase
 from evote.office.lifecycle import ElectionStage
 from evote.office.organiser_api import Office
 from evote.office.remote import (
@@ -44,9 +45,9 @@ from evote.office.remote.status import read_status
 from evote.office.remote.stored_state import lock_path, read_state, set_state, state_lock
 from evote.office.remote.used_keys import UsedKeys
 from evote.office.trustee_file_checks import InboxValidator
-from evote.record import DecryptionShare, paths
-from evote.record.amendments import CANCELLED
-from evote.record.key_share import KeyShareFile, ShareCheck
+from evote.storage.election.acts_awaiting_signatures import act_of_signature
+from evote.storage.election.file_closure_markers import FILE_CLOSED, is_destruction_requested
+from evote.storage.election.trustee_inbox import DESTROYED, inbox_folder, post
 from evote.storage.file_location_type import Location
 from evote.storage.files import hold_lock, holds, is_file, read_bounded, storing
 

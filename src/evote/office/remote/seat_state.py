@@ -12,12 +12,12 @@ from dataclasses import asdict
 from hashlib import sha256
 from typing import Any
 
-from evote.box.election_phase import Phase, voting_phase
+from evote._core.manifest.trustee_threshold_policy import KeyPolicy
+from evote._core.record.sealed_election_data import PublicElection
 from evote.languages import Language, translate
-from evote.manifest.trustee_threshold_policy import KeyPolicy
+from evote.office.box.election_phase import Phase, voting_phase
 from evote.office.remote.snapshot import Participant
 from evote.office.remote.status import ExchangeStatus
-from evote.record.sealed_election_data import PublicElection
 
 
 def describe_seat(

@@ -13,7 +13,7 @@ from __future__ import annotations
 import re
 from typing import Final
 
-from evote.crypto.key_wrapping import WrappingKey
+from evote._core.crypto.key_wrapping import WrappingKey
 from evote.errors import CouldNotCheck, StateError
 from evote.office.remote.host_key import HostKey
 from evote.office.remote.stored_shares import erase_files

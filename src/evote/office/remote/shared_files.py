@@ -10,10 +10,10 @@ import re
 from hashlib import sha256
 from typing import BinaryIO, Final
 
-from evote._folder.manifest_draft_file import DRAFT_FILE
 from evote.errors import WrongFile
 from evote.office.remote.refusal import absent
 from evote.office.trustee_usb_file_exchange import EXPORTED_FOLDERS, exported_names
+from evote.storage.election.manifest_draft_file import DRAFT_FILE
 from evote.storage.file_location_type import Location
 from evote.storage.files import (
     FolderEntry,

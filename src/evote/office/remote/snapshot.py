@@ -11,11 +11,11 @@ from dataclasses import dataclass
 from functools import cached_property
 from typing import Final, Literal
 
-from evote._folder.acts_awaiting_signatures import MINUTES
-from evote.manifest.trustee_threshold_policy import KeyPolicy
+from evote._core.manifest.trustee_threshold_policy import KeyPolicy
 from evote.office.election_facts import ElectionFacts
 from evote.office.lifecycle import ElectionStage, awaits_sheets, stage_of, trustee_duties
 from evote.office.remote.relay import FileRelay
+from evote.storage.election.acts_awaiting_signatures import MINUTES
 from evote.storage.file_location_type import Location
 
 STATION: Final = "station"

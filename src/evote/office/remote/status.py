@@ -10,9 +10,8 @@ from collections.abc import Callable, Iterator, Mapping
 from dataclasses import dataclass, field
 from typing import Final, Literal
 
-from evote._folder.lost_ballots import describe_lost_ballots
-from evote._folder.operations_journal import Journal
-from evote._folder.restore_marker import read_restored
+from evote._core.record import paths
+from evote._core.record.keys import KEY_ALREADY_USED
 from evote.errors import StateError
 from evote.languages import Language, translate
 from evote.office import endings
@@ -25,8 +24,9 @@ from evote.office.remote.saved_problems import Problem, read_problems
 from evote.office.remote.share_code import WRONG_KEY
 from evote.office.remote.snapshot import Participant, RemoteDuty, Snapshot
 from evote.phrases import Joined, Phrase
-from evote.record import paths
-from evote.record.keys import KEY_ALREADY_USED
+from evote.storage.election.lost_ballots import describe_lost_ballots
+from evote.storage.election.operations_journal import Journal
+from evote.storage.election.restore_marker import read_restored
 
 DIFFERENCES: Final = {
     "software": Phrase(

@@ -17,17 +17,14 @@ from dataclasses import dataclass, field
 from functools import cached_property, partial, reduce
 from typing import Final
 
-from evote._folder.acts_awaiting_signatures import CLOSE, MINUTES, OPEN, SEAL, amendment_name
-from evote._folder.file_closure_markers import is_destruction_requested
-from evote._folder.manifest_draft_file import is_frozen, set_frozen
-from evote._folder.restore_marker import restriction
-from evote._folder.witness.client import cosign_published
-from evote._folder.witness.quorum import verify_cosigned
-from evote.box import BallotBox, Phase
-from evote.box.election_phase import voters_finishing
+from evote._core.manifest.trustee_threshold_policy import SERVER
+from evote._core.record import paths
+from evote._core.record.amendments import Amendment
+from evote._core.record.signed_acts import Opening
 from evote.errors import StateError
-from evote.manifest.trustee_threshold_policy import SERVER
 from evote.office.amendments import is_too_late
+from evote.office.box.election_phase import Phase, voters_finishing
+from evote.office.box.service import BallotBox
 from evote.office.count.count_stage_publishing import UnwritableLog
 from evote.office.count.paper_acts import apply_paper
 from evote.office.count.proposed_paper_act import is_obsolete
@@ -45,10 +42,13 @@ from evote.office.remote.used_keys import UsedKeys
 from evote.office.trustee.preparation import prepare_duty
 from evote.office.trustee.server_answer import WAIVED_NEEDS
 from evote.office.trustee.task import meet_need
-from evote.record import paths
-from evote.record.amendments import Amendment
-from evote.record.signed_acts import Opening
 from evote.software import clear_software_cache, software
+from evote.storage.election.acts_awaiting_signatures import CLOSE, MINUTES, OPEN, SEAL, amendment_name
+from evote.storage.election.file_closure_markers import is_destruction_requested
+from evote.storage.election.manifest_draft_file import is_frozen, set_frozen
+from evote.storage.election.restore_marker import restriction
+from evote.storage.election.witness.client import cosign_published
+from evote.storage.election.witness.quorum import verify_cosigned
 from evote.storage.file_location_type import Location
 from evote.storage.files import remove_tree
 

@@ -8,9 +8,9 @@ from __future__ import annotations
 
 from collections.abc import Collection
 
+from evote._core.record.key_share import KeyShareFile
 from evote.office.remote.refusal import ExchangeRefusal, forbidden, judging, verify_size
 from evote.office.remote.stored_state import exchange_folder, make_private_folder
-from evote.record.key_share import KeyShareFile
 from evote.storage.file_location_type import Location
 from evote.storage.files import entries_of, file_info, overwrite, remove_file, write_durably
 

@@ -13,11 +13,11 @@ from collections.abc import Callable
 from contextlib import AbstractContextManager
 from typing import Annotated, Any, ClassVar, Literal
 
-from evote._folder.private_folder import private_folder
-from evote._folder.record_folder import ElectionFolder
-from evote.encoding.canonical_document_base import Document, Part
-from evote.encoding.fields import Count, Digest, Field, LongRemark, Remark, Text, Time
-from evote.record.keys import KeyRecord
+from evote._core.encoding.canonical_document_base import Document, Part
+from evote._core.encoding.fields import Count, Digest, Field, LongRemark, Remark, Text, Time
+from evote._core.record.keys import KeyRecord
+from evote.storage.election.private_folder import private_folder
+from evote.storage.election.record_folder import ElectionFolder
 from evote.storage.file_location_type import Location
 from evote.storage.files import hold_lock, is_file, make_folder, read_document, storing, write_durably
 

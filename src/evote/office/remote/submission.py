@@ -10,15 +10,16 @@ from __future__ import annotations
 
 from typing import Final
 
-from evote._folder.acts_awaiting_signatures import SEAL
-from evote._folder.manifest_draft_file import DRAFT_FILE, set_frozen
-from evote._folder.unsealed_key_record_reader import is_dealt_anew
-from evote.box.store_consistency import verify_unchanged_since_sealing
+from evote._core.manifest.draft import Draft
+from evote._core.manifest.voting_options import verify_key_holder
+from evote._core.protocol.gaps import unanswered_gap_error
+from evote._core.protocol.manifest_and_seal_building import verify_sealable_with
+from evote._core.record import paths
+from evote._core.record.roll import Roll
 from evote.errors import REFUSALS, StateError
 from evote.languages import translate
-from evote.manifest import Draft
-from evote.manifest.voting_options import verify_key_holder
 from evote.notices import notice, unlogged_notice
+from evote.office.box.store_consistency import verify_unchanged_since_sealing
 from evote.office.organiser_api import Office
 from evote.office.remote import gaps
 from evote.office.remote.host_key import HostKey
@@ -30,11 +31,10 @@ from evote.office.review.checklist import KEY_CHECKS, check_and_review
 from evote.office.review.checks import ReviewFinding
 from evote.office.setup.election_folder_creation import roll_commitments
 from evote.phrases import Phrase
-from evote.protocol.gaps import unanswered_gap_error
-from evote.protocol.manifest_and_seal_building import verify_sealable_with
-from evote.record import paths
-from evote.record.roll import Roll
 from evote.software import software
+from evote.storage.election.acts_awaiting_signatures import SEAL
+from evote.storage.election.manifest_draft_file import DRAFT_FILE, set_frozen
+from evote.storage.election.unsealed_key_record_reader import is_dealt_anew
 from evote.storage.file_location_type import Location
 from evote.storage.files import is_file
 

@@ -10,10 +10,10 @@ from collections.abc import Iterator
 from contextlib import contextmanager
 from dataclasses import dataclass
 
+from evote._core.record.keys import KEY_ALREADY_USED, KeyRecord, modulus_name
+from evote._core.record.sealed_election_data import PublicElection
 from evote.errors import StateError
 from evote.office.remote.stored_state import make_private_folder
-from evote.record.keys import KEY_ALREADY_USED, KeyRecord, modulus_name
-from evote.record.sealed_election_data import PublicElection
 from evote.storage.file_location_type import Location
 from evote.storage.files import exists, hold_lock, holds, write_durably
 

@@ -15,12 +15,12 @@ from collections.abc import Collection
 from pathlib import Path
 from typing import Final, NamedTuple
 
-from evote._folder.record_folder import max_file_bytes
-from evote._folder.unsealed_key_record_reader import CEREMONY_FILES
 from evote.errors import CouldNotCheck
 from evote.office.remote_client.http_connection import unusable_answer
 from evote.office.review.ballot_box_size import MAX_TOTAL_BYTES
 from evote.phrases import printable
+from evote.storage.election.record_folder import max_file_bytes
+from evote.storage.election.unsealed_key_record_reader import CEREMONY_FILES
 from evote.storage.file_location_type import Location
 from evote.storage.files import is_leftover, storing
 

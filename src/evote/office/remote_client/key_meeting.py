@@ -9,6 +9,8 @@ from __future__ import annotations
 from collections.abc import Iterator
 from contextlib import contextmanager, suppress
 
+from evote._core.record.key_share import KeyShareSecret
+from evote._core.record.keys import KeyRecord
 from evote.errors import EvoteError, ParameterError, ProtocolError, StateError
 from evote.keys.dkg.cheater_identification import read_opening
 from evote.keys.dkg.messages import OPENING_ROUND, max_message_bytes
@@ -20,8 +22,6 @@ from evote.office.ceremony.dkg_transport import TransportUnavailable, attempt_na
 from evote.office.remote_client.relay_transport import ServerRelay
 from evote.office.remote_client.server_state import RemotePerson
 from evote.phrases import Phrase
-from evote.record.key_share import KeyShareSecret
-from evote.record.keys import KeyRecord
 
 
 def seat_of(invitation: Invitation, you: RemotePerson) -> int:

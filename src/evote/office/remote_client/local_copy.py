@@ -15,8 +15,18 @@ from collections.abc import Collection, Iterable, Iterator, Mapping
 from contextlib import contextmanager
 from typing import Annotated, ClassVar, Literal
 
-from evote._folder.log_reader import LogReader
-from evote._folder.received_copy import (
+from evote._core.crypto.signed_notes import NoteKey
+from evote._core.encoding.canonical_document_base import Document, Part
+from evote._core.encoding.fields import Bytes, Digest, Field
+from evote._core.record import paths
+from evote._core.record.checkpoint import Checkpoint
+from evote._core.record.log_tiles import CHECKPOINT, is_log_path, is_tile_path
+from evote._core.record.signed_acts import Seal
+from evote.errors import REFUSALS, BoardInconsistency, CouldNotCheck, EncodingError, StateError, WrongFile
+from evote.office.remote_client.file_listing import ListedFile, is_exported_name
+from evote.phrases import printable
+from evote.storage.election.log_reader import LogReader
+from evote.storage.election.received_copy import (
     COPIED,
     SYNC,
     SYNC_INDEX,
@@ -24,17 +34,8 @@ from evote._folder.received_copy import (
     verify_no_links,
     verify_not_shared,
 )
-from evote._folder.record_folder import ElectionFolder, max_file_bytes
-from evote._folder.trustee_inbox import INBOX
-from evote.crypto.signed_notes import NoteKey
-from evote.encoding.canonical_document_base import Document, Part
-from evote.encoding.fields import Bytes, Digest, Field
-from evote.errors import REFUSALS, BoardInconsistency, CouldNotCheck, EncodingError, StateError, WrongFile
-from evote.office.remote_client.file_listing import ListedFile, is_exported_name
-from evote.phrases import printable
-from evote.record import Seal, paths
-from evote.record.checkpoint import Checkpoint
-from evote.record.log_tiles import CHECKPOINT, is_log_path, is_tile_path
+from evote.storage.election.record_folder import ElectionFolder, max_file_bytes
+from evote.storage.election.trustee_inbox import INBOX
 from evote.storage.file_location_type import Location, name_below
 from evote.storage.files import (
     entries_of,

@@ -11,11 +11,10 @@ from dataclasses import dataclass, field
 from http import HTTPStatus
 from typing import Final, Self
 
-from evote._folder.acts_awaiting_signatures import act_of_signature
-from evote._folder.record_folder import ElectionFolder
-from evote._folder.trustee_inbox import CHECKED, DESTROYED, DRILL_CONTRIBUTION, DRILL_SHARES, INBOX
-from evote._folder.unsealed_key_record_reader import CIRCLE_FILES, KEYS_FILE
-from evote.encoding.base64url import encode_base64url
+from evote._core.encoding.base64url import encode_base64url
+from evote._core.record.attendance_list import MAX_LIST_BYTES
+from evote._core.record.key_share import KeyShareFile
+from evote._core.record.remarks import publishable_remarks
 from evote.errors import CouldNotCheck, EncodingError, EvoteError, StateError
 from evote.languages import Language
 from evote.office.ceremony.replaced_keys import follow_keys_of_copy
@@ -25,9 +24,10 @@ from evote.office.remote_client.local_copy import LocalCopy, updating_copy
 from evote.office.remote_client.server_state import MAX_STATE_BYTES, RemoteState, have_decrypted, parse_state
 from evote.office.trustee.decisions import decisions_file, has_decisions, read_decisions
 from evote.office.trustee.others_decryptions import note_decrypted
-from evote.record.attendance_list import MAX_LIST_BYTES
-from evote.record.key_share import KeyShareFile
-from evote.record.remarks import publishable_remarks
+from evote.storage.election.acts_awaiting_signatures import act_of_signature
+from evote.storage.election.record_folder import ElectionFolder
+from evote.storage.election.trustee_inbox import CHECKED, DESTROYED, DRILL_CONTRIBUTION, DRILL_SHARES, INBOX
+from evote.storage.election.unsealed_key_record_reader import CIRCLE_FILES, KEYS_FILE
 from evote.storage.file_location_type import Location, LocationLike, as_location
 from evote.verify.log_audit import Progress
 from evote.verify.report import no_progress

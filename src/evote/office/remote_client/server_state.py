@@ -12,9 +12,9 @@ from collections.abc import Callable, Mapping
 from dataclasses import dataclass
 from typing import Any, Final, TypeVar
 
-from evote.manifest.model import Mode
+from evote._core.manifest.model import Mode
+from evote._core.record.remarks import MAX_REMARKS_CHARACTERS, tidy_remarks
 from evote.office.remote_client.http_connection import unusable_answer
-from evote.record.remarks import MAX_REMARKS_CHARACTERS, tidy_remarks
 
 MAX_STATE_BYTES: Final = 4 << 20
 _MAX_ITEMS: Final = 1000

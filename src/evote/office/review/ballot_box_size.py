@@ -9,14 +9,14 @@ from collections.abc import Callable, Iterable, Iterator
 from contextlib import suppress
 from typing import Final
 
+from evote._core.manifest.ballot_encoding_plan import plan_ballot
+from evote._core.manifest.contests import AnyContest
+from evote._core.manifest.draft import Draft
+from evote._core.manifest.question_validation import raw_ballot_size
+from evote._core.params import ParameterSet
+from evote._core.record.roll import RegisteredVoter
 from evote.errors import ParameterError
-from evote.manifest import Draft
-from evote.manifest.ballot_encoding_plan import plan_ballot
-from evote.manifest.contests import AnyContest
-from evote.manifest.question_validation import raw_ballot_size
-from evote.params import ParameterSet
 from evote.phrases import Phrase
-from evote.record.roll import RegisteredVoter
 
 MAX_TOTAL_BYTES: Final = 256 << 30
 """The most that a trustee's commands fetch from a server."""

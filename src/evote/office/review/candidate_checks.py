@@ -10,23 +10,22 @@ from collections import defaultdict
 from collections.abc import Iterator
 from typing import Final
 
-from evote.documents.question_text import with_contest_names
-from evote.encoding.text_decoding import name_key
-from evote.manifest import MostVotesRule, Option, SeatsRule
-from evote.manifest.ballot_options import PLACEHOLDER_OPTION_ID
-from evote.manifest.candidate_checks import (
+from evote._core.encoding.text_decoding import name_key
+from evote._core.manifest.ballot_options import PLACEHOLDER_OPTION_ID, Option
+from evote._core.manifest.candidate_checks import (
     candidate_errors,
     describe_overlong_list,
     is_stand_in,
     overlong_lists,
 )
-from evote.manifest.contest_sections import body_and_section
-from evote.manifest.motion_answer_recognition import abstention_options, motion_answers
-from evote.manifest.option_names import PROPOSED, options_named
-from evote.manifest.questions import with_declared_meaning
-from evote.manifest.regime import is_second_round
-from evote.manifest.result_rules import AnswerRule
-from evote.manifest.substitute_contest_pairing import is_proportional, spelling_variants
+from evote._core.manifest.contest_sections import body_and_section
+from evote._core.manifest.motion_answer_recognition import abstention_options, motion_answers
+from evote._core.manifest.option_names import PROPOSED, options_named
+from evote._core.manifest.questions import with_declared_meaning
+from evote._core.manifest.regime import is_second_round
+from evote._core.manifest.result_rules import AnswerRule, MostVotesRule, SeatsRule
+from evote._core.manifest.substitute_contest_pairing import is_proportional, spelling_variants
+from evote.office.documents.question_text import with_contest_names
 from evote.office.review.set_up import SetUp
 from evote.office.setup.first_round_winners import (
     reelection_errors,

@@ -6,16 +6,16 @@ Spec: ACT-1
 
 from __future__ import annotations
 
-from evote._folder.manifest_draft_file import read_draft
-from evote._folder.record_folder import ElectionFolder
-from evote._folder.unsealed_key_record_reader import KEYS_FILE
-from evote.box.shared_box_resources import BoxContext
-from evote.documents.seal_differences import describe_differences
+from evote._core.record import paths
+from evote._core.record.keys import KeyRecord
 from evote.errors import REFUSALS
+from evote.office.box.shared_box_resources import BoxContext
+from evote.office.documents.seal_differences import describe_differences
 from evote.office.setup.validation import StoredRoll, build_manifest, read_ceremony
 from evote.phrases import Phrase
-from evote.record import paths
-from evote.record.keys import KeyRecord
+from evote.storage.election.manifest_draft_file import read_draft
+from evote.storage.election.record_folder import ElectionFolder
+from evote.storage.election.unsealed_key_record_reader import KEYS_FILE
 from evote.storage.file_location_type import Location
 
 

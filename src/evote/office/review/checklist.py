@@ -10,33 +10,35 @@ from collections import Counter
 from collections.abc import Callable, Iterable, Iterator
 from dataclasses import dataclass
 
-from evote._folder.manifest_draft_file import read_draft
-from evote._folder.unsealed_key_record_reader import DRILL_FILE, KEYS_FILE
-from evote._internal.clock import Clock, system_clock
-from evote._internal.translatable_count_phrases import ballots_in_words
-from evote.box import locks
-from evote.box.shared_box_resources import BoxContext
-from evote.documents.bureau_members_text import describe_substitutions
-from evote.documents.question_text import contest_name
-from evote.errors import REFUSALS, EvoteError, ParameterError, StateError
-from evote.languages import hour_in_words
-from evote.manifest import Draft, SeatsRule
-from evote.manifest.candidate_ages import verify_ages
-from evote.manifest.candidate_checks import (
+from evote._core.manifest.candidate_ages import verify_ages
+from evote._core.manifest.candidate_checks import (
     verify_candidates,
 )
-from evote.manifest.explicit_rule_defaults import complete_draft
-from evote.manifest.roll_commitment import roll_digest
-from evote.manifest.trustee_threshold_policy import waived_rules
-from evote.manifest.validation import verify_drawn
-from evote.manifest.voter_anonymity_check import (
+from evote._core.manifest.draft import Draft
+from evote._core.manifest.explicit_rule_defaults import complete_draft
+from evote._core.manifest.result_rules import SeatsRule
+from evote._core.manifest.roll_commitment import roll_digest
+from evote._core.manifest.trustee_threshold_policy import waived_rules
+from evote._core.manifest.validation import verify_drawn
+from evote._core.manifest.voter_anonymity_check import (
     FEW,
     ballots_to_cast,
     describe_small_groups,
     describe_turnout_risks,
 )
-from evote.manifest.voting_options import describe_voting_options, verify_voting_options
+from evote._core.manifest.voting_options import describe_voting_options, verify_voting_options
+from evote._core.protocol.drill_verification import required_quorums, verify_drill
+from evote._core.record.key_verification import verify_key_record
+from evote._core.record.keys import Drill, KeyRecord
+from evote._internal.clock import Clock, system_clock
+from evote._internal.translatable_count_phrases import ballots_in_words
+from evote.errors import REFUSALS, EvoteError, ParameterError, StateError
+from evote.languages import hour_in_words
+from evote.office.box import locks
+from evote.office.box.shared_box_resources import BoxContext
 from evote.office.ceremony.dealer_key_generation import read_circle, verify_same_trustees
+from evote.office.documents.bureau_members_text import describe_substitutions
+from evote.office.documents.question_text import contest_name
 from evote.office.review.checks import ReviewFinding, Step, review_set_up
 from evote.office.review.set_up import SetUp
 from evote.office.setup.first_round_winners import verify_none_barred
@@ -54,10 +56,9 @@ from evote.office.setup.validation import (
 )
 from evote.office.setup.works_council import WorksCouncil
 from evote.phrases import Joined, Phrase
-from evote.protocol.drill_verification import required_quorums, verify_drill
-from evote.record.key_verification import verify_key_record
-from evote.record.keys import Drill, KeyRecord
 from evote.software import software
+from evote.storage.election.manifest_draft_file import read_draft
+from evote.storage.election.unsealed_key_record_reader import DRILL_FILE, KEYS_FILE
 from evote.storage.file_location_type import Location
 from evote.verify.dkg_statement_check import describe_circle
 

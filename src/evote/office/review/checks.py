@@ -12,17 +12,16 @@ from collections.abc import Callable, Iterable
 from dataclasses import dataclass
 from typing import Final, Literal
 
-from evote._folder.manifest_draft_file import odd_hours
-from evote._readers.agenda.majority_words import majority_warnings
-from evote.documents.missing_font_check import missing_fonts
-from evote.manifest.candidate_ages import missing_ages
-from evote.manifest.candidate_checks import (
+from evote._core.manifest.candidate_ages import missing_ages
+from evote._core.manifest.candidate_checks import (
     answer_errors,
     namesake_warnings,
     none_of_the_above_warnings,
 )
-from evote.manifest.reserved_seats import reserved_seat_warnings
+from evote._core.manifest.reserved_seats import reserved_seat_warnings
+from evote.office.documents.missing_font_check import missing_fonts
 from evote.office.lots.renamed_lists import renamed_list_warnings
+from evote.office.readers.agenda.majority_words import majority_warnings
 from evote.office.review.ballot_box_size import large_box_warnings
 from evote.office.review.candidate_checks import (
     elected_members,
@@ -78,6 +77,7 @@ from evote.office.setup.list_composition import list_length_warnings, list_parit
 from evote.office.setup.open_questions import Source, titled_questions
 from evote.office.setup.weight_consent import unaccepted_weights
 from evote.phrases import Phrase, Sentence
+from evote.storage.election.manifest_draft_file import odd_hours
 
 Step = Literal["ballots", "hours", "electors", "bureau"]
 

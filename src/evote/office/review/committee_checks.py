@@ -8,15 +8,15 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from evote._folder.hosting_note import read_hosting_note
-from evote.manifest.regime import (
+from evote._core.manifest.regime import (
     regime_of,
 )
-from evote.manifest.templates import invented_trustees
+from evote._core.manifest.templates import invented_trustees
 from evote.office.election_facts import ElectionFacts
 from evote.office.key_notice import read_key_notice
 from evote.office.review.set_up import SetUp
 from evote.phrases import Phrase
+from evote.storage.election.hosting_note import read_hosting_note
 
 
 def sample_trustees(set_up: SetUp) -> Iterator[Phrase]:

@@ -12,8 +12,15 @@ from collections import Counter
 from collections.abc import Iterable, Iterator
 from typing import NamedTuple
 
-from evote.documents.list_rule_text import describe_sharing
-from evote.documents.question_text import (
+from evote._core.manifest.ballot_options import PLACEHOLDER_OPTION_ID
+from evote._core.manifest.contests import AnyContest
+from evote._core.manifest.draft import Draft
+from evote._core.manifest.motion_answer_recognition import motion_answers
+from evote._core.manifest.questions import Question, with_declared_meaning
+from evote._core.manifest.result_rules import AnswerRule, SeatsRule
+from evote._core.record.roll import RegisteredVoter
+from evote.office.documents.list_rule_text import describe_sharing
+from evote.office.documents.question_text import (
     contest_name,
     describe_seats,
     describe_threshold_and_bonus,
@@ -22,14 +29,7 @@ from evote.documents.question_text import (
     fills_seats,
     seats_in_words,
 )
-from evote.manifest import Draft, Question, SeatsRule
-from evote.manifest.ballot_options import PLACEHOLDER_OPTION_ID
-from evote.manifest.contests import AnyContest
-from evote.manifest.motion_answer_recognition import motion_answers
-from evote.manifest.questions import with_declared_meaning
-from evote.manifest.result_rules import AnswerRule
 from evote.phrases import Joined, Phrase
-from evote.record.roll import RegisteredVoter
 
 
 class _Quorum(NamedTuple):

@@ -9,9 +9,9 @@ from __future__ import annotations
 from collections.abc import Iterator
 from itertools import chain
 
-from evote.documents.question_text import with_contest_names
+from evote._core.manifest.voting_options import verify_voting_options
 from evote.errors import ParameterError
-from evote.manifest.voting_options import verify_voting_options
+from evote.office.documents.question_text import with_contest_names
 from evote.office.review.committee_checks import server_key
 from evote.office.review.list_rule_checks import refused_list_rules
 from evote.office.review.paper_checks import paper_ballot_errors, paper_hours_errors

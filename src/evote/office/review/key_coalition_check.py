@@ -8,15 +8,16 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 
-from evote._folder.record_folder import ElectionFolder
-from evote._folder.unsealed_key_record_reader import is_key_dealt, read_keys
+from evote._core.manifest.draft import Draft
+from evote._core.manifest.trustee_threshold_policy import KeyPolicy
+from evote._core.record.key_coalitions import Participant, describe_key_access
 from evote.errors import REFUSALS, ParameterError
 from evote.keys.dkg.session_parameters import MAX_PARTICIPANTS, MIN_PARTICIPANTS, Invitation
-from evote.manifest import Draft, KeyPolicy
 from evote.office.ceremony.dealer_key_generation import describe_trustee_change, read_circle
 from evote.office.remote.stored_state import StoredState, read_state
 from evote.phrases import Joined, Phrase
-from evote.record.key_coalitions import Participant, describe_key_access
+from evote.storage.election.record_folder import ElectionFolder
+from evote.storage.election.unsealed_key_record_reader import is_key_dealt, read_keys
 from evote.storage.file_location_type import Location
 
 

@@ -8,12 +8,12 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from evote._folder.record_folder import ElectionFolder
-from evote._folder.unsealed_key_record_reader import is_key_dealt
-from evote.manifest import Draft
-from evote.manifest.regime import advises_stored_shares, is_own_copy_advised
+from evote._core.manifest.draft import Draft
+from evote._core.manifest.regime import advises_stored_shares, is_own_copy_advised
 from evote.office.remote.stored_state import read_state
 from evote.phrases import Phrase
+from evote.storage.election.record_folder import ElectionFolder
+from evote.storage.election.unsealed_key_record_reader import is_key_dealt
 from evote.storage.file_location_type import Location
 
 

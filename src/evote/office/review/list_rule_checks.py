@@ -9,9 +9,9 @@ from __future__ import annotations
 from collections.abc import Iterator
 from contextlib import suppress
 
+from evote._core.manifest.explicit_rule_defaults import complete_draft
+from evote._core.manifest.list_rule_validation import list_rule_errors
 from evote.errors import ParameterError
-from evote.manifest.explicit_rule_defaults import complete_draft
-from evote.manifest.list_rule_validation import list_rule_errors
 from evote.office.review.set_up import SetUp
 from evote.phrases import Phrase
 

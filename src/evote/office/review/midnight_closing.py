@@ -10,8 +10,8 @@ from collections.abc import Iterator
 from datetime import datetime
 from typing import Final
 
+from evote._core.manifest.model import Election
 from evote.languages import display_zone
-from evote.manifest.model import Election
 from evote.phrases import Phrase
 
 _WEEKDAYS: Final = (

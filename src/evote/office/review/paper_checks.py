@@ -8,8 +8,9 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
+from evote._core.manifest.draft import Draft
+from evote._core.manifest.timetable import PaperVoting
 from evote.languages import hour_in_words
-from evote.manifest import Draft, PaperVoting
 from evote.phrases import Phrase
 
 _MIN_STATION_SECONDS = 8 * 3600  # Code général de la fonction publique, R211-560

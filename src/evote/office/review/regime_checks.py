@@ -9,15 +9,15 @@ from __future__ import annotations
 from collections.abc import Iterator
 from fractions import Fraction
 
-from evote.documents.works_council_details import is_free_list
-from evote.manifest import SeatsRule
-from evote.manifest.regime import (
+from evote._core.manifest.regime import (
     REGIMES,
     elects_council,
     guessed_regimes,
     is_second_round,
     looks_like_works_council,
 )
+from evote._core.manifest.result_rules import SeatsRule
+from evote.office.documents.works_council_details import is_free_list
 from evote.office.review.set_up import SetUp
 from evote.office.setup.first_round_winners import (
     follows_first_round,

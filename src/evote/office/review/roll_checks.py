@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
 
-from evote.manifest.voter_anonymity_check import rare_weights
+from evote._core.manifest.voter_anonymity_check import rare_weights
 from evote.office.review.set_up import SetUp
 from evote.office.setup.doubts import describe_doubts
 from evote.office.setup.roll_details import read_doubtful_lines

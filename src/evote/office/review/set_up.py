@@ -8,10 +8,11 @@ from collections.abc import Callable, Iterable
 from dataclasses import dataclass
 from functools import cached_property
 
-from evote.documents.question_text import contest_name
-from evote.manifest import Draft, Question
-from evote.manifest.contests import AnyContest
-from evote.record.roll import RegisteredVoter
+from evote._core.manifest.contests import AnyContest
+from evote._core.manifest.draft import Draft
+from evote._core.manifest.questions import Question
+from evote._core.record.roll import RegisteredVoter
+from evote.office.documents.question_text import contest_name
 from evote.storage.file_location_type import Location
 
 

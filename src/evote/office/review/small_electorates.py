@@ -6,10 +6,10 @@ from __future__ import annotations
 from collections import Counter
 from collections.abc import Callable, Iterable, Iterator
 
-from evote.documents.question_text import contest_name
-from evote.manifest import Draft
+from evote._core.manifest.draft import Draft
+from evote._core.record.roll import RegisteredVoter
+from evote.office.documents.question_text import contest_name
 from evote.phrases import Phrase
-from evote.record.roll import RegisteredVoter
 
 FEW_RANKING_VOTERS = 20
 """With fewer voters than this, a pairwise table often reveals something of their rankings."""

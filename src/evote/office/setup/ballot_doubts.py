@@ -8,8 +8,8 @@ from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
 
-from evote._readers.agenda.lines import words_of
-from evote.manifest.draft import Draft
+from evote._core.manifest.draft import Draft
+from evote.office.readers.agenda.lines import words_of
 from evote.office.setup.doubts import read_doubts, save_doubts
 from evote.storage.file_location_type import Location
 

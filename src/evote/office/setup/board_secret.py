@@ -6,16 +6,16 @@ Spec: BBD-8, ACT-1
 
 from __future__ import annotations
 
-from evote._folder.manifest_draft_file import read_draft
+from evote._core.record import paths
 from evote._internal.clock import Clock
 from evote.board.features import verify_board_can_hold
-from evote.box.shared_box_resources import BoxContext
 from evote.keys.draft_sealing import propose_seal
 from evote.keys.sealed_election import SealedElection
+from evote.office.box.shared_box_resources import BoxContext
 from evote.office.setup.hosting import verify_unsealed
 from evote.office.setup.sealing import verify_folder_setup
 from evote.office.setup.validation import StoredRoll
-from evote.record import paths
+from evote.storage.election.manifest_draft_file import read_draft
 from evote.storage.file_location_type import Location
 
 

@@ -11,18 +11,18 @@ from collections.abc import Collection, Iterator, Sequence
 from dataclasses import dataclass
 from typing import Any, Final, get_args
 
-from evote._readers.body_names import ContestName, named_by
-from evote._readers.candidates.cells import MAX_SEATS
-from evote.documents.identifier_display_names import DECISIONS
-from evote.documents.question_text import contest_name
+from evote._core.manifest.contest_sections import short_body
+from evote._core.manifest.contests import AnyContest, Contest
+from evote._core.manifest.draft import Draft
+from evote._core.manifest.hospital_election_drafts import SeatRules, known_body
+from evote._core.manifest.model import Election
+from evote._core.manifest.result_rules import SeatsRule, TieRule
+from evote._core.manifest.substitute_contest_pairing import is_proportional
 from evote.errors import ParameterError
-from evote.manifest import Contest, Draft, SeatsRule
-from evote.manifest.contest_sections import short_body
-from evote.manifest.contests import AnyContest
-from evote.manifest.hospital_election_drafts import SeatRules, known_body
-from evote.manifest.model import Election
-from evote.manifest.result_rules import TieRule
-from evote.manifest.substitute_contest_pairing import is_proportional
+from evote.office.documents.identifier_display_names import DECISIONS
+from evote.office.documents.question_text import contest_name
+from evote.office.readers.body_names import ContestName, named_by
+from evote.office.readers.candidates.cells import MAX_SEATS
 from evote.phrases import Joined, Phrase
 
 _MAX_SUBSTITUTES: Final = 10

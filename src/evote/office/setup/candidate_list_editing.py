@@ -11,17 +11,18 @@ import re
 from collections.abc import Sequence
 from typing import Final
 
-from evote._folder.manifest_draft_file import read_draft, verify_not_frozen, write_draft
-from evote._folder.record_folder import ElectionFolder
+from evote._core.manifest.ballot_options import Profession
+from evote._core.manifest.draft import Draft
+from evote._core.manifest.lot_drawing_model import Drawing, DrawingSubject
+from evote._core.manifest.questions import Question, in_drawn_order
+from evote._core.manifest.validation import verify_election
+from evote._core.params import MAX_PROFESSION_BYTES
+from evote._core.record import paths
 from evote.errors import ParameterError, StateError
-from evote.manifest import Draft, Profession, Question
-from evote.manifest.lot_drawing_model import Drawing, DrawingSubject
-from evote.manifest.questions import in_drawn_order
-from evote.manifest.validation import verify_election
 from evote.office.count.tie_break_drawing_lookup import tie_subjects
 from evote.office.lots.commit_reveal import DrawingTable
-from evote.params import MAX_PROFESSION_BYTES
-from evote.record import paths
+from evote.storage.election.manifest_draft_file import read_draft, verify_not_frozen, write_draft
+from evote.storage.election.record_folder import ElectionFolder
 from evote.storage.file_location_type import Location, LocationLike, as_location, suffix_of
 from evote.storage.files import read_bounded, write_durably
 

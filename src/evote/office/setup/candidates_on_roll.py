@@ -7,13 +7,13 @@ from collections import defaultdict
 from collections.abc import Callable, Iterable, Iterator
 from typing import Final
 
-from evote.encoding.text_decoding import name_key
-from evote.manifest import Draft
-from evote.manifest.candidate_checks import is_stand_in
-from evote.manifest.regime import council_contests, council_question
+from evote._core.encoding.text_decoding import name_key
+from evote._core.manifest.candidate_checks import is_stand_in
+from evote._core.manifest.draft import Draft
+from evote._core.manifest.regime import council_contests, council_question
+from evote._core.record.roll import RegisteredVoter
 from evote.office.setup.body_rules import seat_rules
 from evote.phrases import Phrase
-from evote.record.roll import RegisteredVoter
 
 _MAX_NAMES: Final = 10
 

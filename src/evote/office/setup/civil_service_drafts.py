@@ -9,10 +9,10 @@ from __future__ import annotations
 from datetime import datetime
 from typing import Final
 
+from evote._core.manifest.draft import Draft
+from evote._core.manifest.hospital_election_drafts import hospital_draft
+from evote._core.manifest.templates import sample_key_policy, small_list_election
 from evote.languages import display_zone
-from evote.manifest import Draft
-from evote.manifest.hospital_election_drafts import hospital_draft
-from evote.manifest.templates import sample_key_policy, small_list_election
 from evote.office.setup.origins import unique_origin
 
 HOSPITAL: Final = "cspm-2024"

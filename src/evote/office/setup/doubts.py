@@ -15,11 +15,11 @@ from collections.abc import Set as AbstractSet
 from contextlib import suppress
 from typing import Final, Literal
 
-from evote._folder.record_folder import ElectionFolder
-from evote._readers.doubts import in_all_languages
+from evote._core.manifest.draft import Draft
 from evote.languages import LANGUAGES
-from evote.manifest import Draft
+from evote.office.readers.doubts import in_all_languages
 from evote.phrases import Phrase, Translated
+from evote.storage.election.record_folder import ElectionFolder
 from evote.storage.file_location_type import Location
 from evote.storage.files import is_file, read_bounded, remove_file, write_durably
 

@@ -10,28 +10,25 @@ import secrets
 from collections.abc import Mapping
 from typing import Final
 
-from evote._folder.manifest_draft_file import DRAFT_FILE, read_draft, verify_not_frozen, write_draft
-from evote._folder.operations_journal import SERVICE
-from evote._folder.private_folder import warn_if_remote
-from evote._folder.record_folder import ElectionFolder
-from evote._folder.replaced_folder import verify_no_known_successor
+from evote._core.manifest.draft import Draft
+from evote._core.manifest.roll_commitment import RollCommitment
+from evote._core.manifest.validation import verify_election
+from evote._core.params import DEFAULT_PARAMETERS
+from evote._core.record.log_entry import LogPhase
+from evote._core.record.roll import RegisteredVoter, Roll
 from evote._internal.clock import Clock, system_clock
-from evote._readers.roll.eligibility_rules import MAX_RULES_BYTES, RULES_FILE
-from evote._readers.roll.prepared_roll import PreparedRoll
-from evote._readers.roll.reading import read_roll, roll_faults
-from evote._readers.table_input import Table
-from evote.box import locks
-from evote.box.election_phase import Phase, log_phase, phase_of
-from evote.box.service_keys import create_service_keys
-from evote.box.shared_box_resources import BoxContext
-from evote.box.stores.database_locations import StoreLocations, has_stores_file
-from evote.box.stores.shared_locations import other_stores_refused, prepare_shared_stores
-from evote.credentials.files import VoterKeys
 from evote.errors import ParameterError, StateError
-from evote.manifest import Draft
-from evote.manifest.roll_commitment import RollCommitment
-from evote.manifest.validation import verify_election
 from evote.notices import notice, unlogged_notice
+from evote.office.box import locks
+from evote.office.box.election_phase import Phase, log_phase, phase_of
+from evote.office.box.service_keys import create_service_keys
+from evote.office.box.shared_box_resources import BoxContext
+from evote.office.box.stores.database_locations import StoreLocations, has_stores_file
+from evote.office.box.stores.shared_locations import other_stores_refused, prepare_shared_stores
+from evote.office.readers.roll.eligibility_rules import MAX_RULES_BYTES, RULES_FILE
+from evote.office.readers.roll.prepared_roll import PreparedRoll
+from evote.office.readers.roll.reading import read_roll, roll_faults
+from evote.office.readers.table_input import Table
 from evote.office.setup.candidate_list_editing import profession_files
 from evote.office.setup.candidates_on_roll import ineligibility_warnings
 from evote.office.setup.import_changes import report_roll_changes
@@ -46,10 +43,13 @@ from evote.office.setup.validation import (
 )
 from evote.office.setup.voter_keys import store_roll, stored_keys, verify_new_keys
 from evote.office.setup.voter_numbers import given_numbers, keep_numbers, remember_numbers
-from evote.params import DEFAULT_PARAMETERS
 from evote.phrases import Phrase, printable
-from evote.record.log_entry import LogPhase
-from evote.record.roll import RegisteredVoter, Roll
+from evote.storage.credentials.files import VoterKeys
+from evote.storage.election.manifest_draft_file import DRAFT_FILE, read_draft, verify_not_frozen, write_draft
+from evote.storage.election.operations_journal import SERVICE
+from evote.storage.election.private_folder import warn_if_remote
+from evote.storage.election.record_folder import ElectionFolder
+from evote.storage.election.replaced_folder import verify_no_known_successor
 from evote.storage.file_location_type import Location, LocationLike, as_location, locate
 from evote.storage.files import exists, is_file, make_folder, read_bounded, storing, write_durably
 from evote.storage.memory import MemoryStorage
@@ -104,7 +104,7 @@ def configure_stores(directory: LocationLike, register: str, box: str, spare: st
     """
     directory = as_location(directory)
 
-    from evote.box.stores.connect import save_locations  # loads SQLAlchemy
+    from evote.office.box.stores.connect import save_locations  # loads SQLAlchemy
 
     read_draft(directory)
     private = ElectionFolder(directory).private

@@ -10,12 +10,13 @@ from collections import Counter
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass
 
-from evote.encoding.text_decoding import name_key
-from evote.manifest import Question, SeatsRule
-from evote.manifest.model import Election
+from evote._core.encoding.text_decoding import name_key
+from evote._core.manifest.model import Election
+from evote._core.manifest.questions import Question
+from evote._core.manifest.result_rules import SeatsRule
+from evote._core.record.tally import AnyOutcome, QuestionOutcome
+from evote._core.seats.elected_candidates import double_mandates, elected_names, elected_places, order_names
 from evote.phrases import Phrase
-from evote.record.tally import AnyOutcome, QuestionOutcome
-from evote.seats.elected_candidates import double_mandates, elected_names, elected_places, order_names
 
 
 @dataclass(frozen=True, slots=True)

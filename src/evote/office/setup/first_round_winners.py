@@ -9,13 +9,13 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator
 from typing import Final, Literal
 
-from evote.encoding.canonical_document_base import Document, Part
-from evote.encoding.fields import Text, Title
-from evote.encoding.text_decoding import name_key, plain_words
+from evote._core.encoding.canonical_document_base import Document, Part
+from evote._core.encoding.fields import Text, Title
+from evote._core.encoding.text_decoding import name_key, plain_words
+from evote._core.manifest.draft import Draft
+from evote._core.manifest.model import Election
+from evote._core.manifest.regime import RegimeId, is_second_round
 from evote.errors import ParameterError
-from evote.manifest import Draft
-from evote.manifest.model import Election
-from evote.manifest.regime import RegimeId, is_second_round
 from evote.phrases import Joined, Phrase
 from evote.storage.file_location_type import Location
 from evote.storage.files import is_file, read_document

@@ -6,14 +6,19 @@ Spec: BBD-24
 
 from __future__ import annotations
 
-from evote._folder.acts_awaiting_signatures import SEAL, ActsFolder
-from evote._folder.hosting_note import HostingNote, read_hosting_note, remove_hosting_note, write_hosting_note
-from evote._folder.manifest_draft_file import read_draft
-from evote._folder.record_folder import ElectionFolder
+from evote._core.manifest.draft import Draft
+from evote._core.record import paths
 from evote.board.features import verify_board_can_hold
 from evote.errors import StateError
-from evote.manifest import Draft
-from evote.record import paths
+from evote.storage.election.acts_awaiting_signatures import SEAL, ActsFolder
+from evote.storage.election.hosting_note import (
+    HostingNote,
+    read_hosting_note,
+    remove_hosting_note,
+    write_hosting_note,
+)
+from evote.storage.election.manifest_draft_file import read_draft
+from evote.storage.election.record_folder import ElectionFolder
 from evote.storage.file_location_type import Location
 
 

@@ -9,14 +9,16 @@ from __future__ import annotations
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
 from typing import Final
 
-from evote.box.proxies import Proxy
-from evote.documents.bureau_members_text import describe_member
-from evote.documents.question_text import contest_name
-from evote.manifest import Draft, KeyPolicy, Option
-from evote.manifest.candidate_checks import is_stand_in
+from evote._core.manifest.ballot_options import Option
+from evote._core.manifest.candidate_checks import is_stand_in
+from evote._core.manifest.draft import Draft
+from evote._core.manifest.trustee_threshold_policy import KeyPolicy
+from evote._core.record.roll import RegisteredVoter
 from evote.notices import notice, unlogged_notice
+from evote.office.box.proxies import Proxy
+from evote.office.documents.bureau_members_text import describe_member
+from evote.office.documents.question_text import contest_name
 from evote.phrases import Joined, Phrase
-from evote.record.roll import RegisteredVoter
 
 _MOST_NAMED: Final = 10
 

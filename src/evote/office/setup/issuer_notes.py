@@ -14,19 +14,19 @@ from dataclasses import dataclass
 from operator import attrgetter
 from typing import Final
 
-from evote._folder.handed_over_marker import verify_not_handed_over
-from evote._folder.manifest_draft_file import read_draft
-from evote.box import locks
-from evote.box.election_phase import Phase
-from evote.box.proxies import Proxy, ProxyChecker, read_proxies, write_proxies
-from evote.box.shared_box_resources import BoxContext
-from evote.box.stores.interfaces import Attendance, Entitlement
-from evote.credentials.files import MAX_FILE_BYTES, read_notes, verify_numbering, write_notes
+from evote._core.manifest.validation import issuer_key
+from evote._core.record.issuer_note import IssuerNote, stored_note
+from evote._core.record.roll import RegisteredVoter
 from evote.errors import ParameterError, StateError
-from evote.manifest.validation import issuer_key
+from evote.office.box import locks
+from evote.office.box.election_phase import Phase
+from evote.office.box.proxies import Proxy, ProxyChecker, read_proxies, write_proxies
+from evote.office.box.shared_box_resources import BoxContext
+from evote.office.box.stores.interfaces import Attendance, Entitlement
 from evote.phrases import Phrase, printable
-from evote.record.issuer_note import IssuerNote, stored_note
-from evote.record.roll import RegisteredVoter
+from evote.storage.credentials.files import MAX_FILE_BYTES, read_notes, verify_numbering, write_notes
+from evote.storage.election.handed_over_marker import verify_not_handed_over
+from evote.storage.election.manifest_draft_file import read_draft
 from evote.storage.file_location_type import Location
 from evote.storage.files import is_file, read_bounded, write_durably
 

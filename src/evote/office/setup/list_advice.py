@@ -5,8 +5,10 @@ from __future__ import annotations
 
 from collections.abc import Collection, Iterator, Mapping, Sequence
 
-from evote.manifest import Contest, Draft, Question
-from evote.manifest.candidate_checks import is_stand_in, short_name
+from evote._core.manifest.candidate_checks import is_stand_in, short_name
+from evote._core.manifest.contests import Contest
+from evote._core.manifest.draft import Draft
+from evote._core.manifest.questions import Question
 from evote.office.setup.import_changes import first_few
 from evote.phrases import Phrase
 

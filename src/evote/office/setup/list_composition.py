@@ -13,12 +13,12 @@ from collections.abc import Iterator
 from fractions import Fraction
 from math import ceil, floor
 
-from evote.documents.question_text import contest_name
-from evote.manifest import Option
-from evote.manifest.candidate_checks import is_stand_in
-from evote.manifest.contests import AnyContest
-from evote.manifest.hospital_election_drafts import known_body
-from evote.manifest.model import Election
+from evote._core.manifest.ballot_options import Option
+from evote._core.manifest.candidate_checks import is_stand_in
+from evote._core.manifest.contests import AnyContest
+from evote._core.manifest.hospital_election_drafts import known_body
+from evote._core.manifest.model import Election
+from evote.office.documents.question_text import contest_name
 from evote.office.setup.body_rules import seat_rules
 from evote.office.setup.list_details import ListDetails
 from evote.office.setup.roll_details import read_sexes

@@ -13,10 +13,10 @@ import hashlib
 from collections.abc import Iterable, Mapping
 from typing import ClassVar, Final, Literal
 
-from evote._folder.record_folder import ElectionFolder
-from evote.encoding.canonical_document_base import Document, Part
-from evote.encoding.fields import Count, Digest
-from evote.manifest import Option
+from evote._core.encoding.canonical_document_base import Document, Part
+from evote._core.encoding.fields import Count, Digest
+from evote._core.manifest.ballot_options import Option
+from evote.storage.election.record_folder import ElectionFolder
 from evote.storage.file_location_type import Location
 from evote.storage.files import is_file, read_document, write_durably
 

@@ -14,15 +14,15 @@ from collections.abc import Set as AbstractSet
 from dataclasses import replace
 from typing import Any, Final, Literal
 
-from evote._folder.record_folder import ElectionFolder
-from evote._readers.doubts import in_all_languages
-from evote.manifest import Draft
+from evote._core.manifest.draft import Draft
 from evote.notices import log_if_uncollected, unlogged_notice
+from evote.office.readers.doubts import in_all_languages
 from evote.office.setup.doubts import SOURCES, candidate_names
 from evote.phrases import Phrase, Translated
+from evote.storage.election.record_folder import ElectionFolder
 from evote.storage.file_location_type import Location
 from evote.storage.files import is_file, read_bounded, remove_file, write_durably
-from evote.tables.open_questions import OpenQuestion, verify_answered
+from evote.storage.tables.open_questions import OpenQuestion, verify_answered
 
 Source = Literal["roll", "candidates"]
 _Person = tuple[str, str]

@@ -5,7 +5,7 @@ from __future__ import annotations
 
 import secrets
 
-from evote.manifest.ids_from_names import id_of
+from evote._core.manifest.ids_from_names import id_of
 
 
 def unique_origin(title: str, host: str = "") -> str:

@@ -9,19 +9,19 @@ from __future__ import annotations
 from collections.abc import Collection, Iterator
 from contextlib import contextmanager
 
-from evote._folder.manifest_draft_file import read_draft
-from evote._readers.doubts import collect_doubts
-from evote._readers.proxies.table import MAX_PROXIES_BYTES, read_proxy_table
-from evote._readers.proxies.voter_index import VoterIndex
-from evote._readers.table_input import Table, table_reader
-from evote.box import locks
-from evote.box.election_phase import Phase
-from evote.box.proxies import Proxy, ProxyChecker, parties_to, read_proxies, write_proxies
-from evote.box.shared_box_resources import BoxContext
 from evote.errors import ParameterError, StateError
+from evote.office.box import locks
+from evote.office.box.election_phase import Phase
+from evote.office.box.proxies import Proxy, ProxyChecker, parties_to, read_proxies, write_proxies
+from evote.office.box.shared_box_resources import BoxContext
+from evote.office.readers.doubts import collect_doubts
+from evote.office.readers.proxies.table import MAX_PROXIES_BYTES, read_proxy_table
+from evote.office.readers.proxies.voter_index import VoterIndex
+from evote.office.readers.table_input import Table, table_reader
 from evote.office.setup.doubts import save_doubts
 from evote.office.setup.import_changes import report_proxy_changes
-from evote.tables.row_errors import BadLine, Faults
+from evote.storage.election.manifest_draft_file import read_draft
+from evote.storage.tables.row_errors import BadLine, Faults
 
 
 @contextmanager

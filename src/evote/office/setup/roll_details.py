@@ -8,23 +8,23 @@ from contextlib import suppress
 from dataclasses import replace
 from typing import ClassVar, Final, Literal
 
-from evote._folder.record_folder import ElectionFolder
-from evote._readers.roll.columns import ROLL_COLUMNS
-from evote._readers.roll.eligibility_rules import MAX_RULES_BYTES, RULES_FILE, EligibilityRules
-from evote._readers.roll.prepared_roll import PreparedRoll
-from evote._readers.roll.reading import MAX_ROLL_BYTES, roll_faults
-from evote.box.last_names import LAST_NAMES_FILE, save_last_names
-from evote.encoding.canonical_document_base import Document, Part
-from evote.encoding.fields import Count, Identifier
+from evote._core.encoding.canonical_document_base import Document, Part
+from evote._core.encoding.fields import Count, Identifier
+from evote._core.manifest.draft import Draft
 from evote.errors import ParameterError
-from evote.manifest import Draft
 from evote.notices import notice
+from evote.office.box.last_names import LAST_NAMES_FILE, save_last_names
+from evote.office.readers.roll.columns import ROLL_COLUMNS
+from evote.office.readers.roll.eligibility_rules import MAX_RULES_BYTES, RULES_FILE, EligibilityRules
+from evote.office.readers.roll.prepared_roll import PreparedRoll
+from evote.office.readers.roll.reading import MAX_ROLL_BYTES, roll_faults
 from evote.office.setup.doubts import save_doubts
 from evote.phrases import printable
+from evote.storage.election.record_folder import ElectionFolder
 from evote.storage.file_location_type import Location
 from evote.storage.files import is_file, read_bounded, read_document, remove_file, write_durably
-from evote.tables.line_report import format_lines
-from evote.tables.reading import TableReader
+from evote.storage.tables.line_report import format_lines
+from evote.storage.tables.reading import TableReader
 
 _SEXES_FILE: Final = "electorate.json"
 _DOUBTS_FILE: Final = "roll-doubts.txt"

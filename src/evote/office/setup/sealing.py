@@ -12,24 +12,26 @@ from contextlib import suppress
 from dataclasses import dataclass
 from typing import Final, Literal, cast
 
-from evote._folder.acts_awaiting_signatures import SEAL, ActsFolder
-from evote._folder.log_writer import LogWriter
-from evote._folder.log_writer_state import LOG_KEY, STATE_FILE
-from evote._folder.manifest_draft_file import read_draft
-from evote._folder.operations_journal import SERVICE, Journal, election_detail, publish_events
-from evote._folder.record_folder import ElectionFolder, RecordFolder
+from evote._core.encoding.canonical_document_base import Document
+from evote._core.encoding.fields import Digest, Text
+from evote._core.manifest.sealed_manifest import Manifest
+from evote._core.protocol.drill_verification import verify_drill
+from evote._core.protocol.manifest_and_seal_building import ServiceKeys, make_seal
+from evote._core.record import paths
+from evote._core.record.key_verification import verify_key_record
+from evote._core.record.keys import CircleRecord, Drill, KeyRecord
+from evote._core.record.log_entry import Entry, Kind, LogPhase
+from evote._core.record.sealed_election_data import PublicElection
+from evote._core.record.signed_acts import Seal
 from evote._internal.clock import Clock, system_clock
-from evote.box import locks
-from evote.box.election_phase import log_phase
-from evote.box.roll_proofs import cache_missing_trees
-from evote.box.service_keys import KEY_FILES, SECRETS_KEY, create_service_keys
-from evote.box.shared_box_resources import BoxContext
-from evote.box.stores.database_locations import StoreLocations
-from evote.encoding.canonical_document_base import Document
-from evote.encoding.fields import Digest, Text
 from evote.errors import StateError, StorageError, storage_error
-from evote.manifest import Manifest
 from evote.office.amendments import NEW_KEY_FILE
+from evote.office.box import locks
+from evote.office.box.election_phase import log_phase
+from evote.office.box.roll_proofs import cache_missing_trees
+from evote.office.box.service_keys import KEY_FILES, SECRETS_KEY, create_service_keys
+from evote.office.box.shared_box_resources import BoxContext
+from evote.office.box.stores.database_locations import StoreLocations
 from evote.office.ceremony.dealer_key_generation import read_circle, verify_same_trustees
 from evote.office.setup.hosting import verify_stays_in_folder
 from evote.office.setup.open_questions import verify_no_open_question
@@ -42,14 +44,13 @@ from evote.office.setup.validation import (
     verify_no_votes,
     verify_separate_database_users,
 )
-from evote.protocol.drill_verification import verify_drill
-from evote.protocol.manifest_and_seal_building import ServiceKeys, make_seal
-from evote.record import Seal, paths
-from evote.record.key_verification import verify_key_record
-from evote.record.keys import CircleRecord, Drill, KeyRecord
-from evote.record.log_entry import Entry, Kind, LogPhase
-from evote.record.sealed_election_data import PublicElection
 from evote.software import clear_software_cache
+from evote.storage.election.acts_awaiting_signatures import SEAL, ActsFolder
+from evote.storage.election.log_writer import LogWriter
+from evote.storage.election.log_writer_state import LOG_KEY, STATE_FILE
+from evote.storage.election.manifest_draft_file import read_draft
+from evote.storage.election.operations_journal import SERVICE, Journal, election_detail, publish_events
+from evote.storage.election.record_folder import ElectionFolder, RecordFolder
 from evote.storage.file_location_type import Location, LocationLike, as_location
 from evote.storage.files import (
     exists,

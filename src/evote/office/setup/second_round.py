@@ -12,33 +12,32 @@ from dataclasses import dataclass
 from datetime import datetime, timedelta
 from typing import Any, Final
 
-from evote._folder.manifest_draft_file import DRAFT_FILE, read_draft
-from evote._folder.record_folder import ElectionFolder
-from evote._readers.roll.prepared_roll import PreparedRoll
-from evote.box.last_names import read_last_names
-from evote.box.shared_box_resources import BoxContext
-from evote.documents.question_text import quorum_in_words
-from evote.documents.record_reader import read_record, verify_so_far
+from evote._core.manifest.ballot_options import Option
+from evote._core.manifest.candidate_ages import without_numbering
+from evote._core.manifest.candidate_checks import placeholder_option, with_options
+from evote._core.manifest.contests import AnyContest, Contest, QuestionContest
+from evote._core.manifest.draft import Draft
+from evote._core.manifest.model import Election
+from evote._core.manifest.questions import Question
+from evote._core.manifest.regime import SECOND_ROUND_SUFFIX, round_of
+from evote._core.manifest.reserved_seats import with_reserved_seats
+from evote._core.manifest.threshold import NOTHING
+from evote._core.manifest.timetable import PaperVoting, Timetable
+from evote._core.manifest.validation import verify_election
+from evote._core.record.ballot import Slot
+from evote._core.record.roll import RegisteredVoter, Roll
+from evote._core.record.tally import AnyOutcome
+from evote._core.seats.list_election import describe_seats_not_passed_on
+from evote._core.seats.majority_and_motion_results import run_off_options
+from evote._core.seats.undecided_questions import is_undecided, lacks_quorum_throughout
 from evote.errors import StateError
 from evote.languages import display_zone, translate
-from evote.manifest import (
-    Contest,
-    Draft,
-    Option,
-    PaperVoting,
-    Question,
-    QuestionContest,
-    Timetable,
-)
-from evote.manifest.candidate_ages import without_numbering
-from evote.manifest.candidate_checks import placeholder_option, with_options
-from evote.manifest.contests import AnyContest
-from evote.manifest.model import Election
-from evote.manifest.regime import SECOND_ROUND_SUFFIX, round_of
-from evote.manifest.reserved_seats import with_reserved_seats
-from evote.manifest.threshold import NOTHING
-from evote.manifest.validation import verify_election
 from evote.notices import notice
+from evote.office.box.last_names import read_last_names
+from evote.office.box.shared_box_resources import BoxContext
+from evote.office.documents.question_text import quorum_in_words
+from evote.office.documents.record_reader import read_record, verify_so_far
+from evote.office.readers.roll.prepared_roll import PreparedRoll
 from evote.office.setup.candidate_list_editing import profession_files
 from evote.office.setup.election_folder_creation import count_roll, create_election_folder, import_roll
 from evote.office.setup.first_round_seats import FilledSeats, double_seat_warnings, fill_seats
@@ -57,12 +56,8 @@ from evote.office.setup.voter_numbers import carry_numbers
 from evote.office.setup.weight_consent import carry_consent
 from evote.office.setup.works_council import carry_details
 from evote.phrases import Joined, Phrase
-from evote.record.ballot import Slot
-from evote.record.roll import RegisteredVoter, Roll
-from evote.record.tally import AnyOutcome
-from evote.seats.list_election import describe_seats_not_passed_on
-from evote.seats.majority_and_motion_results import run_off_options
-from evote.seats.undecided_questions import is_undecided, lacks_quorum_throughout
+from evote.storage.election.manifest_draft_file import DRAFT_FILE, read_draft
+from evote.storage.election.record_folder import ElectionFolder
 from evote.storage.file_location_type import Location
 from evote.storage.files import exists, write_durably
 from evote.verify.local_workers import cache_for

@@ -11,27 +11,28 @@ from collections.abc import Iterator
 from dataclasses import dataclass
 from functools import cached_property
 
-from evote._folder.record_folder import ElectionFolder
-from evote._folder.unsealed_key_record_reader import ceremony_folder
-from evote.box.proxies import verify_proxies
-from evote.box.shared_box_resources import BoxContext, roll_with_units
-from evote.encoding.base64url import encode_base64url
+from evote._core.encoding.base64url import encode_base64url
+from evote._core.manifest.candidate_checks import verify_candidates
+from evote._core.manifest.draft import Draft
+from evote._core.manifest.explicit_rule_defaults import complete_draft
+from evote._core.manifest.model import Election
+from evote._core.manifest.questions import with_declared_meaning
+from evote._core.manifest.roll_commitment import RollCommitment
+from evote._core.manifest.sealed_manifest import Manifest
+from evote._core.params import MAX_PROFESSION_BYTES
+from evote._core.protocol.manifest_and_seal_building import commit_to_roll, make_manifest
+from evote._core.record import paths
+from evote._core.record.roll import RegisteredVoter, Roll
 from evote.errors import StateError
-from evote.manifest import Draft, Manifest
-from evote.manifest.candidate_checks import verify_candidates
-from evote.manifest.explicit_rule_defaults import complete_draft
-from evote.manifest.model import Election
-from evote.manifest.questions import with_declared_meaning
-from evote.manifest.roll_commitment import RollCommitment
+from evote.office.box.proxies import verify_proxies
+from evote.office.box.shared_box_resources import BoxContext, roll_with_units
 from evote.office.setup.first_round_winners import verify_none_barred, verify_round
 from evote.office.setup.voter_keys import verify_keys_sealable
 from evote.office.setup.weight_consent import verify_weights_accepted
-from evote.params import MAX_PROFESSION_BYTES
 from evote.phrases import Phrase
-from evote.protocol.manifest_and_seal_building import commit_to_roll, make_manifest
-from evote.record import paths
-from evote.record.roll import RegisteredVoter, Roll
 from evote.software import software
+from evote.storage.election.record_folder import ElectionFolder
+from evote.storage.election.unsealed_key_record_reader import ceremony_folder
 from evote.storage.file_location_type import Location
 from evote.storage.files import AnyDocument, is_file, read_bounded, read_document
 
@@ -146,7 +147,7 @@ def verify_separate_database_users(context: BoxContext) -> None:
 
 def are_in_one_database(context: BoxContext) -> bool:
     """Tell whether the register and the box are two schemas of one PostgreSQL database."""
-    from evote.box.stores.database import Database  # loads SQLAlchemy
+    from evote.office.box.stores.database import Database  # loads SQLAlchemy
 
     register, box = context.register, context.ballots.store
     if not (isinstance(register, Database) and isinstance(box, Database)):

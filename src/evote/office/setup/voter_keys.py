@@ -6,20 +6,20 @@ Spec: ELG-4
 
 from __future__ import annotations
 
-from evote._folder.manifest_draft_file import read_draft, write_draft
-from evote._folder.record_folder import ElectionFolder
-from evote.box.proxies import read_proxies
-from evote.box.shared_box_resources import BoxContext
-from evote.credentials.files import VoterKeys, voter_with_unusable_key, write_notes
-from evote.encoding import decode_base64url
+from evote._core.encoding.base64url import decode_base64url
+from evote._core.manifest.draft import Draft
+from evote._core.manifest.validation import issuer_key, verify_election
+from evote._core.record.issuer_note import stored_note
+from evote._core.record.roll import Roll, verify_roll_keys
 from evote.errors import ParameterError, StateError, verify_type
-from evote.manifest import Draft
-from evote.manifest.validation import issuer_key, verify_election
 from evote.notices import notice
+from evote.office.box.proxies import read_proxies
+from evote.office.box.shared_box_resources import BoxContext
 from evote.office.setup.hosting import verify_fits_host
 from evote.office.setup.issuer_notes import notes_file, received_notes, update_proxies
-from evote.record.issuer_note import stored_note
-from evote.record.roll import Roll, verify_roll_keys
+from evote.storage.credentials.files import VoterKeys, voter_with_unusable_key, write_notes
+from evote.storage.election.manifest_draft_file import read_draft, write_draft
+from evote.storage.election.record_folder import ElectionFolder
 from evote.storage.file_location_type import Location
 from evote.storage.files import write_durably
 

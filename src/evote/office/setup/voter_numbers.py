@@ -11,14 +11,14 @@ from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import replace
 from typing import Final
 
-from evote._folder.record_folder import ElectionFolder
-from evote._readers.roll.numbering import NEW, GivenNumbers, Person, UnclearPerson
-from evote._readers.roll.prepared_roll import PreparedRoll
-from evote._readers.roll.reading import MAX_ROLL_BYTES, roll_faults
+from evote._core.record.roll import RegisteredVoter
 from evote.errors import ParameterError, StorageError
 from evote.notices import notice, plain_notice
+from evote.office.readers.roll.numbering import NEW, GivenNumbers, Person, UnclearPerson
+from evote.office.readers.roll.prepared_roll import PreparedRoll
+from evote.office.readers.roll.reading import MAX_ROLL_BYTES, roll_faults
 from evote.phrases import Joined, Phrase, printable
-from evote.record.roll import RegisteredVoter
+from evote.storage.election.record_folder import ElectionFolder
 from evote.storage.file_location_type import Location
 from evote.storage.files import is_file, read_bounded, write_durably
 

@@ -13,15 +13,15 @@ from collections import Counter, defaultdict
 from collections.abc import Iterable, Iterator, Mapping
 from typing import Final, Literal
 
-from evote._folder.record_folder import ElectionFolder
-from evote.documents.question_text import contest_name
-from evote.encoding.canonical_document_base import Document
+from evote._core.encoding.canonical_document_base import Document
+from evote._core.manifest.draft import Draft
+from evote._core.manifest.model import Election
+from evote._core.manifest.voter_anonymity_check import FEW, rare_weights
+from evote._core.record.roll import RegisteredVoter
 from evote.errors import ParameterError
-from evote.manifest import Draft
-from evote.manifest.model import Election
-from evote.manifest.voter_anonymity_check import FEW, rare_weights
+from evote.office.documents.question_text import contest_name
 from evote.phrases import Phrase
-from evote.record.roll import RegisteredVoter
+from evote.storage.election.record_folder import ElectionFolder
 from evote.storage.file_location_type import Location
 from evote.storage.files import is_file, read_document, write_durably
 

@@ -11,32 +11,32 @@ from collections.abc import Iterator
 from fractions import Fraction
 from typing import TYPE_CHECKING, ClassVar, Final, Literal
 
-from evote._folder.manifest_draft_file import read_draft
-from evote._folder.record_folder import ElectionFolder
-from evote.documents.question_text import contest_name
-from evote.documents.works_council_details import (
+from evote._core.encoding.canonical_document_base import Document, Part
+from evote._core.manifest.candidate_checks import is_stand_in
+from evote._core.manifest.model import Election
+from evote._core.manifest.regime import council_contests, council_question
+from evote.errors import ParameterError
+from evote.office.documents.question_text import contest_name
+from evote.office.documents.works_council_details import (
     COLLEGE_FIELDS,
     EMPLOYER_FIELDS,
     CouncilDetails,
     DetailField,
     is_free_list,
 )
-from evote.encoding.canonical_document_base import Document, Part
-from evote.errors import ParameterError
-from evote.manifest.candidate_checks import is_stand_in
-from evote.manifest.model import Election
-from evote.manifest.regime import council_contests, council_question
 from evote.office.setup.election_folder_creation import read_voters
 from evote.office.setup.first_round_winners import follows_first_round
 from evote.office.setup.list_balance import ListBalance, judge_list
 from evote.office.setup.roll_details import read_sexes
 from evote.phrases import Phrase
+from evote.storage.election.manifest_draft_file import read_draft
+from evote.storage.election.record_folder import ElectionFolder
 from evote.storage.file_location_type import Location, LocationLike, as_location
 from evote.storage.files import is_file, read_document, write_durably
 
 if TYPE_CHECKING:
-    from evote.documents.building_blocks import Printout
-    from evote.documents.record_reader import RecordContents
+    from evote.office.documents.building_blocks import Printout
+    from evote.office.documents.record_reader import RecordContents
 
 _FILE: Final = "works-council.json"
 
@@ -200,7 +200,7 @@ class WorksCouncil:
         Raises:
             StateError: The count is not finished (DOC-4), this is no works council (DOC-9), or typst is absent (DOC-3).
         """
-        from evote.documents.render import read_verified, render_printout
+        from evote.office.documents.render import read_verified, render_printout
 
         paper = sheets_printout(self._directory, read_verified(self._directory, 1))
         return render_printout(paper, "fr", pdf=pdf)
@@ -208,7 +208,9 @@ class WorksCouncil:
 
 def sheets_printout(directory: Location, reading: RecordContents) -> Printout:
     """Return the sheets of an election's folder, given the contents of its record."""
-    from evote.documents.works_council_sheets import CouncilSheets  # slow to load; unused before the count
+    from evote.office.documents.works_council_sheets import (
+        CouncilSheets,  # slow to load; unused before the count
+    )
 
     council, second = WorksCouncil(directory), follows_first_round(directory, reading.election.manifest)
     return CouncilSheets(reading, council.details(), council.electors(), second).printout()

@@ -12,17 +12,17 @@ from __future__ import annotations
 from collections.abc import Iterator
 from dataclasses import dataclass
 
-from evote._folder.record_folder import ElectionFolder
+from evote._core.record.amendments import CANCELLED
+from evote._core.record.paper import PaperAct
+from evote._core.record.sealed_election_data import PublicElection
+from evote._core.record.signed_acts import MinutesAct
 from evote.errors import TooEarly
 from evote.languages import translate
 from evote.office.trustee.history import ShownRecord, remember_record
 from evote.office.trustee.memory import TrusteeMemory
 from evote.office.trustee.unrecorded_acts import UnrecordedAct, find_unrecorded
 from evote.phrases import Phrase
-from evote.record.amendments import CANCELLED
-from evote.record.paper import PaperAct
-from evote.record.sealed_election_data import PublicElection
-from evote.record.signed_acts import MinutesAct
+from evote.storage.election.record_folder import ElectionFolder
 from evote.storage.file_location_type import LocationLike, as_location
 from evote.verify.audit import run_audit
 from evote.verify.local_workers import options_with_cache

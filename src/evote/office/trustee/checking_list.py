@@ -14,12 +14,12 @@ from contextlib import suppress
 from datetime import UTC, datetime, timedelta, timezone
 from typing import Final
 
-from evote.encoding.text_decoding import decode_text
+from evote._core.encoding.text_decoding import decode_text
+from evote._core.record.sealed_election_data import PublicElection
 from evote.errors import StateError
 from evote.languages import Language, display_zone
 from evote.office.trustee.deadline_in_words import is_deadline_in_words
 from evote.office.trustee.receipts import ClosedBox
-from evote.record.sealed_election_data import PublicElection
 
 MAX_LIST_BYTES: Final = 64 << 20
 # These words are part of the format. They are not in the catalogues, where an edit would void lists that were sent.

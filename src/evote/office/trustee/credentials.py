@@ -8,15 +8,15 @@ from __future__ import annotations
 
 from collections.abc import Callable
 
+from evote._core.record.attendance_list import MAX_LIST_BYTES, read_attendance_list
+from evote._core.record.issuer_note import IssuerNote
+from evote._core.record.sealed_election_data import PublicElection
+from evote._core.record.signed_acts import Closing
 from evote._internal.clock import Clock
-from evote.credentials.files import MAX_FILE_BYTES, VoterKeys, read_notes
 from evote.errors import CouldNotCheck, EvoteError, VerificationError
 from evote.languages import Language
 from evote.phrases import printable
-from evote.record.attendance_list import MAX_LIST_BYTES, read_attendance_list
-from evote.record.issuer_note import IssuerNote
-from evote.record.sealed_election_data import PublicElection
-from evote.record.signed_acts import Closing
+from evote.storage.credentials.files import MAX_FILE_BYTES, VoterKeys, read_notes
 from evote.storage.file_location_type import Location
 from evote.storage.files import read_bounded
 from evote.verify.claims.credential_checks import CredentialReport, verify_credentials

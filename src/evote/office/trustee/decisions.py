@@ -11,12 +11,12 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 
-from evote._folder.acts_awaiting_signatures import MINUTES, ActsFolder
-from evote._folder.record_folder import ElectionFolder
+from evote._core.record.remarks import MAX_DECISIONS_BYTES, decisions_name, publishable_remarks
+from evote._core.record.sealed_election_data import PublicElection
 from evote.errors import ParameterError
 from evote.office.count.remarks_for_minutes import Remarks
-from evote.record.remarks import MAX_DECISIONS_BYTES, decisions_name, publishable_remarks
-from evote.record.sealed_election_data import PublicElection
+from evote.storage.election.acts_awaiting_signatures import MINUTES, ActsFolder
+from evote.storage.election.record_folder import ElectionFolder
 from evote.storage.file_location_type import Location
 from evote.storage.files import is_file, is_link, paths_in, read_bounded, write_durably
 

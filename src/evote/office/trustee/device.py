@@ -10,8 +10,11 @@ from collections.abc import Iterable, Mapping
 from datetime import datetime
 from typing import Final
 
-from evote._folder.acts_awaiting_signatures import MINUTES, ActsFolder
-from evote.encoding.times import posix_seconds
+from evote._core.encoding.times import posix_seconds
+from evote._core.protocol.sum_verification import VerifiedClosing
+from evote._core.record import paths
+from evote._core.record.key_share import KeyShare, verify_own_share
+from evote._core.record.keys import KeyRecord
 from evote.errors import CouldNotCheck, ParameterError, StateError, verify_type
 from evote.office.trustee.api import Trustee
 from evote.office.trustee.decisions import add_decisions, read_decisions
@@ -19,10 +22,7 @@ from evote.office.trustee.others_decryptions import note_decrypted
 from evote.office.trustee.proposal import Proposal, read_verified_closing, signable_acts
 from evote.office.trustee.task import Task, facts_of, folder_of
 from evote.office.trustee.task_building import make_task
-from evote.protocol.sum_verification import VerifiedClosing
-from evote.record import paths
-from evote.record.key_share import KeyShare, verify_own_share
-from evote.record.keys import KeyRecord
+from evote.storage.election.acts_awaiting_signatures import MINUTES, ActsFolder
 from evote.storage.file_location_type import Location, LocationLike, StoragePath, as_location
 from evote.storage.files import read_files
 from evote.storage.folder import FolderStorage

@@ -13,15 +13,15 @@ from dataclasses import dataclass
 from functools import cached_property
 from typing import Literal
 
-from evote._folder.acts_awaiting_signatures import ActsFolder
-from evote._folder.log_reader import LogReader
-from evote._folder.record_folder import ElectionFolder
+from evote._core.record import paths
+from evote._core.record.log_entry import Kind
+from evote._core.record.sealed_election_data import PublicElection
+from evote._core.record.signatures import SignedAct
 from evote.errors import REFUSALS, BoardInconsistency, CouldNotCheck
 from evote.office.trustee.memory import SeenRecord, TrusteeMemory
-from evote.record import paths
-from evote.record.log_entry import Kind
-from evote.record.sealed_election_data import PublicElection
-from evote.record.signatures import SignedAct
+from evote.storage.election.acts_awaiting_signatures import ActsFolder
+from evote.storage.election.log_reader import LogReader
+from evote.storage.election.record_folder import ElectionFolder
 from evote.storage.file_location_type import Location
 
 Purpose = Literal["decrypt", "cancel", "other"]

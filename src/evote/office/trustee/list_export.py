@@ -7,9 +7,9 @@ Spec: ATT-7, ELG-5
 from __future__ import annotations
 
 from evote._internal.clock import Clock
-from evote.box.attendance_and_turnout import export_attendance
-from evote.box.shared_box_resources import BoxContext
 from evote.languages import Language, translate
+from evote.office.box.attendance_and_turnout import export_attendance
+from evote.office.box.shared_box_resources import BoxContext
 from evote.phrases import Phrase
 from evote.storage.file_location_type import Location
 

@@ -15,16 +15,14 @@ from dataclasses import astuple, dataclass, replace
 from pathlib import Path
 from typing import Final
 
-from evote.encoding import decode_base64url
-from evote.encoding.base64url import encode_base64url
+from evote._core.encoding.base64url import decode_base64url, encode_base64url
+from evote._core.record.amendments import Amendment
+from evote._core.record.paper import PaperAct
+from evote._core.record.sealed_election_data import PublicElection
+from evote._core.record.signatures import SignedAct
+from evote._core.record.signed_acts import MinutesAct, Opening, Seal
 from evote.errors import REFUSALS, CouldNotCheck, EncodingError
 from evote.office.ceremony.share_files import read_share_file
-from evote.record import Seal
-from evote.record.amendments import Amendment
-from evote.record.paper import PaperAct
-from evote.record.sealed_election_data import PublicElection
-from evote.record.signatures import SignedAct
-from evote.record.signed_acts import MinutesAct, Opening
 from evote.storage.file_location_type import Location
 from evote.storage.files import exists, hold_lock, make_folder, read_bounded, remove_file, write_durably
 from evote.verify.parallel.cache import state_folder

@@ -11,8 +11,8 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import Final
 
-from evote._folder.received_copy import SYNC
-from evote.record.keys import KeyRecord
+from evote._core.record.keys import KeyRecord
+from evote.storage.election.received_copy import SYNC
 from evote.storage.file_location_type import Location
 from evote.storage.files import holds, is_file, read_bounded, remove_file, write_durably
 

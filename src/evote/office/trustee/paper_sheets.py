@@ -12,25 +12,26 @@ from dataclasses import dataclass, field
 from functools import partial
 from typing import Final, cast
 
-from evote._folder.acts_awaiting_signatures import CLOSE, ActsFolder
-from evote._folder.received_copy import is_copy_from_server
-from evote._folder.record_folder import ElectionFolder
+from evote._core.manifest.sealed_manifest import Manifest
+from evote._core.manifest.timetable import PaperVoting
+from evote._core.record import paths
+from evote._core.record.attendance import AttendanceLine
+from evote._core.record.attendance_list import MAX_LIST_BYTES, read_attendance_list
+from evote._core.record.sealed_election_data import PublicElection, verify_not_cancelled
+from evote._core.record.signed_acts import Closing
 from evote._internal.clock import Clock, system_clock
-from evote._readers.roll.reading import parse_roll
-from evote.box.attendance_and_turnout import export_attendance, verify_roll_file
-from evote.box.last_names import with_last_names
-from evote.box.shared_box_resources import BoxContext
-from evote.documents.paper_sheets import sheets_printout
 from evote.errors import REFUSALS, CouldNotCheck, StateError, VerificationError
 from evote.languages import Language, translate
-from evote.manifest import Manifest, PaperVoting
+from evote.office.box.attendance_and_turnout import export_attendance, verify_roll_file
+from evote.office.box.last_names import with_last_names
+from evote.office.box.shared_box_resources import BoxContext
+from evote.office.documents.paper_sheets import sheets_printout
+from evote.office.readers.roll.reading import parse_roll
 from evote.office.trustee.proposal import Proposal, verify_is_election
 from evote.phrases import Phrase
-from evote.record import paths
-from evote.record.attendance import AttendanceLine
-from evote.record.attendance_list import MAX_LIST_BYTES, read_attendance_list
-from evote.record.sealed_election_data import PublicElection, verify_not_cancelled
-from evote.record.signed_acts import Closing
+from evote.storage.election.acts_awaiting_signatures import CLOSE, ActsFolder
+from evote.storage.election.received_copy import is_copy_from_server
+from evote.storage.election.record_folder import ElectionFolder
 from evote.storage.file_location_type import Location, LocationLike, as_location
 from evote.storage.files import read_bounded
 from evote.verify.audit import run_audit
@@ -147,7 +148,7 @@ def _checked_sheets(
     lines: Sequence[AttendanceLine],
     roll: bytes | None,
 ) -> PaperSheets:
-    from evote.documents.render import render_printout
+    from evote.office.documents.render import render_printout
 
     verify_attendance_list(election, closing, lines)
     _verify_holders(election.manifest, closing, lines)

@@ -7,11 +7,11 @@ from collections.abc import Iterator
 from dataclasses import dataclass
 from typing import Literal
 
-from evote._folder.acts_awaiting_signatures import act_name
+from evote._core.record.keys import KeyRecord
 from evote.office.election_facts import ElectionFacts
 from evote.office.lifecycle import takes_decryptions, trustee_duties
 from evote.phrases import Phrase
-from evote.record.keys import KeyRecord
+from evote.storage.election.acts_awaiting_signatures import act_name
 from evote.storage.file_location_type import Location
 
 

@@ -10,28 +10,28 @@ from collections.abc import Iterable
 from dataclasses import dataclass, field, replace
 from typing import Self
 
-from evote._folder.acts_awaiting_signatures import MINUTES, SEAL, ActsFolder, paper_name
-from evote._folder.manifest_draft_file import read_draft
-from evote._folder.record_folder import ElectionFolder, RecordFolder
-from evote._folder.unsealed_key_record_reader import is_key_dealt
+from evote._core.protocol.manifest_and_seal_building import UNSPECIFIED_SOFTWARE
+from evote._core.protocol.record_building.acts import MAX_CLOCK_SKEW
+from evote._core.protocol.seal_verification import verify_proposed_seal
+from evote._core.protocol.sum_verification import VerifiedClosing
+from evote._core.record import paths
+from evote._core.record.amendments import Amendment, amendment_deadline
+from evote._core.record.log_entry import Kind
+from evote._core.record.paper import PaperAct
+from evote._core.record.sealed_election_data import PublicElection, verify_not_cancelled
+from evote._core.record.signatures import SignedAct
+from evote._core.record.signed_acts import Closing, MinutesAct, Opening
 from evote._internal.clock import Clock, system_clock
-from evote.documents.signed_act_text import describe_act
 from evote.errors import StateError, VerificationError
 from evote.languages import Language, translate
 from evote.office.count.proposed_paper_act import is_obsolete, with_unlogged_paper
+from evote.office.documents.signed_act_text import describe_act
 from evote.office.trustee.decisions import read_decisions
 from evote.phrases import Phrase, utc
-from evote.protocol.manifest_and_seal_building import UNSPECIFIED_SOFTWARE
-from evote.protocol.record_building.acts import MAX_CLOCK_SKEW
-from evote.protocol.seal_verification import verify_proposed_seal
-from evote.protocol.sum_verification import VerifiedClosing
-from evote.record import paths
-from evote.record.amendments import Amendment, amendment_deadline
-from evote.record.log_entry import Kind
-from evote.record.paper import PaperAct
-from evote.record.sealed_election_data import PublicElection, verify_not_cancelled
-from evote.record.signatures import SignedAct
-from evote.record.signed_acts import Closing, MinutesAct, Opening
+from evote.storage.election.acts_awaiting_signatures import MINUTES, SEAL, ActsFolder, paper_name
+from evote.storage.election.manifest_draft_file import read_draft
+from evote.storage.election.record_folder import ElectionFolder, RecordFolder
+from evote.storage.election.unsealed_key_record_reader import is_key_dealt
 from evote.storage.file_location_type import Location, LocationLike, as_location
 from evote.verify.audit import verify_closing
 from evote.verify.claims.proposed_acts import (

@@ -13,14 +13,14 @@ from functools import cached_property, partial
 from itertools import islice
 from typing import Final, Literal
 
-from evote._folder.record_folder import ElectionFolder
-from evote.crypto.merkle import leaf_hash, root_of
+from evote._core.crypto.merkle import leaf_hash, root_of
+from evote._core.record.ballot_reference import Reference, find_references, is_signed_by, short_code
+from evote._core.record.log_entry import Kind
+from evote._core.record.sealed_election_data import PublicElection
+from evote._core.record.signed_acts import Closing
 from evote.errors import CouldNotCheck, ParameterError
 from evote.phrases import Phrase
-from evote.record.ballot_reference import Reference, find_references, is_signed_by, short_code
-from evote.record.log_entry import Kind
-from evote.record.sealed_election_data import PublicElection
-from evote.record.signed_acts import Closing
+from evote.storage.election.record_folder import ElectionFolder
 from evote.storage.file_location_type import Location
 
 MAX_RECEIPTS_BYTES: Final = 4 << 20

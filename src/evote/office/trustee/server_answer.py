@@ -10,12 +10,12 @@ from collections.abc import Mapping
 from functools import reduce
 from typing import Final
 
+from evote._core.record.key_share import KeyShare
 from evote.office.trustee.api import Trustee
 from evote.office.trustee.duties import DECRYPT, Need
 from evote.office.trustee.proposal import Proposal, read_verified_closing
 from evote.office.trustee.task import meet_need
 from evote.office.trustee.task_building import make_task
-from evote.record.key_share import KeyShare
 from evote.storage.file_location_type import as_location
 from evote.storage.files import read_files
 from evote.storage.mapping import MappingStorage

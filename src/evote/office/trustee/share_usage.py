@@ -11,8 +11,8 @@ from contextlib import ExitStack, suppress
 from pathlib import Path
 from typing import Final, Literal
 
-from evote.encoding.canonical_document_base import Document
-from evote.encoding.fields import Digest
+from evote._core.encoding.canonical_document_base import Document
+from evote._core.encoding.fields import Digest
 from evote.errors import CouldNotCheck, EncodingError, StateError, WrongFile
 from evote.storage.file_location_type import Location
 from evote.storage.files import exists, hold_lock, make_folder, read_document, write_durably

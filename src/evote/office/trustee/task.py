@@ -11,12 +11,14 @@ from dataclasses import dataclass, field, replace
 from functools import partial
 from typing import Final, Literal
 
-from evote._folder.acts_awaiting_signatures import OPEN
-from evote._folder.operations_journal import SERVICE
-from evote._folder.record_folder import ElectionFolder
-from evote.documents.signed_act_text import describe_box, describe_election_id
+from evote._core.protocol.ballot_box_fingerprint import parse_fingerprint, verify_same_box
+from evote._core.protocol.sum_verification import VerifiedClosing
+from evote._core.record.ballot_reference import Receipt, Reference
+from evote._core.record.remarks import publishable_remarks
+from evote._core.record.sealed_election_data import PublicElection
 from evote.errors import CouldNotCheck, ParameterError, StateError, VerificationError, verify_type
 from evote.languages import Language, hour_in_words, translate
+from evote.office.documents.signed_act_text import describe_box, describe_election_id
 from evote.office.trustee.checking_list import read_list, write_list
 from evote.office.trustee.credentials import check_issuer_files
 from evote.office.trustee.decisions import add_decisions
@@ -33,11 +35,9 @@ from evote.office.trustee.proposal import Proposal, lines_as_text
 from evote.office.trustee.receipts import ClosedBox, ReceiptVerdict, describe_receipts
 from evote.office.trustee.unrecorded_acts import complete_proposed_minutes
 from evote.phrases import Joined, Phrase
-from evote.protocol.ballot_box_fingerprint import parse_fingerprint, verify_same_box
-from evote.protocol.sum_verification import VerifiedClosing
-from evote.record.ballot_reference import Receipt, Reference
-from evote.record.remarks import publishable_remarks
-from evote.record.sealed_election_data import PublicElection
+from evote.storage.election.acts_awaiting_signatures import OPEN
+from evote.storage.election.operations_journal import SERVICE
+from evote.storage.election.record_folder import ElectionFolder
 from evote.storage.file_location_type import Location, LocationLike, as_location
 from evote.verify.claims.credential_checks import CredentialReport
 from evote.verify.log_audit import Progress

@@ -9,12 +9,14 @@ from __future__ import annotations
 from dataclasses import replace
 from typing import Literal
 
-from evote._folder.acts_awaiting_signatures import OPEN, SEAL
-from evote._folder.received_copy import is_copy_from_server
-from evote._folder.record_folder import ElectionFolder
+from evote._core.protocol.sum_verification import VerifiedClosing
+from evote._core.record import paths
+from evote._core.record.sealed_election_data import PublicElection
+from evote._core.record.signatures import SignedAct
+from evote._core.record.signed_acts import Closing
 from evote._internal.clock import Clock, system_clock
-from evote.documents.signed_act_text import Lines, describe_seal
 from evote.office.ceremony.replaced_keys import KeyNotes
+from evote.office.documents.signed_act_text import Lines, describe_seal
 from evote.office.trustee.credentials import ListExport
 from evote.office.trustee.duties import DECRYPT, DutyFacts, remember_box, remember_history, run_checks
 from evote.office.trustee.history import ShownRecord
@@ -25,11 +27,9 @@ from evote.office.trustee.receipts import ClosedBox
 from evote.office.trustee.share_usage import FileShareUsageLog
 from evote.office.trustee.task import Task, updated
 from evote.phrases import Phrase
-from evote.protocol.sum_verification import VerifiedClosing
-from evote.record import paths
-from evote.record.sealed_election_data import PublicElection
-from evote.record.signatures import SignedAct
-from evote.record.signed_acts import Closing
+from evote.storage.election.acts_awaiting_signatures import OPEN, SEAL
+from evote.storage.election.received_copy import is_copy_from_server
+from evote.storage.election.record_folder import ElectionFolder
 from evote.storage.file_location_type import Location
 
 

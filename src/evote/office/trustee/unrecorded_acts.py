@@ -13,14 +13,10 @@ from collections.abc import Iterable
 from dataclasses import dataclass
 from typing import Final
 
-from evote._folder.acts_awaiting_signatures import (
-    MINUTES,
-    ActsFolder,
-    amendment_name,
-    amendment_number,
-    paper_name,
-)
-from evote._folder.record_folder import ElectionFolder
+from evote._core.record.amendments import BEFORE_CLOSING, Amendment
+from evote._core.record.paper import PaperAct
+from evote._core.record.sealed_election_data import PublicElection
+from evote._core.record.signatures import SignedAct
 from evote.languages import translate
 from evote.notices import notice
 from evote.office.ceremony.share_check_and_destruction import read_destructions
@@ -29,10 +25,14 @@ from evote.office.trustee.decisions import add_decisions, has_decisions, read_de
 from evote.office.trustee.history import ShownRecord
 from evote.office.trustee.memory import TrusteeMemory
 from evote.phrases import Phrase
-from evote.record.amendments import BEFORE_CLOSING, Amendment
-from evote.record.paper import PaperAct
-from evote.record.sealed_election_data import PublicElection
-from evote.record.signatures import SignedAct
+from evote.storage.election.acts_awaiting_signatures import (
+    MINUTES,
+    ActsFolder,
+    amendment_name,
+    amendment_number,
+    paper_name,
+)
+from evote.storage.election.record_folder import ElectionFolder
 from evote.storage.file_location_type import Location
 
 _RULE: Final = "RMT-24"

@@ -17,7 +17,7 @@ from hashlib import file_digest
 from pathlib import Path
 from typing import Final, NamedTuple
 
-from evote.crypto.hybrid_encryption import EncryptionKey
+from evote._core.crypto.hybrid_encryption import EncryptionKey
 from evote.errors import CouldNotCheck
 from evote.storage.folder import FolderStorage, sync_descriptor, sync_folder
 from evote.storage.inherit_folder_owner import create_owned, open_owned

@@ -24,9 +24,9 @@ from hashlib import sha256
 from pathlib import Path
 from typing import Any, Final, Literal, NamedTuple
 
-from evote.crypto.fiat_shamir_transcript import framed_digest
-from evote.crypto.hybrid_encryption import EncryptionKey
-from evote.crypto.password_encryption import decrypt_with_key, encrypt_with_key
+from evote._core.crypto.fiat_shamir_transcript import framed_digest
+from evote._core.crypto.hybrid_encryption import EncryptionKey
+from evote._core.crypto.password_encryption import decrypt_with_key, encrypt_with_key
 from evote.errors import CouldNotCheck, StateError
 from evote.storage.mirror.names import is_guessable, is_valid
 

@@ -12,15 +12,11 @@ from collections import Counter
 from collections.abc import Iterable
 from typing import Final
 
-from evote._folder.record_folder import RecordFolder
-from evote._internal.translatable_count_phrases import voters_in_words
-from evote.crypto.merkle import leaf_hash, verify_inclusion
-from evote.errors import BoardInconsistency, ParameterError, VerificationError
-from evote.manifest import Manifest
-from evote.manifest.roll_commitment import UnitCommitment, total_weight
-from evote.phrases import Phrase
-from evote.record import paths
-from evote.record.attendance import (
+from evote._core.crypto.merkle import leaf_hash, verify_inclusion
+from evote._core.manifest.roll_commitment import UnitCommitment, total_weight
+from evote._core.manifest.sealed_manifest import Manifest
+from evote._core.record import paths
+from evote._core.record.attendance import (
     AttendanceLine,
     AttendanceProof,
     UnitTrees,
@@ -29,10 +25,14 @@ from evote.record.attendance import (
     roll_entry,
     unit_trees,
 )
-from evote.record.issuer_note import current_key
-from evote.record.log_entry import Entry, Kind
-from evote.record.sealed_election_data import PublicElection, verify_usable
-from evote.record.signed_acts import Closing
+from evote._core.record.issuer_note import current_key
+from evote._core.record.log_entry import Entry, Kind
+from evote._core.record.sealed_election_data import PublicElection, verify_usable
+from evote._core.record.signed_acts import Closing
+from evote._internal.translatable_count_phrases import voters_in_words
+from evote.errors import BoardInconsistency, ParameterError, VerificationError
+from evote.phrases import Phrase
+from evote.storage.election.record_folder import RecordFolder
 from evote.verify.signed_acts import verify_closing_form
 
 _REFUSALS: Final = {

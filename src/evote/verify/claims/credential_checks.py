@@ -9,13 +9,13 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass
 
-from evote.credentials.files import VoterKeys, voter_with_unusable_key
+from evote._core.record.attendance import AttendanceLine, is_mark_signed, units_by_section
+from evote._core.record.issuer_note import IssuerNote
+from evote._core.record.sealed_election_data import PublicElection, verify_usable
+from evote._core.record.signed_acts import Closing
 from evote.errors import VerificationError, verify_type
 from evote.phrases import Phrase, printable
-from evote.record.attendance import AttendanceLine, is_mark_signed, units_by_section
-from evote.record.issuer_note import IssuerNote
-from evote.record.sealed_election_data import PublicElection, verify_usable
-from evote.record.signed_acts import Closing
+from evote.storage.credentials.files import VoterKeys, voter_with_unusable_key
 from evote.verify.claims.attendance_proof_checks import verify_attendance_list, verify_roll
 from evote.verify.log_audit import Progress
 from evote.verify.report import no_progress

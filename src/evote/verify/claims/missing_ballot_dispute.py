@@ -9,16 +9,16 @@ from __future__ import annotations
 from dataclasses import dataclass
 from typing import Final, Literal
 
-from evote._folder.ballot_lookup import ReferenceVerdict, check_reference_in
-from evote._folder.record_folder import RecordFolder, log_key
-from evote.crypto.merkle import leaf_hash
+from evote._core.crypto.merkle import leaf_hash
+from evote._core.proofs.ballot_validity import verify_selection
+from evote._core.record.ballot_reference import Dispute, read_reference
+from evote._core.record.checkpoint import Checkpoint
+from evote._core.record.log_entry import Entry, Kind
+from evote._core.record.sealed_election_data import PublicElection
 from evote.errors import REFUSALS, BoardInconsistency, CouldNotCheck, VerificationError
 from evote.phrases import Phrase
-from evote.proofs.ballot_validity import verify_selection
-from evote.record.ballot_reference import Dispute, read_reference
-from evote.record.checkpoint import Checkpoint
-from evote.record.log_entry import Entry, Kind
-from evote.record.sealed_election_data import PublicElection
+from evote.storage.election.ballot_lookup import ReferenceVerdict, check_reference_in
+from evote.storage.election.record_folder import RecordFolder, log_key
 
 Ruling = Literal["unfounded", "early", "altered", "forged", "undecided"]
 SENTENCES: Final[dict[Ruling, Phrase]] = {

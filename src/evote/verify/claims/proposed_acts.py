@@ -6,12 +6,12 @@ Spec: ACT-8
 
 from __future__ import annotations
 
+from evote._core.protocol.paper_count import verify_paper_act
+from evote._core.record.log_entry import Kind
+from evote._core.record.paper import PaperAct
+from evote._core.record.sealed_election_data import PublicElection
+from evote._core.record.signed_acts import Closing, MinutesAct, Opening
 from evote.errors import StateError
-from evote.protocol.paper_count import verify_paper_act
-from evote.record.log_entry import Kind
-from evote.record.paper import PaperAct
-from evote.record.sealed_election_data import PublicElection
-from evote.record.signed_acts import Closing, MinutesAct, Opening
 from evote.storage.file_location_type import RecordSource
 from evote.verify.audit import audit_count, run_audit
 from evote.verify.file_inventory import verify_entries

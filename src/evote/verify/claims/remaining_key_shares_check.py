@@ -9,7 +9,7 @@ from __future__ import annotations
 from collections.abc import Collection, Mapping
 from dataclasses import dataclass
 
-from evote.record.keys import KeyRecord
+from evote._core.record.keys import KeyRecord
 
 
 @dataclass(frozen=True, slots=True)

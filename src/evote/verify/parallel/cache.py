@@ -25,16 +25,16 @@ from os import environ
 from pathlib import Path
 from typing import Annotated, ClassVar, Final, Literal, NamedTuple, TypeVar
 
-from evote._folder.log_reader import LogPrefix, LogReader
-from evote.crypto.big_integer_arithmetic import encode_number, mpz
-from evote.encoding.base64url import decode_base64url, encode_base64url
-from evote.encoding.canonical_document_base import Document, Part
-from evote.encoding.fields import Bytes, Count, Digest, Field, Identifier
+from evote._core.crypto.big_integer_arithmetic import encode_number, mpz
+from evote._core.encoding.base64url import decode_base64url, encode_base64url
+from evote._core.encoding.canonical_document_base import Document, Part
+from evote._core.encoding.fields import Bytes, Count, Digest, Field, Identifier
+from evote._core.manifest.roll_commitment import Weights, count_weights, weight_counter
+from evote._core.protocol.encrypted_unit_totals import Tallies, UnitTally
+from evote._core.record.log_entry import Kind, LogPhase
 from evote.errors import REFUSALS, BoardInconsistency, CouldNotCheck, EncodingError, WrongFile, storage_error
-from evote.manifest.roll_commitment import Weights, count_weights, weight_counter
-from evote.protocol.encrypted_unit_totals import Tallies, UnitTally
-from evote.record.log_entry import Kind, LogPhase
 from evote.software import first_software_digest, has_source_files
+from evote.storage.election.log_reader import LogPrefix, LogReader
 from evote.storage.files import (
     exists,
     make_folder,

@@ -16,18 +16,19 @@ from dataclasses import dataclass, field, replace
 from functools import lru_cache
 from typing import Final
 
-from evote._folder.ballot_bundle_reader import open_file, read_ballots
-from evote.crypto.big_integer_arithmetic import mpz
+from evote._core.crypto.big_integer_arithmetic import mpz
+from evote._core.manifest.sealed_manifest import Manifest
+from evote._core.protocol.ballot_verification import BallotFinding, RecordBallotAuditor
+from evote._core.protocol.encrypted_unit_totals import Tallies, UnitTally
+from evote._core.record import paths
+from evote._core.record.keys import KeyRecord
+from evote._core.record.log_tiles import TILE_WIDTH
+from evote._core.record.sealed_election_data import PublicElection
+from evote._core.record.signed_acts import Seal
 from evote.errors import REFUSALS, EvoteError, VerificationError
-from evote.manifest import Manifest
 from evote.phrases import Phrase
-from evote.protocol.ballot_verification import BallotFinding, RecordBallotAuditor
-from evote.protocol.encrypted_unit_totals import Tallies, UnitTally
-from evote.record import Seal, paths
-from evote.record.keys import KeyRecord
-from evote.record.log_tiles import TILE_WIDTH
-from evote.record.sealed_election_data import PublicElection
 from evote.software import first_software_digest
+from evote.storage.election.ballot_bundle_reader import open_file, read_ballots
 from evote.storage.file_location_type import StoragePath
 from evote.storage.files import AnyDocument
 

@@ -11,25 +11,30 @@ from collections.abc import Callable
 from threading import Lock
 from typing import BinaryIO, Final, TypeVar
 
-from evote._folder.ballot_lookup import FoundBallot, ReferenceVerdict, check_reference_in, find_code_in
-from evote._folder.record_folder import RecordFolder
-from evote._folder.verified_log_cache import LogCache
+from evote._core.manifest.contests import AnyContest
+from evote._core.manifest.question_validation import raw_ballot_size
+from evote._core.record.ballot import Slot
+from evote._core.record.ballot_reference import Receipt
+from evote._core.record.sealed_election_data import PublicElection
+from evote._core.record.signed_acts import HOUR
 from evote.board.api import Board, context_of
 from evote.board.attendance import attendance_note, voted
 from evote.board.casting import mark_name
 from evote.board.grace import connect_voter
 from evote.board.tables import State
-from evote.box import Phase
-from evote.box.attendance_and_turnout import VoterStatus, turnout_by_contest, turnout_by_hour
-from evote.box.stores.interfaces import MarkCount
 from evote.errors import NotEligible
 from evote.keys.sealed_election import roll_of
-from evote.manifest.contests import AnyContest
-from evote.manifest.question_validation import raw_ballot_size
-from evote.record.ballot import Slot
-from evote.record.ballot_reference import Receipt
-from evote.record.sealed_election_data import PublicElection
-from evote.record.signed_acts import HOUR
+from evote.office.box.attendance_and_turnout import VoterStatus, turnout_by_contest, turnout_by_hour
+from evote.office.box.election_phase import Phase
+from evote.office.box.stores.interfaces import MarkCount
+from evote.storage.election.ballot_lookup import (
+    FoundBallot,
+    ReferenceVerdict,
+    check_reference_in,
+    find_code_in,
+)
+from evote.storage.election.record_folder import RecordFolder
+from evote.storage.election.verified_log_cache import LogCache
 from evote.web._board.clock import board_time, clock_of
 from evote.web._board.results import record_of
 from evote.web.arrival import arrival_time

@@ -13,6 +13,7 @@ from functools import partial
 from typing import Final
 from weakref import WeakKeyDictionary, ref
 
+from evote._core.protocol.gaps import PASS_SECONDS, applies_to
 from evote._internal.clock import system_clock
 from evote._internal.host_process import notice_fork, reset_after_fork
 from evote.board.api import Board, context_of
@@ -20,7 +21,6 @@ from evote.board.context import Context
 from evote.board.gaps import note_pass
 from evote.board.steps import Outcome, Pass, run_pass
 from evote.errors import EvoteError
-from evote.protocol.gaps import PASS_SECONDS, applies_to
 from evote.web._board.background_passes import BackgroundPasses
 
 log = logging.getLogger("evote.web")

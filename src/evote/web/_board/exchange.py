@@ -6,12 +6,12 @@ Spec: BBD-10, RMT-17, RMT-27
 
 from __future__ import annotations
 
+from evote._core.manifest.regime import is_own_copy_advised
 from evote.board.api import Board, context_of
 from evote.board.context import Context
 from evote.board.links import holder_of
 from evote.board.notes import read_notes
 from evote.languages import zone_by_name
-from evote.manifest.regime import is_own_copy_advised
 from evote.office.remote.refusal import unknown_link
 from evote.web._board.clock import clock_of
 from evote.web._board.files import BoardFiles

@@ -12,14 +12,14 @@ from io import SEEK_END, BytesIO
 from threading import Lock
 from typing import BinaryIO, Final
 
+from evote._core.record import paths
+from evote._core.record.amendments import Amendment
+from evote._core.record.signatures import SignedAct
 from evote.board.context import ACTS, Context
 from evote.board.tables import RECORD, damaged_row
 from evote.errors import CouldNotCheck, EncodingError
 from evote.languages import Language
 from evote.office.remote.refusal import ExchangeRefusal
-from evote.record import paths
-from evote.record.amendments import Amendment
-from evote.record.signatures import SignedAct
 from evote.storage.file_location_type import as_location
 from evote.web._board.row_storage import RowStorage
 
@@ -71,7 +71,7 @@ class BoardFiles:
 
     def minutes(self, language: Language, *, draft: bool) -> bytes:
         """Return the document. Each version is rendered once, so that requests cannot keep the server busy."""
-        from evote.documents.render import render_trustees_minutes
+        from evote.office.documents.render import render_trustees_minutes
 
         tables = self._board.tables
         with self._rendering:

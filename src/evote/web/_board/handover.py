@@ -6,7 +6,7 @@ Spec: BBD-16, BBD-17
 
 from __future__ import annotations
 
-from evote._folder.time_note import read_note
+from evote._core.record.key_share import KeyShareFile
 from evote.board.api import identity_of, verify_secret
 from evote.board.context import Context
 from evote.board.gaps import note_row
@@ -24,7 +24,7 @@ from evote.office.remote.remarks import organiser_lines
 from evote.office.remote.server_key import open_server_share
 from evote.office.remote.snapshot import Snapshot
 from evote.office.remote.stored_shares import share_path
-from evote.record.key_share import KeyShareFile
+from evote.storage.election.time_note import read_note
 from evote.storage.files import is_file, read_bounded
 
 

@@ -11,7 +11,14 @@ from contextlib import suppress
 from datetime import datetime
 from hashlib import sha256
 
-from evote._folder.operations_journal import election_detail
+from evote._core.encoding.times import posix_seconds
+from evote._core.manifest.lot_drawing_model import Drawing, DrawingSubject, drawn_by_hand
+from evote._core.manifest.timetable import PaperVoting
+from evote._core.protocol.gaps import Gap, unanswered_gap_error
+from evote._core.protocol.paper_count import NO_PAPER
+from evote._core.record.amendments import Amendment, CancelChange, HoursChange
+from evote._core.record.operations_audit_log import ChainHead, Event
+from evote._core.record.sealed_election_data import verify_not_cancelled
 from evote.board import amendments, links
 from evote.board.api import Board, context_of
 from evote.board.context import amendment_name
@@ -24,21 +31,14 @@ from evote.board.server_key import is_server_held
 from evote.board.steps import Pass, run_pass
 from evote.board.tables import State
 from evote.board.ties import keep_drawing, noted_ties
-from evote.encoding.times import posix_seconds
 from evote.errors import EvoteError, ParameterError, about_argument
 from evote.languages import zone_by_name
-from evote.manifest import PaperVoting
-from evote.manifest.lot_drawing_model import Drawing, DrawingSubject, drawn_by_hand
 from evote.office.act_withdrawal import signed_by_quorum_error
 from evote.office.endings import verify_abandonment_reason
 from evote.office.remote import decisions, remarks
 from evote.office.remote.status import ExchangeStatus
 from evote.phrases import Phrase
-from evote.protocol.gaps import Gap, unanswered_gap_error
-from evote.protocol.paper_count import NO_PAPER
-from evote.record.amendments import Amendment, CancelChange, HoursChange
-from evote.record.operations_audit_log import ChainHead, Event
-from evote.record.sealed_election_data import verify_not_cancelled
+from evote.storage.election.operations_journal import election_detail
 from evote.web._board import status
 from evote.web._board.clock import board_time
 from evote.web._board.exchange import uses_own_copy

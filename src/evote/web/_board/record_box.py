@@ -10,14 +10,19 @@ from collections.abc import Mapping
 from functools import cached_property
 from typing import BinaryIO
 
-from evote._folder.ballot_lookup import FoundBallot, ReferenceVerdict, check_reference_in, find_code_in
-from evote._folder.verified_log_cache import LogCache
+from evote._core.record import paths
+from evote._core.record.sealed_election_data import PublicElection
+from evote._core.record.signed_acts import HOUR, Closing, ContestTurnout
 from evote._internal.clock import Clock, system_clock
-from evote.box import Phase
-from evote.box.stores.purged_store import refuse_as_purged
-from evote.record import paths
-from evote.record.sealed_election_data import PublicElection
-from evote.record.signed_acts import HOUR, Closing, ContestTurnout
+from evote.office.box.election_phase import Phase
+from evote.office.box.stores.purged_store import refuse_as_purged
+from evote.storage.election.ballot_lookup import (
+    FoundBallot,
+    ReferenceVerdict,
+    check_reference_in,
+    find_code_in,
+)
+from evote.storage.election.verified_log_cache import LogCache
 from evote.web._board.box import largest_ballot
 from evote.web._board.results import record_of
 from evote.web.record_files import open_record_file

@@ -13,14 +13,14 @@ from collections.abc import Mapping
 from io import SEEK_END, BytesIO
 from typing import BinaryIO
 
-from evote._folder.record_folder import RecordFolder
 from evote._internal.joined_file import join_parts
 from evote.board.tables import RECORD
 from evote.board.transactions import changed_row_error, open_in, sizes_in
-from evote.documents.render import lay_out_documents, notice_missing_pdf, typeset
 from evote.errors import CouldNotCheck, EncodingError, VerificationError
 from evote.office.archive.writer import tar_member
+from evote.office.documents.render import lay_out_documents, notice_missing_pdf, typeset
 from evote.office.endings import end_of_voting
+from evote.storage.election.record_folder import RecordFolder
 from evote.storage.file_location_type import StoragePath
 from evote.verify.report import no_progress
 from evote.web._board.row_storage import RowStorage

@@ -11,6 +11,7 @@ from contextlib import nullcontext
 from dataclasses import dataclass, field
 from typing import Any, BinaryIO, Final, NoReturn
 
+from evote._core.record.key_share import ShareCheck
 from evote.board.api import Board, context_of
 from evote.board.destruction import has_destroyed
 from evote.board.last_signatures import end_log
@@ -24,7 +25,6 @@ from evote.languages import Language, using_zone
 from evote.office.remote import stored_shares
 from evote.office.remote.refusal import absent, forbidden, judging, verify_check_not_ahead
 from evote.office.remote.snapshot import Participant
-from evote.record.key_share import ShareCheck
 from evote.web._board.clock import RequestClock, board_time, serve_pass
 from evote.web._board.files import BoardFiles
 from evote.web._board.state import describe_state

@@ -10,6 +10,7 @@ from collections.abc import Iterator
 from functools import cached_property
 from typing import Final
 
+from evote._core.record.signatures import SignedAct
 from evote.board.context import Context, amendment_name
 from evote.board.destruction import destroyed_shares
 from evote.board.endings import can_know_result, decrypting_trustees, read_abandonment
@@ -28,7 +29,6 @@ from evote.office.lifecycle import ExchangeStage, is_share_check_due, is_share_c
 from evote.office.remote.lapsed_amendments import describe_recent_lapse
 from evote.office.remote.snapshot import STATION, Participant, RemoteDuty, list_participants
 from evote.office.remote.status import LATE, STEP_FAILED, Alert, ExchangeStatus, passes
-from evote.record.signatures import SignedAct
 
 _STAGES: Final[dict[Stage, ExchangeStage]] = {
     "new": "seal",

@@ -12,9 +12,9 @@ from collections.abc import Set as AbstractSet
 from pathlib import Path
 from typing import Literal, NamedTuple
 
-from evote._folder.restore_marker import last_continuation, read_restored
+from evote._core.record.sealed_election_data import PublicElection
 from evote.office.organiser_api import Office
-from evote.record.sealed_election_data import PublicElection
+from evote.storage.election.restore_marker import last_continuation, read_restored
 from evote.web._hosting.screens.endings import early_closing
 from evote.web._hosting.screens.page_locale import gettext as _
 from evote.web._hosting.screens.restore_notices import last_stated_loss, restore_state

@@ -8,7 +8,7 @@ import subprocess
 import sys
 from typing import Final
 
-from evote.box.stores.throttled_problem_logging import log_for_operator
+from evote.office.box.stores.throttled_problem_logging import log_for_operator
 
 _SAFE_TO_LOG: Final = re.compile(
     r"""^\ \ File\ "[^"\n]+",\ line\ \d+ | No\ module\ named\ \S+ | ^[\w.]*(?:Error|Exception)\b""",

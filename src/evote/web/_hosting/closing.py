@@ -9,14 +9,14 @@ from __future__ import annotations
 from contextlib import suppress
 from pathlib import Path
 
-from evote._folder.spare_folder import configured_spare
-from evote.box.election_phase import Phase, phase_of
-from evote.box.rollback_detection import HighWaterMark
-from evote.box.stores.ballot_sealing_key import is_key_held
 from evote.errors import EvoteError
+from evote.office.box.election_phase import Phase, phase_of
+from evote.office.box.rollback_detection import HighWaterMark
+from evote.office.box.stores.ballot_sealing_key import is_key_held
 from evote.office.remote.exchange import Exchange
 from evote.office.remote.seat import advance_lock
 from evote.office.remote.stored_state import read_state
+from evote.storage.election.spare_folder import configured_spare
 from evote.web._hosting.backup.publication import between_backups
 from evote.web._hosting.host import Host
 from evote.web._hosting.jobs.job import JobRun

@@ -10,12 +10,12 @@ from collections.abc import Iterable, Iterator
 from contextlib import suppress
 from pathlib import Path
 
-from evote._folder.manifest_draft_file import read_draft
 from evote.errors import EvoteError
 from evote.office.remote.host_key import HostKey
 from evote.office.remote.share_code import WRONG_KEY, ShareCode
 from evote.office.remote.stored_state import lock_path, server_key_folder
 from evote.phrases import Phrase
+from evote.storage.election.manifest_draft_file import read_draft
 from evote.storage.files import try_lock
 
 OLDER_KEYS_UNUSED = "Every vote opens with the first key of EVOTE_KEY. The others are no longer needed."

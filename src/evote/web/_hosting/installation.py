@@ -9,7 +9,7 @@ from __future__ import annotations
 from collections.abc import Iterable
 from pathlib import Path
 
-from evote.manifest.sealed_manifest import Software
+from evote._core.manifest.sealed_manifest import Software
 from evote.phrases import Phrase
 from evote.software import first_software, read_trustee_page, running_software, software
 from evote.web._hosting.problems import Problem

@@ -13,8 +13,8 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Final, Literal
 
-from evote._folder.file_closure_markers import is_destruction_requested
-from evote._folder.restore_marker import read_restored
+from evote._core.protocol.gaps import Gap
+from evote._core.record.amendments import Amendment, SoftwareChange
 from evote.errors import EvoteError
 from evote.office.archive.hold import read_hold
 from evote.office.count.tie_break_drawing_lookup import tie_subjects
@@ -23,9 +23,9 @@ from evote.office.remote.saved_problems import JobProblems, Problem
 from evote.office.remote.snapshot import RemoteDuty, Snapshot
 from evote.office.remote.status import ExchangeStatus
 from evote.phrases import Joined, Phrase
-from evote.protocol.gaps import Gap
-from evote.record.amendments import Amendment, SoftwareChange
 from evote.software import software
+from evote.storage.election.file_closure_markers import is_destruction_requested
+from evote.storage.election.restore_marker import read_restored
 from evote.storage.file_location_type import Location
 from evote.web._hosting.problems import exchange_alerts
 from evote.web._hosting.repeated_requests import ASKED_AGAIN, may_have_lost_work, request_key

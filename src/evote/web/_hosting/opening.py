@@ -5,8 +5,8 @@ from __future__ import annotations
 
 from pathlib import Path
 
-from evote.box.stores.postgresql_probe import election_shortcomings
 from evote.errors import EvoteError
+from evote.office.box.stores.postgresql_probe import election_shortcomings
 
 
 def may_open(folder: Path) -> bool:

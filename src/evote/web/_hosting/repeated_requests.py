@@ -8,11 +8,11 @@ from __future__ import annotations
 
 from typing import Final
 
-from evote._folder.record_folder import ElectionFolder
-from evote._folder.restore_marker import read_restored
-from evote._folder.spare_folder import read_restore_id
+from evote._core.record import paths
 from evote.phrases import Phrase
-from evote.record import paths
+from evote.storage.election.record_folder import ElectionFolder
+from evote.storage.election.restore_marker import read_restored
+from evote.storage.election.spare_folder import read_restore_id
 from evote.storage.file_location_type import Location
 
 ASKED_AGAIN: Final = Phrase(

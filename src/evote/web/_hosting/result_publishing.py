@@ -8,14 +8,14 @@ import time
 from pathlib import Path
 from typing import Any, BinaryIO, Final
 
-from evote._folder.file_closure_markers import provisional_result_time, record_provisional_result
-from evote._folder.file_repair import damaged_file_error
-from evote._folder.record_folder import ElectionFolder
-from evote.documents.record_reader import read_contest_result
-from evote.documents.render import lay_out_documents, notice_missing_pdf, typeset
 from evote.errors import CouldNotCheck, VerificationError
+from evote.office.documents.record_reader import read_contest_result
+from evote.office.documents.render import lay_out_documents, notice_missing_pdf, typeset
 from evote.office.organiser_api import Office
 from evote.phrases import Phrase
+from evote.storage.election.file_closure_markers import provisional_result_time, record_provisional_result
+from evote.storage.election.file_repair import damaged_file_error
+from evote.storage.election.record_folder import ElectionFolder
 from evote.storage.file_location_type import Location
 from evote.storage.files import is_file, paths_in, read_bounded, remove_file, write_durably
 from evote.verify.log_audit import Progress

@@ -13,21 +13,23 @@ from pathlib import Path
 from threading import Lock
 from typing import TYPE_CHECKING, Final, Generic, TypeVar
 
-from evote._folder.file_closure_markers import is_voter_data_purged
-from evote._folder.record_folder import RecordFolder
-from evote._folder.restore_marker import restriction
-from evote._folder.time_note import is_held_up
+from evote._core.manifest.contests import AnyContest
+from evote._core.record import paths
+from evote._core.record.sealed_election_data import PublicElection
+from evote._core.record.signed_acts import Seal
 from evote._internal.clock import Clock, system_clock
 from evote._internal.host_process import notice_fork, reset_after_fork
-from evote.box import Alert, BallotBox, Phase
-from evote.box.integrity_problem_types import log_alert
-from evote.box.proxies import Proxy
-from evote.box.voter_names import contest_ids_of
 from evote.errors import CouldNotCheck, EvoteError, ParameterError, StateError
-from evote.manifest.contests import AnyContest
+from evote.office.box.election_phase import Phase
+from evote.office.box.integrity_problem_types import Alert, log_alert
+from evote.office.box.proxies import Proxy
+from evote.office.box.service import BallotBox
+from evote.office.box.voter_names import contest_ids_of
 from evote.phrases import Phrase
-from evote.record import Seal, paths
-from evote.record.sealed_election_data import PublicElection
+from evote.storage.election.file_closure_markers import is_voter_data_purged
+from evote.storage.election.record_folder import RecordFolder
+from evote.storage.election.restore_marker import restriction
+from evote.storage.election.time_note import is_held_up
 from evote.storage.files import paths_in
 from evote.web._hosting.integrity.findings import Finding, finding_from_alert
 from evote.web._hosting.integrity.state import changing_check_state

@@ -3,8 +3,8 @@
 
 from __future__ import annotations
 
-from evote.manifest.lot_drawing_model import DrawingSubject
-from evote.manifest.model import Election
+from evote._core.manifest.lot_drawing_model import DrawingSubject
+from evote._core.manifest.model import Election
 
 
 def slip_names(election: Election, subject: DrawingSubject) -> dict[str, str]:

@@ -18,7 +18,7 @@ from starlette.requests import Request
 from starlette.types import ASGIApp, Message, Receive, Scope, Send
 
 from evote._internal.host_process import is_under_gevent
-from evote.box.stores.throttled_problem_logging import log_for_operator
+from evote.office.box.stores.throttled_problem_logging import log_for_operator
 from evote.web.elections.greenlet_loop import greenlet_loop
 from evote.web.elections.mounted_election import VOTER
 from evote.web.elections.router import is_personal

@@ -14,7 +14,7 @@ from contextlib import AbstractContextManager, suppress
 from pathlib import Path
 from typing import Final
 
-from evote.box.voter_names import sorted_voter_ids, voter_names
+from evote.office.box.voter_names import sorted_voter_ids, voter_names
 from evote.web._hosting.announcements import (
     Announcement,
     ProxyParty,

@@ -11,16 +11,16 @@ from wsgiref.types import WSGIApplication
 
 from starlette.types import ASGIApp, Receive, Scope, Send
 
-from evote._folder.restore_marker import RestoreOutcome
+from evote._core.manifest.draft import Draft
 from evote._internal.clock import Clock, system_clock
 from evote.ballot.receipt_qr_code import base_url
-from evote.box import BallotBox
-from evote.documents.record_reader import ContestResult, read_contest_result
 from evote.errors import ParameterError, StateError
 from evote.languages import display_zone, zone_by_name
-from evote.manifest import Draft
+from evote.office.box.service import BallotBox
+from evote.office.documents.record_reader import ContestResult, read_contest_result
 from evote.office.remote.host_key import HostKey
 from evote.office.remote.status import ExchangeStatus
+from evote.storage.election.restore_marker import RestoreOutcome
 from evote.storage.folder_or_address import checked_path, is_address
 from evote.web._hosting.backup.key import checked_key
 from evote.web._hosting.installation import load_installation

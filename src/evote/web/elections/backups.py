@@ -10,13 +10,13 @@ from collections.abc import Callable, Iterator
 from contextlib import suppress
 from pathlib import Path
 
-from evote._folder.file_closure_markers import DESTRUCTION_REQUESTED
-from evote._folder.manifest_draft_file import DRAFT_FILE
-from evote._folder.replaced_folder import verify_may_erase, verify_no_known_successor
+from evote._core.record import paths
 from evote.errors import CouldNotCheck, EvoteError, StorageError
 from evote.office.remote import stored_state
 from evote.phrases import Phrase
-from evote.record import paths
+from evote.storage.election.file_closure_markers import DESTRUCTION_REQUESTED
+from evote.storage.election.manifest_draft_file import DRAFT_FILE
+from evote.storage.election.replaced_folder import verify_may_erase, verify_no_known_successor
 from evote.storage.files import (
     hold_lock,
     is_folder,

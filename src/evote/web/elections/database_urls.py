@@ -5,9 +5,9 @@ from __future__ import annotations
 
 from pathlib import Path
 
-from evote.box.stores.connect import read_url
-from evote.box.stores.database_locations import STORES_FILE, StoresFile, has_stores_file
 from evote.errors import ParameterError
+from evote.office.box.stores.connect import read_url
+from evote.office.box.stores.database_locations import STORES_FILE, StoresFile, has_stores_file
 from evote.storage.files import read_document
 
 Urls = tuple[str, str]

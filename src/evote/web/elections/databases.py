@@ -12,26 +12,26 @@ from contextlib import ExitStack, closing, contextmanager, suppress
 from pathlib import Path
 from typing import Final
 
-from evote._folder.file_closure_markers import is_voter_data_purged
-from evote.box import locks
-from evote.box.copied_stores import find_damage
-from evote.box.shared_box_resources import BoxContext
-from evote.box.stores.ballot_sealing_key import slot_keys_in
-from evote.box.stores.connect import open_stores, resolve_locations, save_locations
-from evote.box.stores.database_locations import (
+from evote._core.record import paths
+from evote.errors import REFUSALS, CouldNotCheck, EvoteError, ParameterError, StateError, StorageError
+from evote.office.box import locks
+from evote.office.box.copied_stores import find_damage
+from evote.office.box.shared_box_resources import BoxContext
+from evote.office.box.stores.ballot_sealing_key import slot_keys_in
+from evote.office.box.stores.connect import open_stores, resolve_locations, save_locations
+from evote.office.box.stores.database_locations import (
     STORES_FILE,
     StoreLocations,
     StoresFile,
     database_owner_id,
     has_database_owner,
 )
-from evote.box.stores.interfaces import BoxStore, RegisterStore
-from evote.box.stores.surviving_tables import verify_reachable
-from evote.errors import REFUSALS, CouldNotCheck, EvoteError, ParameterError, StateError, StorageError
+from evote.office.box.stores.interfaces import BoxStore, RegisterStore
+from evote.office.box.stores.surviving_tables import verify_reachable
 from evote.office.organiser_api import Office
 from evote.office.setup.validation import verify_separate_database_users
 from evote.phrases import Phrase
-from evote.record import paths
+from evote.storage.election.file_closure_markers import is_voter_data_purged
 from evote.storage.files import is_file, read_document, write_durably
 from evote.web._hosting.clock import VoteClock
 from evote.web._hosting.host import Host

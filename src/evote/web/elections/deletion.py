@@ -5,12 +5,12 @@ from __future__ import annotations
 
 from pathlib import Path
 
-from evote._folder.replaced_folder import is_replaced, mark_replaced
-from evote._folder.spare_folder import REPLACED_FILE, SPARE_FILE
-from evote.box.stores.schema_removal import drop_shared_stores
 from evote.errors import EvoteError
+from evote.office.box.stores.schema_removal import drop_shared_stores
 from evote.office.spare_erasure import detach_spare
 from evote.phrases import Phrase
+from evote.storage.election.replaced_folder import is_replaced, mark_replaced
+from evote.storage.election.spare_folder import REPLACED_FILE, SPARE_FILE
 from evote.storage.files import is_folder, paths_in, remove_file, remove_tree
 from evote.web._hosting.jobs.job import Job, JobRun
 from evote.web._hosting.problems import Problem

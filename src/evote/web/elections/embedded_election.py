@@ -12,13 +12,14 @@ from typing import BinaryIO, Final
 
 from fastapi import FastAPI
 
-from evote.box import BallotBox, Phase
-from evote.box.attendance_reader import open_for_reading
-from evote.box.stores.database_locations import STORES_FILE
-from evote.box.stores.throttled_problem_logging import log_for_operator
-from evote.box.voter_names import voter_names
+from evote._core.record import paths
+from evote.office.box.attendance_reader import open_for_reading
+from evote.office.box.election_phase import Phase
+from evote.office.box.service import BallotBox
+from evote.office.box.stores.database_locations import STORES_FILE
+from evote.office.box.stores.throttled_problem_logging import log_for_operator
+from evote.office.box.voter_names import voter_names
 from evote.phrases import Phrase
-from evote.record import paths
 from evote.storage.files import change_stamp, open_plain
 from evote.web._hosting.installation import restart_notice
 from evote.web._hosting.screens.voter_contests import is_closing_near

@@ -13,16 +13,16 @@ from functools import partial
 from pathlib import Path
 from zoneinfo import ZoneInfo
 
-from evote._folder.file_closure_markers import is_voter_data_purged
-from evote.box.stores.shared_locations import has_own_databases
-from evote.box.stores.surviving_tables import database_name, drop_set_aside, owners_set_aside
+from evote._core.record.archive import PurgeEntry
 from evote.errors import REFUSALS, CouldNotCheck, ParameterError, StateError
 from evote.languages import translate
 from evote.office.archive.purge import VOTER_DATA
+from evote.office.box.stores.shared_locations import has_own_databases
+from evote.office.box.stores.surviving_tables import database_name, drop_set_aside, owners_set_aside
 from evote.office.remote.file_closure import FileClosure
 from evote.office.restore_sources import read_owner
 from evote.phrases import Phrase, printable
-from evote.record.archive import PurgeEntry
+from evote.storage.election.file_closure_markers import is_voter_data_purged
 from evote.storage.files import exists, hold_lock, remove_tree
 from evote.web._hosting.clock import VoteClock
 from evote.web.elections.backups import VoteBackups, back_up_now

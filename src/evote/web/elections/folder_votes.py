@@ -10,14 +10,14 @@ from typing import Literal, NoReturn
 
 from starlette.types import ASGIApp
 
-from evote._folder.file_closure_markers import is_voter_data_purged
-from evote._folder.restore_marker import RestoreOutcome
-from evote._readers.roll.prepared_roll import PreparedRoll
-from evote.box import BallotBox
-from evote.box.cast_stop import are_casts_stopped
-from evote.box.stores.throttled_problem_logging import log_for_operator
-from evote.manifest import Draft
-from evote.record import paths
+from evote._core.manifest.draft import Draft
+from evote._core.record import paths
+from evote.office.box.cast_stop import are_casts_stopped
+from evote.office.box.service import BallotBox
+from evote.office.box.stores.throttled_problem_logging import log_for_operator
+from evote.office.readers.roll.prepared_roll import PreparedRoll
+from evote.storage.election.file_closure_markers import is_voter_data_purged
+from evote.storage.election.restore_marker import RestoreOutcome
 from evote.storage.files import hold_lock, is_file, is_folder, make_folder, move, try_lock
 from evote.web._hosting.backup.folders import real_path
 from evote.web._hosting.clock import VoteClock

@@ -11,7 +11,7 @@ import hashlib
 from collections.abc import Callable, Iterator
 from typing import Final, Literal
 
-from evote.encoding.canonical_document_base import Document, Part
+from evote._core.encoding.canonical_document_base import Document, Part
 from evote.office.remote.snapshot import Participant, Snapshot
 from evote.office.remote.status import ExchangeStatus
 from evote.office.remote.stored_state import StoredState, read_state

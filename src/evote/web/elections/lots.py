@@ -9,15 +9,15 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 
-from evote._folder.manifest_draft_file import is_frozen
+from evote._core.manifest.lot_drawing_model import Drawing, DrawingSubject
+from evote._core.manifest.model import Election
 from evote.errors import about_argument
-from evote.manifest.lot_drawing_model import Drawing, DrawingSubject
-from evote.manifest.model import Election
 from evote.office.lifecycle import ElectionStage
 from evote.office.organiser_api import Office
 from evote.office.remote.decisions import no_tie_error, verify_drawn_by_hand
 from evote.office.remote.seat import advance_lock
 from evote.office.remote.snapshot import Snapshot
+from evote.storage.election.manifest_draft_file import is_frozen
 from evote.storage.file_location_type import Location
 from evote.web._hosting.slip_names import slip_names
 

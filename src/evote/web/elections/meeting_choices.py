@@ -8,8 +8,8 @@ from __future__ import annotations
 
 from dataclasses import dataclass
 
-from evote.manifest.regime import advises_stored_shares, is_own_copy_advised
-from evote.manifest.trustee_threshold_policy import SERVER
+from evote._core.manifest.regime import advises_stored_shares, is_own_copy_advised
+from evote._core.manifest.trustee_threshold_policy import SERVER
 from evote.office.remote import key_meeting
 from evote.office.remote.exchange import Exchange
 from evote.office.remote.seat import advance_lock

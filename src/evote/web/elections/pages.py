@@ -13,7 +13,7 @@ from urllib.parse import parse_qs, quote
 from markupsafe import escape
 from starlette.responses import Response
 
-from evote.record.paths import profession_path
+from evote._core.record.paths import profession_path
 from evote.software import read_trustee_page
 from evote.storage.files import open_plain
 from evote.web._hosting.screens import contexts

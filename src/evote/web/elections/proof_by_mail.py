@@ -17,9 +17,9 @@ from collections.abc import Callable, Iterable, Iterator, Mapping
 from contextlib import AbstractContextManager, contextmanager, nullcontext
 from typing import Final, Literal, NamedTuple
 
-from evote.crypto.key_wrapping import WrappingKey
+from evote._core.crypto.key_wrapping import WrappingKey
+from evote._core.record.attendance import AttendanceNote
 from evote.errors import REFUSALS
-from evote.record.attendance import AttendanceNote
 from evote.web._hosting import job_runner
 from evote.web._hosting.notifications import Notification
 from evote.web._hosting.screens.page_locale import gettext as _

@@ -6,11 +6,11 @@ Spec: PRX-2
 
 from __future__ import annotations
 
-from evote._folder.manifest_draft_file import is_frozen
-from evote.box.proxies import Proxy
-from evote.box.shared_box_resources import BoxContext
 from evote.errors import ParameterError, StateError
+from evote.office.box.proxies import Proxy
+from evote.office.box.shared_box_resources import BoxContext
 from evote.office.organiser_api import Office
+from evote.storage.election.manifest_draft_file import is_frozen
 from evote.storage.file_location_type import Location
 
 

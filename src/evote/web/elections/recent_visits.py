@@ -17,8 +17,8 @@ from pathlib import Path
 from struct import Struct
 from typing import Final
 
-from evote.box import BallotBox
-from evote.box.voter_names import sorted_voter_ids
+from evote.office.box.service import BallotBox
+from evote.office.box.voter_names import sorted_voter_ids
 from evote.storage.files import file_info, hold_lock, is_file, make_folder, open_plain, overwrite, remove_file
 
 SESSION_SECONDS: Final = 600

@@ -14,8 +14,8 @@ from starlette.requests import Request
 from starlette.responses import PlainTextResponse, RedirectResponse, Response
 from starlette.types import ASGIApp, Receive, Scope, Send
 
-from evote.box import Phase
-from evote.box.stores.throttled_problem_logging import log_for_operator
+from evote.office.box.election_phase import Phase
+from evote.office.box.stores.throttled_problem_logging import log_for_operator
 from evote.web import api_routes
 from evote.web._hosting.page_memo import one_page
 from evote.web._hosting.screens.assets import library_files

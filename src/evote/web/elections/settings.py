@@ -8,10 +8,10 @@ from functools import partial
 from pathlib import Path
 from typing import Any, Final
 
-from evote._folder.manifest_draft_file import DRAFT_FILE
 from evote.errors import ParameterError, StateError
 from evote.office.remote.exchange import Exchange
 from evote.phrases import printable
+from evote.storage.election.manifest_draft_file import DRAFT_FILE
 from evote.storage.files import is_file, is_folder, make_folder, paths_in
 from evote.storage.shared_folder import SharedFolder
 from evote.web._hosting.backup.folders import SettingNames, real_path, verify_apart, verify_spare_apart

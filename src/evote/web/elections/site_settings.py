@@ -11,10 +11,10 @@ from typing import Final, TypeGuard
 from urllib.parse import urlsplit
 from zoneinfo import ZoneInfo
 
+from evote._core.encoding.allowed_characters import is_visible, is_visible_title
+from evote._core.manifest.draft import Draft
 from evote._internal.clock import Clock
-from evote.encoding.allowed_characters import is_visible, is_visible_title
 from evote.errors import ParameterError
-from evote.manifest import Draft
 from evote.notices import notice
 from evote.office.remote.host_key import HostKey
 from evote.office.remote.status import ExchangeStatus

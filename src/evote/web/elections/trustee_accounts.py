@@ -5,9 +5,9 @@ from __future__ import annotations
 
 from typing import Literal
 
-from evote.encoding.canonical_document_base import Document, Part
-from evote.manifest import Draft, KeyPolicy, Member
-from evote.manifest.trustee_threshold_policy import account_of, with_account
+from evote._core.encoding.canonical_document_base import Document, Part
+from evote._core.manifest.draft import Draft
+from evote._core.manifest.trustee_threshold_policy import KeyPolicy, Member, account_of, with_account
 from evote.office.remote.stored_state import exchange_folder, make_private_folder
 from evote.storage.file_location_type import Location
 from evote.storage.files import is_file, read_document, write_durably

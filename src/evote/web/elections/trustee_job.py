@@ -12,10 +12,10 @@ from functools import partial
 from pathlib import Path
 from typing import Final
 
-from evote._folder.file_closure_markers import is_destruction_requested
 from evote.office.remote.snapshot import STATION, Snapshot
 from evote.office.remote.status import read_status
 from evote.phrases import Joined, Phrase
+from evote.storage.election.file_closure_markers import is_destruction_requested
 from evote.web._hosting import job_runner
 from evote.web._hosting.deliveries import Deliveries
 from evote.web._hosting.host import Host

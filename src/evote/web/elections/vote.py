@@ -11,15 +11,16 @@ from pathlib import Path
 from typing import Any
 from uuid import UUID
 
-from evote._folder.record_folder import RecordFolder
-from evote._readers.roll.prepared_roll import PreparedRoll
-from evote.box.proxies import Proxy
+from evote._core.manifest.draft import Draft
+from evote._core.manifest.lot_drawing_model import Drawing
+from evote._core.manifest.timetable import Timetable
+from evote._core.record import paths
 from evote.errors import EvoteError
-from evote.manifest import Draft, Timetable
-from evote.manifest.lot_drawing_model import Drawing
+from evote.office.box.proxies import Proxy
+from evote.office.readers.roll.prepared_roll import PreparedRoll
 from evote.office.remote.exchange import Exchange
 from evote.office.remote.snapshot import Snapshot
-from evote.record import paths
+from evote.storage.election.record_folder import RecordFolder
 from evote.storage.file_location_type import Location
 from evote.web._hosting.result_publishing import read_results
 from evote.web.elections import file_closing, lots, proxies, voter_state

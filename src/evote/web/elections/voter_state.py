@@ -9,10 +9,10 @@ from pathlib import Path
 from typing import Final, Literal
 from uuid import UUID
 
-from evote._folder.manifest_draft_file import DRAFT_FILE
-from evote.box.attendance_reader import AttendanceReader, is_on_draft_roll
-from evote.box.proxies import holder_of, read_proxies
-from evote.box.stores.throttled_problem_logging import log_for_operator
+from evote.office.box.attendance_reader import AttendanceReader, is_on_draft_roll
+from evote.office.box.proxies import holder_of, read_proxies
+from evote.office.box.stores.throttled_problem_logging import log_for_operator
+from evote.storage.election.manifest_draft_file import DRAFT_FILE
 from evote.storage.files import is_file
 from evote.web._hosting.page_memo import one_page
 from evote.web._hosting.screens.shown_election import ShownElection

@@ -9,9 +9,9 @@ from typing import TYPE_CHECKING, Final, NoReturn
 
 from starlette.types import ASGIApp
 
-from evote._readers.roll.prepared_roll import PreparedRoll
+from evote._core.manifest.draft import Draft
 from evote.errors import StateError, TooEarly
-from evote.manifest import Draft
+from evote.office.readers.roll.prepared_roll import PreparedRoll
 from evote.web.elections.mounted_election import MountedElection
 from evote.web.elections.site_settings import SiteSettings
 

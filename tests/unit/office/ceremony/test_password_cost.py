@@ -7,12 +7,13 @@ from dataclasses import replace
 
 import pytest
 
-from evote import Office, params
-from evote.crypto.password_encryption import TOY_COST, PasswordCost
-from evote.demo import scripted_bureau
+from evote import Office
+from evote._core import params
+from evote._core.crypto.password_encryption import TOY_COST, PasswordCost
+from evote._core.manifest.hospital_election_drafts import demonstration_draft
 from evote.keys.activation_codes import random_code
-from evote.manifest.hospital_election_drafts import demonstration_draft
 from evote.office.ceremony.share_files import read_share_file
+from evote.testing.demo import scripted_bureau
 
 STANDARD = replace(TOY_COST, passes=2)  # stands in for the standard cost, which takes a second
 

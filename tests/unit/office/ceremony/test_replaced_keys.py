@@ -10,13 +10,13 @@ from pathlib import Path
 import pytest
 
 from evote import Office
-from evote._folder.unsealed_key_record_reader import SUPERSEDED
 from evote.errors import StateError
 from evote.office import RemoteElection
 from evote.office.ceremony.dealer_key_generation import RandomCodes
 from evote.office.ceremony.share_handover import hand_over, read_share_files, write_share
 from evote.office.trustee.api import Trustee
 from evote.office.trustee.preparation import prepare_duty
+from evote.storage.election.unsealed_key_record_reader import SUPERSEDED
 from support.hosted import CODE, HostedElection
 from support.remote_in_process import answering_with
 

@@ -7,7 +7,8 @@ from pathlib import Path
 
 import pytest
 
-from evote.crypto.password_encryption import TOY_COST
+from evote._core.crypto.password_encryption import TOY_COST
+from evote._core.record.key_share import KeyShareFile
 from evote.errors import ParameterError, StateError, StorageError
 from evote.keys.share_encryption import open_key_share, seal_key_share
 from evote.office.ceremony import share_files
@@ -17,7 +18,6 @@ from evote.office.ceremony.share_files import (
     recode_share_file,
     verify_can_destroy,
 )
-from evote.record.key_share import KeyShareFile
 from evote.storage import folder as folder_storage
 from support.simulator import dealt
 

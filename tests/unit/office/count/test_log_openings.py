@@ -7,10 +7,10 @@ import pytest
 from click.testing import CliRunner
 
 from evote import Office
-from evote._folder.log_writer import LogWriter, open_log
 from evote.cli import main
 from evote.office.count import pipeline
 from evote.storage import MemoryStorage, StoragePath
+from evote.storage.election.log_writer import LogWriter, open_log
 from support.simulator import World, small_world
 
 

@@ -5,17 +5,17 @@ from __future__ import annotations
 
 import pytest
 
-from evote._folder.operations_journal import Journal
+from evote._core.record import paths
+from evote._core.record.log_entry import Kind
+from evote._core.record.minutes import Minutes
+from evote._core.record.tally import SeatsRecord
 from evote.errors import StateError
 from evote.office.count.decryption_shares import posted_trustees
 from evote.office.count.pipeline import finish_tally, start_tally
 from evote.office.lots.commit_reveal import DrawingTable
 from evote.office.lots.in_progress_drawing_files import called_tie
-from evote.record import paths
-from evote.record.log_entry import Kind
-from evote.record.minutes import Minutes
-from evote.record.tally import SeatsRecord
 from evote.storage import MemoryStorage, StoragePath, copy_files
+from evote.storage.election.operations_journal import Journal
 from evote.storage.files import exists, is_file, read_bounded, remove_file, remove_tree, write_durably
 from evote.verify import audit_record, verify_closing
 from support.simulator import LAWFUL, World, contest, small_world

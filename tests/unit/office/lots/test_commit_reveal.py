@@ -9,14 +9,14 @@ from pathlib import Path
 
 import pytest
 
-from evote.errors import EncodingError, InvalidProposal, ParameterError, StateError
-from evote.manifest.lot_drawing_model import (
+from evote._core.manifest.lot_drawing_model import (
     MAX_ATTEMPTS,
     MAX_PARTICIPANTS,
     DrawingSecret,
     DrawingSubject,
     verify_drawing,
 )
+from evote.errors import EncodingError, InvalidProposal, ParameterError, StateError
 from evote.office.lots import commit_reveal
 from evote.office.lots.commit_reveal import DrawingTable
 from evote.storage import MemoryStorage, StoragePath

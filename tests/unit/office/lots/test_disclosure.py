@@ -10,10 +10,10 @@ from pathlib import Path
 import pytest
 
 from evote import Office
-from evote.documents.signed_act_text import describe_questions
+from evote._core.manifest.candidate_ages import with_numbered_candidates
 from evote.errors import StateError
 from evote.manifest import Contest, QuestionContest, toy_draft
-from evote.manifest.candidate_ages import with_numbered_candidates
+from evote.office.documents.signed_act_text import describe_questions
 from evote.office.trustee.proposal import Proposal
 from evote.storage import MemoryStorage
 from support.honest_server import Clock, set_up

@@ -6,11 +6,11 @@ from __future__ import annotations
 import pytest
 
 from evote import verify_record
+from evote._core.record.signed_acts import MinutesAct
 from evote.errors import StateError
 from evote.office import Exchange
 from evote.office.remote.refusal import ExchangeRefusal
 from evote.office.remote.snapshot import RemoteDuty
-from evote.record.signed_acts import MinutesAct
 from support.hosted import CLOSES
 from support.hosted_stages import HostedAt
 from support.second_verifier import second_report

@@ -13,10 +13,10 @@ from pathlib import Path
 import pytest
 
 from evote import verify_record
-from evote._folder.record_folder import ElectionFolder
+from evote._core.record.log_entry import Kind
 from evote.errors import CouldNotCheck
 from evote.office import Exchange
-from evote.record.log_entry import Kind
+from evote.storage.election.record_folder import ElectionFolder
 from evote.storage.files import file_names
 from support import hosted_crashes
 from support.hosted import OPENS, HostedElection

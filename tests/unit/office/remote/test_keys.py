@@ -9,13 +9,13 @@ from pathlib import Path
 import pytest
 
 from evote import KeyPolicy
+from evote._core.record.key_share import KeyShareFile
 from evote.errors import ParameterError, StateError
 from evote.keys.dkg.participant import DkgParticipant
 from evote.keys.dkg.session_parameters import Invitation
 from evote.office import Exchange
 from evote.office.remote.refusal import ExchangeRefusal
 from evote.office.remote.snapshot import RemoteDuty
-from evote.record.key_share import KeyShareFile
 from support.hosted import OPENS, TRUSTEES, HostedElection, hosted_draft
 from support.hosted_stages import HostedAt
 from support.seeding import seed_secrets

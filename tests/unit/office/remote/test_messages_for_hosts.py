@@ -6,12 +6,12 @@ from __future__ import annotations
 import pytest
 
 from evote import KeyPolicy, software
-from evote._folder.operations_journal import read_chain
-from evote.documents.incident_minutes import incident_blocks
-from evote.documents.record_reader import read_record
 from evote.errors import ParameterError, StateError
 from evote.notices import collect_notices
+from evote.office.documents.incident_minutes import incident_blocks
+from evote.office.documents.record_reader import read_record
 from evote.office.remote import steps
+from evote.storage.election.operations_journal import read_chain
 from evote.verify import audit_record
 from support.hosted import CLOSES, HostedElection, hosted_draft
 

@@ -9,15 +9,15 @@ from unittest.mock import patch
 import pytest
 
 from evote import KeyPolicy
-from evote._folder.acts_awaiting_signatures import ActsFolder
-from evote.documents.minutes import minutes_printout
-from evote.documents.render import read_verified
+from evote._core.manifest.validation import verify_election
 from evote.errors import StateError
 from evote.manifest import Question
-from evote.manifest.validation import verify_election
 from evote.office.count.provisional_results import read_provisional_results
+from evote.office.documents.minutes import minutes_printout
+from evote.office.documents.render import read_verified
 from evote.office.remote.shared_files import list_files
 from evote.office.setup.second_round import second_draft
+from evote.storage.election.acts_awaiting_signatures import ActsFolder
 from evote.storage.files import write_durably
 from support.club import ACCOUNTS, RUN_OFF, SEATS, meeting
 from support.document_text import words
@@ -35,7 +35,7 @@ def test_draft_follows_remarks_and_claims_no_signature_until_final(hosted_at: Ho
     assert draft.headers["content-type"].startswith("text/html")
     assert "DRAFT – NOT SIGNED" in draft.text
     assert "signed electronically" not in draft.text.lower()
-    with patch("evote.documents.render.render_trustees_minutes", side_effect=AssertionError):
+    with patch("evote.office.documents.render.render_trustees_minutes", side_effect=AssertionError):
         assert alice.get("minutes/draft").content == draft.content
     assert [alice.get(f"minutes/{name}").status_code for name in ("final", "other")] == [409, 404]
 

@@ -7,10 +7,10 @@ from pathlib import Path
 
 import pytest
 
+from evote._core.manifest.regime import is_own_copy_advised
+from evote._core.manifest.templates import small_list_election, works_council
 from evote.errors import StateError
 from evote.frontend.files import load_snapshot, snapshot_election, write_durably
-from evote.manifest.regime import is_own_copy_advised
-from evote.manifest.templates import small_list_election, works_council
 from evote.office import Exchange
 from support.hosted import OPENS, HostedElection
 from support.hosted_stages import HostedAt

@@ -7,12 +7,12 @@ from unittest.mock import patch
 
 import pytest
 
+from evote._core.record.tally import SeatsRecord
 from evote.errors import VerificationError
 from evote.office import trustee_usb_file_exchange
 from evote.office.remote.refusal import ExchangeRefusal
 from evote.office.remote.snapshot import RemoteDuty
 from evote.office.trustee_file_checks import InboxValidator
-from evote.record.tally import SeatsRecord
 from evote.storage.files import remove_file, write_durably
 from support.hosted import HostedElection, hosted_draft
 from support.hosted_stages import HostedAt

@@ -10,15 +10,15 @@ import pypdfium2
 import pytest
 
 from evote import KeyPolicy, verify_record
-from evote._folder.time_note import skip_to
-from evote.documents.render import render_documents
+from evote._core.manifest.templates import works_council
+from evote._core.manifest.validation import verify_election
 from evote.errors import ParameterError, StateError
-from evote.manifest.templates import works_council
-from evote.manifest.validation import verify_election
+from evote.office.documents.render import render_documents
 from evote.office.remote.host_key import HostKey
 from evote.office.remote.share_code import ShareCode
 from evote.office.remote.stored_state import server_key_folder
 from evote.storage import read_files
+from evote.storage.election.time_note import skip_to
 from support.hosted import CLOSES, OPENS, TRUSTEES, VOTES, HostedElection, hosted_draft
 from support.hosted_real import real_election
 from support.second_verifier import second_report

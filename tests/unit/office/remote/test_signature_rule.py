@@ -10,10 +10,10 @@ import time_machine
 from click.testing import CliRunner
 
 from evote import KeyPolicy, Office, StateError
-from evote._folder.acts_awaiting_signatures import ActsFolder
 from evote.cli import main
 from evote.software import software
 from evote.storage import MemoryStorage, StoragePath
+from evote.storage.election.acts_awaiting_signatures import ActsFolder
 from support.hosted import TRUSTEES
 from support.hosted_real import real_election
 

@@ -10,9 +10,9 @@ from pathlib import Path
 import pytest
 
 from evote import KeyPolicy, Trustee
-from evote.box import locks
-from evote.box.channel_changes import record_channel_change
 from evote.errors import StateError
+from evote.office.box import locks
+from evote.office.box.channel_changes import record_channel_change
 from evote.office.remote import lapsed_amendments, steps
 from evote.verify import audit
 from support.hosted import CLOSES, OPENS, HostedElection, hosted_draft

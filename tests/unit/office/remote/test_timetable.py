@@ -9,11 +9,11 @@ from pathlib import Path
 import pytest
 
 from evote import BallotBox, Choice, KeyPolicy, encrypt_ballot, software
+from evote._core.record.signed_acts import Opening
 from evote.errors import NotOpen, ParameterError, StateError
 from evote.manifest import Timetable
 from evote.office.remote.snapshot import RemoteDuty
 from evote.office.remote.status import Alert
-from evote.record.signed_acts import Opening
 from support.hosted import CLOSES, GRACE_ENDS, OPENS, START, HostedElection, hosted_draft
 from support.hosted_real import real_election
 from support.hosted_stages import HostedAt

@@ -14,10 +14,9 @@ from pathlib import Path
 import pytest
 
 from evote import CouldNotCheck, ParameterError, StateError, TrusteeDevice, VerificationError
-from evote._folder.acts_awaiting_signatures import ActsFolder
-from evote._folder.received_copy import SYNC, SYNC_INDEX
-from evote.crypto.big_integer_arithmetic import mpz
-from evote.crypto.signing import SigningKey
+from evote._core.crypto.big_integer_arithmetic import mpz
+from evote._core.crypto.signing import SigningKey
+from evote._core.record.key_share import KeyShare
 from evote.encoding import decode_base64url
 from evote.office import announce_end
 from evote.office.trustee import duties
@@ -26,8 +25,9 @@ from evote.office.trustee.proposal import Proposal, read_verified_closing, signa
 from evote.office.trustee.share_usage import FileShareUsageLog
 from evote.office.trustee.task import facts_of, updated, verify_settled
 from evote.office.trustee.task_building import make_task
-from evote.record.key_share import KeyShare
 from evote.storage import MemoryStorage, StoragePath, read_files
+from evote.storage.election.acts_awaiting_signatures import ActsFolder
+from evote.storage.election.received_copy import SYNC, SYNC_INDEX
 from evote.storage.files import paths_in, remove_file
 from evote.verify.report import no_progress
 from support.forgery import refused

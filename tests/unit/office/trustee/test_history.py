@@ -8,10 +8,10 @@ from pathlib import Path
 
 import pytest
 
+from evote._core.record.log_entry import Kind
 from evote.errors import BoardInconsistency
 from evote.office.trustee.history import ShownRecord, remember_record
 from evote.office.trustee.memory import TrusteeMemory
-from evote.record.log_entry import Kind
 from support.simulator import LAWFUL, PLAN, World, sealed_manifest, signed_by
 
 

@@ -18,7 +18,6 @@ from evote import (
     Trustee,
     VerificationError,
 )
-from evote._folder.acts_awaiting_signatures import ActsFolder
 from evote.office import RemoteElection, Task, prepare_duty
 from evote.office.trustee.decisions import read_decisions
 from evote.office.trustee.memory import TrusteeMemory
@@ -26,6 +25,7 @@ from evote.office.trustee.proposal import Proposal
 from evote.office.trustee.receipts import MAX_RECEIPTS_BYTES
 from evote.office.trustee.share_usage import FileShareUsageLog
 from evote.storage import MemoryStorage, StoragePath
+from evote.storage.election.acts_awaiting_signatures import ActsFolder
 from support.hosted import CODE, HostedElection
 from support.remote_in_process import answering_with
 from support.shared import built_once

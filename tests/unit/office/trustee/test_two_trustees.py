@@ -24,13 +24,13 @@ from evote import (
     VerificationError,
     encrypt_ballot,
 )
-from evote._folder.acts_awaiting_signatures import ActsFolder
-from evote._folder.record_folder import ElectionFolder
+from evote._core.record.signed_acts import MinutesAct
 from evote.manifest import Contest
 from evote.office import announce_end, prepare_duty
 from evote.office.spare import attach_spare
 from evote.record import PaperContest, PaperQuestion
-from evote.record.signed_acts import MinutesAct
+from evote.storage.election.acts_awaiting_signatures import ActsFolder
+from evote.storage.election.record_folder import ElectionFolder
 from support.hosted import CLOSES, GRACE_ENDS, OPENS, HostedElection, hosted_draft
 from support.paper import PAPER
 from support.restores import back_up, restore

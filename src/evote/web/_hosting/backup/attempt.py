@@ -10,12 +10,12 @@ from typing import Final
 
 from pydantic import BaseModel
 
-from evote._folder.handed_over_marker import is_handed_over
-from evote._folder.spare_folder import verify_spare_not_ahead
-from evote.box.copied_stores import find_damage_during_casts
 from evote.errors import EvoteError
+from evote.office.box.copied_stores import find_damage_during_casts
 from evote.office.election_snapshot import ElectionSnapshot
 from evote.office.remote.stored_state import read_state
+from evote.storage.election.handed_over_marker import is_handed_over
+from evote.storage.election.spare_folder import verify_spare_not_ahead
 from evote.storage.files import hold_lock, is_file
 from evote.web._hosting.backup.changes import is_voting
 from evote.web._hosting.child_process import run_module

@@ -12,13 +12,13 @@ from functools import lru_cache
 from pathlib import Path
 from typing import Final
 
-from evote._folder.file_closure_markers import VOTER_DATA_PURGED
-from evote._folder.record_folder import RecordFolder
-from evote._folder.restore_marker import restriction
-from evote._folder.routine_events import is_routine
+from evote._core.record import paths
+from evote._core.record.operations_audit_log import Event
 from evote.errors import EvoteError
-from evote.record import paths
-from evote.record.operations_audit_log import Event
+from evote.storage.election.file_closure_markers import VOTER_DATA_PURGED
+from evote.storage.election.record_folder import RecordFolder
+from evote.storage.election.restore_marker import restriction
+from evote.storage.election.routine_events import is_routine
 from evote.storage.files import paths_in, read_bounded, read_document
 
 _LOG_STATE: Final = "private/log.json"

@@ -12,7 +12,7 @@ from collections.abc import Iterator
 from itertools import count
 from typing import IO, Final
 
-from evote.crypto.password_encryption import decrypt_with_key, encrypt_with_key
+from evote._core.crypto.password_encryption import decrypt_with_key, encrypt_with_key
 from evote.errors import REFUSALS
 
 TRANSFER_MAGIC: Final = b"evote-site/parcel/1\n"

@@ -14,8 +14,8 @@ from threading import BoundedSemaphore, Thread
 from typing import Final
 
 from evote._internal.clock import system_clock
-from evote.box import locks
-from evote.box.stores.ballot_sealing_key import erase_held_key, hold_key, is_key_held
+from evote.office.box import locks
+from evote.office.box.stores.ballot_sealing_key import erase_held_key, hold_key, is_key_held
 from evote.storage.files import hold_lock, try_lock
 from evote.web._hosting.backup.schedule import BackupSchedule
 from evote.web._hosting.host import Host

@@ -11,8 +11,8 @@ from typing import Final
 
 from evote._internal.clock import Clock, system_clock
 from evote._internal.host_process import can_start_python
-from evote.box.stores.throttled_problem_logging import log_for_operator
 from evote.errors import EvoteError
+from evote.office.box.stores.throttled_problem_logging import log_for_operator
 from evote.storage.files import exists, is_folder, remove_file
 from evote.web._hosting.backup.attempt import Outcome, unseen_damage
 from evote.web._hosting.backup.changes import Changes, replay_period, stamp

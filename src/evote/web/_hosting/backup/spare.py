@@ -6,11 +6,11 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator
 from pathlib import Path
 
-from evote._folder.replaced_folder import verify_may_erase, verify_no_known_successor
 from evote.errors import EvoteError
 from evote.office.remote.host_key import HostKey
 from evote.office.spare import attach_spare, unused_spares
 from evote.phrases import Phrase
+from evote.storage.election.replaced_folder import verify_may_erase, verify_no_known_successor
 from evote.storage.files import is_file
 from evote.web._hosting.backup.attempt import between_checks
 from evote.web._hosting.backup.folders import why_unwritable

@@ -13,12 +13,9 @@ from functools import partial
 from pathlib import Path
 from typing import Final, Literal, NamedTuple
 
-from evote._folder.record_folder import ElectionFolder
-from evote._folder.restore_marker import RestoreOutcome, last_continuation, read_restored, restriction
-from evote._folder.spare_folder import read_log_head
 from evote._internal.clock import Clock, system_clock
-from evote.box.election_phase import Phase, phase_of
 from evote.errors import REFUSALS, CouldNotCheck, EvoteError
+from evote.office.box.election_phase import Phase, phase_of
 from evote.office.restore import CONTINUING, restore_election
 from evote.office.restore_sources import (
     count_lost_ballots,
@@ -27,6 +24,14 @@ from evote.office.restore_sources import (
     is_sealed_elsewhere,
 )
 from evote.phrases import Phrase
+from evote.storage.election.record_folder import ElectionFolder
+from evote.storage.election.restore_marker import (
+    RestoreOutcome,
+    last_continuation,
+    read_restored,
+    restriction,
+)
+from evote.storage.election.spare_folder import read_log_head
 from evote.storage.files import is_folder
 
 Outcome = RestoreOutcome | Literal["sealed-since", "unconfirmed"]

@@ -8,11 +8,11 @@ from pathlib import Path
 
 from pydantic import BaseModel, Field
 
-from evote._folder.private_folder import private_folder
-from evote._folder.spare_folder import verify_spare_not_ahead
 from evote._internal.clock import Clock, system_clock
 from evote.errors import EvoteError
 from evote.office.remote.host_key import HostKey
+from evote.storage.election.private_folder import private_folder
+from evote.storage.election.spare_folder import verify_spare_not_ahead
 from evote.storage.files import hold_lock
 from evote.web._hosting.backup.attempt import (
     Outcome,

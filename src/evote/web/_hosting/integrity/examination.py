@@ -11,10 +11,10 @@ from typing import Final
 
 from evote._internal.clock import Clock, system_clock
 from evote._internal.host_process import can_start_python
-from evote.box import BallotBox
-from evote.box.cast_stop import update_cast_stop_in
 from evote.errors import REFUSALS, EvoteError
 from evote.notices import collect_notices
+from evote.office.box.cast_stop import update_cast_stop_in
+from evote.office.box.service import BallotBox
 from evote.phrases import Phrase
 from evote.storage.server_term import NotActive
 from evote.web._hosting.child_process import run_module

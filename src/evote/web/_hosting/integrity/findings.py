@@ -6,8 +6,8 @@ from __future__ import annotations
 from collections.abc import Iterable
 from typing import Final
 
-from evote.box.integrity_problem_types import LOSS_KINDS, Alert, AlertKind, UncheckedPart
 from evote.languages import translate
+from evote.office.box.integrity_problem_types import LOSS_KINDS, Alert, AlertKind, UncheckedPart
 from evote.phrases import Phrase
 
 UNCHECKED: Final = "unchecked"

@@ -6,9 +6,9 @@ from __future__ import annotations
 from collections.abc import Iterator
 from typing import Final
 
-from evote.box.integrity_problem_types import AlertKind
+from evote._core.record.operations_audit_log import translate_event_detail
+from evote.office.box.integrity_problem_types import AlertKind
 from evote.phrases import Joined, Phrase
-from evote.record.operations_audit_log import translate_event_detail
 from evote.web._hosting.integrity.findings import NOTICE, REFUSED, UNCHECKED, is_loss
 from evote.web._hosting.integrity.state import read_check_state
 from evote.web._hosting.probes import UNAVAILABLE, damage

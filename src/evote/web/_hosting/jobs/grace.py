@@ -13,7 +13,8 @@ import math
 from collections.abc import Mapping
 from weakref import WeakKeyDictionary
 
-from evote.box import BallotBox, Phase
+from evote.office.box.election_phase import Phase
+from evote.office.box.service import BallotBox
 from evote.web._hosting.host import Host
 from evote.web._hosting.jobs.job import Job, JobRun
 from evote.web._hosting.screens.voter_contests import is_closing_near

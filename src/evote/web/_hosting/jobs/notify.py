@@ -15,8 +15,8 @@ from functools import partial
 from pathlib import Path
 from typing import TypeVar
 
-from evote._folder.file_closure_markers import is_voter_data_purged
 from evote.errors import EvoteError
+from evote.storage.election.file_closure_markers import is_voter_data_purged
 from evote.storage.server_term import NotActive
 from evote.web._hosting import job_runner
 from evote.web._hosting.deliveries import Deliveries

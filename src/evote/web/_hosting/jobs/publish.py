@@ -10,10 +10,10 @@ import math
 from contextlib import ExitStack
 from typing import Final
 
-from evote._folder.spare_folder import configured_spare
-from evote.box.store_probe import due_publication
-from evote.box.stores.throttled_problem_logging import ClockJumpDetector, log_if_slow
-from evote.record import paths
+from evote._core.record import paths
+from evote.office.box.store_probe import due_publication
+from evote.office.box.stores.throttled_problem_logging import ClockJumpDetector, log_if_slow
+from evote.storage.election.spare_folder import configured_spare
 from evote.web._hosting.backup.publication import between_backups, finish_interrupted_publication
 from evote.web._hosting.host import Host
 from evote.web._hosting.jobs.job import Job, JobRun

@@ -14,9 +14,9 @@ from collections.abc import Iterable
 from functools import lru_cache
 from threading import Lock
 
-from evote.box import Phase
-from evote.documents.record_reader import read_contest_result
 from evote.errors import EvoteError
+from evote.office.box.election_phase import Phase
+from evote.office.documents.record_reader import read_contest_result
 from evote.web._hosting.screens.shown_election import ShownElection
 
 log = logging.getLogger("evote.web")

@@ -6,7 +6,7 @@ from __future__ import annotations
 from collections.abc import Callable, Sequence
 from typing import Any
 
-from evote.manifest.contests import AnyContest
+from evote._core.manifest.contests import AnyContest
 from evote.web._hosting.screens.check_page import has_whole_log, page_settings
 from evote.web._hosting.screens.counting_notices import counting_notices
 from evote.web._hosting.screens.proxy_notices import proxy_notices

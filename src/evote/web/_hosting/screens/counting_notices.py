@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 
-from evote.manifest.model import Election
+from evote._core.manifest.model import Election
 from evote.web._hosting.screens.page_locale import gettext as _
 from evote.web._hosting.screens.page_locale import ngettext
 

@@ -11,9 +11,9 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Literal
 
+from evote._core.record.amendments import Amendment, HoursChange
+from evote._core.record.sealed_election_data import PublicElection
 from evote.office.organiser_api import Office
-from evote.record.amendments import Amendment, HoursChange
-from evote.record.sealed_election_data import PublicElection
 from evote.web._hosting.screens.page_locale import gettext as _
 
 

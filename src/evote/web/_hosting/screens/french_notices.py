@@ -3,8 +3,8 @@
 
 from __future__ import annotations
 
-from evote.manifest.model import Election
-from evote.manifest.regime import guessed_regimes
+from evote._core.manifest.model import Election
+from evote._core.manifest.regime import guessed_regimes
 
 
 def needs_french_notices(election: Election) -> bool:

@@ -8,7 +8,7 @@ from fractions import Fraction
 
 from markupsafe import Markup
 
-from evote.documents.formatting import rounded_percent
+from evote.office.documents.formatting import rounded_percent
 from evote.phrases import Phrase
 from evote.web._hosting.screens.page_locale import active_language, translated
 

@@ -17,8 +17,8 @@ from zoneinfo import ZoneInfo
 
 from markupsafe import Markup
 
-from evote.documents.text_direction import isolated
 from evote.languages import CATALOGUES, Language, translate
+from evote.office.documents.text_direction import isolated
 from evote.phrases import Phrase
 from evote.storage.files import is_file, paths_in
 

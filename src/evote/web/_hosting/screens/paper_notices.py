@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from dataclasses import dataclass
 
-from evote.manifest import PaperVoting
+from evote._core.manifest.timetable import PaperVoting
 from evote.web._hosting.screens.page_locale import gettext as _
 from evote.web._hosting.screens.time_formatting import day, day_and_time, from_timestamp, time_of_day
 

@@ -9,7 +9,12 @@ from functools import cached_property
 from pathlib import PurePath
 from typing import Literal
 
-from evote.documents.question_text import (
+from evote._core.manifest.ballot_options import Option
+from evote._core.manifest.contests import AnyContest
+from evote._core.manifest.questions import Question
+from evote._core.manifest.result_rules import CountsRule, SeatsRule
+from evote.languages import LANGUAGES
+from evote.office.documents.question_text import (
     awards_prize,
     chooses_proposals,
     describe_affiliation,
@@ -19,9 +24,6 @@ from evote.documents.question_text import (
     describe_winning_rule,
     join_sentences,
 )
-from evote.languages import LANGUAGES
-from evote.manifest import CountsRule, Option, Question, SeatsRule
-from evote.manifest.contests import AnyContest
 from evote.web._hosting.screens.page_locale import active_language, ngettext, translated
 from evote.web._hosting.screens.page_locale import gettext as _
 

@@ -12,9 +12,9 @@ from typing import Any, Final, Protocol
 import jinja2
 from markupsafe import Markup
 
-from evote.documents.text_direction import Isolator, isolated
-from evote.manifest.contests import AnyContest, titles_of
-from evote.manifest.model import Election, all_titles
+from evote._core.manifest.contests import AnyContest, titles_of
+from evote._core.manifest.model import Election, all_titles
+from evote.office.documents.text_direction import Isolator, isolated
 from evote.web._hosting.screens import assets, number_formatting, page_locale, question_text, time_formatting
 from evote.web._hosting.screens.voter_contests import VoterContest
 

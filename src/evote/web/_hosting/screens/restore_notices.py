@@ -9,11 +9,11 @@ from __future__ import annotations
 from pathlib import Path
 from typing import Literal
 
-from evote._folder.restore_marker import last_continuation, read_restored, restriction
-from evote._folder.time_note import read_note
-from evote.box.cast_stop import are_casts_stopped
-from evote.protocol.gaps import GapAnswer
-from evote.record.sealed_election_data import PublicElection
+from evote._core.protocol.gaps import GapAnswer
+from evote._core.record.sealed_election_data import PublicElection
+from evote.office.box.cast_stop import are_casts_stopped
+from evote.storage.election.restore_marker import last_continuation, read_restored, restriction
+from evote.storage.election.time_note import read_note
 from evote.storage.files import is_file
 from evote.web._hosting.screens.page_locale import gettext as _
 

@@ -6,10 +6,10 @@ from __future__ import annotations
 from fractions import Fraction
 from typing import Any
 
-from evote.documents.preference_text import describe_order, describe_table, standings
-from evote.documents.profile_chart_geometry import lay_out_profile
-from evote.documents.question_text import percent_in_words
-from evote.documents.record_reader import QuestionResult
+from evote.office.documents.preference_text import describe_order, describe_table, standings
+from evote.office.documents.profile_chart_geometry import lay_out_profile
+from evote.office.documents.question_text import percent_in_words
+from evote.office.documents.record_reader import QuestionResult
 from evote.web._hosting.screens.page_locale import translated
 
 MOST_NAMED_COLUMNS = 7

@@ -11,10 +11,19 @@ from itertools import cycle
 from math import ceil
 from typing import Any
 
-from evote._folder.record_folder import RecordFolder
-from evote.documents.body_totals import contests_by_body, totals_tables, totals_title
-from evote.documents.list_rule_text import describe_excluded_lists
-from evote.documents.outcome_text import (
+from evote._core.manifest.ballot_options import Option
+from evote._core.manifest.contests import AnyContest
+from evote._core.manifest.regime import audience_contests
+from evote._core.manifest.result_rules import AnswerRule, Base, MostVotesRule
+from evote._core.manifest.sealed_manifest import Manifest
+from evote._core.manifest.substitute_contest_pairing import is_proportional
+from evote._core.record.sealed_election_data import PublicElection
+from evote._core.record.tally import AnyOutcome, ListOutcome, QuestionOutcome
+from evote._core.seats.majority_and_motion_results import majority_of, motion_result
+from evote._core.seats.trade_union_vote_shares import union_audience
+from evote.office.documents.body_totals import contests_by_body, totals_tables, totals_title
+from evote.office.documents.list_rule_text import describe_excluded_lists
+from evote.office.documents.outcome_text import (
     decision_thresholds,
     describe_candidate_tie,
     describe_list_ties,
@@ -27,8 +36,12 @@ from evote.documents.outcome_text import (
     valid_votes_label,
     winning_options,
 )
-from evote.documents.paper_results_text import channel_tables, describe_paper_basis, describe_paper_remarks
-from evote.documents.question_text import (
+from evote.office.documents.paper_results_text import (
+    channel_tables,
+    describe_paper_basis,
+    describe_paper_remarks,
+)
+from evote.office.documents.question_text import (
     contest_name,
     describe_strike_out_rule,
     describe_threshold_and_bonus,
@@ -36,25 +49,17 @@ from evote.documents.question_text import (
     join_sentences,
     percent_in_words,
 )
-from evote.documents.record_reader import ContestResult, QuestionResult, read_contest_result
-from evote.documents.substitutes_text import describe_missing_substitutes
-from evote.documents.works_council_results_text import (
+from evote.office.documents.record_reader import ContestResult, QuestionResult, read_contest_result
+from evote.office.documents.substitutes_text import describe_missing_substitutes
+from evote.office.documents.works_council_results_text import (
     audience_title,
     describe_audience_basis,
     describe_mandates,
     full_members_of,
 )
-from evote.manifest import Manifest, MostVotesRule, Option
-from evote.manifest.contests import AnyContest
-from evote.manifest.regime import audience_contests
-from evote.manifest.result_rules import AnswerRule, Base
-from evote.manifest.substitute_contest_pairing import is_proportional
 from evote.phrases import Phrase
-from evote.record.sealed_election_data import PublicElection
-from evote.record.tally import AnyOutcome, ListOutcome, QuestionOutcome
-from evote.seats import motion_result, union_audience
-from evote.seats.majority_and_motion_results import majority_of
-from evote.tables.header import column_letter
+from evote.storage.election.record_folder import RecordFolder
+from evote.storage.tables.header import column_letter
 from evote.web._hosting.screens.number_formatting import hundredths, number, percent_of
 from evote.web._hosting.screens.page_locale import gettext as _
 from evote.web._hosting.screens.page_locale import ngettext, translated

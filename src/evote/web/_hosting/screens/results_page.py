@@ -6,8 +6,8 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import Any
 
-from evote.record import paths
-from evote.record.signed_acts import MinutesAct
+from evote._core.record import paths
+from evote._core.record.signed_acts import MinutesAct
 from evote.web._hosting.screens.page_locale import gettext as _
 from evote.web._hosting.screens.page_locale import language
 from evote.web._hosting.screens.result_view_models import audience_context, contest_context, totals_context

@@ -8,7 +8,7 @@ from math import cos, pi, sin
 
 from markupsafe import Markup
 
-from evote.documents.seat_chart_geometry import MAX_CHART_SEATS, lay_out_seats
+from evote.office.documents.seat_chart_geometry import MAX_CHART_SEATS, lay_out_seats
 
 MAX_WEDGES = 12
 _CENTRE, _OUTER, _INNER = (500, 494), 475, 275

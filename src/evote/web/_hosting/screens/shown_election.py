@@ -8,15 +8,15 @@ from collections.abc import Sequence
 from functools import cached_property
 from typing import Protocol
 
-from evote._folder.record_folder import RecordFolder
+from evote._core.manifest.contests import AnyContest
+from evote._core.manifest.sealed_manifest import Manifest
+from evote._core.record.ballot import Slot
+from evote._core.record.sealed_election_data import PublicElection
 from evote._internal.clock import Clock
-from evote.box import Phase
-from evote.box.attendance_and_turnout import VoterStatus
-from evote.box.proxies import Proxy
-from evote.manifest import Manifest
-from evote.manifest.contests import AnyContest
-from evote.record.ballot import Slot
-from evote.record.sealed_election_data import PublicElection
+from evote.office.box.attendance_and_turnout import VoterStatus
+from evote.office.box.election_phase import Phase
+from evote.office.box.proxies import Proxy
+from evote.storage.election.record_folder import RecordFolder
 from evote.web._hosting.screens.endings import Ending
 from evote.web._hosting.screens.restore_notices import RestoreState
 

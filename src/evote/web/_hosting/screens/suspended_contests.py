@@ -3,8 +3,8 @@
 
 from __future__ import annotations
 
-from evote.record.amendments import ResumeChange, SuspendChange
-from evote.record.sealed_election_data import PublicElection
+from evote._core.record.amendments import ResumeChange, SuspendChange
+from evote._core.record.sealed_election_data import PublicElection
 
 
 def suspension_reasons(public: PublicElection) -> dict[str, str]:

@@ -7,8 +7,7 @@ from dataclasses import dataclass, field
 from datetime import datetime
 
 from evote._internal.clock import Clock, system_clock
-from evote.box import Phase
-from evote.box.election_phase import is_past_grace
+from evote.office.box.election_phase import Phase, is_past_grace
 from evote.web._hosting.page_memo import once_per_page
 from evote.web._hosting.screens.endings import Ending, early_closing_reason
 from evote.web._hosting.screens.paper_notices import PaperNotices

@@ -9,9 +9,9 @@ from contextlib import suppress
 from dataclasses import dataclass
 from functools import cached_property
 
+from evote._core.manifest.contests import AnyContest
+from evote._core.record.amendments import HoursChange
 from evote.errors import NotEligible, NotOpen
-from evote.manifest.contests import AnyContest
-from evote.record.amendments import HoursChange
 from evote.web._hosting.screens.counting_notices import checking_notice
 from evote.web._hosting.screens.shown_election import ShownElection
 from evote.web._hosting.screens.suspended_contests import suspension_reasons

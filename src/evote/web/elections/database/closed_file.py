@@ -12,18 +12,18 @@ from collections.abc import Callable, Iterator, Mapping
 from functools import cached_property
 from typing import Final, NoReturn
 
-from evote._sql_board.named_votes import Superseded, VoteEntry
+from evote._core.manifest.sealed_manifest import Manifest
+from evote._core.record import paths
+from evote._core.record.signed_acts import Closing
 from evote.board.api import context_of
 from evote.board.running import Caller
 from evote.board.tables import LOCK, RECORD, State
 from evote.errors import StateError
-from evote.manifest import Manifest
 from evote.office.archive.purge import closure_delays, two_years_after, verify_time_has_come
 from evote.office.remote.refusal import ExchangeRefusal
 from evote.office.remote.status import ExchangeStatus
 from evote.phrases import Phrase
-from evote.record import paths
-from evote.record.signed_acts import Closing
+from evote.storage.sql_board.named_votes import Superseded, VoteEntry
 from evote.web._board.record_box import RecordBox
 from evote.web._hosting.deliveries import StoredDeliveries
 from evote.web._hosting.notifications import RESULT, Message

@@ -12,21 +12,21 @@ from collections.abc import Callable, Mapping, Sequence
 from contextlib import suppress
 from typing import TYPE_CHECKING
 
-from evote._readers.roll.prepared_roll import PreparedRoll
-from evote._sql_board.api import create_table
-from evote._sql_board.database import Database
-from evote._sql_board.named_votes import Superseded, VoteEntry, VoteRows, read_entry
-from evote._sql_board.row_folder import RowFolder
+from evote._core.manifest.draft import Draft
+from evote._core.record import paths
+from evote._core.record.roll import RegisteredVoter
 from evote.board.features import verify_board_can_hold
 from evote.board.tables import RECORD
 from evote.errors import EvoteError, ParameterError, StateError, StorageError, about_argument
 from evote.languages import using_zone
-from evote.manifest import Draft
 from evote.office.organiser_api import Office
+from evote.office.readers.roll.prepared_roll import PreparedRoll
 from evote.office.remote.stored_state import mark_hosted
-from evote.record import paths
-from evote.record.roll import RegisteredVoter
 from evote.storage.file_location_type import Location, StoragePath
+from evote.storage.sql_board.api import create_table
+from evote.storage.sql_board.database import Database
+from evote.storage.sql_board.named_votes import Superseded, VoteEntry, VoteRows, read_entry
+from evote.storage.sql_board.row_folder import RowFolder
 from evote.web.elections.database.preparation import PreparedVote, roll_bytes
 from evote.web.elections.database.stage import ACCOUNTS, DRAFT, NAMES, ROLL
 from evote.web.elections.trustee_accounts import note_policy, read_accounts

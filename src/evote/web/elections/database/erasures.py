@@ -14,13 +14,13 @@ from contextlib import suppress
 from datetime import date, datetime
 from typing import TYPE_CHECKING, Final, Literal
 
-from evote._sql_board.database import Database
-from evote._sql_board.named_votes import VoteRows
-from evote._sql_board.table import SqlTable
-from evote.encoding.canonical_document_base import Document
-from evote.encoding.fields import Time
+from evote._core.encoding.canonical_document_base import Document
+from evote._core.encoding.fields import Time
 from evote.errors import ParameterError
 from evote.phrases import Phrase
+from evote.storage.sql_board.database import Database
+from evote.storage.sql_board.named_votes import VoteRows
+from evote.storage.sql_board.table import SqlTable
 
 if TYPE_CHECKING:
     from evote.web.elections.database.votes import DatabaseVotes

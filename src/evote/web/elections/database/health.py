@@ -7,8 +7,8 @@ from collections.abc import Callable, Iterator
 from functools import partial
 from typing import TYPE_CHECKING
 
-from evote._sql_board.named_votes import NO_KEY
 from evote.phrases import Phrase
+from evote.storage.sql_board.named_votes import NO_KEY
 from evote.web._hosting.installation import restart_notice
 from evote.web.elections.database.erasures import overdue_erasures
 from evote.web.elections.database.stage import Stage

@@ -5,8 +5,8 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from evote._sql_board.table import SqlTable
 from evote.errors import StateError
+from evote.storage.sql_board.table import SqlTable
 from evote.web._hosting.heartbeat import Heartbeat
 
 if TYPE_CHECKING:

@@ -9,19 +9,19 @@ from __future__ import annotations
 import secrets
 from typing import Literal
 
-from evote._folder.hosting_note import HostingNote, read_hosting_note, write_hosting_note
-from evote._readers.roll.prepared_roll import PreparedRoll
-from evote._sql_board.named_votes import VoteRows
-from evote._sql_board.used_keys import owner_of
 from evote.board.features import verify_board_can_hold
-from evote.box.shared_box_resources import roll_with_units
 from evote.errors import StateError
+from evote.office.box.shared_box_resources import roll_with_units
 from evote.office.organiser_api import Office
+from evote.office.readers.roll.prepared_roll import PreparedRoll
 from evote.office.remote.exchange import Exchange
 from evote.office.remote.snapshot import Snapshot
 from evote.office.remote.submission import report_findings, verify_set_up
 from evote.office.setup.hosting import verify_unsealed
+from evote.storage.election.hosting_note import HostingNote, read_hosting_note, write_hosting_note
 from evote.storage.file_location_type import Location
+from evote.storage.sql_board.named_votes import VoteRows
+from evote.storage.sql_board.used_keys import owner_of
 from evote.web.elections.database import creation
 from evote.web.elections.database.preparation import NewBoard
 from evote.web.elections.database.votes import DatabaseVotes

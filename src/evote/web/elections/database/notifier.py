@@ -12,10 +12,10 @@ from dataclasses import replace
 from functools import partial
 from typing import Final
 
-from evote._sql_board.named_votes import Superseded, VoteRows
 from evote.errors import EvoteError, StorageError
 from evote.office.remote.saved_problems import JobProblems, Problem
 from evote.office.remote.status import ExchangeStatus, alert_of
+from evote.storage.sql_board.named_votes import Superseded, VoteRows
 from evote.web._hosting import job_runner
 from evote.web._hosting.deliveries import StoredDeliveries
 from evote.web._hosting.notifications import Message, problem_messages

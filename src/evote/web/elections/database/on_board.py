@@ -13,20 +13,20 @@ from hashlib import sha256
 from threading import Lock
 from typing import TYPE_CHECKING
 
+from evote._core.manifest.sealed_manifest import Manifest
 from evote._internal.clock import system_clock
-from evote._sql_board.api import SqlBoard, open_board
-from evote._sql_board.named_votes import VoteRows
 from evote.board.api import context_of
 from evote.board.links import linked_ids
 from evote.board.notes import read_notes
 from evote.board.running import Caller
 from evote.board.steps import Pass, run_pass
 from evote.keys.sealed_election import SealedElection
-from evote.manifest import Manifest
 from evote.office.remote.refusal import ExchangeRefusal
 from evote.office.remote.saved_problems import Problem
 from evote.office.remote.snapshot import STATION, RemoteDuty
 from evote.office.remote.status import ExchangeStatus
+from evote.storage.sql_board.api import SqlBoard, open_board
+from evote.storage.sql_board.named_votes import VoteRows
 from evote.web._board.box import BoardBox
 from evote.web._board.exchange import BoardExchange
 from evote.web._board.organiser import BoardOrganiser

@@ -12,16 +12,16 @@ from collections.abc import Callable, Iterator, Sequence
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, ClassVar
 
-from evote._sql_board.named_votes import VoteRows
-from evote._sql_board.row_folder import RowFolder, RowFolders, erase_folder
-from evote._sql_board.used_keys import claim_key, owner_of
+from evote._core.manifest.draft import Draft
+from evote._core.record.ballot import Slot
+from evote._core.record.keys import KEY_ALREADY_USED, Drill, KeyRecord
+from evote._core.record.roll import RegisteredVoter
 from evote.board.features import verify_board_can_hold
 from evote.board.running import Caller
-from evote.box.shared_box_resources import roll_with_units
 from evote.errors import ParameterError, StateError
 from evote.keys.draft_sealing import propose_seal
 from evote.keys.sealed_election import SealedElection, without_attachments
-from evote.manifest import Draft
+from evote.office.box.shared_box_resources import roll_with_units
 from evote.office.ceremony.dealer_key_generation import read_circle
 from evote.office.remote.exchange import Exchange
 from evote.office.remote.host_key import HostKey
@@ -29,10 +29,10 @@ from evote.office.remote.saved_problems import Problem
 from evote.office.remote.snapshot import Snapshot
 from evote.office.remote.status import ExchangeStatus
 from evote.office.setup.validation import read_ceremony
-from evote.record.ballot import Slot
-from evote.record.keys import KEY_ALREADY_USED, Drill, KeyRecord
-from evote.record.roll import RegisteredVoter
 from evote.storage.file_location_type import Location, StoragePath
+from evote.storage.sql_board.named_votes import VoteRows
+from evote.storage.sql_board.row_folder import RowFolder, RowFolders, erase_folder
+from evote.storage.sql_board.used_keys import claim_key, owner_of
 from evote.web._board.handover import first_rows
 from evote.web._hosting.deliveries import StoredDeliveries
 from evote.web._hosting.notifications import Message, alert_messages, trustee_messages

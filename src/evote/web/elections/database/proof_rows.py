@@ -6,7 +6,7 @@ from __future__ import annotations
 from collections.abc import Iterator, MutableMapping
 from contextlib import contextmanager
 
-from evote._sql_board.named_votes import VoteRows
+from evote.storage.sql_board.named_votes import VoteRows
 from evote.web.elections.proof_queue import PREFIX, ProofQueue
 
 

@@ -15,10 +15,10 @@ from threading import Thread
 from typing import TYPE_CHECKING, NoReturn
 
 from evote._internal.clock import system_clock
-from evote._sql_board.named_votes import Superseded, VoteEntry, vote_list
 from evote.errors import EvoteError
 from evote.office.remote.saved_problems import Problem
 from evote.office.remote.status import STEP_FAILED
+from evote.storage.sql_board.named_votes import Superseded, VoteEntry, vote_list
 from evote.web._hosting import job_runner
 from evote.web._hosting.host import describe_failure
 from evote.web._hosting.host_key_checks import OLDER_KEYS_UNUSED

@@ -13,12 +13,12 @@ from typing import BinaryIO, Final
 
 from fastapi import FastAPI
 
+from evote._core.record import paths
+from evote._core.record.sealed_election_data import PublicElection
 from evote.board.running import Caller
 from evote.board.tables import RECORD
-from evote.box import Phase
+from evote.office.box.election_phase import Phase
 from evote.office.remote.saved_problems import Problem
-from evote.record import paths
-from evote.record.sealed_election_data import PublicElection
 from evote.web._board.box import BoardBox
 from evote.web._board.record_box import RecordBox
 from evote.web._board.results import open_archive, record_of, render_results

@@ -16,14 +16,14 @@ from dataclasses import replace
 from functools import cached_property
 from typing import TYPE_CHECKING, Final, TypeVar
 
-from evote._sql_board.leases import Leases
-from evote._sql_board.named_votes import Superseded, VoteEntry, VoteRows
+from evote._core.manifest.draft import Draft
+from evote._core.manifest.model import Election
 from evote.board.running import Caller
 from evote.errors import EvoteError
-from evote.manifest import Draft
-from evote.manifest.model import Election
 from evote.office.remote.saved_problems import JobProblems, Problem
 from evote.office.remote.status import STEP_FAILED, ExchangeStatus, alert_of
+from evote.storage.sql_board.leases import Leases
+from evote.storage.sql_board.named_votes import Superseded, VoteEntry, VoteRows
 from evote.web._board.background_passes import BackgroundPasses
 from evote.web._board.organiser import BoardOrganiser
 from evote.web._hosting.deliveries import StoredDeliveries

@@ -11,17 +11,18 @@ from functools import partial
 from typing import TYPE_CHECKING, NoReturn
 from uuid import UUID
 
+from evote._core.manifest.draft import Draft
+from evote._core.manifest.lot_drawing_model import Drawing
+from evote._core.manifest.timetable import PaperVoting, Timetable
+from evote._core.record.amendments import Amendment
+from evote._core.record.operations_audit_log import Event
 from evote.board.api import Board, context_of
 from evote.board.attendance import attendance_list, voted
 from evote.errors import EvoteError, StateError
 from evote.languages import translate
-from evote.manifest import Draft, PaperVoting, Timetable
-from evote.manifest.lot_drawing_model import Drawing
 from evote.office.remote.decisions import nothing_to_amend_error
 from evote.office.remote.status import ExchangeStatus
 from evote.phrases import Phrase
-from evote.record.amendments import Amendment
-from evote.record.operations_audit_log import Event
 from evote.web._board.organiser import BoardOrganiser
 from evote.web.elections import lots, voter_state
 from evote.web.elections.database import closed_file

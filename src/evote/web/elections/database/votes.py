@@ -15,20 +15,20 @@ from typing import Final, NoReturn
 
 from starlette.types import ASGIApp
 
+from evote._core.manifest.draft import Draft
+from evote._core.protocol.gaps import GAP_SECONDS
+from evote._core.record import paths
 from evote._internal.clock import Clock, system_clock
 from evote._internal.host_process import notice_fork, reset_after_fork
-from evote._readers.roll.prepared_roll import PreparedRoll
-from evote._sql_board.address import checked_address
-from evote._sql_board.database import Database
-from evote._sql_board.named_votes import Superseded, VoteEntry, VoteRows, read_entry, vote_list
-from evote._sql_board.table import ROWS
 from evote.board.running import Caller
 from evote.board.tables import RECORD
 from evote.errors import StateError, WrongFile
-from evote.manifest import Draft
 from evote.office.archive.purge import APPEAL_DAYS
-from evote.protocol.gaps import GAP_SECONDS
-from evote.record import paths
+from evote.office.readers.roll.prepared_roll import PreparedRoll
+from evote.storage.sql_board.address import checked_address
+from evote.storage.sql_board.database import Database
+from evote.storage.sql_board.named_votes import Superseded, VoteEntry, VoteRows, read_entry, vote_list
+from evote.storage.sql_board.table import ROWS
 from evote.web._board.results import record_of
 from evote.web.elections.database import creation, erasures
 from evote.web.elections.database.closed_file import ClosedFile

@@ -13,18 +13,18 @@ from operator import ge
 from pathlib import Path
 from typing import Final
 
-from evote._folder.restore_marker import RestoreOutcome
-from evote.box.shared_box_resources import BoxContext
-from evote.box.stores.connect import read_url, save_locations
-from evote.box.stores.database_locations import database_owner_id, has_database_owner
-from evote.box.stores.old_box import count_box_on_server
-from evote.box.stores.surviving_tables import store_state
 from evote.errors import REFUSALS, CouldNotCheck, StateError
+from evote.office.box.shared_box_resources import BoxContext
+from evote.office.box.stores.connect import read_url, save_locations
+from evote.office.box.stores.database_locations import database_owner_id, has_database_owner
+from evote.office.box.stores.old_box import count_box_on_server
+from evote.office.box.stores.surviving_tables import store_state
 from evote.office.election_snapshot import load_snapshot
 from evote.office.remote.key_changes import has_missed_key_change
 from evote.office.restore import CONTINUING, mark_read_only
 from evote.office.restore_sources import find_sources
 from evote.phrases import Phrase, printable
+from evote.storage.election.restore_marker import RestoreOutcome
 from evote.storage.files import is_folder
 from evote.web._hosting.backup.folders import real_path
 from evote.web._hosting.backup.rehearsal import Rehearsal, Trial

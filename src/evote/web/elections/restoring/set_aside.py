@@ -13,14 +13,14 @@ from contextlib import suppress
 from pathlib import Path
 from typing import Final
 
-from evote._folder.manifest_draft_file import DRAFT_FILE
-from evote.box.stores.ballot_sealing_key import erase_slot_keys_in
-from evote.box.stores.database_locations import has_database_owner
-from evote.box.stores.surviving_tables import database_name, schemas_set_aside
 from evote.errors import EvoteError
+from evote.office.box.stores.ballot_sealing_key import erase_slot_keys_in
+from evote.office.box.stores.database_locations import has_database_owner
+from evote.office.box.stores.surviving_tables import database_name, schemas_set_aside
 from evote.office.remote.server_key import erase_server_key_in
 from evote.office.restore_sources import read_owner
 from evote.phrases import Phrase, printable
+from evote.storage.election.manifest_draft_file import DRAFT_FILE
 from evote.storage.files import (
     exists,
     make_folder,

@@ -13,18 +13,23 @@ from contextlib import ExitStack, contextmanager, suppress
 from pathlib import Path
 from typing import Literal
 
-from evote._folder.lost_ballots import describe_lost_ballots
-from evote._folder.restore_marker import RESTORED_SIZE_FILE, RestoreOutcome, read_restored, restriction
-from evote.box import locks
-from evote.box.election_phase import Phase, phase_of
-from evote.box.stores.database_locations import database_owner_id
-from evote.box.stores.surviving_tables import set_store_aside
 from evote.errors import CouldNotCheck, EvoteError, StateError
+from evote.office.box import locks
+from evote.office.box.election_phase import Phase, phase_of
+from evote.office.box.stores.database_locations import database_owner_id
+from evote.office.box.stores.surviving_tables import set_store_aside
 from evote.office.election_snapshot import load_snapshot
 from evote.office.remote.server_key import renew_code
 from evote.office.remote.stored_state import make_private_folder
 from evote.office.restore import CONTINUING, mark_read_only
 from evote.phrases import Joined, Phrase
+from evote.storage.election.lost_ballots import describe_lost_ballots
+from evote.storage.election.restore_marker import (
+    RESTORED_SIZE_FILE,
+    RestoreOutcome,
+    read_restored,
+    restriction,
+)
 from evote.storage.files import (
     exists,
     hold_lock,

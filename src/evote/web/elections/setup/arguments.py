@@ -7,22 +7,22 @@ from collections.abc import Callable, Iterable, Mapping
 from types import NoneType
 from typing import Any, Final
 
-from evote._folder.record_folder import ElectionFolder
-from evote._readers.roll.columns import ROLL_COLUMNS
-from evote._readers.roll.prepared_roll import PreparedRoll
-from evote._readers.roll.program_rows import ProgramRows
-from evote._readers.roll.reading import read_roll
-from evote._readers.table_input import list_rows
+from evote._core.manifest.draft import Draft
+from evote._core.manifest.validation import undrawn, verify_election
 from evote.errors import REFUSALS, ParameterError, about_argument, verify_type
 from evote.keys.dkg.session_parameters import verify_circle_size
-from evote.manifest import Draft
-from evote.manifest.validation import undrawn, verify_election
 from evote.office.organiser_api import Office
+from evote.office.readers.roll.columns import ROLL_COLUMNS
+from evote.office.readers.roll.prepared_roll import PreparedRoll
+from evote.office.readers.roll.program_rows import ProgramRows
+from evote.office.readers.roll.reading import read_roll
+from evote.office.readers.table_input import list_rows
 from evote.office.remote.exchange import Exchange
 from evote.phrases import Phrase
+from evote.storage.election.record_folder import ElectionFolder
 from evote.storage.file_location_type import Location
 from evote.storage.files import is_file
-from evote.tables.open_questions import verify_answered
+from evote.storage.tables.open_questions import verify_answered
 from evote.web.elections.callbacks import synchronous
 from evote.web.elections.site_settings import SiteSettings, is_name
 

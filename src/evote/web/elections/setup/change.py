@@ -11,19 +11,18 @@ from contextlib import contextmanager
 from dataclasses import dataclass
 from pathlib import Path
 
-from evote._folder.manifest_draft_file import as_version_2
-from evote._folder.replaced_folder import verify_no_known_successor
-from evote._readers.roll.prepared_roll import PreparedRoll
-from evote.box import locks
-from evote.box.proxies import Proxy, read_proxies, write_proxies
-from evote.box.shared_box_resources import BoxContext, roll_with_units
+from evote._core.manifest.contest_sections import keep_sections
+from evote._core.manifest.draft import Draft
+from evote._core.manifest.questions import in_drawn_order
+from evote._core.params import MAX_PROFESSION_BYTES
 from evote.errors import ParameterError, StateError, about_argument
-from evote.manifest import Draft
-from evote.manifest.contest_sections import keep_sections
-from evote.manifest.questions import in_drawn_order
 from evote.notices import collect_notices
+from evote.office.box import locks
+from evote.office.box.proxies import Proxy, read_proxies, write_proxies
+from evote.office.box.shared_box_resources import BoxContext, roll_with_units
 from evote.office.lots.in_progress_drawing_files import FOLDER as DRAWINGS
 from evote.office.organiser_api import Office
+from evote.office.readers.roll.prepared_roll import PreparedRoll
 from evote.office.remote import key_meeting, submission
 from evote.office.remote.decisions import verify_texts
 from evote.office.remote.exchange import Exchange
@@ -33,7 +32,8 @@ from evote.office.setup.candidate_list_editing import profession_files
 from evote.office.setup.first_round_winners import FIRST_ROUND_FILE
 from evote.office.setup.open_questions import carry_questions, read_questions
 from evote.office.setup.weight_consent import carry_consent
-from evote.params import MAX_PROFESSION_BYTES
+from evote.storage.election.manifest_draft_file import as_version_2
+from evote.storage.election.replaced_folder import verify_no_known_successor
 from evote.storage.file_location_type import Location
 from evote.storage.files import is_file, is_folder, paths_in, read_bounded, write_durably
 from evote.web.elections.meeting_choices import choices_after_change

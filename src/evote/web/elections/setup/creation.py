@@ -7,8 +7,8 @@ from collections.abc import Iterator, Mapping
 from contextlib import contextmanager
 from pathlib import Path
 
-from evote.box.stores.database_locations import has_database_owner, prefer_own_schemas
-from evote.manifest import Draft
+from evote._core.manifest.draft import Draft
+from evote.office.box.stores.database_locations import has_database_owner, prefer_own_schemas
 from evote.office.organiser_api import Office
 from evote.office.remote.stored_state import mark_hosted
 from evote.storage.files import exists, make_folder, move, remove_tree, storing

@@ -6,11 +6,11 @@ from __future__ import annotations
 from datetime import datetime
 from pathlib import Path
 
-from evote.encoding.times import posix_seconds
+from evote._core.encoding.times import posix_seconds
+from evote._core.manifest.draft import Draft
+from evote._core.manifest.validation import verify_election
 from evote.errors import about_argument
 from evote.languages import using_zone
-from evote.manifest import Draft
-from evote.manifest.validation import verify_election
 from evote.office.setup.civil_service_drafts import with_hours
 from evote.office.setup.second_round import plan_second_round
 from evote.web.elections.settings import Settings

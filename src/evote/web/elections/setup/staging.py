@@ -8,9 +8,9 @@ from collections.abc import Iterator
 from contextlib import contextmanager, suppress
 from pathlib import Path
 
-from evote.box.stores.schema_removal import drop_shared_stores
 from evote.errors import EvoteError
 from evote.languages import using_zone
+from evote.office.box.stores.schema_removal import drop_shared_stores
 from evote.office.remote.stored_state import read_state
 from evote.phrases import Phrase
 from evote.storage.files import hold_lock, is_folder, make_folder, paths_in, remove_tree, storing, try_lock

@@ -1,0 +1,173 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""A participant's dialogue in the key meeting on a server: consent, the number, and new attempts.
+
+Spec: RMT-1, RMT-3, RMT-4
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from contextlib import suppress
+from dataclasses import dataclass, field
+from pathlib import Path
+from typing import Final
+
+from evote._core.record.key_share import KeyShareSecret
+from evote._core.record.keys import KeyRecord
+from evote.errors import REFUSALS, CouldNotCheck, ParameterError
+from evote.keys.dkg.messages import OPENING_ROUND
+from evote.keys.dkg.participant import DkgParticipant
+from evote.keys.dkg.session_parameters import Invitation
+from evote.keys.dkg.short_authentication_string import format_number
+from evote.office.ceremony.dkg_runner import AttemptAborted, await_invitation
+from evote.office.ceremony.dkg_transport import TransportUnavailable, attempt_name
+from evote.office.documents.bureau_members_text import describe_quorum
+from evote.office.remote_client.key_meeting import KeyMeeting, seat_of
+from evote.office.remote_client.relay_transport import ServerRelay
+from evote.office.remote_client.remote_election import RemoteElection
+from evote.office.remote_client.server_state import RemoteState
+from evote.office.trustee.api import Trustee
+from evote.office.wizard import dkg_steps
+from evote.office.wizard.prompts import ask, confirm, show_failure, tell, tell_each
+from evote.office.wizard.runner import QuitSession
+from evote.office.wizard.ui import current_ui
+from evote.phrases import Phrase
+
+POLL_SECONDS: Final = 1.0
+_LEFT: Final = Phrase("This attempt is over: the chair starts a new one, and then everybody joins again.")
+
+
+@dataclass(frozen=True, slots=True)
+class MadeKey:
+    """A key that this participant has helped to make, with their opened share; an observer has none."""
+
+    attempt: str
+    keys: KeyRecord
+    trustee: Trustee[Path] | None
+
+
+@dataclass(slots=True)
+class KeyMeetingDialogue:
+    """Takes a participant through the key meeting, attempt after attempt, each only with their consent.
+
+    Attributes:
+        copy: The participant's copy of the election.
+        keep_share: Stores a trustee's share, given their id, and reopens it; only then do they sign for the key.
+    """
+
+    election: RemoteElection
+    copy: Path
+    keep_share: Callable[[Invitation, KeyRecord, str, KeyShareSecret], Trustee[Path]]
+    _spent: set[str] = field(default_factory=set)
+
+    def run(self, *, again: bool = False) -> MadeKey | None:
+        """Return the key, or None if the meeting has ended otherwise. With `again`, the chair first starts again."""
+        relay = ServerRelay(self.election)
+        if again:
+            relay.start_again()
+        while (state := self.election.state()).meeting == "online":
+            with dkg_steps.wait_indicator() as wait:
+                invitation = await_invitation(relay, wait)
+            index = seat_of(invitation, state.you)
+            if self._is_spent(relay, invitation, index):
+                self._replace_attempt(relay, state, is_chair=index == 1)
+                continue
+            self._ask_consent(invitation, index)
+            self._spent.add(attempt_name(invitation))
+            try:
+                return self._attempt(KeyMeeting(relay, DkgParticipant(invitation, index)), invitation, index)
+            except REFUSALS as error:
+                show_failure(error)
+        return None
+
+    def _is_spent(self, relay: ServerRelay, invitation: Invitation, index: int) -> bool:
+        """Tell whether an attempt can no longer be joined: this seat has posted, or somebody has refused."""
+        name = attempt_name(invitation)
+        if name in self._spent:
+            return True
+        with suppress(TransportUnavailable):  # joining will show it
+            if index in relay.senders(name, 1):
+                tell(
+                    "Somebody has already joined this attempt as {name}. If that was not you, tell the organiser: "
+                    "your link is in other hands.",
+                    name=invitation.name(index),
+                )
+                return True
+            return bool(relay.senders(name, OPENING_ROUND))
+        return False
+
+    def _replace_attempt(self, relay: ServerRelay, state: RemoteState, *, is_chair: bool) -> None:
+        """Let the chair start a new attempt; anybody else waits for that."""
+        if is_chair:
+            if not confirm("This attempt cannot go on. Start a new one, for everybody?"):
+                raise QuitSession
+            relay.start_again()
+            return
+        with dkg_steps.wait_indicator(POLL_SECONDS) as wait:
+            while True:
+                wait(Phrase("Waiting for the chair to start a new attempt"))
+                with suppress(CouldNotCheck):
+                    now = self.election.state()
+                    if (now.meeting, now.attempt) != (state.meeting, state.attempt):
+                        return
+
+    def _ask_consent(self, invitation: Invitation, index: int) -> None:
+        description = Phrase(
+            "You take part as {name}. Be on a call with all the others, and keep this window open until the key is "
+            "made; allow half an hour.",
+            name=invitation.name(index),
+        )
+        current_ui().begin_step(Phrase("Making the key"), description, invitation.mode, ())
+        dkg_steps.show_trust_assumptions(invitation)
+        tell("Needed to decrypt: {quorum}.", quorum=describe_quorum(invitation.policy))
+        if not confirm("Do you agree?"):
+            raise QuitSession
+
+    def _attempt(self, meeting: KeyMeeting, invitation: Invitation, index: int) -> MadeKey:
+        person = invitation.participants[index - 1]
+        try:
+            with dkg_steps.on_interrupt(_LEFT), dkg_steps.blame_on_abort(self.copy, is_offline=False):
+                with dkg_steps.wait_indicator() as wait:
+                    meeting.begin(wait)
+                _compare_number(meeting, invitation)
+                with dkg_steps.wait_indicator() as wait:
+                    keys, secret = meeting.search(wait)
+                trustee = self.keep_share(invitation, keys, person.trustee, secret) if secret else None
+        except BaseException:
+            meeting.abandon()
+            raise
+        try:
+            with dkg_steps.wait_indicator() as wait:
+                meeting.finish(wait)
+        except AttemptAborted as aborted:
+            raise aborted.error from None
+        tell("The key is made, and everybody has signed for it.")
+        dkg_steps.advise_restart()
+        return MadeKey(attempt_name(invitation), keys, trustee)
+
+
+def _compare_number(meeting: KeyMeeting, invitation: Invitation) -> None:
+    """Take a participant through steps 4 to 6 of RMT-3; raise `ProtocolError` if they hear another number."""
+    description = Phrase(
+        "This shows that nobody stands between you and the others. If a second number is ever read out, even as a "
+        "correction, answer no: everybody then starts again."
+    )
+    current_ui().begin_step(Phrase("Comparing the number"), description, invitation.mode, ())
+    if meeting.is_chair:
+        tell("Read this number to everybody at once. Each of the others then reads it back:")
+    else:
+        while True:
+            try:
+                meeting.enter_number(
+                    ask(Phrase("Type the number that {name} reads out:", name=invitation.name(1)))
+                )
+                break
+            except ParameterError as error:
+                tell(error.phrase)
+        tell("It is this machine's number too. Read it back to everybody:")
+    tell_each([format_number(meeting.number)])
+    for index in tuple(meeting.unconfirmed):
+        question = Phrase(
+            "Have you heard {name} read out this number, and no other?", name=invitation.name(index)
+        )
+        meeting.confirm(index, is_same=confirm(question))

@@ -1,0 +1,210 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The votes of `Elections` in a database: their list, their keys, and their encrypted rows.
+
+Each vote has a random key, which encrypts all that could name a voter, and is stored under the site's keys. Its rows
+have the origin `vote NAME`, which no election can have, in four parts:
+
+    vote       key/ID: the vote key under a site key. Under the vote key: secret, roll, names, draft, accounts, and
+               during the preparation index and file/…. In clear: what was notified, and the last failure.
+    private    the lock and the leases, and the board's private table
+    public     the board's public table
+    results    the minutes and tables, once the record has been verified
+
+Spec: BBD-20, BBD-21
+"""
+
+from __future__ import annotations
+
+import secrets
+from collections.abc import Iterator, Sequence
+from contextlib import contextmanager, suppress
+from functools import cached_property
+from typing import Final, Literal
+
+from evote._core.crypto.key_wrapping import WrappingKey
+from evote._core.encoding.canonical_document_base import Document
+from evote._core.encoding.fields import Bytes, Digest, Time
+from evote.board.tables import LOCK, damaged_row
+from evote.errors import CouldNotCheck, EncodingError, StorageError, WrongFile
+from evote.phrases import Phrase
+from evote.storage.sql_board.database import Database
+from evote.storage.sql_board.table import SqlTable
+
+_KEY: Final = "key/"
+NO_KEY: Final = Phrase(
+    "No key of this site opens the vote. Set EVOTE_KEY to the key that last did, or add that key after a comma."
+)
+
+
+class VoteEntry(Document):
+    """What the list of votes says of one, in clear.
+
+    Attributes:
+        id: Random, to tell apart the votes that have had one name.
+        stage: The key is being made, the vote has its board, or its file is closed.
+        handover: Random. A database that is put back to the preparation gets a second board, with another secret.
+        closes: The planned closing time.
+        source: For a hosted folder, the random mark in its note.
+        is_settled: Whether the scheduler has nothing left to do.
+        asks_destruction: Whether `close_file` has asked the trustees to destroy their shares.
+        abandoned: Once the file is closed, the reason for which the vote was abandoned.
+    """
+
+    type: Literal["evote/named-vote"] = "evote/named-vote"
+    version: Literal[1] = 1
+    id: Digest
+    stage: Literal["preparation", "board", "closed"]
+    handover: Bytes = b""
+    mode: Literal["TEST", "REAL"]
+    closes: Time
+    source: Bytes = b""
+    is_settled: bool = False
+    asks_destruction: bool = False
+    abandoned: str = ""
+
+    def is_same_stage(self, other: VoteEntry) -> bool:
+        """Tell whether what a process has opened under this entry holds under the other."""
+        return (self.id, self.stage, self.handover) == (other.id, other.stage, other.handover)
+
+
+class Superseded(CouldNotCheck):
+    """Another process has moved a vote to its next stage, replaced it or deleted it."""
+
+    def __init__(self) -> None:
+        super().__init__(Phrase("This vote has just changed; try again."), check="BRD-17")
+
+
+def vote_list(database: Database) -> SqlTable:
+    """Return the entries by name. Each is written only under its vote's lock."""
+    return SqlTable(database, "", "votes")
+
+
+def read_entry(database: Database, name: str) -> VoteEntry | None:
+    """Return a vote's entry, if there is such a vote."""
+    data = vote_list(database).get(name)
+    try:
+        return None if data is None else VoteEntry.from_bytes(data)
+    except EncodingError:
+        raise CouldNotCheck(
+            "The list of votes is damaged, or a later release of evote has written it.", check="BBD-20"
+        ) from None
+
+
+class VoteRows:
+    """The rows of one vote at one stage. Threads can share it.
+
+    Attributes:
+        entry: As it was when the vote was opened. Only `id`, `stage` and `handover` are sure to be current.
+        plain: The part `vote`.
+    """
+
+    def __init__(
+        self, database: Database, name: str, entry: VoteEntry, site_keys: Sequence[WrappingKey]
+    ) -> None:
+        self.database = database
+        self.name = name
+        self.entry = entry
+        self.origin = f"vote {name}"
+        self.plain = SqlTable(database, self.origin, "vote")
+        self.private = SqlTable(database, self.origin, "private")
+        self.public = SqlTable(database, self.origin, "public")
+        self.results = SqlTable(database, self.origin, "results")
+        self._site_keys = site_keys
+
+    @contextmanager
+    def locked(self, *, at_any_stage: bool = False) -> Iterator[VoteEntry]:
+        """Hold the lock that the board uses too, in a transaction, and yield the entry; or raise `Superseded`."""
+        with self.database.begin():
+            try:
+                self.private[LOCK] = secrets.token_bytes(8)
+            except WrongFile:
+                raise Superseded from None
+            yield self.current_entry(at_any_stage=at_any_stage)
+
+    def current_entry(self, *, at_any_stage: bool = False) -> VoteEntry:
+        """Read the entry again; raise `Superseded` unless it is this vote's, at this stage."""
+        entry = read_entry(self.database, self.name)
+        if entry is None or not (
+            entry.id == self.entry.id if at_any_stage else entry.is_same_stage(self.entry)
+        ):
+            raise Superseded
+        return entry
+
+    def write_entry(self, entry: VoteEntry) -> None:
+        """Replace the entry; the caller holds the lock."""
+        vote_list(self.database)[self.name] = entry.to_bytes()
+
+    def begin(self) -> None:
+        """Take the name, and store a new vote key, in the caller's transaction. The primary key stops a rival."""
+        self.private.insert(LOCK, b"")
+        vote_list(self.database).insert(self.name, self.entry.to_bytes())
+        self._store_key(self.key)
+
+    def delete(self) -> None:
+        """Delete every row, and free the name; the caller holds the lock."""
+        for table in (self.plain, self.public, self.results, self.private):
+            table.delete_all(table.names(""))
+        del vote_list(self.database)[self.name]
+
+    # The vote key
+
+    def generate_key(self) -> None:
+        """Make the key of a vote that is not stored yet."""
+        self.key = WrappingKey(secrets.token_bytes(32))
+
+    @cached_property
+    def key(self) -> WrappingKey:
+        """The vote key. Read it before you take the lock, since it may have to be stored under the newest site key."""
+        for site_key in self._site_keys:
+            row = _KEY + site_key.id
+            if (stored := self.plain.get(row)) is None:
+                continue
+            if (secret := site_key.decrypt(stored, self._purpose(row))) is None:
+                self.current_entry()
+                raise damaged_row(row)
+            if site_key is not self._site_keys[0]:
+                with suppress(StorageError):  # the scheduler tries again
+                    self._add_newest_key(WrappingKey(secret))
+            return WrappingKey(secret)
+        self.current_entry()
+        raise CouldNotCheck(NO_KEY, check="BBD-21")
+
+    def has_site_key(self) -> bool:
+        """Tell whether the vote key is stored under any key that this site has."""
+        return not set(self.key_ids()).isdisjoint(key.id for key in self._site_keys)
+
+    def renew_key(self) -> None:
+        """Store the vote key under the newest site key, unless it is. The older rows stay, for workers that lag."""
+        key = self.key
+        if self._site_keys[0].id not in self.key_ids():
+            self._add_newest_key(key)
+
+    def _add_newest_key(self, key: WrappingKey) -> None:
+        with self.locked():  # which refuses after an erasure
+            self._store_key(key)
+
+    def _store_key(self, key: WrappingKey) -> None:
+        newest = self._site_keys[0]
+        self.plain[_KEY + newest.id] = newest.encrypt(key.secret, self._purpose(_KEY + newest.id))
+
+    def key_ids(self) -> list[str]:
+        """Return the ids of all the site keys under which the vote key is, and so any backup may hold it."""
+        return [row.removeprefix(_KEY) for row in self.plain.names(_KEY)]
+
+    # Encrypted rows
+
+    def read(self, row: str) -> bytes:
+        """Return an encrypted row that the vote must have at this stage."""
+        stored = self.plain.get(row)
+        data = None if stored is None else self.key.decrypt(stored, self._purpose(row))
+        if data is None:
+            self.current_entry()
+            raise damaged_row(row)
+        return data
+
+    def write(self, row: str, data: bytes) -> None:
+        """Encrypt and store a row; the caller holds the lock."""
+        self.plain[row] = self.key.encrypt(data, self._purpose(row))
+
+    def _purpose(self, row: str) -> bytes:
+        return b"evote/vote-row\0%s\0%s\0%s" % (self.name.encode(), row.encode(), self.entry.id)

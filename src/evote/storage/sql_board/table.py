@@ -1,0 +1,229 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The table `evote_board`, in which each election has its public and its private rows.
+
+A long row is cut into pieces. The first has the number 0, and the numbers of the others go up from a checksum of the
+whole row. So a reader who fetches one piece at a time finds none of a row that has been replaced meanwhile.
+
+Spec: BBD-11
+"""
+
+from __future__ import annotations
+
+import re
+import sys
+from collections import defaultdict
+from collections.abc import Collection, ItemsView, Iterator, MutableMapping, Sequence
+from typing import Any, BinaryIO, Final
+from zlib import crc32
+
+import sqlalchemy as sa
+from sqlalchemy.dialects.mysql import MEDIUMBLOB, VARCHAR
+
+from evote._internal.joined_file import join_parts
+from evote.board.tables import LOCK, STATE
+from evote.board.transactions import changed_row_error
+from evote.errors import StorageError, WrongFile
+from evote.storage.sql_board.database import TABLE, Database
+from evote.storage.sql_board.shared_files import SharedFiles
+
+_PIECE_BYTES: Final = 1 << 20  # a bundle of ballots can be longer than MariaDB's longest statement
+_CHECKSUMS: Final = 1 << 30  # the column has 31 bits
+_NAMES_AT_ONCE: Final = 900  # older SQLite takes 999 parameters
+
+
+def _text(length: int) -> sa.types.TypeEngine[str]:
+    """Return a type that compares code points. MariaDB's default ignores case, and PostgreSQL's finds no prefix."""
+    return (
+        sa.String(length)
+        .with_variant(VARCHAR(length, charset="utf8mb4", collation="utf8mb4_bin"), "mysql")
+        .with_variant(sa.String(length, collation="C"), "postgresql")
+    )
+
+
+ROWS: Final = sa.Table(
+    TABLE,
+    sa.MetaData(),
+    sa.Column("origin", _text(200), primary_key=True),
+    sa.Column("part", _text(7), primary_key=True),
+    sa.Column("name", _text(300), primary_key=True),
+    sa.Column("piece", sa.Integer, primary_key=True, autoincrement=False),
+    sa.Column("data", sa.LargeBinary().with_variant(MEDIUMBLOB(), "mysql"), nullable=False),
+    mysql_engine="InnoDB",
+)
+
+# Built once, since building a statement takes longer than running it.
+_OF_PART: Final = (ROWS.c.origin == sa.bindparam("of_origin"), ROWS.c.part == sa.bindparam("of_part"))
+_OF_NAME: Final = (*_OF_PART, ROWS.c.name == sa.bindparam("of_name"))
+_GET: Final = sa.select(ROWS.c.data).where(*_OF_NAME).order_by(ROWS.c.piece)
+_HAS: Final = sa.select(ROWS.c.piece).where(*_OF_NAME, ROWS.c.piece == 0)
+_NAMES: Final = sa.select(ROWS.c.name).where(*_OF_PART, ROWS.c.piece == 0)
+_ALL: Final = sa.select(ROWS.c.name, ROWS.c.data).where(*_OF_PART).order_by(ROWS.c.name, ROWS.c.piece)
+_UPDATE: Final = sa.update(ROWS).where(*_OF_NAME).values(data=sa.bindparam("new"))
+_DELETE: Final = sa.delete(ROWS).where(*_OF_NAME)
+_DELETE_ALL: Final = sa.delete(ROWS).where(*_OF_PART, ROWS.c.name.in_(sa.bindparam("names", expanding=True)))
+_DELETE_ARRAY: Final = sa.delete(ROWS).where(
+    *_OF_PART, ROWS.c.name == sa.any_(sa.bindparam("names", type_=sa.ARRAY(sa.Text)))
+)
+_PRESENT: Final = _NAMES.where(ROWS.c.name.in_(sa.bindparam("names", expanding=True)))
+_PIECES: Final = sa.select(ROWS.c.piece).where(*_OF_NAME).order_by(ROWS.c.piece)
+_LENGTH: Final = sa.select(sa.func.length(ROWS.c.data)).where(*_OF_NAME, ROWS.c.piece == sa.bindparam("last"))
+_PIECE: Final = sa.select(ROWS.c.data).where(
+    *_OF_NAME,
+    ROWS.c.piece == sa.bindparam("wanted"),
+    # Every row has a piece 0, so only the last one's number tells whether it is still the same row.
+    sa.exists(sa.select(ROWS.c.piece).where(*_OF_NAME, ROWS.c.piece == sa.bindparam("last")).correlate(None)),
+)
+_INSERT: Final = sa.insert(ROWS)
+
+
+class _ByPrefix:
+    """The queries for the rows whose names meet a condition."""
+
+    def __init__(self, condition: sa.ColumnElement[bool]) -> None:
+        self.names = _NAMES.where(condition)
+        self.rows = _ALL.where(condition)
+        # MariaDB reads a piece to tell its length, so it is asked only for each row's last one.
+        ends = (
+            sa.select(ROWS.c.name, sa.func.count().label("pieces"), sa.func.max(ROWS.c.piece).label("last"))
+            .where(*_OF_PART, condition)
+            .group_by(ROWS.c.name)
+            .subquery()
+        )
+        length = sa.select(sa.func.length(ROWS.c.data)).where(
+            *_OF_PART, ROWS.c.name == ends.c.name, ROWS.c.piece == ends.c.last
+        )
+        self.sizes = sa.select(ends.c.name, ends.c.pieces, length.scalar_subquery())
+
+
+# A server makes a range of a pattern only where its collation allows. SQLite's LIKE ignores case.
+_LIKE: Final = _ByPrefix(ROWS.c.name.like(sa.bindparam("pattern"), escape="!"))
+_BETWEEN: Final = _ByPrefix(ROWS.c.name.between(sa.bindparam("first"), sa.bindparam("last")))
+
+
+class SqlTable(MutableMapping[str, bytes]):
+    """One part of an election's rows. It is written only under the board's lock, so plain statements suffice."""
+
+    def __init__(self, database: Database, origin: str, part: str) -> None:
+        self._database = database
+        self._origin = origin
+        self._part = part
+        self._where = {"of_origin": origin, "of_part": part}
+        self._downloads = SharedFiles()
+
+    def __getitem__(self, name: str) -> bytes:
+        pieces = self._database.read(_GET, {**self._where, "of_name": name})
+        if pieces:
+            return b"".join(data for (data,) in pieces)
+        if self._part == "private" and name == STATE:  # or the board would begin the election again
+            raise no_board_error(self._origin)
+        raise KeyError(name)
+
+    def __contains__(self, name: object) -> bool:
+        return bool(self._database.read(_HAS, {**self._where, "of_name": name}))
+
+    def __setitem__(self, name: str, data: bytes) -> None:
+        if name == LOCK:  # the other writers wait for an update, but would not find a row that is deleted
+            if not self._database.write(_UPDATE, {**self._where, "of_name": name, "new": data}):
+                raise no_board_error(self._origin)
+            return
+        del self[name]
+        self.insert(name, data)
+
+    def insert(self, name: str, data: bytes) -> None:
+        """Add a row; the database refuses one that it has."""
+        key = {"origin": self._origin, "part": self._part, "name": name}
+        checksum = crc32(data) % _CHECKSUMS
+        for index, start in enumerate(range(0, max(len(data), 1), _PIECE_BYTES)):
+            piece = checksum + index if index else 0
+            self._database.write(_INSERT, {**key, "piece": piece, "data": data[start : start + _PIECE_BYTES]})
+
+    def __delitem__(self, name: str) -> None:
+        self._database.write(_DELETE, {**self._where, "of_name": name})
+
+    def delete_all(self, names: Collection[str]) -> None:
+        """Delete those of these rows that exist, in few statements."""
+        ordered = sorted(names)
+        if (
+            ordered and self._database.is_postgresql
+        ):  # with old statistics, each statement reads the whole part
+            self._database.write(_DELETE_ARRAY, {**self._where, "names": ordered})
+            return
+        for start in range(0, len(ordered), _NAMES_AT_ONCE):
+            self._database.write(
+                _DELETE_ALL, {**self._where, "names": ordered[start : start + _NAMES_AT_ONCE]}
+            )
+
+    def names(self, prefix: str) -> list[str]:
+        """Return the whole names that begin with a prefix, sorted."""
+        queries, values = self._by_prefix(prefix)
+        return sorted(name for (name,) in self._database.read(queries.names, values))
+
+    def rows(self, prefix: str) -> dict[str, bytes]:
+        """Return those rows from one query, which reads them in the order of their names."""
+        queries, values = self._by_prefix(prefix)
+        return _joined(self._database.read(queries.rows, values))
+
+    def sizes(self, prefix: str) -> dict[str, int]:
+        """Return their lengths, in that order, without fetching them."""
+        queries, values = self._by_prefix(prefix)
+        found = sorted(map(tuple, self._database.read(queries.sizes, values)))
+        return {name: (pieces - 1) * _PIECE_BYTES + last for name, pieces, last in found}
+
+    def _by_prefix(self, prefix: str) -> tuple[_ByPrefix, dict[str, str]]:
+        if self._database.is_sqlite:
+            return _BETWEEN, {**self._where, "first": prefix, "last": prefix + chr(sys.maxunicode)}
+        return _LIKE, {**self._where, "pattern": re.sub("[!%_]", r"!\g<0>", prefix) + "%"}
+
+    def present(self, names: Collection[str]) -> set[str]:
+        """Return those of a few names that exist, from one query."""
+        return {name for (name,) in self._database.read(_PRESENT, {**self._where, "names": sorted(names)})}
+
+    def open(self, name: str) -> BinaryIO:
+        """Open a row as a seekable file, which holds one piece at a time, and no connection between two.
+
+        Raises `KeyError` if there is none. Reading raises `CouldNotCheck` if the row has changed or gone since.
+        """
+        row = {**self._where, "of_name": name}
+        pieces = [piece for (piece,) in self._database.read(_PIECES, row)]
+        if not pieces:
+            raise KeyError(name)
+        if len(pieces) == 1:
+            return self._downloads.open(name, self[name])
+
+        def fetch(query: sa.Executable, **values: int) -> Any:
+            found = self._database.read(query, {**row, "last": pieces[-1], **values})
+            if not found:
+                raise changed_row_error(name)
+            return found[0][0]
+
+        def open_piece(index: int) -> BinaryIO:
+            return self._downloads.open(f"{name} {index}", fetch(_PIECE, wanted=pieces[index]))
+
+        sizes = [_PIECE_BYTES] * (len(pieces) - 1) + [fetch(_LENGTH)]
+        return join_parts(sizes, open_piece)
+
+    def __iter__(self) -> Iterator[str]:
+        return (name for (name,) in self._database.read(_NAMES, self._where))
+
+    def __len__(self) -> int:
+        return len(self._database.read(_NAMES, self._where))
+
+    def items(self) -> ItemsView[str, bytes]:
+        """Return all rows from one query, so that they are of one moment."""
+        return _joined(self._database.read(_ALL, self._where)).items()
+
+
+def _joined(pieces: Sequence[Sequence[Any]]) -> dict[str, bytes]:
+    by_name: defaultdict[str, list[bytes]] = defaultdict(list)
+    for name, data in pieces:
+        by_name[name].append(data)
+    return {name: b"".join(parts) for name, parts in by_name.items()}
+
+
+def no_board_error(origin: str) -> StorageError:
+    """Return the error for a database that lacks an election."""
+    return WrongFile(
+        "This database has no board of {origin}. Correct its address; only SqlBoard.create makes a board.",
+        origin=origin,
+        check="BBD-11",
+    )

@@ -1,0 +1,134 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Decoding a table's text, and asking about an encoding that was guessed.
+
+Spec: ANS-6, BOX-24
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Collection, Iterable
+from contextlib import suppress
+from itertools import islice
+from typing import Final
+
+from evote._core.encoding.text_decoding import CODE_PAGES, Decoded, decode
+from evote.notices import notice, plain_notice
+from evote.phrases import Phrase, printable
+from evote.storage.tables.formats.sheet import Unreadable
+from evote.storage.tables.open_questions import OpenQuestion
+
+_FRENCH_SIGNS: Final = frozenset("àâäçéèêëîïôöùûüÿœ«»“”‘’–—…°€")
+_ASCII: Final = bytes(range(128))
+_NAMES_SHOWN: Final = 3
+_MAX_LENGTH: Final = 60
+_MAX_SAMPLES: Final = 1000
+
+
+def decode_table(data: bytes, named: str) -> Decoded:
+    """Decode a table as `decode` does; raise `Unreadable` if that fails."""
+    try:
+        return decode(data, named)
+    except LookupError:
+        raise Unreadable(
+            Phrase("{name!r} is no encoding; name one such as cp1252 or cp1250", name=named[:_MAX_LENGTH])
+        ) from None
+    except UnicodeDecodeError as error:
+        line = error.object.count(b"\n", 0, error.start) + 1
+        if named:
+            reason = Phrase("line {line}: not {encoding}; name another encoding", line=line, encoding=named)
+        else:
+            reason = Phrase("line {line}: not UTF-8; in the spreadsheet, save it as 'CSV UTF-8'", line=line)
+        raise Unreadable(reason) from None
+
+
+def note_windows_1252(text: str) -> None:
+    """Show accents of a file that was read as Windows-1252, which is not asked about, and yet may be wrong."""
+    signs = {
+        sign for sign in text.encode("cp1252").translate(None, _ASCII).decode("cp1252") if sign.isprintable()
+    }
+    if not (unusual := "".join(sign for sign in signs if sign.lower() not in _FRENCH_SIGNS)):
+        plain_notice(_read_as_windows_1252(" ".join(sorted(signs))))
+        return
+    # By itself a wrong letter looks harmless, unlike «Vìra».
+    words = re.finditer(rf"\b\w{{0,30}}[{unusual}]\w{{0,30}}|[{unusual}]", text)
+    samples = _most_telling({frozenset([word[0]]): word[0] for word in islice(words, _MAX_SAMPLES)})
+    notice("{remark}", remark=_read_as_windows_1252(_shown(samples)))
+
+
+def _read_as_windows_1252(accents: str) -> Phrase:
+    return Phrase(
+        "The file was read as {encoding}, with these accents: {signs}. If they are wrong, save it as "
+        "'CSV UTF-8' and load it again.",
+        encoding="Windows-1252",
+        signs=accents,
+    )
+
+
+def question_on_guess(
+    encoding: str, rows: Iterable[list[str]], name_places: Collection[int], above: Iterable[str]
+) -> OpenQuestion:
+    """Ask whether a guessed encoding is right, by three names with accents, or else by other cells.
+
+    The lines `above` the rows, such as the headings, may have the only accents.
+    """
+    names: dict[frozenset[str], str] = {}
+    others: dict[frozenset[str], str] = {}
+    for cells in rows:
+        _add_sample(names, " ".join(cell for place, cell in enumerate(cells) if place in name_places))
+        if not names:
+            for cell in cells:
+                _add_sample(others, cell)
+    for line in above:
+        _add_sample(others, line)
+    samples = _most_telling(names or others)
+    return OpenQuestion(
+        "encoding",
+        Phrase(
+            "The file does not say how its accents are encoded. Read as {encoding}, it has “{samples}”. Is that "
+            "spelt correctly?",
+            encoding=encoding,
+            samples=_shown(samples),
+        ),
+        Phrase(
+            'If so, import it again with --encoding {encoding}, or in Python with TableReader(encoding="{encoding}"). '
+            "If not, name another encoding there, or save the file as 'CSV UTF-8'.",
+            encoding=encoding,
+        ),
+        values=(encoding, *samples),
+    )
+
+
+def spellings(question: OpenQuestion) -> dict[str, str]:
+    """Return the question's names as each code page reads them, the guess first. People know names, not encodings."""
+    guess, *samples = question.values
+    found = {}
+    for encoding in (guess, *CODE_PAGES):
+        with suppress(UnicodeError):
+            found[encoding] = _shown(sample.encode(guess).decode(encoding) for sample in samples)
+    return found
+
+
+def _shown(samples: Iterable[str]) -> str:
+    return printable(", ".join(" ".join(sample.split()) for sample in samples))
+
+
+def _add_sample(samples: dict[frozenset[str], str], text: str) -> None:
+    """Keep a few texts for each set of accents."""
+    if text.isascii() or len(samples) >= _MAX_SAMPLES:
+        return
+    first = next(place for place, char in enumerate(text) if not char.isascii())
+    shown = text[max(0, first - _MAX_LENGTH // 2) :][:_MAX_LENGTH]
+    accents = frozenset(char for char in shown if not char.isascii())
+    # The first texts are all kept, so that a file with one accent still shows three names.
+    samples.setdefault(accents | {shown} if len(samples) < _NAMES_SHOWN else accents, shown)
+
+
+def _most_telling(samples: dict[frozenset[str], str]) -> list[str]:
+    """Choose the texts that show the most different accents, since code pages agree on many of them."""
+    left, shown, seen = list(dict.fromkeys(samples.values())), list[str](), set(_ASCII.decode())
+    while left and len(shown) < _NAMES_SHOWN:
+        left.remove(best := max(left, key=lambda text: len(set(text) - seen)))
+        seen.update(best)
+        shown.append(best)
+    return shown

@@ -1,0 +1,212 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""An encoding that is a guess is asked about or refused, and so are lost letters and struck text."""
+
+from __future__ import annotations
+
+import io
+import subprocess
+import sys
+from unittest.mock import Mock
+from zipfile import ZipFile
+
+import openpyxl
+import pytest
+from click.testing import CliRunner
+from openpyxl.cell.rich_text import CellRichText, TextBlock
+from openpyxl.cell.text import InlineFont
+
+from evote import Office
+from evote._core.encoding.text_decoding import decode, decode_text_file
+from evote._core.manifest.templates import QUESTION_TEMPLATES, small_list_election
+from evote.cli import main
+from evote.errors import ParameterError
+from evote.notices import collect_notices
+from evote.office.issuer.input_tables import read_voters
+from evote.office.readers.bureau_table import read_bureau
+from evote.office.readers.roll.eligibility_rules import EligibilityRules
+from evote.office.wizard.roll_reading import read_roll_asking
+from evote.office.wizard.ui import WizardUI, using_ui
+from evote.storage.tables.cell_text_cleaning import clean_name, clean_title
+from evote.storage.tables.formats.detection import read_workbook
+from evote.storage.tables.formats.sheet import Struck
+from evote.storage.tables.formats.xls import _has_struck_text
+from evote.storage.tables.line_report import LineReason
+from evote.storage.tables.reading import TableReader
+from evote.storage.tables.row_errors import BadLine
+from support.small_election import OPENS
+
+NAMES = ["Jiří Dvořák", "Anna Černá", "Ada Roy", "Věra Kubíčková", "Tomáš Růžička"]
+ROLL = "Number;Name;City\n" + "".join(f"{n};{name};Plzeň\n" for n, name in enumerate(NAMES, 1))
+CZECH = ROLL.encode("cp1250")
+
+
+@pytest.fixture
+def office(tmp_path):
+    return Office.create(tmp_path / "vote", small_list_election(OPENS))
+
+
+def questions(office):
+    return [str(finding.text) for finding in office.review() if finding.kind == "open-question"]
+
+
+def test_guess_is_asked_about_by_three_names_until_it_is_confirmed(office, caplog):
+    office.import_roll(CZECH)
+    (question,) = questions(office)
+    assert sum(name in question for name in NAMES) == 3
+    assert "Plzeň" not in question
+    assert "ř" not in caplog.text
+    office.import_roll(TableReader(CZECH, encoding="Windows-1250"))
+    assert ([voter.name for voter in office.voters()], questions(office)) == (NAMES, [])
+
+
+def test_other_cells_are_shown_where_no_name_has_an_accent(office):
+    office.import_roll("Number;Name;City\n1;Ada Roy;Plzeň\n2;Bo Duc;Přerov\n".encode("cp1250"))
+    assert "Přerov" in questions(office)[0]
+
+
+def test_command_names_and_takes_the_option(office, tmp_path):
+    (file := tmp_path / "roll.csv").write_bytes(CZECH)
+    command = ["roll", "import", str(office.folder), str(file)]
+    assert "--encoding cp1250" in " ".join(CliRunner().invoke(main, command).output.split())
+    assert CliRunner().invoke(main, [*command, "--encoding", "cp1250"]).exit_code == 0
+    assert questions(office) == []
+
+
+def test_guided_session_offers_the_spellings(office, tmp_path, monkeypatch):
+    (file := tmp_path / "roll.csv").write_bytes(CZECH)
+    ui = Mock(spec=WizardUI)
+    monkeypatch.setattr("evote.office.wizard.encoding_question.choose", lambda _question, _entries: 0)
+    with using_ui(ui):
+        prepared = read_roll_asking(office, file)
+    assert ([voter.name for voter in prepared.roll.entries], prepared.questions) == (NAMES, ())
+
+
+def test_guess_in_a_table_of_candidates_is_asked_about(office):
+    office.import_lists("list;candidate;age\nA;Jiří Dvořák;1\nB;Anna Černá;2\n".encode("cp1250"))
+    assert "Jiří Dvořák" in questions(office)[0]
+
+
+def test_tables_that_keep_no_question_are_refused_until_it_is_answered(tmp_path):
+    office = Office.create(tmp_path / "vote", QUESTION_TEMPLATES["referendum"](OPENS))
+    office.import_roll(ROLL)
+    office.allow_proxies(1)
+    for read, text in (
+        (office.import_proxies, "giver;holder\nJiří Dvořák;Anna Černá\n"),
+        (read_bureau, "name;role\nJiří Dvořák;president\nAnna Černá;secretary\n"),
+        (lambda table: read_voters(table, {}, ()), ROLL),
+    ):
+        with pytest.raises(ParameterError) as refused:
+            read(text.encode("cp1250"))
+        assert refused.value.check == "BOX-24"
+        assert read(TableReader(text.encode("cp1250"), encoding="cp1250"))
+
+
+def test_guess_that_nobody_can_confirm_is_refused():
+    with pytest.raises(ParameterError, match=r"line 2.*save it as UTF-8"):
+        decode_text_file(CZECH, "codes.txt", "KEY-9")
+    with pytest.raises(ParameterError, match="CSV UTF-8"):
+        EligibilityRules.read("status;college\nlékař;první\nzdravotní sestřička;druhý\n".encode("cp1250"))
+
+
+@pytest.mark.parametrize("name", ["klingon", "hex", "punycode", "a\0", "ascii", "utf-8"])
+def test_unknown_or_wrong_encoding_is_refused(office, name):
+    with pytest.raises(ParameterError, match="encoding"):
+        office.import_roll(TableReader(CZECH, encoding=name))
+
+
+@pytest.mark.parametrize("encoding", ["utf-8", "utf-8-sig", "utf-16"])
+def test_file_that_was_saved_again_as_unicode_ignores_the_named_code_page(encoding):
+    assert decode(ROLL.encode(encoding), "cp1250").text == ROLL
+
+
+@pytest.mark.parametrize("encoding", ["mac-roman", "cp850", "cp1252", "latin-1"])
+def test_named_code_page_prevails_over_the_detected_one(office, encoding):
+    office.import_roll(TableReader("Number;Name\n1;Zoé Lefèvre\n".encode(encoding), encoding=encoding))
+    assert ([voter.name for voter in office.voters()], questions(office)) == (["Zoé Lefèvre"], [])
+
+
+def test_unusual_letters_of_windows_1252_are_shown_in_their_words(office):
+    with collect_notices() as noticed:
+        office.import_roll("Number;Name\n1;Ada Muñoz\n2;João Roy\n".encode("cp1252"))
+    assert "with these accents: Muñoz, João." in " ".join(noticed.sentences)
+
+
+def test_late_first_accent_is_read_as_utf8():
+    text = "1;Ada Roy\n" * 30_000 + "2;Hélène Duc\n"
+    assert decode(text.encode()) == (text, "utf-8", False)
+
+
+def test_file_of_two_encodings_is_refused(office):
+    with pytest.raises(ParameterError, match="line 7: not UTF-8"):
+        office.import_roll(ROLL.encode() + "6;Zoé Duc;Lyon\n".encode("cp1252"))
+
+
+def test_greek_capitals_are_not_taken_for_utf8():
+    assert decode("1;ΔΊΓΚΑΣ;Γεώργιος\n".encode("cp1253")).is_guess
+
+
+@pytest.mark.smoke
+def test_chardet_is_not_loaded_for_the_help_or_for_verifying():
+    program = "import sys, evote, evote.cli, evote.verify; evote.cli.main(['--help'], standalone_mode=False)"
+    subprocess.run([sys.executable, "-c", f"{program}; sys.exit('chardet' in sys.modules)"], check=True)
+
+
+@pytest.mark.parametrize("name", ["?ukasz Wi?cek", "Micha? Nowak", "NOWAK Micha?", "???? ??????"])
+def test_name_with_lost_letters_is_refused(office, name):
+    with pytest.raises(BadLine):
+        clean_name(name)
+    with pytest.raises(ParameterError, match="question marks"):
+        office.import_lists(f"list;candidate\nA;{name}\nB;Bo Duc\n")
+
+
+@pytest.mark.parametrize("title", ["Approve the accounts?", "Qui ? Quand ?", "Why? Now", "See a.org/b?c=1"])
+def test_question_mark_of_a_title_is_kept(title):
+    assert clean_title(title) == title
+
+
+def test_lost_letters_in_an_unread_column_are_harmless(office):
+    office.import_roll("Number;Name;City\n1;Ada Roy;?ód?\n2;Bo Duc;Wroc?aw\n")
+    assert len(office.voters()) == 2
+
+
+def workbook(*parts):
+    book, file = openpyxl.Workbook(), io.BytesIO()
+    for row in (["Number", "Name"], [1, "Ada Roy"], [2, CellRichText(*parts)], [3, "Bo Duc"]):
+        book.active.append(row)
+    book.save(file)
+    return file.getvalue()
+
+
+def test_name_that_is_partly_struck_is_asked_about(office):
+    data = workbook(TextBlock(InlineFont(strike=True, sz=11, rFont="Arial"), "Eve Old"), " Fay New")
+    office.import_roll(reader := TableReader(data))
+    assert [(noted.line, noted.reason) for noted in reader.lines.doubts] == [(3, LineReason.STRUCK)]
+    office.import_roll(TableReader(data, keep_lines=[3]))
+    assert office.voters()[1].name == "Eve Old Fay New"
+
+
+@pytest.mark.parametrize(("strike", "text"), [(False, " van "), (True, " ")])
+def test_other_fonts_and_a_struck_space_are_harmless(office, strike, text):
+    reader = TableReader(workbook("Eve ", TextBlock(InlineFont(b=True, strike=strike), text), "Old"))
+    office.import_roll(reader)
+    assert not reader.lines.doubts
+
+
+def test_struck_text_is_found_in_ods_and_xls():
+    spaces = " ".join(
+        f'xmlns:{name}="urn:oasis:names:tc:opendocument:xmlns:{name}:1.0"'
+        for name in ("style", "table", "text")
+    )
+    with ZipFile(file := io.BytesIO(), "w") as archive:
+        archive.writestr("META-INF/manifest.xml", "<a/>")
+        archive.writestr(
+            "content.xml",
+            f'<a {spaces}><style:style style:name="T1"><style:text-properties style:text-line-through-style="solid"/>'
+            '</style:style><table:table table:name="A"><table:table-row><table:table-cell><text:p>'
+            '<text:span text:style-name="T1">Eve Old</text:span> Fay New</text:p></table:table-cell>'
+            "<table:table-cell><text:p>Bo</text:p></table:table-cell></table:table-row></table:table></a>",
+        )
+    ((_line, cells),) = read_workbook(file.getvalue(), 1 << 20)["A"].rows
+    assert list(map(type, cells)) == [Struck, str]
+    assert _has_struck_text("Eve Old Fay New", [(0, 6), (7, 5)], {6})
+    assert not _has_struck_text("Eve Old", [(3, 6), (4, 5)], {6})
