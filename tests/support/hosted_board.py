@@ -13,6 +13,7 @@ from time_machine import TimeMachineFixture
 from evote import Board, Choice, SqlBoard, encrypt_ballot, verify
 from evote.errors import StateError
 from evote.office.remote.host_key import HostKey
+from evote.office.trustee.server_answer import answer_as_server
 from evote.web import create_trustee_app
 from evote.web._board.handover import first_rows
 from evote.web._board.organiser import BoardOrganiser
@@ -65,7 +66,11 @@ class HostedBoard(HostedElection):
         self.app = create_trustee_app(self.board)
 
     def reopened(self) -> Board:
-        return SqlBoard(self.secret, self._database) if self._database else Board(self.secret, **self._tables)
+        board = (
+            SqlBoard(self.secret, self._database) if self._database else Board(self.secret, **self._tables)
+        )
+        board._context.server_trustee = answer_as_server
+        return board
 
     @property
     def organiser(self) -> BoardOrganiser:

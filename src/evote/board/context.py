@@ -3,6 +3,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Callable, Mapping
 from dataclasses import replace
 from hashlib import sha256
 from typing import Final
@@ -10,6 +11,7 @@ from typing import Final
 from evote._core.protocol.slot_key import SlotKey
 from evote._core.record import paths
 from evote._core.record.amendments import Amendment
+from evote._core.record.key_share import KeyShare
 from evote._core.record.quorum_text import describe_need
 from evote._core.record.sealed_election_data import PublicElection
 from evote._core.record.signatures import SignedAct
@@ -25,6 +27,8 @@ ACTS: Final[dict[Stage, type[SignedAct]]] = {
     "close": Closing,
     "minutes": MinutesAct,
 }
+ServerTrustee = Callable[[Mapping[str, bytes], str, KeyShare, int], dict[str, bytes]]
+"""Given the public rows, a duty, the key share and the time, it makes a trustee's checks and returns their answer."""
 
 
 class Context:
@@ -33,6 +37,7 @@ class Context:
     Attributes:
         last_marks: In a real vote, the marks that this process has written last, with the times of their casts.
         published_copy: Once the row `published` is long: its digest, the step before it was read, and its sorted lines.
+        server_trustee: For a server-held key. `Elections` sets it, since a trustee's tools stand above the board.
     """
 
     def __init__(
@@ -44,6 +49,7 @@ class Context:
         self.running = running or Running()
         self.last_marks: dict[str, int] = {}
         self.published_copy = (b"", -1, b"")
+        self.server_trustee: ServerTrustee | None = None
         self._cached: tuple[bytes, PublicElection] | None = None
 
     @property

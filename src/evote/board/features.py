@@ -7,11 +7,16 @@ Spec: BBD-7
 from __future__ import annotations
 
 from collections.abc import Container
+from typing import Final
 
 from evote._core.manifest.model import Election
 from evote.board.tables import STATE
 from evote.errors import ParameterError
 from evote.phrases import Joined, Phrase
+
+NO_SERVER_KEY: Final = Phrase(
+    "Board and SqlBoard cannot have a server-held key. Name trustees, or use Elections."
+)
 
 
 def verify_board_can_hold(election: Election) -> None:
@@ -40,7 +45,4 @@ def verify_board_can_hold(election: Election) -> None:
 def verify_key_has_holder(election: Election, private: Container[str]) -> None:
     """Refuse to begin a board with a server-held key: only `Elections` can put its share into the private table."""
     if election.policy.is_server_held and STATE not in private:
-        raise ParameterError(
-            "Board and SqlBoard cannot have a server-held key. Name trustees, or use Elections.",
-            check="BBD-7",
-        )
+        raise ParameterError(NO_SERVER_KEY, check="BBD-7")

@@ -12,7 +12,9 @@ from evote._core.crypto.key_wrapping import WrappingKey
 from evote._core.manifest.trustee_threshold_policy import SERVER
 from evote._core.record.key_share import KeyShare, KeyShareSecret
 from evote.board.context import Context
+from evote.board.features import NO_SERVER_KEY
 from evote.board.tables import Rows, damaged_row
+from evote.errors import ParameterError
 from evote.keys.share_encryption import secret_of_share
 
 SERVER_SHARE: Final = "server-share"
@@ -31,11 +33,10 @@ def server_share_row(board: Context, share: KeyShare) -> Rows:
 
 def answer_as_trustee(board: Context, duty: str, now: int) -> dict[str, bytes]:
     """Verify the public rows as a trustee would, and return the server's answer: to `decrypt`, or to an act's name."""
-    # Here, so that a board with trustees loads none of their tools. They read the rows, and write only to memory.
-    from evote.office.trustee.server_answer import answer_as_server
-
+    if board.server_trustee is None:
+        raise ParameterError(NO_SERVER_KEY, check="BBD-7")
     row = board.tables.private.get(SERVER_SHARE, b"")
     if (secret := WrappingKey(board.slot_key.key).decrypt(row, SERVER_SHARE.encode())) is None:
         raise damaged_row(SERVER_SHARE)
     share = KeyShare.of(board.secret.election.keys, SERVER, KeyShareSecret.from_bytes(secret))
-    return answer_as_server(board.tables.public, duty, share, now)
+    return board.server_trustee(board.tables.public, duty, share, now)

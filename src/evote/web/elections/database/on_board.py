@@ -25,6 +25,7 @@ from evote.office.remote.refusal import ExchangeRefusal
 from evote.office.remote.saved_problems import Problem
 from evote.office.remote.snapshot import STATION, RemoteDuty
 from evote.office.remote.status import ExchangeStatus
+from evote.office.trustee.server_answer import answer_as_server
 from evote.storage.sql_board.api import SqlBoard, open_board
 from evote.storage.sql_board.named_votes import VoteRows
 from evote.web._board.box import BoardBox
@@ -62,6 +63,7 @@ class OnBoard(SealedStage):
                 secret = SealedElection.from_secret_bytes(self.rows.read(SECRET))
                 self._board = open_board(secret, self.rows.database, self.rows.origin, self.votes.given_clock)
                 context_of(self._board).last_marks = self.last_marks
+                context_of(self._board).server_trustee = answer_as_server
             return self._board
 
     @cached_property
