@@ -1,15 +1,10 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Verifiable elections.
 
-Of these packages, the eleven that do no I/O are the core:
+Start with the five parts: `keys`, `ballot`, `board`, `tally` and `verify`. `Office` holds an election in a folder, and
+`evote.web` adds one to a site.
 
-    Start here     keys, ballot, board, tally, verify
-    No I/O         the first four, and protocol, seats, record, manifest, proofs, crypto, encoding
-    Files          storage, tables, credentials
-    Workflows      office, box, documents, issuer, standby
-    Front ends     cli, wizard, web, frontend, demo, testing
-
-A name is public if it stands in a package's `__all__`; some packages have none. These names are loaded on first use,
+A name is public if it stands in a module's `__all__`; most modules have none. These names are loaded on first use,
 so that a verifier loads nothing that encrypts, decrypts or votes.
 """
 
