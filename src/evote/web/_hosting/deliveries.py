@@ -168,7 +168,7 @@ class Deliveries(StoredDeliveries):
         return True
 
     def _may_have_changed(self) -> bool:
-        with suppress(EvoteError):
+        with suppress(EvoteError):  # if that cannot be told, it is read again
             return change_stamp(self._file) != self._stamp
         return True
 
