@@ -33,8 +33,8 @@ from evote._core.record.setup_verification import verify_setup
 from evote._core.record.signatures import ActSignature
 from evote.errors import ParameterError, verify_type
 from evote.keys.dealer import Deal
+from evote.keys.roll_slots import RollSlots
 from evote.keys.sealed_election import SealedElection, verify_attachments
-from evote.keys.sealed_roll import SealedRoll
 from evote.keys.trial_decryption_drill import contribute_to_drill, finish_drill, make_drill_shares
 from evote.notices import notice
 
@@ -121,7 +121,7 @@ def propose_seal(
         for voter in roll.entries
         for slot in voter.slots
     )
-    slots = SealedRoll(manifest, rights, salt)
+    slots = RollSlots(manifest, rights, salt)
     return SealedElection(election, drill, signers, slots, _circle=circle, _attachments=files)
 
 

@@ -24,7 +24,7 @@ from evote._core.record.ballot import Slot
 from evote._core.record.keys import CircleRecord, Drill
 from evote._core.record.sealed_election_data import PublicElection
 from evote.errors import REFUSALS, EncodingError, NotEligible, ParameterError, UnknownContest, verify_type
-from evote.keys.sealed_roll import SealedRoll
+from evote.keys.roll_slots import RollSlots
 from evote.phrases import printable
 
 _MAX_BYTES: Final = 1 << 30
@@ -164,7 +164,7 @@ class SealedElection:
             for group in file.roll
             for voter, key in zip(group.ids, group.keys, strict=True)
         )
-        roll = SealedRoll(election.manifest, rights, file.salt)
+        roll = RollSlots(election.manifest, rights, file.salt)
         seal = election.seal
         found = drill.digest(), *(signer.note_key.to_text() for signer in signers), roll.commitments()
         if found != (seal.drill, seal.log_key, seal.reference_key, seal.register_key, election.manifest.roll):
@@ -220,9 +220,9 @@ def slot_key_of(secret: SealedElection) -> SlotKey:
     return SlotKey(secret._slot_key)  # noqa: SLF001 - not for integrators
 
 
-def roll_of(secret: SealedElection) -> SealedRoll:
+def roll_of(secret: SealedElection) -> RollSlots:
     """Return an election's roll with its salt, which only `propose_seal` gives it."""
-    if not isinstance(secret.slots, SealedRoll):
+    if not isinstance(secret.slots, RollSlots):
         raise ParameterError(
             "Take the election from propose_seal, and do not replace its slots.", check="BBD-8"
         )

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Archive formats: the list of contents, the sealed roll and the record of destruction.
+"""Archive formats: the list of contents, the header of the encrypted roll, and the record of destruction.
 
 Spec: ARC
 """
@@ -59,7 +59,7 @@ class RollLock(Part):
     sealed: SealedSecret
 
 
-class SealedRoll(Document):
+class EncryptedRollHeader(Document):
     """`sealed/roll.json`: the key to the archive's encrypted voter roll, encrypted for each person who may read it.
 
     The roll itself is `sealed/roll.bin`.

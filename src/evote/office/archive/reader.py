@@ -15,7 +15,14 @@ from evote._core.crypto.password_encryption import decrypt_with_key
 from evote._core.crypto.signed_notes import NoteKey
 from evote._core.crypto.signing import verify_signature
 from evote._core.record import paths
-from evote._core.record.archive import CONTENTS, ROLL_DATA, ROLL_HEADER, Archive, ArchivedFile, SealedRoll
+from evote._core.record.archive import (
+    CONTENTS,
+    ROLL_DATA,
+    ROLL_HEADER,
+    Archive,
+    ArchivedFile,
+    EncryptedRollHeader,
+)
 from evote._core.record.attendance_list import MAX_LIST_BYTES
 from evote._core.record.signed_acts import Seal
 from evote.errors import REFUSALS, EvoteError, StateError, VerificationError, WrongFile
@@ -160,18 +167,20 @@ def open_sealed_roll(bundle: ArchiveBundle, code: str) -> bytes:
 
     Spec: ARC-2
     """
-    roll = SealedRoll.from_bytes(read_bundle_file(bundle, ROLL_HEADER, SealedRoll.max_bytes))
+    roll = EncryptedRollHeader.from_bytes(
+        read_bundle_file(bundle, ROLL_HEADER, EncryptedRollHeader.max_bytes)
+    )
     key = _decrypt_roll_key(roll, code)
     data = read_bundle_file(bundle, ROLL_DATA, MAX_LIST_BYTES + _CHUNK)
     try:
-        return decrypt_with_key(key, data, SealedRoll.associated(roll.election, "list"))
+        return decrypt_with_key(key, data, EncryptedRollHeader.associated(roll.election, "list"))
     except StateError:
         raise StateError("The sealed roll was altered.", check="ARC-2", subject=ROLL_DATA) from None
 
 
-def _decrypt_roll_key(roll: SealedRoll, code: str) -> bytes:
+def _decrypt_roll_key(roll: EncryptedRollHeader, code: str) -> bytes:
     """Return the key that decrypts the archived electoral roll, trying a secret code on each encrypted copy of it."""
-    associated = SealedRoll.associated(roll.election, "key")
+    associated = EncryptedRollHeader.associated(roll.election, "key")
     for lock in roll.locks:
         with suppress(StateError):  # another keeper's code
             return decrypt_with_code(lock.sealed.box, code, associated)

@@ -26,8 +26,8 @@ from evote._core.record.archive import (
     ROLL_HEADER,
     Archive,
     ArchivedFile,
+    EncryptedRollHeader,
     RollLock,
-    SealedRoll,
 )
 from evote._core.record.key_share import SealedSecret
 from evote._internal.progress import with_progress
@@ -183,13 +183,13 @@ def _encrypt_roll(context: BoxContext, settings: ArchiveSettings) -> dict[str, b
     locks = []
     for keeper in settings.locks:
         box = encrypt_with_password(
-            key, keeper.code, SealedRoll.associated(election, "key"), cost=settings.cost
+            key, keeper.code, EncryptedRollHeader.associated(election, "key"), cost=settings.cost
         )
         locks.append(RollLock.make(holder=keeper.holder, sealed=SealedSecret.of(box)))
     roll = export_attendance(context, actor=settings.actor, reason=settings.reason)
     return {
-        ROLL_HEADER: SealedRoll.make(election=election, locks=tuple(locks)).to_bytes(),
-        ROLL_DATA: encrypt_with_key(key, roll, SealedRoll.associated(election, "list")),
+        ROLL_HEADER: EncryptedRollHeader.make(election=election, locks=tuple(locks)).to_bytes(),
+        ROLL_DATA: encrypt_with_key(key, roll, EncryptedRollHeader.associated(election, "list")),
     }
 
 

@@ -3,7 +3,7 @@
 
 import hashlib
 
-from evote._core.record.archive import Archive, SealedRoll
+from evote._core.record.archive import Archive, EncryptedRollHeader
 
 ELECTION = b"e" * 32
 
@@ -22,4 +22,6 @@ def test_signature_covers_the_contents_without_itself() -> None:
 
 
 def test_sealed_roll_is_bound_to_its_election_and_purpose() -> None:
-    assert SealedRoll.associated(ELECTION, "key") == framed(b"evote/v1/sealed-roll", ELECTION, b"key")
+    assert EncryptedRollHeader.associated(ELECTION, "key") == framed(
+        b"evote/v1/sealed-roll", ELECTION, b"key"
+    )

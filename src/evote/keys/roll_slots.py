@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A sealed roll with its secret salt, from which each voter's slot is derived when it is asked for.
+"""Each voter's slot, derived from the roll and its secret salt when it is asked for.
 
 Every web worker holds one, so a line of the roll costs no object but its key, and the trees are packed.
 
@@ -57,7 +57,7 @@ def _hash_at(hashes: bytes, index: int) -> bytes:
     return hashes[index * HASH_BYTES : (index + 1) * HASH_BYTES]
 
 
-class SealedRoll(Mapping[tuple[str, str], Slot]):
+class RollSlots(Mapping[tuple[str, str], Slot]):
     """(voter id, contest id) -> slot, with its Merkle proof against the sealed roll.
 
     Attributes:
