@@ -37,7 +37,7 @@ from evote.board.steps import Awaited, Pass, run_pass
 from evote.board.tables import Tables
 from evote.board.transactions import InMemory, Table, Transactions
 from evote.errors import CouldNotCheck, EvoteError, ParameterError, verify_type
-from evote.keys.sealed_election import SealedElection, circle_of, place_of, roll_of, slot_key_of
+from evote.keys.sealed_election import SealedElection, dkg_record_of, place_of, roll_of, slot_key_of
 from evote.phrases import printable
 
 
@@ -294,7 +294,7 @@ def verify_secret(secret: SealedElection) -> None:
     verify_type("secret", secret, SealedElection)
     verify_board_can_hold(secret.election.manifest)
     roll_of(secret)
-    if secret.election.keys.is_distributed and not circle_of(secret):
+    if secret.election.keys.is_distributed and not dkg_record_of(secret):
         raise ParameterError(
             "This secret lacks the record of its key generation. Make it again, with this release of evote.",
             check="BBD-8",

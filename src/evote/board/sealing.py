@@ -13,7 +13,7 @@ from evote._core.record.signatures import SignedAct
 from evote.board.context import Context, act_path
 from evote.board.log import log_documents, record_rows
 from evote.board.tables import RECORD, State
-from evote.keys.sealed_election import SealedElection, attachments_of, circle_of, verify_attachments
+from evote.keys.sealed_election import SealedElection, attachments_of, dkg_record_of, verify_attachments
 
 
 def _set_up_files(board: Context) -> dict[str, Document]:
@@ -23,7 +23,7 @@ def _set_up_files(board: Context) -> dict[str, Document]:
         paths.KEYS: proposed.keys,
         paths.DRILL: board.secret.drill,
     }
-    if circle := circle_of(board.secret):
+    if circle := dkg_record_of(board.secret):
         files[paths.CIRCLE] = circle
     return files
 

@@ -122,7 +122,7 @@ def propose_seal(
         for slot in voter.slots
     )
     slots = RollSlots(manifest, rights, salt)
-    return SealedElection(election, drill, signers, slots, _circle=circle, _attachments=files)
+    return SealedElection(election, drill, signers, slots, _dkg_record=circle, _attachments=files)
 
 
 def _checked_attachments(draft: Draft, attachments: Mapping[str, bytes]) -> dict[str, bytes]:

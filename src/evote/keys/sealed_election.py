@@ -80,7 +80,7 @@ class SealedElection:
     service_keys: ServiceKeys = field(repr=False)
     slots: Mapping[tuple[str, str], Slot] = field(repr=False)
     _slot_key: bytes = field(default_factory=lambda: SlotKey.generate().key, repr=False, compare=False)
-    _circle: CircleRecord | None = field(default=None, repr=False, compare=False)
+    _dkg_record: CircleRecord | None = field(default=None, repr=False, compare=False)
     _attachments: Mapping[str, bytes] = field(default_factory=dict, repr=False, compare=False)
 
     def slot(self, voter: str, contest: str) -> Slot:
@@ -109,8 +109,8 @@ class SealedElection:
             for file, data in sorted(self._attachments.items())
         )
         data = _SecretFile.make(
-            version=2 if self._circle else 1,  # so that release 0.5.0 reads all that it can hold
-            circle=self._circle.to_bytes() if self._circle else None,
+            version=2 if self._dkg_record else 1,  # so that release 0.5.0 reads all that it can hold
+            circle=self._dkg_record.to_bytes() if self._dkg_record else None,
             seal=election.seal.to_bytes(),
             manifest=election.manifest.to_bytes(),
             keys=election.keys.to_bytes(),
@@ -210,9 +210,9 @@ def without_attachments(secret: SealedElection) -> SealedElection:
     return replace(secret, _attachments={})
 
 
-def circle_of(secret: SealedElection) -> CircleRecord | None:
+def dkg_record_of(secret: SealedElection) -> CircleRecord | None:
     """Return the attestation of a key that the trustees made together."""
-    return secret._circle  # noqa: SLF001 - not for integrators
+    return secret._dkg_record  # noqa: SLF001 - not for integrators
 
 
 def slot_key_of(secret: SealedElection) -> SlotKey:

@@ -62,7 +62,7 @@ def generate_absent_keys(trustee: str, code: str, cost: PasswordCost) -> AbsentT
 
 
 def fetch_share(
-    keys: KeyRecord, circle: CircleRecord, sent: DealMessages, file: AbsentTrusteeFile, code: str
+    keys: KeyRecord, dkg_record: CircleRecord, sent: DealMessages, file: AbsentTrusteeFile, code: str
 ) -> KeyShareSecret:
     """Recover the secret key share and signing seed of a trustee who was absent from key generation.
 
@@ -71,13 +71,13 @@ def fetch_share(
     Raises `StateError` for a wrong code (KEY-9), and the errors of `combine_subshares`.
     """
     secret = decrypt_with_code(file.sealed.box, code, file.public.to_bytes())
-    share = combine_subshares(keys, circle, sent, file.public, EncryptionKey(secret[:32]))
+    share = combine_subshares(keys, dkg_record, sent, file.public, EncryptionKey(secret[:32]))
     return KeyShareSecret.make(key_share=share, signing_seed=secret[32:])
 
 
 def combine_subshares(
     keys: KeyRecord,
-    circle: CircleRecord,
+    dkg_record: CircleRecord,
     sent: DealMessages,
     public: AbsentTrusteeKeys,
     own_key: EncryptionKey,
@@ -88,7 +88,7 @@ def combine_subshares(
 
     Args:
         keys: The key record, already verified.
-        circle: The participants' signatures on it, already verified.
+        dkg_record: The participants' signatures on it, already verified.
         sent: Untrusted.
         public: The trustee's public keys.
         own_key: The trustee's X25519 key; secret.
@@ -101,7 +101,7 @@ def combine_subshares(
     invitation = sent.invitation
     trustee = public.trustee
     n = keys.public_key.n
-    transcript, received = _verify_deal_messages(circle, sent)
+    transcript, received = _verify_deal_messages(dkg_record, sent)
     if public not in invitation.absent or keys.trustee(trustee)[1].key != public.signing_key:
         raise StateError(
             "The participants did not send this share to these keys. If they are yours, somebody else may have the "
@@ -117,7 +117,7 @@ def combine_subshares(
     # The groups' secrets add up to D, so only one group, the first, adds the offset.
     share = item_to_number(sent.rest) if position.group == 1 else mpz(0)
     subshares = decrypt_subshares(
-        invitation, circle.attempt, trustee, own_key, transcript.encryption_keys, received
+        invitation, dkg_record.attempt, trustee, own_key, transcript.encryption_keys, received
     )
     for sender, (subshare, items) in enumerate(zip(subshares, received, strict=True), 1):
         # An absent trustee gets the value of all that a sender committed to, so Feldman's check names a cheater.
@@ -138,10 +138,10 @@ def combine_subshares(
     return encode_number(share, keys.share_bits // 8)
 
 
-def _verify_deal_messages(circle: CircleRecord, sent: DealMessages) -> tuple[Transcript, RoundItems]:
+def _verify_deal_messages(dkg_record: CircleRecord, sent: DealMessages) -> tuple[Transcript, RoundItems]:
     """Check the signatures on the key generation messages that carry the trustees' encrypted subshares.
 
-    The signers must be the participants in `circle`. Returns the transcript of round 1 and the items of the round
+    The signers must be the participants in `dkg_record`. Returns the transcript of round 1 and the items of the round
     `deal`.
     """
     invitation = sent.invitation
@@ -160,8 +160,8 @@ def _verify_deal_messages(circle: CircleRecord, sent: DealMessages) -> tuple[Tra
         received.append(items)
     senders = zip(invitation.participants, transcript.signing_keys, strict=True)
     invited = [(participant.name, participant.trustee, key) for participant, key in senders]
-    signers = [(signer.name, signer.trustee, signer.key) for signer in circle.participants]
-    if (transcript.attempt, invited) != (circle.attempt, signers):
+    signers = [(signer.name, signer.trustee, signer.key) for signer in dkg_record.participants]
+    if (transcript.attempt, invited) != (dkg_record.attempt, signers):
         raise _wrong_deal_error()
     return transcript, received
 

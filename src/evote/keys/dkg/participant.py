@@ -108,7 +108,7 @@ class TranscriptVerifier:
     def _process_round(self, received: RoundItems) -> None:
         """Process the messages of a key generation round. Does nothing unless a participant overrides it."""
 
-    def _circle_record(self, keys: KeyRecord, signatures: Sequence[bytes]) -> CircleRecord:
+    def _dkg_record(self, keys: KeyRecord, signatures: Sequence[bytes]) -> CircleRecord:
         """Build `circle.json`, the attestation that a key was generated jointly, from unverified signatures."""
         invitation = self.invitation
         signers = zip(invitation.participants, self.transcript.signing_keys, signatures, strict=True)
@@ -136,7 +136,7 @@ class TranscriptVerifier:
             for items in received
         ]
         try:
-            verify_circle(keys, circle := self._circle_record(keys, signatures))
+            verify_circle(keys, circle := self._dkg_record(keys, signatures))
         except InvalidSignature as error:
             raise ProtocolError(
                 "{name} has not signed for this key.",
@@ -236,7 +236,7 @@ class DkgParticipant(TranscriptVerifier):
         Spec: DKG-P11
         """
         blanks = [bytes(SIGNATURE_BYTES)] * len(self.invitation.participants)
-        statement = self._circle_record(self.output()[0], blanks).statement()
+        statement = self._dkg_record(self.output()[0], blanks).statement()
         # A participant either signs or reveals their secret, never both. So a key with all signatures was not revealed.
         self._secret = b""
         self._output = None

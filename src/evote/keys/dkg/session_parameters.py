@@ -33,7 +33,7 @@ _EXPECTED_CANDIDATES: Final = {512: 460, 2048: 7300, 3072: 16_400, 4096: 29_200}
 _NETWORK_BATCH: Final = 1024
 
 
-def verify_circle_size(count: int, *, too_few: Phrase, too_many: Phrase) -> None:
+def verify_dkg_size(count: int, *, too_few: Phrase, too_many: Phrase) -> None:
     """Raise `ParameterError`, with the remedy that applies, unless so many people can make a key together (DKG-1)."""
     if not MIN_PARTICIPANTS <= count <= MAX_PARTICIPANTS:
         raise ParameterError(
@@ -148,7 +148,7 @@ class Invitation(Document):
         present.sort(key=lambda member: member.id != first)
         participants = [{"name": member.name, "trustee": member.id} for member in present]
         participants += [{"name": name, "trustee": ""} for name in observers]
-        verify_circle_size(
+        verify_dkg_size(
             len(participants),
             too_few=Phrase("invite observers"),
             too_many=Phrase("let some trustees be absent"),

@@ -10,7 +10,7 @@ from typing import Any, Final
 from evote._core.manifest.draft import Draft
 from evote._core.manifest.validation import undrawn, verify_election
 from evote.errors import REFUSALS, ParameterError, about_argument, verify_type
-from evote.keys.dkg.session_parameters import verify_circle_size
+from evote.keys.dkg.session_parameters import verify_dkg_size
 from evote.office.organiser_api import Office
 from evote.office.readers.roll.columns import ROLL_COLUMNS
 from evote.office.readers.roll.prepared_roll import PreparedRoll
@@ -52,7 +52,7 @@ def checked_draft(settings: SiteSettings, draft: Draft) -> Draft:
     with about_argument("draft"):
         verify_type("draft", draft, Draft)
         if not draft.policy.is_server_held:  # the clock will invite all the trustees, and nobody else
-            verify_circle_size(
+            verify_dkg_size(
                 len(draft.policy.members),
                 too_few=Phrase("name more trustees"),
                 too_many=Phrase("name fewer trustees"),
