@@ -318,8 +318,10 @@ class PlantedCandidate:
     def _subshares(self, sender: int, first_position: int) -> Items:
         """Return a participant's ciphertexts. With f' for f, they are true wherever U vanishes."""
         session, items = self._sessions[sender], []
+        seats = session._indices_of_present_trustees()
         for position, (g, member) in enumerate(self.invitation.policy.members, first_position):
-            seat, box_key, _ = session._trustee_keys(member.id)
+            seat = seats.get(member.id)
+            box_key = session._trustee_keys(member.id).encryption
             sets = [subset for subset in self._structure.led_by(sender) if not seat or seat in subset]
             if self.tolerated in sets and evaluate(self.unknown[g - 1], member.index):
                 if member.id in self._coalition:

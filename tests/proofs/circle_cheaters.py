@@ -89,7 +89,7 @@ class Cheater:
 
     def add_to_subshare(self, mine: list[bytes], at: int, amount: int) -> None:
         session, (_, member) = self.session, self.invitation.policy.members[at]
-        box_key = session._trustee_keys(member.id)[1]
+        box_key = session._trustee_keys(member.id).encryption
         context = subshare_context(session.attempt, member.id, self.index)
         subshare = session.own_key.decrypt(box_key, mine[at], *context)
         mine[at] = session.own_key.encrypt(box_key, plus(subshare, amount, 256 ** len(subshare)), *context)

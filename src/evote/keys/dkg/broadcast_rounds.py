@@ -63,6 +63,7 @@ def broadcast(name: str, items: Items, bounds: Callable[[int], Sequence[ItemBoun
     received = yield name, items
     for sender, sent in enumerate(received, 1):
         required = bounds(sender)
+        # DKG-1. The number of items, and the width and range of each.
         if len(sent) != len(required) or not all(map(_is_within_bound, sent, required)):
             raise ProtocolError(
                 "A message has the wrong number of items, or one that is out of range.", check="DKG-1"

@@ -21,19 +21,20 @@ from evote._core.encoding.canonical_document_base import Document
 from evote._core.encoding.fields import Bytes, Field
 from evote.errors import ProtocolError, StateError
 from evote.keys.dkg.messages import (
+    DIGEST_BYTES,
     SignedDigest,
     Transcript,
-    decode_body,
     encode_body,
     is_signed,
+    items_of,
     max_rounds,
     next_chain,
 )
 from evote.keys.dkg.participant import Messages
-from evote.keys.dkg.protocol import participant_steps
-from evote.keys.dkg.session_parameters import Invitation
+from evote.keys.dkg.protocol import SECRET_BYTES, participant_steps
+from evote.keys.dkg.session_parameters import MAX_PARTICIPANTS, MIN_PARTICIPANTS, Invitation
 
-_SIGNED_DIGEST_BYTES: Final = 32 + SIGNATURE_BYTES
+_SIGNED_DIGEST_BYTES: Final = DIGEST_BYTES + SIGNATURE_BYTES
 _EMPTY_TESTS_DIGEST: Final = hashlib.sha256(encode_body("tests", [])).digest()
 
 
@@ -52,7 +53,7 @@ class OpenedAttempt(Document):
     version: Literal[2] = 2
     invitation: Invitation
     first: Messages
-    openings: Annotated[tuple[Bytes, ...], Field(min_length=3, max_length=9)]
+    openings: Annotated[tuple[Bytes, ...], Field(min_length=MIN_PARTICIPANTS, max_length=MAX_PARTICIPANTS)]
 
     def transcript(self) -> Transcript:
         """Verify an aborted key generation's invitation and first-round signatures; return that round's transcript.
@@ -126,15 +127,23 @@ def read_opening(transcript: Transcript, sender: int, message: bytes) -> Opening
     """
     if not transcript.is_opening(sender, message):
         return None
-    _, items = decode_body(message[SIGNATURE_BYTES:], max_rounds(transcript.invitation) + 1) or (b"", [])
-    step = _SIGNED_DIGEST_BYTES
-    size = step * len(transcript.first_round)
-    view = [
-        [SignedDigest(item[i : i + 32], item[i + 32 : i + step]) for i in range(0, size, step)]
-        for item in items[1:]
-        if len(item) == size
-    ]
-    return Opening(items[0] if items and len(items[0]) == 32 else b"", view)
+    items = items_of(message, max_rounds(transcript.invitation) + 1)
+    if not items:
+        return Opening(b"", [])
+    secret, *rounds = items
+    # The sender may be the cheater. What has the wrong length counts as not revealed.
+    if len(secret) != SECRET_BYTES:
+        secret = b""
+    round_bytes = _SIGNED_DIGEST_BYTES * len(transcript.first_round)
+    return Opening(secret, [_split_signed_digests(item) for item in rounds if len(item) == round_bytes])
+
+
+def _split_signed_digests(item: bytes) -> list[SignedDigest]:
+    """Split one round of an opening into each participant's digest and signature."""
+    entries = (
+        item[start : start + _SIGNED_DIGEST_BYTES] for start in range(0, len(item), _SIGNED_DIGEST_BYTES)
+    )
+    return [SignedDigest(entry[:DIGEST_BYTES], entry[DIGEST_BYTES:]) for entry in entries]
 
 
 def assign_blame(opened: OpenedAttempt) -> BlameVerdict:
@@ -153,21 +162,36 @@ def assign_blame(opened: OpenedAttempt) -> BlameVerdict:
     """
     transcript = opened.transcript()
     participants = opened.invitation.access_structure.participants
-    openings = {
-        j: opening for j in participants if (opening := read_opening(transcript, j, opened.openings[j - 1]))
-    }
-    # 1. Equivocation needs no secret to be proved.
+    openings: dict[int, Opening] = {}
+    for j in participants:
+        if opening := read_opening(transcript, j, opened.openings[j - 1]):
+            openings[j] = opening
+
+    # The steps are those of "Blame" in docs/spec/circle.md. The first that applies decides.
+    # 1. Whoever signed two bodies for one round is named. That needs no secret to be proved.
     views = [transcript.view, *(opening.view for opening in openings.values())]
     rounds, equivocators = _merge_views(transcript, views)
     if equivocators:
         return BlameVerdict("two messages", equivocators)
-    # 2. Once all have accepted the key, honest participants discard their secrets, so none is expected. Acceptance is
-    # the only round in which all bodies are equal, apart from a round `tests` with no candidate left.
-    if unopened := tuple(j for j in participants if j not in openings or not openings[j].secret):
-        accepted = any(len(set(digests)) == 1 and digests[0] != _EMPTY_TESTS_DIGEST for digests in rounds)
-        return BlameVerdict("nobody") if accepted else BlameVerdict("unopened", unopened)
+
+    # 2. Whoever has not opened is named, unless all have accepted the key: honest participants then discard their
+    # secrets, so none is expected.
+    unopened = tuple(j for j in participants if j not in openings or not openings[j].secret)
+    if unopened:
+        if any(_is_acceptance(digests) for digests in rounds):
+            return BlameVerdict("nobody")
+        return BlameVerdict("unopened", unopened)
+
     # 3. Recompute every message.
     return _replay(transcript, openings, rounds)
+
+
+def _is_acceptance(digests: Sequence[bytes]) -> bool:
+    """Tell whether these are the body digests of a round in which all have accepted the key.
+
+    Acceptance is the only round in which all bodies are equal, apart from a round `tests` with no candidate left.
+    """
+    return len(set(digests)) == 1 and digests[0] != _EMPTY_TESTS_DIGEST
 
 
 def _merge_views(
@@ -182,15 +206,13 @@ def _merge_views(
     chain = transcript.chains[0]
     for number in count(1):
         reports = [view[number - 1] for view in views if len(view) >= number]
-        # A view can be invented, so an entry counts only if its sender's signature holds.
-        by_sender = [
-            {
-                signed.digest
-                for signed in {report[j - 1] for report in reports}
-                if is_signed(key, chain, number, j, signed)
-            }
-            for j, key in enumerate(transcript.signing_keys, 1)
-        ]
+        by_sender = []
+        for j, key in enumerate(transcript.signing_keys, 1):
+            reported = {report[j - 1] for report in reports}
+            # A view can be invented, so an entry counts only if its sender's signature holds.
+            by_sender.append(
+                {signed.digest for signed in reported if is_signed(key, chain, number, j, signed)}
+            )
         if any(len(digests) != 1 for digests in by_sender):
             break
         rounds.append([digests.pop() for digests in by_sender])
@@ -214,8 +236,10 @@ def _replay(
     with suppress(ProtocolError, StopIteration):  # an honest search can fail too
         for number, digests in enumerate(rounds, 1):
             expected = [hashlib.sha256(encode_body(*body)).digest() for body in bodies]
-            if cheaters := tuple(j for j in openings if expected[j - 1] != digests[j - 1]):
-                return BlameVerdict("lie", cheaters, bodies[0][0])
+            cheaters = tuple(j for j in openings if expected[j - 1] != digests[j - 1])
+            if cheaters:
+                round_name, _ = bodies[0]
+                return BlameVerdict("lie", cheaters, round_name)
             if number < len(rounds):
                 received = [items for _, items in bodies]
                 bodies = [rerun.send(received) for rerun in reruns]

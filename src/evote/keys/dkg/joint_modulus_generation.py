@@ -35,7 +35,8 @@ from evote.keys.dkg.broadcast_rounds import (
 from evote.keys.dkg.messages import Items, RoundItems, max_candidates, round_limit_error
 from evote.keys.dkg.session_parameters import Invitation
 
-_MU_EXTRA_BITS: Final = 256  # bits by which mu exceeds n: the length of the challenge t
+MU_EXTRA_BITS: Final = 256  # bits by which mu exceeds n: the length of the challenge t
+_U_EXTRA_BITS: Final = 128  # drawn beyond |n|, so that a share of u is close to uniform modulo n
 _PSI_OFFSET_BITS: Final = 160  # psi_0 = 2^160 n keeps D above the constants that are subtracted from it
 _TRIAL_BOUNDS: Final = {512: 1 << 20, 2048: 1 << 21, 3072: 1 << 24, 4096: 1 << 25}  # T, by the length of n
 
@@ -62,7 +63,7 @@ class Candidate:
 
         It is large enough that neither D nor the difference in the check n = pq wraps around.
         """
-        return mpz(1) << (self.key.parameters.modulus_bits + _MU_EXTRA_BITS)
+        return mpz(1) << (self.key.parameters.modulus_bits + MU_EXTRA_BITS)
 
 
 def find_modulus(invitation: Invitation, shares: ReplicatedShares) -> Steps[Candidate]:
@@ -103,6 +104,7 @@ def find_modulus(invitation: Invitation, shares: ReplicatedShares) -> Steps[Cand
         for position, candidate in enumerate(survivors):
             if roots.combine(received, position):
                 return candidate
+    # DKG-8. The search has reached its limit.
     raise round_limit_error()
 
 
@@ -166,12 +168,15 @@ class _JointSquareRoots:
         powers = (
             item_to_number(items[position]) for j, items in enumerate(received, 1) if j not in non_leaders
         )
-        if not is_unit(divisor := product(powers, n), n):
+        divisor = product(powers, n)
+        if not is_unit(divisor, n):
             return None
         dividend = item_to_number(received[self._public_power_sender(position) - 1][position])
         root = dividend * inverse(divisor, n) % n
         # Squaring verifies the result, so the powers themselves need no proofs.
-        return root if root * root % n in (y, n - y) else None
+        if root * root % n not in (y, n - y):
+            return None
+        return root
 
 
 def certify_and_invert(
@@ -205,24 +210,30 @@ def certify_and_invert(
     p, q = modulus.p, modulus.q
 
     # DKG-P6. All the certificate's square roots, and m = aq + r. The masks a and r are uniform modulo mu.
-    a, r = (shares.random_shares(purpose, c, bits + _MU_EXTRA_BITS) for purpose in (b"a", b"r"))
+    a = shares.random_shares(b"a", c, bits + MU_EXTRA_BITS)
+    r = shares.random_shares(b"r", c, bits + MU_EXTRA_BITS)
     joint = _JointSquareRoots(shares, [(modulus, y) for y in square_challenges(key)])
     items = joint.own_powers() + encode_numbers([shares.product_summand(a, q, mu, b"aq", c, r)], mu)
     received = yield from broadcast("roots", items, lambda sender: [*joint.bounds(sender), mu])
-    roots = [root for position in range(len(joint.challenges)) if (root := joint.combine(received, position))]
-    if len(roots) < len(joint.challenges):
-        raise ProtocolError("A square root is wrong.", check="DKG-3")
+    # DKG-3. Every root is right.
+    roots = []
+    for position in range(len(joint.challenges)):
+        root = joint.combine(received, position)
+        if not root:
+            raise ProtocolError("A square root is wrong.", check="DKG-3")
+        roots.append(root)
     m = sum_at(received, -1, mu)
     # The challenge depends on n and m, so a cheater must fix the errors in both before learning it.
     t = challenge("evote/v1/circle-check", (attempt, key.n_bytes, *encode_numbers([m], mu)))
 
     # DKG-P7. Open b = tp + a, in which a hides p; and theta = u phi modulo n, in which the uniform u hides phi.
     phi = {subset: -p[subset] - q[subset] for subset in p} | {PUBLIC: n + 1 - p[PUBLIC] - q[PUBLIC]}
-    u = {subset: share % n for subset, share in shares.random_shares(b"u", c, bits + 128).items()}
+    u = {subset: share % n for subset, share in shares.random_shares(b"u", c, bits + _U_EXTRA_BITS).items()}
     rho = {subset: (t * p[subset] + a[subset]) % mu for subset in shares.set_keys}
     summand = shares.product_summand(u, phi, n, b"theta", c)
     rho_sum, theta = yield from _open_shares("first pieces", shares, rho, mu, summand, n)
     b = (rho_sum + t * p[PUBLIC]) % mu
+    # DKG-5. Theta has an inverse.
     if not is_unit(theta, n):
         raise ProtocolError("The key cannot be inverted.", check="DKG-5")
 
@@ -238,6 +249,7 @@ def certify_and_invert(
     # Open bq + r, in which r hides q. It equals t pq + (aq + r), which is tn + m exactly if n and m were honest.
     zeta = {subset: (b * q[subset] + r[subset]) % mu for subset in shares.set_keys}
     zeta_sum, masked = yield from _open_shares("second pieces", shares, zeta, mu, summand, mu)
+    # DKG-4. The modulus is pq.
     verify_product((b * q[PUBLIC] + zeta_sum - t * n - m) % mu)
     return roots, (masked + n_inverse) % mu
 
@@ -252,7 +264,7 @@ def verify_product(difference: mpz) -> None:
 
     Spec: DKG-4
     """
-    if difference:
+    if difference != 0:
         raise ProtocolError("The modulus is not the product of the participants' factors.", check="DKG-4")
 
 
@@ -268,13 +280,14 @@ def _open_shares(
     items = encode_numbers((masked[subset] for subset in led_by(shares.index)), mu)
     items += encode_numbers([summand], summand_modulus)
     received = yield from broadcast(
-        name, items, lambda sender: [*[mu] * len(led_by(sender)), summand_modulus]
+        name, items, lambda sender: [mu] * len(led_by(sender)) + [summand_modulus]
     )
     opened = {
         subset: item_to_number(item)
         for sender, sent in enumerate(received, 1)
         for subset, item in zip(led_by(sender), sent, strict=False)
     }
+    # DKG-4. Each share that this participant holds was opened truthfully.
     if any(opened[subset] != share for subset, share in masked.items()):
         raise ProtocolError("A piece differs from this machine's.", check="DKG-4")
     return sum(opened.values(), mpz(0)), sum_at(received, -1, summand_modulus)

@@ -25,6 +25,14 @@ RoundItems = list[Items]
 """The items of every participant's message in one round, in the order of participants."""
 OPENING_ROUND: Final = 0
 """The round number of the messages that reveal secrets after an abort; ordinary rounds are numbered from 1."""
+DIGEST_BYTES: Final = 32
+"""The length of a SHA-256 digest."""
+_LENGTH_BYTES: Final = 4  # each field of a body follows its length, as a u32
+_ROUNDS_OUTSIDE_SEARCH: Final = 9  # DKG-P1 to DKG-P3, and DKG-P6 to DKG-P11
+_ROUNDS_PER_BATCH: Final = 2  # DKG-P4 and DKG-P5
+# DKG-8. The search gives up at these multiples of the mean number of candidates.
+_SEARCH_LIMIT: Final = 6
+_TOY_SEARCH_LIMIT: Final = 16
 
 
 class SignedDigest(NamedTuple):
@@ -49,11 +57,24 @@ def decode_body(body: bytes, limit: int) -> tuple[bytes, Items] | None:
     """
     fields: Items = []
     offset = 0
-    while offset + 4 <= len(body) and len(fields) <= limit:
-        end = offset + 4 + int.from_bytes(body[offset : offset + 4])
-        fields.append(body[offset + 4 : end])
+    while offset + _LENGTH_BYTES <= len(body) and len(fields) <= limit:
+        start = offset + _LENGTH_BYTES
+        end = start + int.from_bytes(body[offset:start])
+        fields.append(body[start:end])
         offset = end
-    return (fields[0], fields[1:]) if fields and offset == len(body) else None
+    # The body has a name, and ends exactly where its last field does.
+    if not fields or offset != len(body):
+        return None
+    return fields[0], fields[1:]
+
+
+def items_of(message: bytes, limit: int) -> Items:
+    """Return the items of an untrusted message, without verifying its signature; none if `decode_body` refuses it."""
+    body = decode_body(message[SIGNATURE_BYTES:], limit)
+    if body is None:
+        return []
+    _, items = body
+    return items
 
 
 def _signed_statement(chain: bytes, round_number: int, sender: int, digest: bytes) -> bytes:
@@ -95,7 +116,7 @@ def max_items(invitation: Invitation) -> int:
 
 def max_message_bytes(invitation: Invitation) -> int:
     """Return an upper bound on the length in bytes of an honest participant's key generation message."""
-    return invitation.batch * (invitation.sizes.number_bytes + 4) + (4 << 20)
+    return invitation.batch * (invitation.sizes.number_bytes + _LENGTH_BYTES) + (4 << 20)
 
 
 def max_candidates(invitation: Invitation) -> int:
@@ -104,12 +125,14 @@ def max_candidates(invitation: Invitation) -> int:
     At k times the mean, an honest search fails once in e^k. People can start again, and must not wait long for a
     saboteur to be named. Toy keys are made by the hundred in automated tests, where their candidates cost little.
     """
-    return (16 if invitation.sizes.toy else 6) * invitation.expected_candidates
+    multiple = _TOY_SEARCH_LIMIT if invitation.sizes.toy else _SEARCH_LIMIT
+    return multiple * invitation.expected_candidates
 
 
 def max_rounds(invitation: Invitation) -> int:
     """Return the most rounds that distributed key generation may take: nine, plus two per batch of candidate moduli."""
-    return 9 + 2 * -(-max_candidates(invitation) // invitation.batch)
+    batches = len(range(0, max_candidates(invitation), invitation.batch))
+    return _ROUNDS_OUTSIDE_SEARCH + _ROUNDS_PER_BATCH * batches
 
 
 def round_limit_error() -> ProtocolError:
@@ -159,7 +182,7 @@ class Transcript:
 
         The key is the message's last item.
         """
-        _, items = decode_body(message[SIGNATURE_BYTES:], max_items(self.invitation)) or (b"", [])
+        items = items_of(message, max_items(self.invitation))
         return items[-1] if items else b""
 
     def is_from(self, sender: int, message: bytes) -> bool:
@@ -168,15 +191,16 @@ class Transcript:
         In round 1, the signature is checked with the key that the message announces.
         """
         key = self.signing_keys[sender - 1] if self.first_round else self._announced_signing_key(message)
-        return is_public_key(key) and is_signed(
-            key, self.chains[-1], self.next_round, sender, signed_digest_of(message)
-        )
+        if not is_public_key(key):
+            return False
+        return is_signed(key, self.chains[-1], self.next_round, sender, signed_digest_of(message))
 
     def is_opening(self, sender: int, message: bytes) -> bool:
         """Tell whether a participant signed this message to reveal their secret after this key generation aborted."""
-        return bool(self.first_round) and is_signed(
-            self.signing_keys[sender - 1], self.attempt, OPENING_ROUND, sender, signed_digest_of(message)
-        )
+        if not self.first_round:  # nobody's key is known yet
+            return False
+        key = self.signing_keys[sender - 1]
+        return is_signed(key, self.attempt, OPENING_ROUND, sender, signed_digest_of(message))
 
     def add(self, messages: Sequence[bytes]) -> tuple[str, RoundItems]:
         """Verify one untrusted message per participant, and append them as the next round of key generation.
@@ -186,8 +210,7 @@ class Transcript:
         Raises:
             ProtocolError: A signature is invalid, a body is malformed, or the round names differ (DKG-1).
         """
-        bodies = [decode_body(message[SIGNATURE_BYTES:], max_items(self.invitation)) for message in messages]
-        signed_digests = list(map(signed_digest_of, messages))
+        # DKG-1. Each message is signed by its sender, for this round and after the same earlier rounds.
         for sender, message in enumerate(messages, 1):
             if not self.is_from(sender, message):
                 raise ProtocolError(
@@ -195,14 +218,20 @@ class Transcript:
                     name=self.invitation.name(sender),
                     check="DKG-1",
                 )
+
+        decoded = (decode_body(message[SIGNATURE_BYTES:], max_items(self.invitation)) for message in messages)
+        bodies = [body for body in decoded if body is not None]
         if not self.first_round:
             self.first_round = list(messages)
             self.signing_keys = list(map(self._announced_signing_key, messages))
-            self.encryption_keys = [body[1][0] for body in bodies if body]
+            self.encryption_keys = [items[0] for _, items in bodies]
         # Record the round before judging its content: a signed but malformed body is evidence against its sender.
+        signed_digests = list(map(signed_digest_of, messages))
         self.view.append(signed_digests)
         self.chains.append(next_chain(self.chains[-1], [evidence.digest for evidence in signed_digests]))
-        names = {body[0] if body else None for body in bodies}
-        if len(names) > 1 or None in names:
+
+        # DKG-1. Every body is well-formed, and all name the same round.
+        names = {name for name, _ in bodies}
+        if len(bodies) < len(messages) or len(names) > 1:
             raise ProtocolError("The messages of a round are not of the same kind.", check="DKG-1")
-        return (names.pop() or b"").decode("latin-1"), [body[1] for body in bodies if body]
+        return names.pop().decode("latin-1"), [items for _, items in bodies]

@@ -13,7 +13,7 @@ from evote._core.crypto.big_integer_arithmetic import encode_number, mpz, power,
 from evote._core.crypto.hybrid_encryption import EncryptionKey
 from evote._core.crypto.paillier_public_key import verification_base
 from evote._core.crypto.password_encryption import PasswordCost, encrypt_with_password
-from evote._core.crypto.signing import SIGNATURE_BYTES, SigningKey
+from evote._core.crypto.signing import KEY_BYTES, SIGNATURE_BYTES, SigningKey
 from evote._core.encoding.canonical_document_base import Document
 from evote._core.params import MOD_ROOTS
 from evote._core.record.key_share import KeyShareSecret, SealedSecret
@@ -21,6 +21,7 @@ from evote._core.record.keys import CircleRecord, KeyRecord
 from evote.errors import FaultyTrustee, StateError, VerificationError
 from evote.keys.activation_codes import decrypt_with_code
 from evote.keys.dkg.broadcast_rounds import item_to_number
+from evote.keys.dkg.joint_modulus_generation import MU_EXTRA_BITS
 from evote.keys.dkg.messages import (
     RoundItems,
     Transcript,
@@ -55,10 +56,16 @@ def generate_absent_keys(trustee: str, code: str, cost: PasswordCost) -> AbsentT
 
     The private keys are encrypted under that secret code.
     """
-    secret = secrets.token_bytes(64)
-    public = AbsentTrusteeKeys.of(trustee, EncryptionKey(secret[:32]), SigningKey.from_seed(secret[32:]))
+    secret = secrets.token_bytes(2 * KEY_BYTES)
+    encryption_key, signing_seed = _split_secret(secret)
+    public = AbsentTrusteeKeys.of(trustee, encryption_key, SigningKey.from_seed(signing_seed))
     sealed = SealedSecret.of(encrypt_with_password(secret, code, public.to_bytes(), cost=cost))
     return AbsentTrusteeFile.make(public=public, sealed=sealed)
+
+
+def _split_secret(secret: bytes) -> tuple[EncryptionKey, bytes]:
+    """Return the X25519 key and the Ed25519 seed in the plaintext of `AbsentTrusteeFile.sealed`."""
+    return EncryptionKey(secret[:KEY_BYTES]), secret[KEY_BYTES:]
 
 
 def fetch_share(
@@ -71,8 +78,9 @@ def fetch_share(
     Raises `StateError` for a wrong code (KEY-9), and the errors of `combine_subshares`.
     """
     secret = decrypt_with_code(file.sealed.box, code, file.public.to_bytes())
-    share = combine_subshares(keys, dkg_record, sent, file.public, EncryptionKey(secret[:32]))
-    return KeyShareSecret.make(key_share=share, signing_seed=secret[32:])
+    encryption_key, signing_seed = _split_secret(secret)
+    share = combine_subshares(keys, dkg_record, sent, file.public, encryption_key)
+    return KeyShareSecret.make(key_share=share, signing_seed=signing_seed)
 
 
 def combine_subshares(
@@ -101,27 +109,35 @@ def combine_subshares(
     invitation = sent.invitation
     trustee = public.trustee
     n = keys.public_key.n
+
+    # DKG-6. The messages are signed by the makers of this key.
     transcript, received = _verify_deal_messages(dkg_record, sent)
+
+    # DKG-6. They were sent to this trustee's keys.
     if public not in invitation.absent or keys.trustee(trustee)[1].key != public.signing_key:
         raise StateError(
             "The participants did not send this share to these keys. If they are yours, somebody else may have the "
             "share: tell the committee, which must make a new key.",
             check="DKG-6",
         )
-    position = keys.trustee(trustee)[0]
+    position, _ = keys.trustee(trustee)
     v = verification_base(keys.public_key, keys.clearing)
-    start = sum(group.threshold for group in keys.groups[: position.group - 1])
-    # The offset is unsigned. One wider than the modulus mu would defeat the bound on subshares.
-    if len(sent.rest) != len(keys.modulus) + 32:
+
+    # DKG-6. The offset has the width of mu. It is unsigned, and a wider one would defeat the bound on subshares.
+    if len(sent.rest) != len(keys.modulus) + MU_EXTRA_BITS // 8:
         raise _wrong_deal_error()
     # The groups' secrets add up to D, so only one group, the first, adds the offset.
     share = item_to_number(sent.rest) if position.group == 1 else mpz(0)
+
+    # DKG-6. Each subshare decrypts, is within its bound, and is the value of all that its sender committed to. So
+    # Feldman's check names a cheater. A message lists the commitments group by group.
+    start = sum(group.threshold for group in keys.groups[: position.group - 1])
+    end = start + keys.groups[position.group - 1].threshold
     subshares = decrypt_subshares(
         invitation, dkg_record.attempt, trustee, own_key, transcript.encryption_keys, received
     )
     for sender, (subshare, items) in enumerate(zip(subshares, received, strict=True), 1):
-        # An absent trustee gets the value of all that a sender committed to, so Feldman's check names a cheater.
-        commitments = map(item_to_number, items[start : start + keys.groups[position.group - 1].threshold])
+        commitments = map(item_to_number, items[start:end])
         terms = (power(commitment, mpz(position.member) ** k, n) for k, commitment in enumerate(commitments))
         if subshare is None or secret_power(v, subshare, n) != product(terms, n):
             name = invitation.name(sender)
@@ -132,6 +148,7 @@ def combine_subshares(
                 subject=name,
             )
         share += subshare
+
     # KEY-5. This also authenticates the offset, which `sent` carries without a signature.
     if share >> keys.share_bits or secret_power(v, share, n) != position.verification_key:
         raise _wrong_deal_error()
@@ -145,23 +162,34 @@ def _verify_deal_messages(dkg_record: CircleRecord, sent: DealMessages) -> tuple
     `deal`.
     """
     invitation = sent.invitation
-    transcript = Transcript(sent.invitation)
+    transcript = Transcript(invitation)
+
+    # Both rounds have one message from each participant, and round 1 is validly signed.
     if not len(sent.first) == len(sent.deal) == len(invitation.participants):
         raise _wrong_deal_error()
     transcript.add(sent.first)
+
     item_count = sum(group.threshold + len(group.members) for group in invitation.policy.groups) + MOD_ROOTS
     received = []
     for sender, (key, message) in enumerate(zip(transcript.signing_keys, sent.deal, strict=True), 1):
-        name, items = decode_body(message[SIGNATURE_BYTES:], max_items(invitation)) or (b"", [])
-        if (name, len(items)) != (DEAL.encode(), item_count) or not is_signed(
-            key, sent.chain, sent.number, sender, signed_digest_of(message)
-        ):
+        # The message has the form of DKG-P9.
+        body = decode_body(message[SIGNATURE_BYTES:], max_items(invitation))
+        if body is None:
+            raise _wrong_deal_error()
+        name, items = body
+        if name != DEAL.encode() or len(items) != item_count:
+            raise _wrong_deal_error()
+
+        # It is signed with its sender's key of round 1.
+        if not is_signed(key, sent.chain, sent.number, sender, signed_digest_of(message)):
             raise _wrong_deal_error()
         received.append(items)
+
+    # The attempt, the participants and their keys are those of `circle.json`.
     senders = zip(invitation.participants, transcript.signing_keys, strict=True)
     invited = [(participant.name, participant.trustee, key) for participant, key in senders]
     signers = [(signer.name, signer.trustee, signer.key) for signer in dkg_record.participants]
-    if (transcript.attempt, invited) != (dkg_record.attempt, signers):
+    if transcript.attempt != dkg_record.attempt or invited != signers:
         raise _wrong_deal_error()
     return transcript, received
 

@@ -9,7 +9,7 @@ from __future__ import annotations
 import secrets
 from collections.abc import Sequence
 from dataclasses import dataclass
-from typing import Annotated, ClassVar, Literal
+from typing import Annotated, ClassVar, Final, Literal, NamedTuple
 
 from evote._core.crypto.big_integer_arithmetic import encode_number
 from evote._core.crypto.signing import SIGNATURE_BYTES, SigningKey
@@ -20,11 +20,12 @@ from evote._core.record.key_verification import verify_circle, verify_key_record
 from evote._core.record.keys import CircleRecord, KeyRecord
 from evote.errors import InvalidSignature, ProtocolError, StateError
 from evote.keys.dkg.messages import OPENING_ROUND, RoundItems, Transcript, encode_body, sign_message
-from evote.keys.dkg.protocol import ACCEPT, DEAL, JOINED, DkgOutput, participant_steps
-from evote.keys.dkg.session_parameters import Invitation
+from evote.keys.dkg.protocol import ACCEPT, DEAL, JOINED, SECRET_BYTES, DkgOutput, participant_steps
+from evote.keys.dkg.session_parameters import MAX_PARTICIPANTS, MIN_PARTICIPANTS, Invitation
 
-Messages = Annotated[tuple[Bytes, ...], Field(min_length=3, max_length=9)]
+Messages = Annotated[tuple[Bytes, ...], Field(min_length=MIN_PARTICIPANTS, max_length=MAX_PARTICIPANTS)]
 """The signed messages of one round, one per participant."""
+_BLANK_SIGNATURE: Final = bytes(SIGNATURE_BYTES)
 
 
 class DealMessages(Document):
@@ -66,6 +67,14 @@ class DkgResult:
     sent: DealMessages
 
 
+class _SavedRound(NamedTuple):
+    """A round that is needed again once everybody has signed for the key."""
+
+    number: int
+    messages: Sequence[bytes]
+    received: RoundItems
+
+
 class TranscriptVerifier:
     """Follows key generation without any secret: verifies every round's signatures, and the resulting key.
 
@@ -85,7 +94,7 @@ class TranscriptVerifier:
         self.invitation = invitation
         self.transcript = Transcript(invitation)
         self.result: DkgResult | None = None
-        self._saved_rounds: dict[str, tuple[int, Sequence[bytes], RoundItems]] = {}
+        self._saved_rounds: dict[str, _SavedRound] = {}
 
     def receive(self, messages: Sequence[bytes]) -> None:
         """Verify and process the messages of the next round of distributed key generation.
@@ -99,8 +108,8 @@ class TranscriptVerifier:
         round_number = self.transcript.next_round
         name, received = self.transcript.add(messages)
         if name in (DEAL, ACCEPT):
-            self._saved_rounds[name] = round_number, messages, received
-        if name == JOINED and len(self._saved_rounds) == 2:
+            self._saved_rounds[name] = _SavedRound(round_number, messages, received)
+        if name == JOINED and DEAL in self._saved_rounds and ACCEPT in self._saved_rounds:
             self.result = self._verify_result(received)
         else:
             self._process_round(received)
@@ -126,17 +135,20 @@ class TranscriptVerifier:
 
     def _verify_result(self, received: RoundItems) -> DkgResult:
         """Check that all key generation participants accepted one valid key (DKG-7) and signed for it (DKG-9)."""
-        accepted, *others = self._saved_rounds[ACCEPT][2]
+        # DKG-7. Everybody has posted the same two items: the key record and the offset.
+        accepted, *others = self._saved_rounds[ACCEPT].received
         if len(accepted) != 2 or any(items != accepted for items in others):
             raise ProtocolError("The participants have not arrived at the same key.", check="DKG-7")
-        verify_key_record(keys := KeyRecord.from_bytes(accepted[0]), self.invitation)
-        # A malformed message becomes an invalid signature, so that the error below names its sender.
-        signatures = [
-            items[0] if list(map(len, items)) == [SIGNATURE_BYTES] else bytes(SIGNATURE_BYTES)
-            for items in received
-        ]
+        key_record, offset = accepted
+
+        # KEY, MOD. The key is valid, and is the one that the invitation asks for.
+        keys = KeyRecord.from_bytes(key_record)
+        verify_key_record(keys, self.invitation)
+
+        # DKG-9. Everybody has signed for it.
+        dkg_record = self._dkg_record(keys, [_posted_signature(items) for items in received])
         try:
-            verify_circle(keys, circle := self._dkg_record(keys, signatures))
+            verify_circle(keys, dkg_record)
         except InvalidSignature as error:
             raise ProtocolError(
                 "{name} has not signed for this key.",
@@ -144,16 +156,27 @@ class TranscriptVerifier:
                 check="DKG-9",
                 subject=error.subject,
             ) from None
-        round_number, deal, _ = self._saved_rounds[DEAL]
+
+        deal = self._saved_rounds[DEAL]
         sent = DealMessages.make(
             invitation=self.invitation,
             first=self.transcript.first_round,
-            chain=self.transcript.chains[round_number - 1],
-            number=round_number,
-            deal=deal,
-            rest=accepted[1],
+            chain=self.transcript.chains[deal.number - 1],
+            number=deal.number,
+            deal=deal.messages,
+            rest=offset,
         )
-        return DkgResult(keys, circle, sent)
+        return DkgResult(keys, dkg_record, sent)
+
+
+def _posted_signature(items: Sequence[bytes]) -> bytes:
+    """Return the signature that a participant has posted in DKG-P11.
+
+    A malformed message becomes an invalid signature, so that the error of DKG-9 names its sender.
+    """
+    if len(items) != 1 or len(items[0]) != SIGNATURE_BYTES:
+        return _BLANK_SIGNATURE
+    return items[0]
 
 
 class DkgParticipant(TranscriptVerifier):
@@ -181,7 +204,7 @@ class DkgParticipant(TranscriptVerifier):
     ) -> None:
         super().__init__(invitation)
         self.index = index
-        self._secret = secret or secrets.token_bytes(32)
+        self._secret = secret or secrets.token_bytes(SECRET_BYTES)
         # The signing key does not derive from the secret, so revealing the secret lets nobody forge evidence.
         self._key = key or SigningKey.generate()
         self._steps = participant_steps(invitation, index, self._secret, self._key.public)
@@ -235,8 +258,9 @@ class DkgParticipant(TranscriptVerifier):
 
         Spec: DKG-P11
         """
-        blanks = [bytes(SIGNATURE_BYTES)] * len(self.invitation.participants)
-        statement = self._dkg_record(self.output()[0], blanks).statement()
+        keys, _ = self.output()
+        blanks = [_BLANK_SIGNATURE] * len(self.invitation.participants)
+        statement = self._dkg_record(keys, blanks).statement()
         # A participant either signs or reveals their secret, never both. So a key with all signatures was not revealed.
         self._secret = b""
         self._output = None
@@ -248,7 +272,8 @@ class DkgParticipant(TranscriptVerifier):
         The message also holds the signed digests of all rounds seen. After `sign_result`, its secret is empty.
         """
         self._steps.close()
-        self._output = self.message = None
+        self._output = None
+        self.message = None
         view = [b"".join(part for signed in digests for part in signed) for digests in self.transcript.view]
         body = encode_body("opening", [self._secret, *view])
         return sign_message(self._key, self.transcript.attempt, OPENING_ROUND, self.index, body)

@@ -11,7 +11,7 @@ from __future__ import annotations
 import hashlib
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
-from typing import Final
+from typing import Final, NamedTuple
 
 from evote._core.crypto.big_integer_arithmetic import encode_number, mpz, power, product, secret_power
 from evote._core.crypto.fiat_shamir_transcript import framed_digest, u32
@@ -19,6 +19,7 @@ from evote._core.crypto.hybrid_encryption import TAG_BYTES, EncryptionKey, is_en
 from evote._core.crypto.paillier_public_key import PublicKey, delta, verification_base
 from evote._core.crypto.replicated_sharing import ReplicatedShares, ToleratedSet, draw
 from evote._core.crypto.shamir import evaluate
+from evote._core.crypto.signing import KEY_BYTES
 from evote._core.params import COEFFICIENT_EXTRA_BITS, MOD_ROOTS
 from evote._core.proofs.modulus_certificate import root_challenges
 from evote._core.record.key_verification import verify_key_record
@@ -33,18 +34,27 @@ from evote.keys.dkg.broadcast_rounds import (
     numbers_at,
 )
 from evote.keys.dkg.joint_modulus_generation import certify_and_invert, find_modulus
-from evote.keys.dkg.messages import RoundItems, encode_body, next_chain
+from evote.keys.dkg.messages import DIGEST_BYTES, RoundItems, encode_body, next_chain
 from evote.keys.dkg.session_parameters import Invitation
 
 # The names of the last three rounds.
 DEAL = "deal"
 ACCEPT = "accept"
 JOINED = "joined"
+SECRET_BYTES: Final = 32  # a participant's secret, from which all their randomness derives
+_CONTRIBUTION_BYTES: Final = 32  # what each holder contributes to a set's key
 # Sharing is over the integers, since nobody knows phi(n). Each value is hidden statistically by a longer one.
 _CONSTANT_EXTRA_BITS: Final = 144  # bits beyond |n| in a polynomial's constant, which hides D
 _SUBSHARE_MARGIN_BITS: Final = 8  # a subshare is this much shorter than a key share; an honest one, 22 bits
 Polynomials = Mapping[ToleratedSet, Sequence[Sequence[mpz]]]
 """Set A -> for each group g of trustees, the coefficients of f_(A,g), constant first; secret."""
+
+
+class _PublicKeys(NamedTuple):
+    """Somebody's X25519 and Ed25519 public keys, in the order of the items of round 1."""
+
+    encryption: bytes
+    signing: bytes
 
 
 @dataclass(frozen=True)
@@ -75,15 +85,10 @@ def participant_steps(
     Raises:
         ProtocolError: One of DKG-1 to DKG-8 failed. The attempt must be abandoned.
     """
-    # DKG-P1. Announce fresh public keys. A repeated X25519 key would give two participants the same secrets.
+    # DKG-P1. Announce fresh public keys.
     own_key = EncryptionKey(framed_digest("evote/v1/circle-x25519", [secret]))
-    received = yield from broadcast("keys", [own_key.public, signing_key], lambda _: [32, 32])
-    keys = [
-        *(key for items in received for key in items),
-        *(key for absent in invitation.absent for key in (absent.box_key, absent.signing_key)),
-    ]
-    if len(set(keys)) < len(keys) or not all(is_encryption_key(items[0]) for items in received):
-        raise ProtocolError("A participant's key cannot be used.", check="DKG-1")
+    received = yield from broadcast("keys", [own_key.public, signing_key], lambda _: [KEY_BYTES, KEY_BYTES])
+    _verify_announced_keys(invitation, [_PublicKeys(*items) for items in received])
     digests = [hashlib.sha256(encode_body("keys", items)).digest() for items in received]
     attempt = next_chain(invitation.digest(), digests)
     session = _Session(invitation, index, own_key, attempt, dict(enumerate(received, 1)))
@@ -106,9 +111,30 @@ def participant_steps(
     # DKG-P10. Some checks can be made by one participant alone, so the key counts only if every one of them accepts.
     accepted = [output.record.to_bytes(), *encode_numbers([offset], modulus.mu)]
     received = yield ACCEPT, accepted
+    # DKG-7. Everybody has posted the same key and offset.
     if any(items != accepted for items in received):
         raise ProtocolError("The participants have not arrived at the same key.", check="DKG-7")
     return output
+
+
+def _verify_announced_keys(invitation: Invitation, announced: Sequence[_PublicKeys]) -> None:
+    """Raise `ProtocolError` unless the participants' untrusted keys of round 1 can be used (DKG-1)."""
+    # No key occurs twice. A repeated X25519 key would give two people the same secrets.
+    keys = [key for pair in announced for key in pair] + invitation.absent_keys()
+    if len(set(keys)) < len(keys):
+        raise _unusable_key_error()
+
+    # Each X25519 key is canonical, and not of small order. `Transcript` has checked the Ed25519 keys.
+    if not all(is_encryption_key(pair.encryption) for pair in announced):
+        raise _unusable_key_error()
+
+
+def _unusable_key_error() -> ProtocolError:
+    return ProtocolError("A participant's key cannot be used.", check="DKG-1")
+
+
+def _wrong_share_error() -> ProtocolError:
+    return ProtocolError("This machine's share is not the one that was committed to.", check="DKG-6")
 
 
 def delta_of(invitation: Invitation) -> int:
@@ -163,14 +189,15 @@ def decrypt_subshares(
         received: The items of the round `deal`, which end with one ciphertext per trustee.
     """
     trustees = [member.id for _, member in invitation.policy.members]
-    position = trustees.index(trustee) - len(trustees)
+    position = trustees.index(trustee) - len(trustees)  # counted from the end
     bits = invitation.sizes.share_bits("distributed") - _SUBSHARE_MARGIN_BITS
     for sender, (key, items) in enumerate(zip(sender_keys, received, strict=True), 1):
         plaintext = own_key.decrypt(key, items[position], *subshare_context(attempt, trustee, sender))
-        if plaintext is None or (subshare := item_to_number(plaintext)) >> bits:
+        if plaintext is None:
             yield None
-        else:
-            yield subshare
+            continue
+        subshare = item_to_number(plaintext)
+        yield subshare if subshare.bit_length() <= bits else None
 
 
 @dataclass(frozen=True)
@@ -216,10 +243,12 @@ class _Session:
             for subset in sets
         ]
         received = yield from broadcast(
-            "confirm", items, lambda sender: [0 if sender in subset else 32 for subset in sets]
+            "confirm", items, lambda sender: [0 if sender in subset else DIGEST_BYTES for subset in sets]
         )
+        # DKG-2. All holders of a set confirm the same key.
         for position, subset in enumerate(sets):
-            if len({received[j - 1][position] for j in structure.holders[subset]}) > 1:
+            confirmations = {received[j - 1][position] for j in structure.holders[subset]}
+            if len(confirmations) > 1:
                 raise ProtocolError(
                     "The participants who hold a piece have different keys for it.", check="DKG-2"
                 )
@@ -235,11 +264,11 @@ class _Session:
         structure = self.invitation.access_structure
         me = self.index
         participants = structure.participants
-        contributions = {
-            subset: {me: encode_number(draw(secret, b"part", position, 0, 256), 32)}
-            for position, subset in enumerate(structure.tolerated_sets)
-            if me not in subset
-        }
+        contributions: dict[ToleratedSet, dict[int, bytes]] = {}
+        for position, subset in enumerate(structure.tolerated_sets):
+            if me not in subset:
+                drawn = draw(secret, b"part", position, 0, 8 * _CONTRIBUTION_BYTES)
+                contributions[subset] = {me: encode_number(drawn, _CONTRIBUTION_BYTES)}
 
         def held_by_both(first: int, second: int) -> list[ToleratedSet]:
             return [
@@ -249,23 +278,36 @@ class _Session:
         def context(sender: int, recipient: int) -> tuple[bytes, ...]:
             return self.attempt, b"parts", u32(sender), u32(recipient)
 
-        def encrypt_for(recipient: int) -> bytes:
+        def item_for(recipient: int) -> bytes:
+            if recipient == me:
+                return b""
             plaintext = b"".join(contributions[subset][me] for subset in held_by_both(me, recipient))
-            return self.own_key.encrypt(self.public_keys[recipient][0], plaintext, *context(me, recipient))
+            return self.own_key.encrypt(
+                self._keys_of(recipient).encryption, plaintext, *context(me, recipient)
+            )
 
-        def bounds(sender: int) -> list[ItemBound]:
-            return [0 if j == sender else 32 * len(held_by_both(sender, j)) + TAG_BYTES for j in participants]
+        def item_length(sender: int, recipient: int) -> int:
+            if recipient == sender:
+                return 0
+            return _CONTRIBUTION_BYTES * len(held_by_both(sender, recipient)) + TAG_BYTES
 
+        items = [item_for(j) for j in participants]
         received = yield from broadcast(
-            "parts", [b"" if j == me else encrypt_for(j) for j in participants], bounds
+            "parts", items, lambda sender: [item_length(sender, j) for j in participants]
         )
-        for sender in (j for j in participants if j != me):
+        for sender in participants:
+            if sender == me:
+                continue
             ciphertext = received[sender - 1][me - 1]
-            plaintext = self.own_key.decrypt(self.public_keys[sender][0], ciphertext, *context(sender, me))
+            plaintext = self.own_key.decrypt(
+                self._keys_of(sender).encryption, ciphertext, *context(sender, me)
+            )
+            # DKG-6. The ciphertext decrypts.
             if plaintext is None:
                 raise ProtocolError("A box does not open.", check="DKG-6")
             for position, subset in enumerate(held_by_both(me, sender)):
-                contributions[subset][sender] = plaintext[32 * position : 32 * position + 32]
+                start = position * _CONTRIBUTION_BYTES
+                contributions[subset][sender] = plaintext[start : start + _CONTRIBUTION_BYTES]
         return contributions
 
     def deal(
@@ -285,12 +327,23 @@ class _Session:
 
         Spec: DKG-P9, DKG-5, DKG-6
         """
-        invitation = self.invitation
         n = key.n
-        groups = invitation.policy.groups
-        members = invitation.policy.members
-        v = verification_base(key, delta_of(invitation))
-        share_bytes = invitation.sizes.share_bits("distributed") // 8
+        share_bytes = self.invitation.sizes.share_bits("distributed") // 8
+        powers = self._commit(shares, key, polynomials)
+        ciphertexts = self._encrypt_subshares(shares, polynomials, share_bytes)
+        bounds: list[ItemBound] = [n] * len(powers)
+        bounds += [share_bytes + TAG_BYTES] * len(ciphertexts)
+        received = yield from broadcast(DEAL, encode_numbers(powers, n) + ciphertexts, lambda _: bounds)
+
+        products = [product(numbers_at(received, position), n) for position in range(len(powers))]
+        record = self._build_record(key, products, square_roots, offset)
+        return DkgOutput(record, self._own_share(record, polynomials, received, offset))
+
+    def _commit(self, shares: ReplicatedShares, key: PublicKey, polynomials: Polynomials) -> list[mpz]:
+        """Return this participant's factors of the key record's commitments, and then of its n-th roots."""
+        n = key.n
+        groups = self.invitation.policy.groups
+        v = verification_base(key, delta_of(self.invitation))
         # Feldman commitments to the sum of the polynomials that this participant leads. Each set has one leader, so
         # the product over all participants commits to the sum of all polynomials.
         led = [
@@ -303,22 +356,27 @@ class _Session:
         powers = [secret_power(v, coefficient, n) for f in led for coefficient in f]
         # Likewise the factors of gamma^D, the n-th roots that the modulus certificate needs (MOD-7).
         powers += [secret_power(gamma, sum(f[0] for f in led), n) for gamma in root_challenges(key)]
+        return powers
+
+    def _encrypt_subshares(
+        self, shares: ReplicatedShares, polynomials: Polynomials, share_bytes: int
+    ) -> list[bytes]:
+        """Return this participant's subshare for each trustee, encrypted to that trustee."""
+        indices = self._indices_of_present_trustees()
         ciphertexts = []
-        for g, member in members:
-            recipient, encryption_key, _ = self._trustee_keys(member.id)
-            # A participant computes the terms of the sets that they hold; an absent trustee (index 0) holds none.
+        for g, member in self.invitation.policy.members:
+            # A participant computes the terms of the sets that they hold; an absent trustee holds none.
+            is_absent = member.id not in indices
             missing = dict.fromkeys(polynomials, mpz(0))
             for subset, by_group in polynomials.items():
-                if not recipient or recipient in subset:
+                if is_absent or indices[member.id] in subset:
                     missing[subset] = evaluate(by_group[g - 1], member.index)
             subshare = encode_number(shares.sum_led(missing), share_bytes)
             context = subshare_context(self.attempt, member.id, self.index)
-            ciphertexts.append(self.own_key.encrypt(encryption_key, subshare, *context))
-        bounds: list[ItemBound] = [*[n] * len(powers), *[share_bytes + TAG_BYTES] * len(members)]
-        received = yield from broadcast(DEAL, encode_numbers(powers, n) + ciphertexts, lambda _: bounds)
-        products = [product(numbers_at(received, position), n) for position in range(len(powers))]
-        record = self._build_record(key, products, square_roots, offset)
-        return DkgOutput(record, self._own_share(record, polynomials, received, offset))
+            ciphertexts.append(
+                self.own_key.encrypt(self._trustee_keys(member.id).encryption, subshare, *context)
+            )
+        return ciphertexts
 
     def _own_share(
         self, record: KeyRecord, polynomials: Polynomials, received: RoundItems, offset: mpz
@@ -329,36 +387,48 @@ class _Session:
         """
         invitation = self.invitation
         key = record.public_key
-        if not (trustee := invitation.participants[self.index - 1].trustee):
+        trustee = invitation.participants[self.index - 1].trustee
+        if not trustee:
             return None
         g, member = invitation.policy.find(trustee)
-        sender_keys = [keys[0] for keys in self.public_keys.values()]
-        subshares = list(
-            decrypt_subshares(invitation, self.attempt, trustee, self.own_key, sender_keys, received)
-        )
-        known = (evaluate(by_group[g - 1], member.index) for by_group in polynomials.values())
         # The groups' secrets add up to D, so only one group, the first, adds the offset.
-        own_offset = offset if g == 1 else mpz(0)
-        share = sum((*(subshare or 0 for subshare in subshares), *known), own_offset)
-        v = verification_base(key, delta_of(invitation))
-        if (
-            None in subshares
-            or share >> record.share_bits  # the mask of a decryption proof would not hide a longer share
-            or secret_power(v, share, key.n) != record.trustee(trustee)[0].verification_key
+        share = offset if g == 1 else mpz(0)
+        share += sum(evaluate(by_group[g - 1], member.index) for by_group in polynomials.values())
+
+        # DKG-6. Every subshare decrypts, and is within its bound.
+        sender_keys = [self._keys_of(sender).encryption for sender in self.public_keys]
+        for subshare in decrypt_subshares(
+            invitation, self.attempt, trustee, self.own_key, sender_keys, received
         ):
-            raise ProtocolError("This machine's share is not the one that was committed to.", check="DKG-6")
+            if subshare is None:
+                raise _wrong_share_error()
+            share += subshare
+
+        # KEY-5. The share is in range: the mask of a decryption proof would not hide a longer one.
+        if share >> record.share_bits:
+            raise _wrong_share_error()
+
+        # KEY-5. It is the share that the record commits to.
+        v = verification_base(key, delta_of(invitation))
+        position, _ = record.trustee(trustee)
+        if secret_power(v, share, key.n) != position.verification_key:
+            raise _wrong_share_error()
         return share
 
-    def _trustee_keys(self, trustee: str) -> tuple[int, bytes, bytes]:
-        """Return a trustee's index among the key generation's participants (0 if absent), X25519 key and Ed25519 key.
+    def _keys_of(self, participant: int) -> _PublicKeys:
+        return _PublicKeys(*self.public_keys[participant])
 
-        Both keys are public.
-        """
+    def _indices_of_present_trustees(self) -> dict[str, int]:
+        """Return trustee id -> index among the participants, for the trustees who take part."""
+        participants = enumerate(self.invitation.participants, 1)
+        return {participant.trustee: index for index, participant in participants if participant.trustee}
+
+    def _trustee_keys(self, trustee: str) -> _PublicKeys:
+        """Return a trustee's public keys: from the invitation if they are absent, and otherwise from round 1."""
         for absent in self.invitation.absent:
             if absent.trustee == trustee:
-                return 0, absent.box_key, absent.signing_key
-        index = 1 + [participant.trustee for participant in self.invitation.participants].index(trustee)
-        return index, self.public_keys[index][0], self.public_keys[index][1]
+                return _PublicKeys(absent.box_key, absent.signing_key)
+        return self._keys_of(self._indices_of_present_trustees()[trustee])
 
     def _build_record(
         self, key: PublicKey, products: list[mpz], square_roots: Sequence[mpz], offset: mpz
@@ -386,7 +456,7 @@ class _Session:
                     size=group.size,
                     commitments=[next(commitments) for _ in range(group.threshold)],
                     trustees=[
-                        TrusteeRecord.make(**dict(member), key=self._trustee_keys(member.id)[2])
+                        TrusteeRecord.make(**dict(member), key=self._trustee_keys(member.id).signing)
                         for member in group.members
                     ],
                 )
@@ -396,6 +466,7 @@ class _Session:
                 roots=encode_numbers(roots, n), square_roots=encode_numbers(square_roots, n)
             ),
         )
+        # DKG-5. The record passes the checks of any auditor.
         try:
             verify_key_record(record, invitation)
         except REFUSALS as error:

@@ -31,6 +31,7 @@ MAX_PARTICIPANTS = 9
 _EXPECTED_CANDIDATES: Final = {512: 460, 2048: 7300, 3072: 16_400, 4096: 29_200}
 """Length of n -> E, the mean number of candidates until one is a product of two primes."""
 _NETWORK_BATCH: Final = 1024
+_MAX_BATCH_FACTOR: Final = 3  # a batch has at most 3 E candidates, which is enough 19 times in 20
 
 
 def verify_dkg_size(count: int, *, too_few: Phrase, too_many: Phrase) -> None:
@@ -114,7 +115,7 @@ class Invitation(Document):
         tuple[InvitedParticipant, ...], Field(min_length=MIN_PARTICIPANTS, max_length=MAX_PARTICIPANTS)
     ]
     absent: Annotated[tuple[AbsentTrusteeKeys, ...], Field(max_length=600)]
-    batch: Annotated[int, Field(ge=1, le=3 * _EXPECTED_CANDIDATES[4096])]
+    batch: Annotated[int, Field(ge=1, le=_MAX_BATCH_FACTOR * _EXPECTED_CANDIDATES[4096])]
     accepts_unreviewed: bool
 
     @classmethod
@@ -156,10 +157,13 @@ class Invitation(Document):
         expected = _EXPECTED_CANDIDATES[draft.sizes.modulus_bits]
         invitation = cls.make(
             nonce=secrets.token_bytes(32),
-            **{name: getattr(draft, name) for name in ("event", "mode", "parameters", "policy")},
+            event=draft.event,
+            mode=draft.mode,
+            parameters=draft.parameters,
+            policy=draft.policy,
             participants=participants,
             absent=tuple(absent),
-            batch=3 * expected if by_usb_drive else min(_NETWORK_BATCH, expected),
+            batch=_MAX_BATCH_FACTOR * expected if by_usb_drive else min(_NETWORK_BATCH, expected),
             accepts_unreviewed=accepts_unreviewed,
         )
         invitation.verify()
@@ -176,33 +180,60 @@ class Invitation(Document):
         Spec: DKG-1
         """
         verify_policy(self.policy)
-        names = {member.id: member.name for _, member in self.policy.members}
-        present = [participant for participant in self.participants if participant.trustee]
-        listed = [participant.trustee for participant in present] + [absent.trustee for absent in self.absent]
-        people = [(participant.name, participant.trustee) for participant in self.participants]
-        if (
-            not present
-            or sorted(listed) != sorted(member.id for _, member in self.policy.members)
-            or len(names) < len(self.policy.members)
-            or any(names[participant.trustee] != participant.name for participant in present)
-            or not are_names_distinct(people, names.values())
-        ):
+        # DKG-1. Every trustee is listed once, and no two people can be confused.
+        if not self._is_everybody_listed_once():
             raise ParameterError(
                 "Every trustee must take part or be expected, and nobody twice.", check="DKG-1"
             )
-        keys = [key for absent in self.absent for key in (absent.box_key, absent.signing_key)]
+
+        # DKG-1. The absent trustees' keys differ, and each is usable.
+        keys = self.absent_keys()
         if len(set(keys)) < len(keys) or not all(absent.is_usable for absent in self.absent):
             raise ParameterError(
                 "The keys of an absent trustee cannot be used; they must make new ones.", check="DKG-1"
             )
-        if self.batch > 3 * self.expected_candidates or (self.sizes.toy and self.mode != "TEST"):
+
+        # DKG-1. The batch is within its bound, and a toy key serves only a test.
+        is_batch_too_large = self.batch > _MAX_BATCH_FACTOR * self.expected_candidates
+        is_toy_key_misused = self.sizes.toy and self.mode != "TEST"
+        if is_batch_too_large or is_toy_key_misused:
             raise ParameterError("The invitation's batch or parameter set is not allowed.", check="DKG-1")
+
+        # DKG-9. A real election has the committee's consent.
         if self.mode == "REAL" and not self.accepts_unreviewed:
             raise ParameterError(
                 "No outside cryptographer has reviewed this protocol yet. For a real election the committee must "
                 "accept that, with --accept-unreviewed.",
                 check="DKG-9",
             )
+
+    def _is_everybody_listed_once(self) -> bool:
+        """Tell whether the participants and the absent trustees fit the key policy, and the rule on names."""
+        # At least one trustee takes part.
+        present = [participant for participant in self.participants if participant.trustee]
+        if not present:
+            return False
+
+        # Each trustee of the policy takes part or is absent, and nobody else is listed as a trustee.
+        listed = [participant.trustee for participant in present] + [absent.trustee for absent in self.absent]
+        if sorted(listed) != sorted(member.id for _, member in self.policy.members):
+            return False
+
+        # No id occurs twice.
+        names = {member.id: member.name for _, member in self.policy.members}
+        if len(names) < len(self.policy.members):
+            return False
+
+        # A trustee takes part under their name in the policy.
+        if any(names[participant.trustee] != participant.name for participant in present):
+            return False
+
+        people = [(participant.name, participant.trustee) for participant in self.participants]
+        return are_names_distinct(people, names.values())
+
+    def absent_keys(self) -> list[bytes]:
+        """Return both public keys of every absent trustee."""
+        return [key for absent in self.absent for key in (absent.box_key, absent.signing_key)]
 
     @property
     def sizes(self) -> ParameterSet:
@@ -229,7 +260,9 @@ class Invitation(Document):
         Raises `ParameterError` if there is none.
         """
         for index, participant in enumerate(self.participants, 1):
-            if who.casefold() in (participant.trustee or None, participant.name.casefold()):
+            if participant.trustee and who.casefold() == participant.trustee:
+                return index
+            if who.casefold() == participant.name.casefold():
                 return index
         if who in (absent.trustee for absent in self.absent):
             raise ParameterError(

@@ -98,6 +98,7 @@ class NumberComparison:
             ProtocolError: One is missing or malformed, or this participant's own was replaced.
             StateError: They were fixed before.
         """
+        # RMT-3, step 2. The value is revealed for one set of commitments only, which is complete and has our own.
         if self._commitments:
             raise StateError("The commitments of this attempt are already fixed.", check="RMT-3")
         sizes = [VALUE_BYTES] * len(self._invitation.participants)
@@ -117,15 +118,23 @@ class NumberComparison:
             raise StateError("The commitments of this attempt are not fixed yet.", check="RMT-3")
         # This participant's value comes from memory: it is the one input that the relay cannot have chosen.
         values = [self._value if j == self._index else value for j, value in enumerate(values, 1)]
-        for sender, commitment in enumerate(self._commitments, 1):
-            value = values[sender - 1] if len(values) == len(self._commitments) else b""
+
+        # RMT-3, step 2. There is one value for each commitment, and it opens that commitment.
+        if len(values) != len(self._commitments):
+            raise self._wrong_value_error(sender=1)
+        for sender, (value, commitment) in enumerate(zip(values, self._commitments, strict=True), 1):
             if len(value) != VALUE_BYTES or commitment_to(self._attempt, sender, value) != commitment:
-                raise ProtocolError(
-                    "The random value of {name} is not the one that was committed to.",
-                    name=self._invitation.name(sender),
-                    check="RMT-3",
-                )
+                raise self._wrong_value_error(sender)
+
+        # RMT-3, step 3.
         return authentication_number(self._attempt, values)
+
+    def _wrong_value_error(self, sender: int) -> ProtocolError:
+        return ProtocolError(
+            "The random value of {name} is not the one that was committed to.",
+            name=self._invitation.name(sender),
+            check="RMT-3",
+        )
 
 
 def verify_heard_number(number: str, typed: str) -> None:
