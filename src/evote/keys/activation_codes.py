@@ -27,6 +27,7 @@ _MIN_REHEARSED_LENGTH: Final = 12
 _MIN_EFFECTIVE_LENGTH: Final = 12
 _MIN_REMAINING: Final = 8
 _MIN_DISTINCT: Final = 6
+_MIN_DIGITS_ALONE: Final = 2 * _MIN_REMAINING
 _MAX_CHECKED: Final = 100
 _COMMON_WORDS: Final = (
     "activation", "bonjour", "bureau", "code", "delegate", "delegue", "election", "evote", "hello", "letmein",
@@ -54,6 +55,8 @@ def verify_new_code(
     Spec: KEY-13
     """
     text = _normalize(code)[:_MAX_CHECKED]
+
+    # It is long enough.
     least = _MIN_REHEARSED_LENGTH if rehearsed else MIN_NEW_CODE_LENGTH
     if len(text) < least:
         raise ParameterError(
@@ -61,15 +64,21 @@ def verify_new_code(
             least=least,
             check="KEY-13",
         )
+
+    # Enough is left without the words that an attacker would try first.
     known = set(re.findall(r"\w{3,}", _normalize(" ".join((*holder, *around, *_COMMON_WORDS)))))
     left = _alphanumeric(_without_words(text, known))
     if left != _alphanumeric(text) and _is_weak(left):
         raise _weak_code_error(Phrase("it is mostly a name, a role or a common word"))
+
+    # Enough is left without repetitions and sequences too. Digits have less variety, so more of them are needed.
     left = without_runs(left)
     if _is_weak(left):
         raise _weak_code_error(Phrase("it is mostly repeated or consecutive characters"))
-    if left.isdigit() and len(left) < 2 * _MIN_REMAINING:
+    if left.isdigit() and len(left) < _MIN_DIGITS_ALONE:
         raise _weak_code_error(Phrase("it has only digits, like a date or a telephone number"))
+
+    # It is more than one or two words. Capitals are kept here, since they can separate words.
     rest = _without_words(_without_accents(code)[:_MAX_CHECKED], known)
     if not rehearsed and count_beyond_words(rest) < _MIN_EFFECTIVE_LENGTH:
         raise _weak_code_error(

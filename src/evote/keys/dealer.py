@@ -88,8 +88,9 @@ def deal_from_primes(plan: Election, p: mpz, q: mpz) -> Deal:
     order = (p >> 1) * (q >> 1)  # m' = p' q'
     clearing = delta(max(group.size for group in policy.groups))
     v = verification_base(key, clearing)
-    # The secret is d = 1/n mod m', the exponent that takes n-th roots. Each group gets one summand of it, so that
-    # a quorum of every group is needed, and shares its summand with Shamir's scheme.
+
+    # KEY-P2, KEY-P3. The secret is d = 1/n mod m', the exponent that takes n-th roots. Each group gets one summand of
+    # it, so that a quorum of every group is needed, and shares its summand with Shamir's scheme.
     if _needs_integer_shares(policy):
         polynomials = _integer_polynomials(key, policy, order, clearing)
         share_modulus = None
@@ -101,7 +102,7 @@ def deal_from_primes(plan: Election, p: mpz, q: mpz) -> Deal:
     secrets: dict[str, KeyShareSecret] = {}
     groups = []
     for group, polynomial in zip(policy.groups, polynomials, strict=True):
-        # Feldman commitments: anybody can check a share against them, and they reveal no coefficient.
+        # KEY-P4. Feldman commitments: anybody can check a share against them, and they reveal no coefficient.
         commitments = tuple(
             key.number_bytes(secret_power(v, coefficient, key.n)) for coefficient in polynomial
         )
@@ -110,6 +111,8 @@ def deal_from_primes(plan: Election, p: mpz, q: mpz) -> Deal:
             seed = SigningKey.generate().seed_bytes()
             secrets[member.id] = KeyShareSecret.make(key_share=share, signing_seed=seed)
         groups.append(_public_group(group, commitments, secrets))
+
+    # KEY-P5. Only the factors can certify the modulus.
     certificate = prove_modulus(key, p, q)
     record = KeyRecord.make(
         mode=plan.mode,
@@ -123,6 +126,8 @@ def deal_from_primes(plan: Election, p: mpz, q: mpz) -> Deal:
             square_roots=tuple(key.number_bytes(root) for root in certificate.square_roots),
         ),
     )
+
+    # KEY-P6. Check the record as any auditor will (MOD, KEY-6).
     verify_key_record(record, plan)
     return Deal(record, secrets)
 

@@ -10,6 +10,7 @@ import secrets
 from collections.abc import Iterable, Mapping
 from dataclasses import replace
 from types import NoneType
+from typing import Final
 
 from evote._core.manifest.candidate_ages import verify_ages, with_given_ages
 from evote._core.manifest.draft import Draft
@@ -37,6 +38,8 @@ from evote.keys.roll_slots import RollSlots
 from evote.keys.sealed_election import SealedElection, verify_attachments
 from evote.keys.trial_decryption_drill import contribute_to_drill, finish_drill, make_drill_shares
 from evote.notices import notice
+
+_ROLL_SALT_BYTES: Final = 32
 
 
 def seal_draft(draft: Draft, deal: Deal, voters: Roll | Iterable[str] | Mapping[str, int]) -> SealedElection:
@@ -96,16 +99,21 @@ def propose_seal(
     verify_type("keys", keys, KeyRecord)
     verify_type("drill", drill, Drill)
     verify_type("circle", circle, CircleRecord, NoneType)
-    if draft.paper:  # without a record there is no paper act, and no share would ever decrypt
+
+    # PAP-1. Without a record there is no paper act, and no share would ever decrypt.
+    if draft.paper:
         raise ParameterError(
             "Paper votes need a published record; seal this election with Office.", check="PAP-1"
         )
     verify_ages(with_given_ages(draft))
     files = {} if attachments is None else _checked_attachments(draft, attachments)
     roll = voters if isinstance(voters, Roll) else Roll.of(draft, voters)
-    for question in roll.open_questions:
-        raise ParameterError("{text}", text=question, check="BOX-24", argument="voters")
-    salt = secrets.token_bytes(32)
+
+    # BOX-24. The reading of the roll has left no question open.
+    if roll.open_questions:
+        raise ParameterError("{text}", text=roll.open_questions[0], check="BOX-24", argument="voters")
+
+    salt = secrets.token_bytes(_ROLL_SALT_BYTES)
     verify_roll_keys(draft, roll)
     planned, commitments = commit_to_roll(draft, roll, salt)
     manifest = make_manifest(complete_draft(planned), commitments, UNSPECIFIED_SOFTWARE)
@@ -113,6 +121,8 @@ def propose_seal(
     digests = {name: document.digest() for name, document in documents.items() if document is not None}
     signers = generate_service_keys(draft.origin)
     election = PublicElection(make_seal(digests, signers), manifest, keys)
+
+    # The proposal must pass the checks of the trustees who are to sign it (ACT-1, DKG-9).
     verify_setup(election, signed=False)
     verify_sealed_circle(election, circle)
     _warn_of_small_counts(manifest)
@@ -192,7 +202,7 @@ def finish_seal(proposal: SealedElection, signatures: Iterable[ActSignature]) ->
     """
     verify_type("proposal", proposal, SealedElection)
     proposed = proposal.election
-    seal = proposal.election.seal
+    seal = proposed.seal
     verify_setup(proposed, signed=False)
     for signature in signatures:
         verify_type("signatures", signature, ActSignature)

@@ -19,7 +19,7 @@ from evote._core.manifest.sealed_manifest import Manifest
 from evote._core.record.attendance import AttendanceLine, roll_entry, units_by_section, unknown_section_error
 from evote._core.record.ballot import Slot
 from evote._core.record.roll import voter_salt
-from evote._core.record.roll_hashing import UnitHashes, hash_units
+from evote._core.record.roll_hashing import RollRow, UnitHashes, hash_units
 
 Right = tuple[str, str, str, int, str]
 """A voter's id, contest, section and weight, and the key of their voting code or ""."""
@@ -70,10 +70,12 @@ class RollSlots(Mapping[tuple[str, str], Slot]):
         self.salt = salt
         self.places: dict[tuple[str, str], Slot] = {}
         units = units_by_section(manifest)
-        shared: dict[tuple[str, str, int, str], Slot] = {}
+        shared: dict[tuple[str, str, int, str], Slot] = {}  # voters with the same place share one object
         for voter, contest, section, weight, key in rights:
-            if (place := shared.get((contest, section, weight, key))) is None:
-                if (unit := units.get((contest, section))) is None:
+            place = shared.get((contest, section, weight, key))
+            if place is None:
+                unit = units.get((contest, section))
+                if unit is None:
                     raise unknown_section_error(contest, section)
                 place = Slot(contest, section, unit, weight, key=key)
                 shared[contest, section, weight, key] = place
@@ -85,8 +87,17 @@ class RollSlots(Mapping[tuple[str, str], Slot]):
         salt = voter_salt(self.salt, contest, voter)
         entry = roll_entry(place.unit, voter, place.section, place.weight, salt, decode_base64url(place.key))
         index, path = self._trees[place.unit].prove(entry)
-        proof = voter, encode_base64url(salt), index, tuple(map(encode_base64url, path)), place.key
-        return Slot(place.contest, place.section, place.unit, place.weight, *proof)
+        return Slot(
+            place.contest,
+            place.section,
+            place.unit,
+            place.weight,
+            voter=voter,
+            salt=encode_base64url(salt),
+            place=index,
+            roll_path=tuple(map(encode_base64url, path)),
+            key=place.key,
+        )
 
     def __iter__(self) -> Iterator[tuple[str, str]]:
         return iter(self.places)
@@ -107,20 +118,14 @@ class RollSlots(Mapping[tuple[str, str], Slot]):
 
     def hashes(self, minutes: Minutes, election_id: bytes = b"") -> dict[str, UnitHashes]:
         """Return each counting unit's entries; with `election_id`, its marks too."""
-        rows = (
-            (
-                contest,
-                place.section,
-                place.weight,
-                voter,
-                place.key,
-                None,
-                minutes.get((contest, voter), 0),
-                None,
-            )
-            for (voter, contest), place in self.places.items()
-        )
-        return hash_units(self._manifest, rows, self.salt, election_id)
+        return hash_units(self._manifest, self._rows(minutes), self.salt, election_id)
+
+    def _rows(self, minutes: Minutes) -> Iterator[RollRow]:
+        issuer_note = None
+        signature = None
+        for (voter, contest), place in self.places.items():
+            minute = minutes.get((contest, voter), 0)
+            yield contest, place.section, place.weight, voter, place.key, issuer_note, minute, signature
 
     def lines(self, minutes: Minutes, names: Mapping[str, str]) -> Iterator[AttendanceLine]:
         """Yield the lines of the attendance list, given the voters' names by id."""

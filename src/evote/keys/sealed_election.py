@@ -30,6 +30,9 @@ from evote.phrases import printable
 _MAX_BYTES: Final = 1 << 30
 # A list that names no limit gets a small one (ENC-6). Only the file's size may limit the roll.
 _AS_LONG_AS_THE_ROLL: Final = Field(max_length=_MAX_BYTES)
+# Only a secret that needs the later version has it, so that release 0.5.0 reads all that it can hold.
+_VERSION_WITHOUT_DKG: Final = 1
+_VERSION_WITH_DKG: Final = 2
 
 
 class _Voters(Part):
@@ -88,7 +91,9 @@ class SealedElection:
 
         Raises `NotEligible` if the voter is not on that contest's roll (BOX-7).
         """
-        if (slot := self.slots.get((voter, self.election.manifest.contest(contest).id))) is None:
+        contest_id = self.election.manifest.contest(contest).id
+        slot = self.slots.get((voter, contest_id))
+        if slot is None:
             raise _not_eligible(contest)
         return slot
 
@@ -109,7 +114,7 @@ class SealedElection:
             for file, data in sorted(self._attachments.items())
         )
         data = _SecretFile.make(
-            version=2 if self._dkg_record else 1,  # so that release 0.5.0 reads all that it can hold
+            version=_version_for(self._dkg_record),
             circle=self._dkg_record.to_bytes() if self._dkg_record else None,
             seal=election.seal.to_bytes(),
             manifest=election.manifest.to_bytes(),
@@ -156,6 +161,7 @@ class SealedElection:
 
     @classmethod
     def _of(cls, file: _SecretFile) -> Self:
+        """Decode a secret file. The caller words every refusal, so a bare `ValueError` is enough here (BBD-8)."""
         election = PublicElection.from_bytes(file.seal, file.manifest, file.keys)
         drill = Drill.from_bytes(file.drill)
         signers = [signer_from_text(text.decode(), NoteSigner) for text in file.signers]
@@ -166,16 +172,34 @@ class SealedElection:
         )
         roll = RollSlots(election.manifest, rights, file.salt)
         seal = election.seal
-        found = drill.digest(), *(signer.note_key.to_text() for signer in signers), roll.commitments()
-        if found != (seal.drill, seal.log_key, seal.reference_key, seal.register_key, election.manifest.roll):
+
+        # The drill and the service's keys are those of the seal.
+        if drill.digest() != seal.drill:
             raise ValueError
-        circle = None if file.circle is None else CircleRecord.from_bytes(file.circle)
-        if (file.version == 2) != bool(circle) or (circle and circle.digest() != seal.circle):
+        note_keys = [signer.note_key.to_text() for signer in signers]
+        if note_keys != [seal.log_key, seal.reference_key, seal.register_key]:
             raise ValueError
+
+        # The roll and its salt give the manifest's commitments.
+        if roll.commitments() != election.manifest.roll:
+            raise ValueError
+
+        # An attestation of the DKG comes with its version of the file, and is the one that the seal names.
+        dkg_record = None if file.circle is None else CircleRecord.from_bytes(file.circle)
+        if file.version != _version_for(dkg_record):
+            raise ValueError
+        if dkg_record and dkg_record.digest() != seal.circle:
+            raise ValueError
+
+        # The attachments are all of the manifest's, or none (REC-4).
         attachments = {one.file.decode(): one.data for one in file.attachments or ()}
         if attachments:
             verify_attachments(election.manifest, attachments)
-        return cls(election, drill, ServiceKeys(*signers), roll, file.slot_key, circle, attachments)
+        return cls(election, drill, ServiceKeys(*signers), roll, file.slot_key, dkg_record, attachments)
+
+
+def _version_for(dkg_record: CircleRecord | None) -> int:
+    return _VERSION_WITH_DKG if dkg_record else _VERSION_WITHOUT_DKG
 
 
 def verify_attachments(election: Election, files: Mapping[str, bytes]) -> None:
@@ -237,7 +261,8 @@ def place_of(secret: SealedElection, voter: str, contest: str) -> Slot:
         secret.election.manifest.contest(contest)
     except ParameterError as error:
         raise UnknownContest(error.phrase, check="BOX-7", subject=contest) from None
-    if (place := roll_of(secret).places.get((voter, contest))) is None:
+    place = roll_of(secret).places.get((voter, contest))
+    if place is None:
         raise _not_eligible(contest)
     return place
 

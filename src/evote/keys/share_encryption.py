@@ -98,8 +98,9 @@ def open_key_share(keys: KeyRecord, file: KeyShareFile, code: str) -> KeyShare:
     Spec: KEY-5, KEY-9
     """
     header = file.header
-    sealed = file.sealed
     position, trustee = keys.trustee(header.trustee)
+
+    # KEY-8. The header names this key, and the trustee as the key record does.
     expected = (keys.digest(), trustee.name, trustee.role, position.group, position.member)
     if (header.keys, header.name, header.role, header.group, header.member) != expected:
         raise ParameterError(
@@ -108,7 +109,11 @@ def open_key_share(keys: KeyRecord, file: KeyShareFile, code: str) -> KeyShare:
             check="KEY-8",
             subject=trustee.id,
         )
-    data = decrypt_with_code(sealed.box, code, header.to_bytes())
+
+    # KEY-9. The code opens the file, and the header is the one that was encrypted with it.
+    data = decrypt_with_code(file.sealed.box, code, header.to_bytes())
+
+    # KEY-5. The share has its width, which bounds it, and matches the commitments.
     try:
         share = KeyShare.of(keys, trustee.id, KeyShareSecret.from_bytes(data))
     except EncodingError:

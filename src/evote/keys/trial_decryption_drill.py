@@ -9,6 +9,7 @@ from __future__ import annotations
 import secrets
 from collections.abc import Sequence
 from functools import partial
+from typing import Final
 
 from evote._core.crypto.big_integer_arithmetic import mpz
 from evote._core.crypto.shamir import combine_shares, root_from_combination
@@ -26,15 +27,19 @@ from evote._core.record.keys import Drill, DrillContribution, DrillShares, KeyRe
 from evote._core.record.quorum_text import names_at
 from evote.errors import FaultyTrustee, InvalidProof, ParameterError, ProtocolError
 
+_CONTRIBUTION_BYTES: Final = 32
+
 
 def contribute_to_drill(keys: KeyRecord, share: KeyShare) -> DrillContribution:
     """Return a trustee's 32 random bytes, which help to seed the values of the key's test decryption.
 
     Spec: DRL-1
     """
-    group, member = share.position.group, share.position.member
     return DrillContribution.make(
-        keys=keys.digest(), group=group, member=member, value=secrets.token_bytes(32)
+        keys=keys.digest(),
+        group=share.position.group,
+        member=share.position.member,
+        value=secrets.token_bytes(_CONTRIBUTION_BYTES),
     )
 
 
@@ -60,8 +65,13 @@ def make_drill_shares(
     contexts = drill_contexts(keys, seed)
     bits = keys.public_key.n.bit_length()
     values = parallel_map(partial(prove_share, keys, share), contexts, bits)
-    group, member = share.position.group, share.position.member
-    return DrillShares.make(keys=keys.digest(), seed=seed, group=group, member=member, values=tuple(values))
+    return DrillShares.make(
+        keys=keys.digest(),
+        seed=seed,
+        group=share.position.group,
+        member=share.position.member,
+        values=tuple(values),
+    )
 
 
 def finish_drill(
@@ -79,10 +89,15 @@ def finish_drill(
 
     Spec: DRL-1 to DRL-5
     """
+    # DRL-3. Every position has posted, in order.
     if [(shares.group, shares.member) for shares in posted] != sorted(keys.positions):
         raise ParameterError("The drill needs the shares of every position, in order.", check="DRL-3")
+
+    # DRL-1, DRL-2. The values derive from one contribution of every position.
     seed = drill_seed(keys, contributions)
     contexts = drill_contexts(keys, seed)
+
+    # DRL-3. Every decryption share has a valid proof.
     try:
         verify_drill_shares(keys, seed, contexts, posted)
     except InvalidProof as error:
@@ -93,6 +108,8 @@ def finish_drill(
             check=error.check,
             subject=error.subject,
         ) from error
+
+    # DRL-P3. The base quorum, which comes first, gives the roots.
     table = drill_share_table(keys, posted)
     base = next(required_quorums(keys))
     n = keys.public_key.n
@@ -103,6 +120,8 @@ def finish_drill(
         return root_from_combination(contexts[k].value, combined, keys.clearing, n)
 
     roots = parallel_map(open_value, range(len(contexts)), n.bit_length())
+
+    # DRL-4, DRL-5. The roots are right, and every required quorum gives the same.
     try:
         verify_drill_roots(keys, contexts, table, roots)
     except InvalidProof as error:
