@@ -36,12 +36,25 @@ def clean_label(text: str) -> str:
 
     The checker shows a label, but the page writes it. So addresses and telephone numbers are made hard to write.
     """
-    text = _PUNCTUATION.sub(" ", _INVISIBLE.sub("", _WHITE_SPACE.sub(" ", text)))
+    # The steps are those of CHK-1.
+    # 1. All white space becomes the plain space.
+    text = _WHITE_SPACE.sub(" ", text)
+
+    # 2. Nothing invisible stays.
+    text = _INVISIBLE.sub("", text)
+
+    # 3. No punctuation stays, and only the first digits.
+    text = _PUNCTUATION.sub(" ", text)
     digits = count()
     text = re.sub("[0-9]", lambda digit: digit[0] if next(digits) < _MAX_DIGITS else "", text)
-    return re.sub(" +", " ", text).strip(" ")[:_MAX_CHARACTERS].strip(" ")
+
+    # 4. The cut can leave a space at the end, so the text is trimmed twice.
+    text = re.sub(" +", " ", text).strip(" ")
+    return text[:_MAX_CHARACTERS].strip(" ")
 
 
 def stream_seed(seed: bytes, label: str) -> bytes:
     """Return the seed of a ballot's stream. It depends on the label, so that two names never open one ballot."""
-    return framed_digest("evote/v1/ballot-label", [seed, label.encode()]) if label else seed
+    if not label:
+        return seed
+    return framed_digest("evote/v1/ballot-label", [seed, label.encode()])

@@ -84,11 +84,12 @@ class Choice:
 
         Invalid input raises `ParameterError`, as in `answers_to`.
         """
-        from evote.ballot.typed_answers import is_blank, read_answers  # most devices parse no text
+        # Imported late, since most devices parse no text.
+        from evote.ballot.typed_answers import is_blank, only_question, read_answers
 
         if isinstance(contest, Contest):
             return cls(text.strip())
-        if is_blank(text, contest.questions[0] if len(contest.questions) == 1 else None):
+        if is_blank(text, only_question(contest)):
             return cls.blank()
         return cls("", given=tuple(read_answers(text, contest)))
 
@@ -99,10 +100,17 @@ class Choice:
             ParameterError: The list is unknown (MAN-1), or the ballot does not allow this choice (QST-8).
         """
         ids = [question.id for question in contest.questions]
+
+        # MAN-1. In a contest of lists, the chosen list exists; `option` raises otherwise.
         if isinstance(contest, Contest) and not (self.given or self.preference):
             contest.option(self.id)
+
+        # A choice that names no question answers the first. Only a blank vote answers all.
         answered = ids if self.id == "blank" else ids[:1]
         given = self.given or [(name, _as_answer(self)) for name in answered]
+        answers = dict(given)
+
+        # QST-8. Every question of the contest is answered once, and no other.
         if unknown := [name for name, _ in given if name not in ids]:
             raise ParameterError(
                 "{contest} has no question {name!r}; its questions are {ids}.",
@@ -111,7 +119,7 @@ class Choice:
                 ids=", ".join(ids),
                 check="QST-8",
             )
-        if missing := [name for name in ids if name not in dict(given)]:
+        if missing := [name for name in ids if name not in answers]:
             raise ParameterError(
                 "{contest}: there is no answer to {ids}.",
                 contest=contest.id,
@@ -125,8 +133,10 @@ class Choice:
                 ids=", ".join(ids),
                 check="QST-8",
             )
+
+        # QST-8. Each answer is one that its question allows.
         name = contest.id if len(ids) == 1 else ""
-        return tuple(question.lawful(dict(given)[question.id], name) for question in contest.questions)
+        return tuple(question.lawful(answers[question.id], name) for question in contest.questions)
 
 
 def _as_answer(given: str | Iterable[str] | Choice) -> Answer:

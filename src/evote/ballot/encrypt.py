@@ -70,6 +70,8 @@ class EncryptedBallot:
         Spec: REF-6
         """
         verify_usable(self.election)  # its faults are not the receipt's
+
+        # REF-2, REF-3. The reference is signed by a key of this election.
         try:
             signed = verify_reference(self.election, receipt.reference)
         except VerificationError as error:
@@ -77,13 +79,19 @@ class EncryptedBallot:
                 "The receipt is not signed by this election; report it and do not rely on it.",
                 check=error.check,
             ) from error
+
+        # REF-6. That key is the one in use.
         if signed.key.withdrawn:
             raise FaultyBoard("The receipt is signed by a key that was withdrawn; report it.", check="REF-6")
+
+        # REF-6. It promises a publication time in force, plus the sealed delay.
         publication_time = receipt.reference.publish_by - self.election.manifest.publication.delay
         if publication_time not in self.election.publication_times:
             raise FaultyBoard(
                 "The receipt promises publication outside this election's schedule; report it.", check="REF-6"
             )
+
+        # REF-6. Its contest, leaf hash and code are those of this ballot.
         received = (signed.contest, receipt.reference.leaf_hash, receipt.code)
         if received != (self.ballot.contest, self.leaf_hash, self.code):
             raise FaultyBoard(
@@ -135,7 +143,7 @@ def verify_inputs(election: PublicElection, slot: Slot, choice: Choice) -> None:
     verify_type("slot", slot, Slot)
     if not isinstance(choice, Choice):
         raise ParameterError("Create a choice with Choice.blank() or Choice.list(id).", check="MAN-1")
-    # A service that gave one voter a unit or weight of their own could read that vote in the result.
+    # WGT-4. A service that gave one voter a unit or weight of their own could read that vote in the result.
     if slot.voter or _has_distinct_slots(election, slot.contest):
         verify_slot(election, slot)
 

@@ -35,13 +35,19 @@ def sign_receipt(
     """
     verify_usable(election)
     verify_type("ballot", ballot, Ballot)
+
+    # BAL-2. The ballot is of this election.
     if ballot.election != election.id:
         raise ParameterError("The ballot belongs to another election.", check="BAL-2")
+
+    # REF-6. The voter's device will accept the key and the time.
     due = election.publication_times[-1] if publication_time is None else publication_time
     if signer.note_key != current_reference_key(election) or due not in election.publication_times:
         raise ParameterError(
             "Give this election's reference key and one of its publication times.", check="REF-6"
         )
+
+    # A receipt promises publication, and a published invalid ballot would make the count fail.
     if not is_verified(ballot):
         verify_ballot(election, ballot.to_bytes())
     return make_receipt(election, signer, ballot, due)

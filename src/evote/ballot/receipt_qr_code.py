@@ -25,6 +25,7 @@ _ADDRESS: Final = re.compile(rf"(?P<scheme>https?://)?(?P<host>{_HOST})(?P<path>
 _MAX_HOST_LENGTH: Final = 253
 _MAX_PATH_LENGTH: Final = 255
 _QUIET_ZONE: Final = 4
+_MAX_SCALE: Final = 40
 
 
 def verify_site_host(host: str) -> None:
@@ -97,7 +98,7 @@ def qr_png(reference: Reference, host: str, *, scale: int = 8) -> bytes:
 
     Spec: REF-8
     """
-    if not 1 <= scale <= 40:
+    if not 1 <= scale <= _MAX_SCALE:
         raise ParameterError("A QR code module must be 1 to 40 pixels wide.", check="REF-8")
     out = io.BytesIO()
     _qr_code(reference, host).save(out, kind="png", border=_QUIET_ZONE, scale=scale)

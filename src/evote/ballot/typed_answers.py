@@ -53,33 +53,53 @@ def is_blank(text: str, question: Question | None) -> bool:
     return word in _BLANK and not (question and word in question.ids)
 
 
+def only_question(contest: QuestionContest) -> Question | None:
+    """Return a contest's question if it has no other. A voter need not name that one."""
+    return contest.questions[0] if len(contest.questions) == 1 else None
+
+
 def read_answers(text: str, contest: QuestionContest) -> Iterator[tuple[str, Answer]]:
     """Yield the id of each question that a text answers, with the answer."""
     questions = {question.id: question for question in contest.questions}
-    only = contest.questions[0] if len(contest.questions) == 1 else None
+    only = only_question(contest)
     text = "".join(part.strip() for part in re.split("([=:,>])", text))
     words = [text] if only else text.split()
     for word in words:
-        head, named, rest = word.partition("=")
+        head, equals, rest = word.partition("=")
         name = _normalize_id(head)
-        # In a ranking, = also stands between equal options.
-        if only and (not named or (only.ranked and (name != only.id or name in only.ids))):
+        if only and not (equals and _is_question_name(name, only)):
             name = only.id
             rest = word
         question = questions.get(name)
         if question and question.preferential and not is_blank(rest, question):
-            yield name, _read_ranks(rest, question) if question.ranked else _read_grades(rest, question)
+            read = _read_ranks if question.ranked else _read_grades
+            yield name, read(rest, question)
         elif head and (found := _MARKS.fullmatch(rest)):
-            blank = "," not in found[1] and is_blank(found[1], question)
-            marked = () if blank else tuple(_option_id(option, question) for option in found[1].split(","))
-            yield name, Answer(marked, tuple(map(int, found[2].split(","))) if found[2] else ())
+            options, struck = found.groups(default="")
+            yield name, _read_marks(options, struck, question)
         else:
             raise ParameterError(_HINT_ONE_QUESTION if only else _HINT_SEVERAL_QUESTIONS, check="QST-8")
 
 
+def _is_question_name(name: str, only: Question) -> bool:
+    """Tell whether what stands before the first = is meant as a question's name, in a contest that has only one."""
+    if not only.ranked:
+        return True
+    # In a ranking, = also stands between equal options.
+    return name == only.id and name not in only.ids
+
+
+def _read_marks(options: str, struck: str, question: Question | None) -> Answer:
+    places = tuple(map(int, struck.split(","))) if struck else ()
+    if "," not in options and is_blank(options, question):
+        return Answer((), places)
+    return Answer(tuple(_option_id(option, question) for option in options.split(",")), places)
+
+
 def _read_ranks(text: str, question: Question) -> Answer:
     # Commas are the usual form, since a shell takes > for a redirection. Beside a >, one might be meant as a tie.
-    if not text or set(text) & set(":<") or set(",>") <= set(text):
+    mixes_separators = "," in text and ">" in text
+    if not text or ":" in text or "<" in text or mixes_separators:
         raise ParameterError(RANKING_HINT, check="QST-8")
     tiers = enumerate(re.split("[,>]", text), 1)
     return Answer(
@@ -107,4 +127,6 @@ def _grade(typed: str, scale: tuple[str, ...]) -> str:
     numbered = {f"#{number}": grade for number, grade in enumerate(scale, 1)}
     in_words = (grade for grade in scale if _WORDS.fullmatch(grade) and _WORDS.fullmatch(typed))
     alike = [grade for grade in in_words if plain_words(grade) == plain_words(typed)]
-    return alike[0] if len(alike) == 1 else numbered.get(typed, typed)
+    if len(alike) == 1:
+        return alike[0]
+    return numbered.get(typed, typed)

@@ -74,6 +74,7 @@ def _quorums(keys: KeyRecord, shares: Iterable[DecryptionShare]) -> Iterator[Quo
     spare = {g: len(found[g]) - group.threshold for g, group in enumerate(keys.groups, 1)}
 
     def passing_over(count: int, groups: Sequence[int]) -> Iterator[Quorum]:
+        """Yield the quorums of these groups that leave out exactly `count` shares below their highest indices."""
         if not groups:
             yield {}
             return
@@ -103,23 +104,29 @@ def open_sum(election: PublicElection, total: Sum, shares: Sequence[DecryptionSh
     Spec: RES-3, SHR-6, OPN
     """
     keys = election.keys
+    # A sum of no ballots is the ciphertext 1, whose opening needs no share.
     if not needs_opening(total):
-        return _make_result(election, total, mpz(0), mpz(1))
+        return _make_result(election, total, value=mpz(0), root=mpz(1))
+
+    # RES-3. The shares come from a lawful quorum.
     if need := describe_need(keys, [share.trustee for share in shares]):
         raise StateError("Still needed: {need}.", need=need, check="RES-3", subject=total.unit)
+
     n = election.key.n
     statement = opening_statement(election, total)
-    # c = (1 + n)^m R^n, so c mod n is R^n. The shares give its n-th root R, which reveals m and proves it: no
+    # SHR-6. c = (1 + n)^m R^n, so c mod n is R^n. The shares give its n-th root R, which reveals m and proves it: no
     # other (m, R) encrypts to c.
     value = statement.ciphertext % n
     # Whoever knows the factors of n can prove a wrong share. They could also make wrong shares that cancel out in one
     # quorum, so a quorum that fails, or opens, says nothing about any one trustee.
     for quorum in islice(_quorums(keys, shares), MAX_QUORUMS):
         root = root_from_combination(value, combine_shares(quorum, keys.clearing, n), keys.clearing, n)
+        # OPN-1, OPN-2. The root opens the sum.
         try:
             plaintext = open_with_root(statement, root)
         except InvalidProof:
             continue
+        # OPN-3, OPN-4. The plaintext holds lawful counts.
         try:
             return _make_result(election, total, plaintext, root)
         except InvalidProof as error:  # a sum has only one opening, so no other quorum can help
@@ -140,7 +147,8 @@ def open_sum(election: PublicElection, total: Sum, shares: Sequence[DecryptionSh
 
 def has_spare_share(keys: KeyRecord, trustees: Iterable[str]) -> bool:
     """Tell whether the key has a share that none of these trustees holds, for a sum that theirs do not open."""
-    return len({keys.trustee(trustee)[0] for trustee in trustees}) < len(keys.positions)
+    held = {position for position, _ in map(keys.trustee, trustees)}
+    return len(held) < len(keys.positions)
 
 
 def _make_result(election: PublicElection, total: Sum, value: mpz, root: mpz) -> Result:
