@@ -60,13 +60,19 @@ def read_closing(folder: RecordFolder, election: PublicElection) -> Closing:
     Spec: ACT-3, ACT-5, REC-3
     """
     verify_usable(election)
+
+    # ACT-3: the closing is of this election, well formed and signed.
     act = folder.read(paths.CLOSE, Closing)
     verify_closing_form(election, act)
+
+    # ACT-5: the log extends the closing checkpoint.
     saved = folder.closing_checkpoint(election)
     log = folder.log(election)
     # The closing checkpoint ends with the `close` entry, so its size cannot be 0.
     if not 0 < saved.size <= log.checkpoint.size or log.root_at(saved.size) != saved.root:
         raise VerificationError("The closing checkpoint does not match the log.", check="ACT-5")
+
+    # REC-3: that checkpoint's last entry names this closing.
     index = saved.size - 1
     leaf = leaf_hash(Entry.of(Kind.CLOSE, act.to_bytes()).to_bytes())
     try:
@@ -92,8 +98,11 @@ def verify_attendance(election: PublicElection, closing: Closing, proof: Attenda
 
     Spec: ATT-4 to ATT-6
     """
+    # ATT-4: the proof and the closing belong to this election.
     if not election.id == proof.election == closing.election:
         raise VerificationError("The proof belongs to another election.", check="ATT-4", subject="election")
+
+    # ATT-4: the sealed plan counts the section in some unit.
     try:
         unit = election.manifest.unit_of(proof.contest, proof.section).id
     except ParameterError:
@@ -102,17 +111,27 @@ def verify_attendance(election: PublicElection, closing: Closing, proof: Attenda
             check="ATT-4",
             subject=proof.contest,
         ) from None
+
     roll = _commitment_of_unit(election.manifest.roll, unit, "ATT-5")
     marks = _commitment_of_unit(closing.marks, unit, "ATT-6")
     entry = roll_entry(unit, proof.voter, proof.section, proof.weight, proof.salt, proof.key or b"")
-    signature = (proof.signature or b"") if proof.key else None
+    # ELG-10: only with voting codes does a mark end with a signature, which is empty for an abstainer.
+    signature = None
+    if proof.key:
+        signature = proof.signature or b""
     mark = attendance_mark(
         election.id, unit, proof.voter, proof.salt, voted=proof.present, signature=signature
     )
+
+    # ATT-5: the entry is at its place in the sealed roll. It has a key exactly if there are voting codes.
     if bool(proof.key) != bool(election.manifest.issuer):
         raise VerificationError(_REFUSALS["ATT-5"], check="ATT-5", subject=proof.contest)
     _verify_leaf(proof, roll.voters, entry, proof.roll_path, roll.root, "ATT-5")
+
+    # ATT-6: the mark is at the same place in the attendance.
     _verify_leaf(proof, roll.voters, mark, proof.attendance_path, marks.root, "ATT-6")
+
+    # ELG-9, ELG-10: a voter who is marked has signed, with the sealed key or that of the issuer's note.
     if proof.key and (proof.present or signature):
         key = current_key(election.manifest, proof.voter, proof.key, proof.letter or b"")
         if not (proof.present and is_mark_signed(election.id, entry, key, signature or b"")):
@@ -171,6 +190,8 @@ def verify_attendance_list(
     for unit, trees in _verified_roll_trees(election.manifest, tuple(lines)).items():
         marks = _commitment_of_unit(closing.marks, unit, "ATT-9")
         marked = trees.marked
+
+        # ATT-9: the number of marked voters and their weight are the closing's.
         if (marks.voters, marks.weight) != (marked.total(), total_weight(marked)):
             raise VerificationError(
                 "The list marks {voters} of weight {weight}; the closing has {their_voters} of weight "
@@ -182,7 +203,11 @@ def verify_attendance_list(
                 check="ATT-9",
                 subject=unit,
             )
+
+        # WGT-5: so are the marked voters of each weight.
         _verify_weights(marks, marked)
+
+        # ATT-9: so is the root.
         # With voting codes the root fixes the signatures, and says nothing of who is shown as having voted.
         agrees = all(line.voted == bool(line.signature) for line in trees.lines if line.key)
         if not agrees or marks.root != trees.attendance_root(election.id):
@@ -209,6 +234,7 @@ def _verified_roll_trees(manifest: Manifest, lines: tuple[AttendanceLine, ...]) 
 
     Spec: ATT-8
     """
+    # ATT-8: nobody appears twice in a contest.
     seen: set[tuple[str, str]] = set()
     for line in lines:
         if (line.contest, line.voter) in seen:
@@ -219,10 +245,13 @@ def _verified_roll_trees(manifest: Manifest, lines: tuple[AttendanceLine, ...]) 
                 subject=line.voter,
             )
         seen.add((line.contest, line.voter))
+
     found = unit_trees(manifest, lines)
     for roll in manifest.roll:
         trees = found[roll.unit]
         weights = trees.weights
+
+        # ATT-8: the number of voters and their weight are the sealed roll's.
         if (roll.voters, roll.weight) != (weights.total(), total_weight(weights)):
             raise VerificationError(
                 "The list has {voters} of weight {weight}; the sealed roll has {their_voters} of weight "
@@ -234,7 +263,11 @@ def _verified_roll_trees(manifest: Manifest, lines: tuple[AttendanceLine, ...]) 
                 check="ATT-8",
                 subject=roll.unit,
             )
+
+        # WGT-5: so are the voters of each weight.
         _verify_weights(roll, weights)
+
+        # ATT-8: so is the root.
         if roll.root != trees.roll_root:
             raise VerificationError(
                 "The list's voters, sections, weights or salts do not match the sealed roll.",

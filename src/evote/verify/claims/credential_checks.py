@@ -8,6 +8,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass
+from typing import Final
 
 from evote._core.record.attendance import AttendanceLine, is_mark_signed, units_by_section
 from evote._core.record.issuer_note import IssuerNote
@@ -19,6 +20,9 @@ from evote.storage.credentials.files import VoterKeys, voter_with_unusable_key
 from evote.verify.claims.attendance_proof_checks import verify_attendance_list, verify_roll
 from evote.verify.log_audit import Progress
 from evote.verify.report import no_progress
+
+_SEALED_KEY_NUMBER: Final = 1  # a voter's notes are numbered after it (ELG-9)
+_MARKS_PER_PROGRESS: Final = 1000
 
 
 @dataclass(frozen=True, slots=True)
@@ -89,41 +93,79 @@ def verify_credentials(
     for name, items, kind in (("lines", lines, AttendanceLine), ("notes", notes, IssuerNote)):
         if items:
             verify_type(name, items[0], kind)
+
+    # ELG-5 (1): the issuer is the manifest's.
     if keys.issuer != manifest.issuer:
         raise VerificationError(
             "The election was not sealed with this issuer's keys. Make sure that these are its files.",
             check="ELG-5",
             subject="issuer",
         )
+
+    # ATT-8, ATT-9: the list is the sealed roll, with the closing's marks if there is one.
     if closing is None:
         verify_roll(manifest, lines)
     else:
         verify_attendance_list(election, closing, lines)
-    earlier = [note for note in notes if note.origin != manifest.origin and not note.holder]
-    _verify_keys(lines, {*keys.keys.items(), *((note.voter, note.key) for note in earlier)})
+
+    # ELG-5 (2, 3): every sealed key is the issuer's. A second round seals the newest letters of the first.
+    earlier_letters = [note for note in notes if note.origin != manifest.origin and not note.holder]
+    issued = set(keys.keys.items())
+    issued.update((note.voter, note.key) for note in earlier_letters)
+    _verify_keys(lines, issued)
     if closing is None:
         return CredentialReport()
 
+    # ELG-11: every mark is signed, with the sealed key or that of a note for this election.
     marks = [line for line in lines if line.voted]
     own = {(note.voter, note.number): note for note in notes if note.origin == manifest.origin}
     _verify_signatures(election, marks, own, progress)
-    last_number = dict(sorted(own))
+
+    # ELG-11: the other findings refuse nothing, and are for the committee to follow up.
+    used_notes = [own[line.voter, line.number] for line in marks if line.number > _SEALED_KEY_NUMBER]
+    proxies = [note for note in used_notes if note.holder]
+    return CredentialReport(
+        closed=True,
+        marks=len(marks),
+        replaced=len(used_notes) - len(proxies),
+        by_proxy=len(proxies),
+        to_ask=_voters_to_ask(marks, own, notes),
+    )
+
+
+def _voters_to_ask(
+    marks: Sequence[AttendanceLine], own: dict[tuple[str, int], IssuerNote], notes: Sequence[IssuerNote]
+) -> tuple[str, ...]:
+    """Return the voters whose mark was made with a letter or proxy that the issuer has replaced (ELG-11).
+
+    `own` holds this election's notes by voter and number, and `notes` those of every origin, oldest first.
+    """
+    last_number = dict(sorted(own))  # of each voter's numbers, the highest comes last and stays
+    newest_key = {note.voter: note.key for note in notes if not note.holder}
     outdated = set()
-    newest = {note.voter: note.key for note in notes if not note.holder}
     for line in marks:
-        used = own.get((line.voter, line.number))
-        owner, key = (used.holder or used.voter, used.key) if used else (line.voter, line.key)
-        if line.number < last_number.get(line.voter, 1) or key != newest.get(owner, key):
+        # The issuer has a later note for this origin and voter.
+        if line.number < last_number.get(line.voter, _SEALED_KEY_NUMBER):
             outdated.add(line.voter)
-    holders = [own[line.voter, line.number].holder for line in marks if line.number > 1]
-    replaced = holders.count("")
-    return CredentialReport(True, len(marks), replaced, len(holders) - replaced, tuple(sorted(outdated)))
+
+        # The last letter of whoever signed, voter or holder, has another key.
+        signer = line.voter
+        key = line.key
+        if used := own.get((line.voter, line.number)):
+            signer = used.holder or used.voter
+            key = used.key
+        if key != newest_key.get(signer, key):
+            outdated.add(line.voter)
+    return tuple(sorted(outdated))
 
 
 def _verify_keys(lines: Sequence[AttendanceLine], issued: set[tuple[str, bytes]]) -> None:
     """Without this, the service could seal keys of its own for likely abstainers, and pass every other check."""
     sealed = [(line.voter, line.key) for line in lines]
-    if strange := sorted({voter for voter, key in sealed if (voter, key) not in issued}):
+
+    # ELG-5 (3): the issuer made each key for that voter.
+    strange = sorted({voter for voter, key in sealed if (voter, key) not in issued})
+    if strange:
         raise VerificationError(
             "Voters whose sealed key is not in the issuer's files: {number}, such as {voter}. If these files are the "
             "newest, somebody else can vote for them.",
@@ -132,6 +174,8 @@ def _verify_keys(lines: Sequence[AttendanceLine], issued: set[tuple[str, bytes]]
             check="ELG-5",
             subject=strange[0],
         )
+
+    # ELG-5 (2): no key is weak, or shared by two voters.
     if voter := voter_with_unusable_key(sealed):
         raise VerificationError(
             "The key of {voter} is weak, or is also another voter's.",
@@ -147,17 +191,20 @@ def _verify_signatures(
     notes: dict[tuple[str, int], IssuerNote],
     progress: Progress,
 ) -> None:
+    """Refuse marks whose note is not in the issuer's files, or whose signature does not verify (ELG-11)."""
     units = units_by_section(election.manifest)
     unsigned = []
     unknown = []
     for done, line in enumerate(marks):
-        if done % 1000 == 0:
+        if done % _MARKS_PER_PROGRESS == 0:
             progress("signatures", done, len(marks))
         note = notes.get((line.voter, line.number))
         entry = line.entry(units[line.contest, line.section])
-        if line.number != 1 and note is None:
+        if line.number != _SEALED_KEY_NUMBER and note is None:
             unknown.append(line.voter)
-        elif not is_mark_signed(election.id, entry, note.key if note else line.key, line.signature):
+            continue
+        key = note.key if note else line.key
+        if not is_mark_signed(election.id, entry, key, line.signature):
             unsigned.append(line.voter)
     if unsigned:
         raise VerificationError(

@@ -32,6 +32,11 @@ SENTENCES: Final[dict[Ruling, Phrase]] = {
     "forged": Phrase("The complaint proves nothing: this election did not issue what is in it."),
     "undecided": Phrase("Inconclusive: the signing key was stolen, and the ballot is not in the box."),
 }
+_RULING_BY_PRESENCE: Final[dict[str, Ruling]] = {
+    "found": "unfounded",
+    "pending": "early",
+    "missing": "altered",
+}
 
 
 @dataclass(frozen=True, slots=True)
@@ -68,6 +73,8 @@ def settle_dispute(
     """
     if dispute.election != election.id:
         raise VerificationError("The complaint and this record are from different elections.", check="REF-9")
+
+    # "forged": the reference is not signed by this election, or is for another ballot.
     verdict = check_reference_in(folder, election, dispute.reference, now)
     if not verdict.signature:
         return Settlement("forged", (verdict.signature_phrase,), verdict)
@@ -75,16 +82,22 @@ def settle_dispute(
     if leaf_hash(entry.to_bytes()) != read_reference(election, dispute.reference).leaf_hash:
         reason = Phrase("The reference does not match the ballot in the complaint.")
         return Settlement("forged", (verdict.signature_phrase, reason), verdict)
+
+    # "altered": the log does not extend a checkpoint that its own key has signed (BRD-15).
     reasons = [verdict.signature_phrase, _describe_ballot_validity(election, dispute)]
     for note in dispute.checkpoints:
         if not _log_extends(folder, election, note):
             reasons.append(Phrase("The log's key has signed a history other than this record's."))
             return Settlement("altered", tuple(reasons), verdict)
-    if verdict.overdue or verdict.closing_unread or (verdict.cancelled and verdict.presence == "unknown"):
+
+    # ANS-1: this copy of the record cannot show whether the ballot is in the box.
+    is_cut_off = verdict.cancelled and verdict.presence == "unknown"  # cancelled before the closing (CAN-2)
+    if verdict.overdue or verdict.closing_unread or is_cut_off:
         raise CouldNotCheck(verdict.presence_phrase, check="REF-9")
+
+    # Otherwise the ballot's presence decides (REF-4), unless the reference's key was stolen (REF-7).
     reasons.append(verdict.presence_phrase)
-    findings: dict[str, Ruling] = {"found": "unfounded", "pending": "early", "missing": "altered"}
-    return Settlement(findings.get(verdict.presence, "undecided"), tuple(reasons), verdict)
+    return Settlement(_RULING_BY_PRESENCE.get(verdict.presence, "undecided"), tuple(reasons), verdict)
 
 
 def _describe_ballot_validity(election: PublicElection, dispute: Dispute) -> Phrase:

@@ -33,6 +33,7 @@ def _verify_record_before_act(
     raise_first_finding(report)
     if state is None or missing in state.kinds():
         raise StateError("The act is already in force; there is nothing to sign.", check="ACT-8")
+    # REC-7: nothing is signed for a log of which this user has verified another history.
     state.verify_one_history()
     return report, state
 
@@ -138,9 +139,11 @@ def verify_proposed_minutes(
     report, state = _verify_record_before_act(path, "closed", Kind.END, means, progress)
     if state.closing is None:
         raise StateError("The vote is not closed.", check="END-1")
+    # At the stage "closed" the audit leaves out the count: the rest of step 8, and steps 10 to 13.
     with report.step("Every file of the count is committed", "REC-3") as step:
         verify_entries(state.folder, state.entries, step, whole=True)
     audit_count(report, state)
     raise_first_finding(report)
+    # MIN-2: the act adopts the minutes that were just verified.
     verify_minutes_act(state.folder, state.election, state.closing, act, signed=False)
     return state.election

@@ -44,11 +44,12 @@ def check_reference(
         raise ParameterError("Give the election id as 32 bytes or as 64 hexadecimal digits.", check="ACT-1")
 
     def look_up() -> ReferenceVerdict:
-        folder = RecordFolder(
-            open_if_packed(record)
-        )  # afresh, since a publication renames the log's last files
+        # Opened afresh, since a publication renames the log's last files.
+        folder = RecordFolder(open_if_packed(record))
         folder.verify_is_record()
-        if (found := folder.election()).id != announced:
+        # ACT-1: the record is that of the announced election.
+        found = folder.election()
+        if found.id != announced:
             raise VerificationError("The record is not from the expected election.", check="ACT-1")
         return check_reference_in(folder, found, str(reference), seconds)
 
