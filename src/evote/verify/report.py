@@ -155,10 +155,9 @@ class Report:
         return self.verified
 
     def __str__(self) -> str:
-        verified = "VERIFIED" if self.until == "end" else f"VERIFIED up to the stage '{self.until}'"
-        if self.paper:
-            verified += ", except for the paper ballots"
-        lines = [verified, *map(str, self.paper)] if self.verified else ["NOT VERIFIED"]
+        lines = [self._headline()]
+        if self.verified:
+            lines += map(str, self.paper)
         if self.cancelled:
             lines.append(str(CANCELLED))
         if self.minutes:
@@ -167,6 +166,16 @@ class Report:
             where = "" if shown.subject in shown.detail else f"{shown.subject}: "
             lines.append(f"FAILED {shown.check}  {where}{shown.detail}")
         return "\n".join([*lines, *(f"Note: {note}" for note in self.notes)])
+
+    def _headline(self) -> str:
+        if not self.verified:
+            return "NOT VERIFIED"
+        headline = "VERIFIED"
+        if self.until != "end":
+            headline += f" up to the stage '{self.until}'"
+        if self.paper:
+            headline += ", except for the paper ballots"
+        return headline
 
     def note(self, sentence: LiteralString | Phrase, **values: object) -> None:
         """Add a remark to the report: something that the reader should know and that is not a failure.
@@ -184,7 +193,9 @@ class Report:
             return [Phrase("NOT VERIFIED")]
         if self.paper:
             return [*self.paper, EXCEPT_PAPER]
-        return [*([CANCELLED] if self.cancelled else []), Phrase("VERIFIED")]
+        if self.cancelled:
+            return [CANCELLED, Phrase("VERIFIED")]
+        return [Phrase("VERIFIED")]
 
     @property
     def notes(self) -> list[str]:
@@ -213,7 +224,14 @@ class Report:
 
         An empty report is not verified.
         """
-        return bool(self.steps) and all(self.steps) and STAGES.index(self.stage) >= STAGES.index(self.until)
+        # REC-6: a report with no steps does not count as verified.
+        if not self.steps:
+            return False
+        # REC-6: every step was checked, and has no finding.
+        if not all(self.steps):
+            return False
+        # REC-6: the record has reached the requested stage.
+        return STAGES.index(self.stage) >= STAGES.index(self.until)
 
 
 def raise_first_finding(report: Report) -> None:
@@ -221,19 +239,23 @@ def raise_first_finding(report: Report) -> None:
 
     Raises TooEarly instead if the record has not reached the requested stage (END-1).
     """
-    steps = (step for step in report.steps if step.checks != "END-1")  # its advice only suits `evote verify`
-    if first := next((failure for step in steps for failure in step.failures), None):
-        raise VerificationError(
-            "{place}: {detail}",
-            place=first.subject,
-            detail=first.phrase,
-            check=first.check,
-            subject=first.subject,
-        )
-    if not report.verified:
-        if report.abandoned and not report.cancelled:
-            raise TooEarly(ABANDONED, check="END-1")
-        raise TooEarly(CANCELLED if report.cancelled else _NOT_YET[report.until], check="END-1")
+    for step in report.steps:
+        if step.failures and step.checks != "END-1":  # the advice of that step only suits `evote verify`
+            first = step.failures[0]
+            raise VerificationError(
+                "{place}: {detail}",
+                place=first.subject,
+                detail=first.phrase,
+                check=first.check,
+                subject=first.subject,
+            )
+    if report.verified:
+        return
+    if report.cancelled:
+        raise TooEarly(CANCELLED, check="END-1")
+    if report.abandoned:
+        raise TooEarly(ABANDONED, check="END-1")
+    raise TooEarly(_NOT_YET[report.until], check="END-1")
 
 
 def describe_minutes_digest(report: Report) -> Phrase:

@@ -26,6 +26,7 @@ from evote.verify.lot_drawing_summary import describe_drawings
 from evote.verify.options_and_state import AuditState
 from evote.verify.report import Report
 
+_COUNTS_NOTHING: Final = ()  # the label of such a counter in a ballot plan (QST-13)
 _INCIDENTS: Final = {
     "resealed": Phrase("The seal replaces an earlier one. Reason: {reason}"),
     "reference-key": Phrase("Amendment {amendment}: the ballot reference key was {cause}. Reason: {reason}"),
@@ -139,9 +140,10 @@ def _note_stray_strike_outs(report: Report, state: AuditState) -> None:
         stray = 0
         for unit in election.manifest.units_of(contest.id):
             for name, planned in election.plan(contest.id).sums_of(unit.id).items():
-                if () in planned.labels and state.folder.has(path := paths.result_path(name)):
+                path = paths.result_path(name)
+                if _COUNTS_NOTHING in planned.labels and state.folder.has(path):
                     counters = zip(planned.labels, state.folder.read(path, Result).counts, strict=True)
-                    stray += sum(count for label, count in counters if not label)
+                    stray += sum(count for label, count in counters if label == _COUNTS_NOTHING)
         if stray:
             report.note(
                 "{contest}: ballots struck out names that do not exist ({number} in all). This changes no "
@@ -183,13 +185,14 @@ def _note_small_contests(report: Report, state: AuditState) -> None:
     for contest in manifest.contests:
         ballots = sum(state.tallies[unit.id].ballots for unit in manifest.units_of(contest.id))
         if 0 < ballots < manifest.counting.minimum:
+            in_words = Phrase("{number} ballot", "{number} ballots", ballots)
+            if manifest.paper:
+                in_words = Phrase("{number} electronic ballot", "{number} electronic ballots", ballots)
             report.note(
                 "{contest}: only {ballots}. With fewer than {minimum}, a result can reveal how people voted.",
                 minimum=manifest.counting.minimum,
                 contest=contest.id,
-                ballots=Phrase("{number} electronic ballot", "{number} electronic ballots", ballots)
-                if manifest.paper
-                else Phrase("{number} ballot", "{number} ballots", ballots),
+                ballots=in_words,
             )
 
 

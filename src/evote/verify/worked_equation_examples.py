@@ -47,7 +47,9 @@ def _seal_values(state: AuditState, _subject: str) -> Iterator[NamedValue]:
     seal = state.election.seal
     yield "SHA-256 of seal.json, the election id", state.election.id
     digests = dict(zip(paths.SET_UP_FILES, (seal.manifest, seal.keys, seal.drill), strict=True))
-    for name, sealed in (digests | ({paths.CIRCLE: seal.circle} if seal.circle else {})).items():
+    if seal.circle:
+        digests[paths.CIRCLE] = seal.circle
+    for name, sealed in digests.items():
         yield f"{name}, as sealed", sealed
         yield f"SHA-256 of {name}", file_digest(state.folder, name)
 
@@ -117,11 +119,15 @@ def _example_share(
     state: AuditState, subject: str
 ) -> Iterator[tuple[DecryptionStatement, DecryptionProof, NamedValue]]:
     """Yield the statement, proof and label of the decryption share named by `subject`, or else of the first one."""
-    names = [name for name in state.folder.names_in("shares") if subject in name] if state.point else []
-    if names:
-        share = state.folder.read(names[0], DecryptionShare)
-        if total := _recomputed_sums(state).get(share.unit):
-            yield *share_item(state.election, total, share), ("share", names[0])
+    if not state.point:
+        return
+    names = [name for name in state.folder.names_in("shares") if subject in name]
+    if not names:
+        return
+    share = state.folder.read(names[0], DecryptionShare)
+    if total := _recomputed_sums(state).get(share.unit):
+        statement, proof = share_item(state.election, total, share)
+        yield statement, proof, ("share", names[0])
 
 
 def _decryption_values(state: AuditState, subject: str) -> Iterator[NamedValue]:

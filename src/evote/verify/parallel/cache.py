@@ -198,9 +198,14 @@ class VerificationCache:
         folder = self.home(election)
         for path in sorted(paths_in(folder, "*.json"), reverse=True):
             found = self.read(path, Certificate)
-            if found is None or found.election != election or found.size > reader.checkpoint.size:
+            # This user saved it, with this software, for this election.
+            if found is None or found.election != election:
                 continue
-            if _root_at(reader, found.size) == found.root and self._can_resume(found):
+            # It covers a prefix of this very log.
+            if found.size > reader.checkpoint.size or _root_at(reader, found.size) != found.root:
+                continue
+            # New ballots can still be compared with those that it covers (BAL-4).
+            if self._can_resume(found):
                 return found
         return None
 
@@ -217,7 +222,9 @@ class VerificationCache:
     def fork(self, election: bytes, reader: LogReader) -> VerifiedRoot | None:
         """Return the size and root of a previously verified log that provably conflicts with this one, or None."""
         for _, history in self.histories(election):
-            if _root_at(reader, history.size) not in (None, history.root):
+            root = _root_at(reader, history.size)
+            # A shorter or damaged copy proves no conflict.
+            if root is not None and root != history.root:
                 return history
         return None
 
@@ -264,7 +271,10 @@ class VerificationCache:
         found = self.read(path, VerifiedPart)
         if found is None or found.election != election:
             return None
-        return found if part_name(found.first, found.end, found.root) == path.name else None
+        # The MAC does not cover the file's name, by which parts are looked up.
+        if part_name(found.first, found.end, found.root) != path.name:
+            return None
+        return found
 
     def squares(self, certificate: Certificate) -> Iterator[bytes]:
         """Yield the cached ciphertext digests of the ballots that an earlier run verified, to find duplicates.
@@ -326,7 +336,9 @@ class VerificationCache:
         except WrongFile:
             return b""
         mac, body = data[:_MAC_BYTES], data[_MAC_BYTES:]
-        return body if hmac.compare_digest(mac, hmac.digest(key, body, "sha256")) else b""
+        if not hmac.compare_digest(mac, hmac.digest(key, body, "sha256")):
+            return b""
+        return body
 
     def read(self, path: Path, kind: type[CachedDocument]) -> CachedDocument | None:
         """Return a document from the verification cache; None unless this user saved it with this software."""
@@ -334,7 +346,10 @@ class VerificationCache:
             found = kind.from_bytes(self._read_authenticated(path))
         except EncodingError:
             return None
-        return found if found.software == self.software else None
+        # REC-7: other software may have accepted what this one refuses.
+        if found.software != self.software:
+            return None
+        return found
 
     def write(self, path: Path, document: Certificate | VerifiedPart) -> None:
         """Save a document in the verification cache, authenticated with this user's MAC key.

@@ -14,6 +14,7 @@ from collections.abc import Callable, Iterator, Mapping
 from concurrent.futures import CancelledError, Executor, Future
 from dataclasses import dataclass, field, replace
 from functools import lru_cache
+from math import ceil
 from typing import Final
 
 from evote._core.crypto.big_integer_arithmetic import mpz
@@ -121,10 +122,15 @@ def verify_part(part: LogPart, election: PublicElection | None = None) -> PartRe
     try:
         for bundle in part.bundles:
             skip = bundle.first % TILE_WIDTH
+            # BRD-12: the bytes are compared with the log's digests, even those of known ballots.
             ballots = read_ballots(part.source, bundle.number, bundle.width, skip, bundle.digests)
             for index, ballot in enumerate(ballots, bundle.first):
-                if ballot and not part.known and index >= part.known_end:
-                    auditor.add(index, ballot)
+                if not ballot:  # an entry of another kind
+                    continue
+                if part.known or index < part.known_end:
+                    continue
+                # BAL-1 to BAL-3, SEL. The proofs are verified in batches, the last one by `finish`.
+                auditor.add(index, ballot)
     except REFUSALS as failure:  # the ballots read so far are still verified
         error = _as_plain_error(failure, "ballots")
     auditor.finish()
@@ -170,7 +176,9 @@ def verify_part_in_worker(software: bytes, part: LogPart) -> PartResult | None:
 
     Spec: REC-9
     """
-    return verify_part(part) if software == first_software_digest() else None
+    if software != first_software_digest():
+        return None
+    return verify_part(part)
 
 
 def _always_alive() -> bool:
@@ -201,8 +209,9 @@ class Engine:
 
     def part_entries(self, entries: int) -> int:
         """Return how many log entries to put in each verification job: whole files, with work for every worker."""
-        bundles = -(-entries // TILE_WIDTH)
-        return TILE_WIDTH * max(1, min(_MAX_BUNDLES, -(-bundles // self.workers)))
+        bundles = ceil(entries / TILE_WIDTH)
+        bundles_per_worker = ceil(bundles / self.workers)
+        return TILE_WIDTH * max(1, min(_MAX_BUNDLES, bundles_per_worker))
 
 
 @dataclass(slots=True)
@@ -228,8 +237,14 @@ class PartQueue:
             except Exception:  # noqa: BLE001 - the executor is broken, shut down or gone, each kind in its own words
                 self.redone += 1
         self._waiting.append((part, root, future))
-        while len(self._waiting) > (self.engine.workers * _QUEUED_PER_WORKER if self.engine.executor else 0):
+        while len(self._waiting) > self._capacity():
             yield self._next_result()
+
+    def _capacity(self) -> int:
+        """Return how many parts may wait; none if there are no workers, or no longer any."""
+        if not self.engine.executor:
+            return 0
+        return self.engine.workers * _QUEUED_PER_WORKER
 
     def drain(self) -> Iterator[tuple[LogPart, bytes, PartResult]]:
         """Wait for the log ranges still queued for verification, and yield their results in order."""
@@ -239,17 +254,21 @@ class PartQueue:
     def _next_result(self) -> tuple[LogPart, bytes, PartResult]:
         """Return the result for the oldest queued log range, verifying the range in this process if no worker did."""
         part, root, future = self._waiting.popleft()
-        result = None if future is None else self._wait_for(future)
-        if result is None or result.error:  # the worker is lost, or could not read the bundles
-            self.redone += future is not None
-            result = verify_part(part, self.election)
-        return part, root, result
+        if future is not None:
+            result = self._wait_for(future)
+            if result is not None and not result.error:
+                return part, root, result
+            # The worker is lost, or could not read the bundles. Its failure is no finding on the record.
+            self.redone += 1
+        return part, root, verify_part(part, self.election)
 
     def _wait_for(self, future: Future[PartResult | None]) -> PartResult | None:
         """Wait for a worker's result; return None if it failed in any way, even one that would end this process."""
         for _ in range(_MAX_WAITS):
             try:
-                result = None if future.exception(_POLL_SECONDS) is not None else future.result()
+                if future.exception(_POLL_SECONDS) is not None:
+                    return None
+                result = future.result()
                 return result if isinstance(result, PartResult) else None
             except CancelledError:
                 return None
