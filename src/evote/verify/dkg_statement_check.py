@@ -23,7 +23,10 @@ def audit_circle(report: Report, state: AuditState, step: Step) -> None:
     """
     election = state.election
     with step.finding(paths.CIRCLE):
-        circle = state.folder.read(paths.CIRCLE, CircleRecord) if election.keys.is_distributed else None
+        circle = None
+        if election.keys.is_distributed:
+            circle = state.folder.read(paths.CIRCLE, CircleRecord)
+        # ACT-1, then DKG-9. A dealer's key is checked too, since its seal must name no such file.
         verify_sealed_circle(election, circle)
         if circle is None:
             return

@@ -6,7 +6,6 @@ Spec: CAN-2, CAN-5
 
 from __future__ import annotations
 
-from dataclasses import replace
 from typing import Final
 
 from evote._core.protocol.sum_verification import expected_sums
@@ -28,16 +27,26 @@ def audit_cancellation(report: Report, state: AuditState, act: Amendment) -> Non
     folder = state.folder
     with report.step("Nothing is counted, and only events follow the cancellation", "CAN SUM") as step:
         step.is_checked = state.ballots is not None
-        following = state.entries[len(state.kinds_before(Kind.AMEND, act.digest())) + 1 :]
+
+        # CAN-2, "after it". Step 7 has checked what comes before it.
+        position = len(state.kinds_before(Kind.AMEND, act.digest()))
+        following = state.entries[position + 1 :]
         with step.finding(paths.amendment_path(act.number)):
-            if any(kind != Kind.EVENT for kind, _ in following) or _has_later_ballot(state, len(following)):
+            has_later_file = any(kind != Kind.EVENT for kind, _ in following)
+            if has_later_file or _has_later_ballot(state, len(following)):
                 raise VerificationError("Only events may follow a cancellation in the log.", check="CAN-2")
+
+        # CAN-2, "files".
         names = [name for top in _COUNT_FOLDERS for name in folder.names_in(top)]
-        for name in (*names, *filter(folder.has, (paths.MINUTES, paths.END))):
+        names += [name for name in (paths.MINUTES, paths.END) if folder.has(name)]
+        for name in names:
             step.fail(VerificationError("A cancelled vote has no count.", check="CAN-2"), name)
+
+        # CAN-2, "sums": if the log has any, they satisfy SUM-3.
         if Kind.SUM in state.kinds() and state.point and state.ballots:
             with step.finding("sums", "SUM-1"):
                 audit_sums(folder, expected_sums(state.election, state.point, state.tallies), step)
+
     if not report.failures:
         report.cancelled = act.reason
         if report.until == "end":
@@ -52,9 +61,11 @@ def _has_later_ballot(state: AuditState, following: int) -> bool:
 
 def verify_abandonment(state: AuditState, event: Event) -> None:
     """Refuse a declaration that has no reason, precedes the closing time then in force, or follows the count."""
-    before = state.kinds_before(Kind.EVENT, event.digest())
-    then = replace(state.election, amendments=state.election.amendments[: before.count(Kind.AMEND)])
-    if not event.reason or event.time + MINUTE <= then.timetable.closes or COUNTED.intersection(before):
+    # An event's time is the start of its minute. That minute must end after the closing time.
+    closes = state.election_before(Kind.EVENT, event.digest()).timetable.closes
+    is_early = event.time + MINUTE <= closes
+    is_late = not COUNTED.isdisjoint(state.kinds_before(Kind.EVENT, event.digest()))
+    if not event.reason or is_early or is_late:
         raise VerificationError(
             "A vote is declared abandoned with a reason, after its closing time and before any decryption.",
             check="CAN-5",

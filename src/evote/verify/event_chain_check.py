@@ -1,6 +1,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Checking that no event of a record's journal of operations is missing, altered or out of order.
 
+This is step 9 of verifying.md.
+
 Spec: EVT, ACT-11
 """
 
@@ -10,7 +12,6 @@ import hashlib
 from collections.abc import Container, Iterator
 
 from evote._core.record import paths
-from evote._core.record.amendments import Amendment
 from evote._core.record.log_entry import Kind
 from evote._core.record.operations_audit_log import ABANDONED, withdrawal
 from evote._core.record.signatures import SignedAct
@@ -35,21 +36,26 @@ def audit_events(report: Report, state: AuditState) -> None:
     withdrawn = []
     abandonments = []
     with report.step("The operations are chained, in the order of the log", "EVT") as step:
+        # EVT-1: the events form a chain, which `read_chain` checks, and the log names them in this order.
         with step.finding(paths.EVENTS, "EVT-1"):
             for event, data in read_chain(state.folder.path / paths.EVENTS):
-                alerts += event.operation == "alert"
+                if event.operation == "alert":
+                    alerts += 1
                 withdrawn.append(event.detail if event.operation == "act-withdrawn" else "")
-                if (event.operation, event.detail) == ("abandoned", election_detail(state.election.id)):
+                # CAN-5: a declaration that names another id belongs to an earlier seal.
+                if event.operation == "abandoned" and event.detail == election_detail(state.election.id):
                     abandonments.append(event)
                 found.append(hashlib.sha256(data).digest())
             if found != state.digests(Kind.EVENT):
                 raise BoardInconsistency("The events, or their order, do not match the log.", check="EVT-1")
         state.withdrawn = tuple(withdrawn)
-        for kind, name, act in _withdrawable_acts(state):
-            events = state.kinds_before(kind, act.digest()).count(Kind.EVENT)
-            file = paths.amendment_path(act.number) if isinstance(act, Amendment) else f"{name}.json"
-            with step.finding(file):
-                verify_not_withdrawn(name, act, state.withdrawn[:events])
+
+        # ACT-11: no act in force was withdrawn before its entry.
+        for kind, name, path, act in _withdrawable_acts(state):
+            with step.finding(path):
+                verify_not_withdrawn(name, act, state.withdrawn_before(kind, act.digest()))
+
+        # CAN-5: a declaration of abandonment is valid. It stands unless the trustees went on to cancel or count.
         for event in abandonments:
             with step.finding(paths.event_path(event.number)):
                 verify_abandonment(state, event)
@@ -61,14 +67,14 @@ def audit_events(report: Report, state: AuditState) -> None:
         report.note("Alerts in the log of operations: {alerts}. Read them with: evote events", alerts=alerts)
 
 
-def _withdrawable_acts(state: AuditState) -> Iterator[tuple[Kind, str, SignedAct]]:
-    """Yield the kind, proposal name and document of each signed act that opened, amended or closed the vote."""
+def _withdrawable_acts(state: AuditState) -> Iterator[tuple[Kind, str, str, SignedAct]]:
+    """Yield the kind, proposal name, path and document of each signed act that opened, amended or closed the vote."""
     if state.opening is not None:
-        yield Kind.OPEN, OPEN, state.opening
+        yield Kind.OPEN, OPEN, paths.OPEN, state.opening
     for act in state.amended.amendments:
-        yield Kind.AMEND, amendment_name(act.number), act
+        yield Kind.AMEND, amendment_name(act.number), paths.amendment_path(act.number), act
     if state.closing is not None:
-        yield Kind.CLOSE, CLOSE, state.closing
+        yield Kind.CLOSE, CLOSE, paths.CLOSE, state.closing
 
 
 def verify_not_withdrawn(name: str, act: SignedAct, withdrawn: Container[str]) -> None:

@@ -1,6 +1,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Checking a record's files: none is unknown, and the log, the seal or `end.json` commits to each one.
 
+That is step 8 of verifying.md.
+
 It also recognises the findings that come from an incomplete copy: one still being written, or with an empty file.
 
 Spec: REC, ANS-1
@@ -33,6 +35,7 @@ _SINGLE_FILES = {
     Kind.END: paths.END,
 }
 _TALLY_FOLDERS = {Kind.SUM: "sums", Kind.SHARE: "shares", Kind.RESULT: "results"}
+_COUNT_KINDS = (*_TALLY_FOLDERS, Kind.END)
 _OUTCOME_FILES = ("seats", "lots", "minutes", paths.MINUTES, paths.DESTROYED, paths.END)
 _FOLDERS = {**_TALLY_FOLDERS, Kind.EVENT: paths.EVENTS, Kind.AMEND: paths.AMENDMENTS, Kind.PAPER: paths.PAPER}
 _UNEXPECTED_FILE_CHECKS: Final = ("REC-1", "BRD-14")
@@ -106,15 +109,21 @@ def verify_entries(
     """
     unknown = {finding.subject for finding in step.failures if finding.check == "REC-1"}
     for kind in Kind:
-        if kind == Kind.BALLOT or (not whole and kind in (*_TALLY_FOLDERS, Kind.END)):
+        if kind == Kind.BALLOT:  # step 5 has compared them with their entries
             continue
+        if kind in _COUNT_KINDS and not whole:
+            continue
+
+        # Every file is named by exactly one entry. Unknown files come last, to blame a copy and not its source.
         named = Counter(digest for entry_kind, digest in entries if entry_kind == kind)
-        for name in sorted(_files_of(folder, kind), key=unknown.__contains__):  # blame a copy, not its source
+        for name in sorted(_files_of(folder, kind), key=unknown.__contains__):
             with step.finding(name):
                 digest = file_digest(folder, name)
                 if named[digest] != 1:
                     raise BoardInconsistency("No single entry of the log names this file.", check="REC-3")
                 del named[digest]
+
+        # Every entry names a file.
         if named:
             with step.finding(kind.value):
                 raise BoardInconsistency(
@@ -131,8 +140,9 @@ def _files_of(folder: RecordFolder, kind: Kind) -> list[str]:
     """Return the names of the record's files that log entries of this kind commit to."""
     if kind in _FOLDERS:
         return folder.names_in(_FOLDERS[kind])
-    name = _SINGLE_FILES.get(kind, "")
-    return [name] if name and folder.has(name) else []
+    if kind in _SINGLE_FILES and folder.has(_SINGLE_FILES[kind]):
+        return [_SINGLE_FILES[kind]]
+    return []
 
 
 def verify_attachments(folder: RecordFolder, election: PublicElection, step: Step) -> None:
@@ -140,11 +150,15 @@ def verify_attachments(folder: RecordFolder, election: PublicElection, step: Ste
 
     Spec: REC-4, REC-5
     """
+    # REC-4: each statement is present, with the sealed digest.
     digests = {profession.file: profession.digest for profession in election.manifest.attachments}
     for file, digest in digests.items():
-        with step.finding(name := paths.profession_path(file)):
+        name = paths.profession_path(file)
+        with step.finding(name):
             if file_digest(folder, name) != digest:
                 raise VerificationError("The file is not the one that was sealed.", check="REC-4")
+
+    # REC-5: nobody has added their own words to the record.
     with step.finding(paths.README):
         if folder.bytes_of(paths.README) != paths.README_TEXT:
             raise VerificationError("The note to the reader was altered.", check="REC-5")
@@ -155,11 +169,14 @@ def verify_not_being_written(folder: RecordFolder, head: bytes, report: Report) 
 
     `head` is its checkpoint from before the verification.
     """
+    # ANS-1: the checkpoint changed or vanished while the record was read.
     if folder.head() != head:
         raise CouldNotCheck(
             "The record changed, or its medium was removed, during reading; verify a stable copy.",
             check="ANS-1",
         )
+
+    # ANS-1: the office's own record fails only because of files from an unfinished publication.
     consequence = ("EVT-1", paths.EVENTS)  # follows from any event that is not logged yet
     causes = [finding for finding in report.failures if (finding.check, finding.subject) != consequence]
     if causes and all(_is_from_unfinished_publication(folder, finding) for finding in causes):

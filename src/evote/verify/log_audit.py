@@ -1,6 +1,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Verifying a log in one pass: entries and Merkle tiles in this process, ballots in parts that workers can take.
 
+These are steps 5 and 6 of verifying.md. `LogReader` checks the entries, and `verify_part` the ballots.
+
 Spec: BRD, BAL, SEL, SUM-1
 """
 
@@ -37,6 +39,7 @@ from evote.verify.report import Report, Step
 Progress = Callable[[str, int, int], None]
 """A progress callback, called with the name of the task, the items done and their total."""
 _SQUARES_IN_MEMORY: Final = 8 << 20  # bytes; more go to a file
+_NEVER_SPILL: Final = 0  # as a `max_size` of `SpooledTemporaryFile`
 
 
 @dataclass(slots=True)
@@ -76,13 +79,16 @@ class LogAudit:
         self.engine = self.engine.for_entries(self.reader.checkpoint.size - self._last.size)
         queue = PartQueue(self.engine, self.election)
         with DuplicateFinder(self._earlier_squares, spill=is_on_disk(self.reader.folder)) as self._squares:
+            # BRD: the entries are those of the checkpoint. The first fault ends the reading.
             with log_step.finding("checkpoint"):
                 self._submit_all(queue, log_step, ballot_step)
-            for done in queue.drain():
-                self._merge_result(*done, log_step)
+            # BAL-1 to BAL-3, SEL: each ballot is valid by itself.
+            for part, root, result in queue.drain():
+                self._merge_result(part, root, result, log_step)
+            # BAL-4: no ballot repeats another, in any part. A duplicate is reported only as such.
             self._findings |= {finding.index: finding for finding in self._squares.duplicates()}
         self.redone = queue.redone
-        for _, finding in sorted(self._findings.items()):  # a duplicate is reported only as such
+        for _, finding in sorted(self._findings.items()):
             ballot_step.fail(
                 VerificationError(finding.phrase, check=finding.check, subject=f"ballot {finding.index}")
             )
@@ -93,10 +99,9 @@ class LogAudit:
         if self.certificates is not None and self.certificate is not None:
             yield from self.certificates.squares(self.certificate)
 
-    @property
-    def closing_size(self) -> int:
-        """The size of the log right after the entry that closes the vote; 0 if the vote is not closed."""
-        return next((file.index + 1 for file in self.files if file.kind == Kind.CLOSE), 0)
+    def size_after(self, kind: Kind) -> int:
+        """Return the size of the log right after its first entry of this kind, which must be among `files`."""
+        return next(file.index + 1 for file in self.files if file.kind == kind)
 
     def add_notes(self, report: Report) -> None:
         """Note in the report any reuse of cached verification, conflict with an earlier run, or failure of workers."""
@@ -106,16 +111,7 @@ class LogAudit:
                 size=self.certificate.size,
                 root=self.certificate.root.hex()[:16],
             )
-        try:
-            if self.certificates and (other := self.certificates.fork(self.election.id, self.reader)):
-                report.note(
-                    "You have verified ANOTHER HISTORY of this log before: {size} entries with root {root}. The log's "
-                    "key has signed both; keep both records.",
-                    size=other.size,
-                    root=other.root.hex()[:16],
-                )
-        except CouldNotCheck as error:
-            report.note("It could not be checked against what you verified before: {error}", error=error)
+        self._note_other_history(report)
         if self.resumed:
             report.note(
                 Phrase(
@@ -131,6 +127,23 @@ class LogAudit:
                     "{number} parts were verified here: workers were lost, cannot read them, or run other software.",
                     self.redone,
                 )
+            )
+
+    def _note_other_history(self, report: Report) -> None:
+        """Note if this user has verified a root that this log never had (REC-7)."""
+        if self.certificates is None:
+            return
+        try:
+            other = self.certificates.fork(self.election.id, self.reader)
+        except CouldNotCheck as error:  # ANS-1: an unreadable cache does not withhold the verdict
+            report.note("It could not be checked against what you verified before: {error}", error=error)
+            return
+        if other is not None:
+            report.note(
+                "You have verified ANOTHER HISTORY of this log before: {size} entries with root {root}. The log's "
+                "key has signed both; keep both records.",
+                size=other.size,
+                root=other.root.hex()[:16],
             )
 
     def _resume_from(self, certificate: Certificate) -> None:
@@ -149,18 +162,17 @@ class LogAudit:
         batch: list[Bundle] = []
         try:
             for bundle in self.reader.bundles(self._last):
+                files = _file_entries(bundle)
+                self.files += files
                 log_step.count += len(bundle.entries)
-                ballot_step.count += sum(entry.kind == Kind.BALLOT for entry in bundle.entries)
-                self.files += [
-                    FileEntry.make(index=index, kind=entry.kind, digest=entry.digest)
-                    for index, entry in enumerate(bundle.entries, bundle.first)
-                    if entry.kind != Kind.BALLOT
-                ]
+                ballot_step.count += len(bundle.entries) - len(files)
                 self._last = LogPrefix(bundle.end, bundle.root, bundle.phase)
                 batch.append(bundle)
                 first = batch[0].first
+                is_full = bundle.end - first >= part_size
                 # A saved result is found by its exact bounds, so parts also end where saved ones begin or end.
-                if bundle.end - first >= part_size or bundle.end in (saved_ends.get(first), *saved_ends):
+                is_at_saved_bound = bundle.end in saved_ends or bundle.end == saved_ends.get(first)
+                if is_full or is_at_saved_bound:
                     # The batch is emptied first, or the handler below would submit it again if `_submit` raises.
                     ready = batch
                     batch = []
@@ -178,39 +190,50 @@ class LogAudit:
         bundles = tuple(
             BundlePart(bundle.number, bundle.width, bundle.first, bundle.digests) for bundle in batch
         )
-        saved = None
-        if self.journal:
-            saved = self.journal.find(self.election.id, batch[0].first, batch[-1].end, root)
         folder = self.reader.folder
         source = folder if isinstance(folder, StoragePath) else str(folder)
-        part = LogPart(source, self.election.id, bundles, known=saved is not None)
-        if self.journal and (
-            begun := self.journal.find_beginning(part.election, part.first, part.end, self.reader)
-        ):
+        part = self._mark_known(LogPart(source, self.election.id, bundles), root)
+        for done, done_root, result in queue.submit(part, root):
+            self._merge_result(done, done_root, result, log_step)
+
+    def _mark_known(self, part: LogPart, root: bytes) -> LogPart:
+        """Mark the ballots of a part that an earlier run verified, so that only their bytes are compared again."""
+        if self.journal is None:
+            return part
+        if self.journal.find(part.election, part.first, part.end, root) is not None:
+            part = replace(part, known=True)
+        begun = self.journal.find_beginning(part.election, part.first, part.end, self.reader)
+        if begun is not None:
             self._beginnings[part.first] = begun
             part = replace(part, known_end=begun.end)
-        for done in queue.submit(part, root):
-            self._merge_result(*done, log_step)
+        return part
 
     def _merge_result(self, part: LogPart, root: bytes, result: PartResult, log_step: Step) -> None:
         """Add the tallies, ballot digests and findings of a verified log range to the totals; cache them if valid."""
         self._parts.append(part_name(part.first, part.end, root))
+        # Ballots that are missing, or are not the logged ones, are a fault of the log.
         if result.error:
             check, subject, sentence = result.error
             log_step.fail(VerificationError(sentence, check=check, subject=subject))
+
+        # The result leaves out the ballots that `_mark_known` marked, so their totals come from the journal.
         if begun := self._beginnings.pop(part.first, None):
             result = self._with_beginning(begun, result)
         tallies = result.numbers()
         squares = result.squares
-        if part.known and self.journal is not None:
+        is_valid = not result.error and not result.findings
+        has_new_entries = part.known_end < part.end
+        if self.journal is not None and part.known:
             saved = self.journal.find(self.election.id, part.first, part.end, root)
             if saved is None:
                 raise CouldNotCheck("A verified part was removed while in use; verify again.")
             self.resumed += 1
             tallies = tallies_of(saved.sums)
             squares = saved.squares
-        elif self.journal is not None and part.known_end < part.end and not (result.error or result.findings):
+        elif self.journal is not None and has_new_entries and is_valid:
             self.journal.save(part, root, result)
+
+        # SUM-1: the product over all ballots is that of the parts' products.
         for unit, tally in tallies.items():
             self.tallies[unit].add(tally, self.election.key.square)
         self._squares.add(squares)
@@ -249,6 +272,15 @@ class LogAudit:
             )
 
 
+def _file_entries(bundle: Bundle) -> list[FileEntry]:
+    """Return the entries of a bundle that are not ballots."""
+    return [
+        FileEntry.make(index=index, kind=entry.kind, digest=entry.digest)
+        for index, entry in enumerate(bundle.entries, bundle.first)
+        if entry.kind != Kind.BALLOT
+    ]
+
+
 class DuplicateFinder:
     """Collects the ciphertext digests of a log's ballots to find duplicates, in a temporary file if there are many.
 
@@ -259,7 +291,8 @@ class DuplicateFinder:
 
     def __init__(self, earlier: Callable[[], Iterable[bytes]] = tuple, *, spill: bool = True) -> None:
         self._earlier = earlier
-        self._file = SpooledTemporaryFile(max_size=_SQUARES_IN_MEMORY if spill else 0)  # noqa: SIM115 - closed by __exit__
+        max_size = _SQUARES_IN_MEMORY if spill else _NEVER_SPILL
+        self._file = SpooledTemporaryFile(max_size=max_size)  # noqa: SIM115 - closed by __exit__
         self._lengths: list[int] = []
 
     def __enter__(self) -> Self:

@@ -6,7 +6,7 @@ Spec: REC-6, REC-7
 
 from __future__ import annotations
 
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 
 from evote._core.manifest.lot_drawing_model import Drawing
 from evote._core.protocol.encrypted_unit_totals import Tallies
@@ -45,8 +45,20 @@ class VerifyOptions:
 class AuditState:
     """The intermediate results that the steps of verifying a record pass to one another.
 
-    `election` has only the valid amendments; `amended` has all of them. `withdrawn` has one item per event: its detail
-    if it withdrew an act, otherwise "".
+    The steps are those of verifying.md. An attribute keeps its default until its step has run.
+
+    Attributes:
+        election: With the valid amendments only (step 7).
+        amended: With all amendments, valid or not.
+        certificate: What this user has verified before, if the options trust it (REC-7).
+        entries: The kind and digest of each log entry that is not a ballot (step 5).
+        ballots: The log up to its last ballot; None unless steps 5 and 6 found nothing.
+        tallies: The encrypted totals of each unit (step 6); they may lack ballots if `ballots` is None.
+        opening: `open.json`, if the log names it and step 7 could read it; it may still have a finding.
+        closing: `close.json`, likewise.
+        point: The log at its entry `close`, if it has one (step 5).
+        paper: The paper acts, if all of them are valid.
+        withdrawn: One item per event: its detail if it withdrew an act, otherwise "" (step 9).
     """
 
     folder: RecordFolder
@@ -90,6 +102,22 @@ class AuditState:
                 break
             found.append(entry_kind)
         return found
+
+    def election_before(self, kind: Kind, digest: bytes = b"") -> PublicElection:
+        """Return the election with the amendments in force at a log entry, which is named as in `kinds_before`.
+
+        Spec: AMD-4
+        """
+        amendments = self.kinds_before(kind, digest).count(Kind.AMEND)
+        return replace(self.election, amendments=self.election.amendments[:amendments])
+
+    def withdrawn_before(self, kind: Kind, digest: bytes) -> tuple[str, ...]:
+        """Return the items of `withdrawn` for the events that precede a log entry.
+
+        Spec: ACT-11
+        """
+        events = self.kinds_before(kind, digest).count(Kind.EVENT)
+        return self.withdrawn[:events]
 
     def kinds(self) -> set[Kind]:
         """Return the set of kinds among the log's entries, ballots excepted."""

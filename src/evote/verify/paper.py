@@ -25,32 +25,37 @@ from evote.verify.report import Report
 
 
 def audit_paper(report: Report, state: AuditState) -> None:
-    """Verify every paper act, and set `state.paper` if all are valid."""
+    """Verify every paper act, and set `state.paper` if all are valid; this completes step 7 of verifying.md."""
     if not state.election.manifest.paper or state.closing is None:
         return
     logged = state.digests(Kind.PAPER)
     acts = []
-    is_early = not {Kind.SUM, *COUNTED}.isdisjoint(state.kinds_before(Kind.PAPER))
-    if not logged and not is_early:
+    count_began_first = not {Kind.SUM, *COUNTED}.isdisjoint(state.kinds_before(Kind.PAPER))
+    if not logged and not count_began_first:
         return
     with report.step("The paper figures are the committee's, and are consistent", "PAP") as step:
-        if is_early:
+        # BRD-9: the first `paper` comes before any `sum`, `share`, `result` or `end`.
+        if count_began_first:
             step.fail(
                 BoardInconsistency(
                     "The electronic count began before the paper count was logged.", check="BRD-9"
                 ),
                 paths.PAPER,
             )
+        # One entry beyond the limit is enough to refuse a log that has too many.
         for number, digest in enumerate(logged[: paths.MAX_PAPER_ACTS + 1], 1):
-            with step.finding(path := paths.paper_path(number)):
+            path = paths.paper_path(number)
+            with step.finding(path):
+                # PAP-3, "numbered": the n-th entry names the n-th file.
                 act = state.folder.read_if_present(path, PaperAct)
                 if act is None or act.digest() != digest:
                     raise BoardInconsistency(
                         "The paper counts, or their order, do not match the log.", check="PAP-3"
                     )
+                # PAP-3, PAP-4, ACT-8: the act is of this vote, consistent and signed.
                 verify_paper_act(state.election, state.closing, act, number)
-                events = state.kinds_before(Kind.PAPER, digest).count(Kind.EVENT)
-                verify_not_withdrawn(paper_name(number), act, state.withdrawn[:events])
+                # ACT-11: it was not withdrawn before its entry.
+                verify_not_withdrawn(paper_name(number), act, state.withdrawn_before(Kind.PAPER, digest))
                 acts.append(act)
     if not step.failures:
         state.paper = tuple(acts)
@@ -60,11 +65,9 @@ def audit_unlogged_paper(report: Report, state: AuditState) -> None:
     """Verify the next paper act, if a count beside the record has one, and add it to `state.paper` (RES-5)."""
     number = len(state.paper) + 1
     path = paths.paper_path(number)
-    if (
-        not state.election.manifest.paper
-        or state.closing is None
-        or (state.paper and not state.folder.has(path))
-    ):
+    if not state.election.manifest.paper or state.closing is None:
+        return
+    if state.paper and not state.folder.has(path):  # the first act is required, and a correction is not
         return
     with (
         report.step("The paper figures are the committee's, and are consistent", "PAP") as step,

@@ -1,6 +1,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Checks of the bureau's signed acts (seal, opening, closing, amendments), and of the closing's turnout and checkpoint.
 
+They belong to step 7 of verifying.md. Trustees make the same checks on an act before they sign it.
+
 Spec: ACT
 """
 
@@ -52,14 +54,22 @@ def _verify_register_act(
     election: PublicElection, act: RegisterAct, scheduled: int, check: str, *, signed: bool
 ) -> None:
     """Check the election id, the voter register's signature and the time of the act that opens or closes the vote."""
+    # The act belongs to this election.
     if act.election != election.id:
         raise VerificationError("The act belongs to another election.", check=check)
+
+    # The register's key signed it.
     key = NoteKey.from_text(election.seal.register_key)
     verify_signature(key.public, act.register_bytes(), act.register_signature, check=check)
-    if act.early != (act.time < scheduled):
+
+    # `early` tells the truth, and only a test may be early.
+    is_early = act.time < scheduled
+    if act.early != is_early:
         raise VerificationError("The act misstates its time.", check=check)
     if act.early and election.manifest.mode != "TEST":
         raise VerificationError("The act is dated before the sealed time.", check=check)
+
+    # ACT-8: a quorum of the bureau signed it.
     if signed:
         verify_bureau_signatures(election, act)
 
@@ -72,6 +82,7 @@ def verify_opening_act(election: PublicElection, act: Opening, *, signed: bool =
     Spec: ACT-2, ACT-8
     """
     _verify_register_act(election, act, election.timetable.opens, "ACT-2", signed=signed)
+    # ACT-2: unlike the closing, the opening has a latest time.
     if act.time > election.timetable.grace_ends:
         raise VerificationError("The vote was opened after its sealed end.", check="ACT-2")
 
@@ -86,10 +97,14 @@ def verify_closing_form(election: PublicElection, act: Closing, *, signed: bool 
     Spec: ACT-3, ACT-8, ACT-9
     """
     manifest = election.manifest
+    # ACT-3: the manifest's version decides the closing's.
     if act.version != manifest.closing_version:
         raise VerificationError("The closing and the manifest have different versions.", check="ACT-3")
+    # ACT-3: the rules of the opening apply, with the closing time.
     _verify_register_act(election, act, election.timetable.closes, "ACT-3", signed=signed)
+    # ACT-3: each unit's marks are possible for some subset of its roll.
     verify_marks(manifest, act)
+    # ACT-9, PRX-4: the turnout agrees with those marks.
     verify_turnout(manifest, act)
 
 
@@ -122,14 +137,20 @@ def verify_closing_act(
     Spec: ACT-3, ACT-4, ACT-8 to ACT-10, WGT-3
     """
     verify_closing_form(election, act, signed=signed)
+
     if opening is not None:
+        # ACT-3: the closing is not earlier than the opening.
         if act.time < opening.time:
             raise VerificationError("The vote was closed before it was opened.", check="ACT-3")
+        # ACT-9: the turnout covers the whole vote.
         verify_turnout_span(election.timetable, opening, act)
-    if ballots is None:
+
+    if ballots is None:  # step 5 or 6 has a finding, so the tallies may lack ballots
         return
+
     for marks in act.marks:
         tally = tallies[marks.unit]
+        # ACT-4: the unit has as many ballots as marks, of the same total weight.
         if (marks.voters, marks.weight) != (tally.ballots, tally.weight):
             raise TallyMismatch(
                 "{unit}: {marks} of weight {marks_weight}, but {ballots} of weight {weight}.",
@@ -141,6 +162,7 @@ def verify_closing_act(
                 check="ACT-4",
                 subject=marks.unit,
             )
+        # WGT-3: where weights are sealed, that holds for each weight.
         if marks.weights is not None and marks.voters_by_weight != tally.weights:
             raise TallyMismatch(
                 "{unit}: ballots and attendance marks differ in number for some weight.",
@@ -148,6 +170,8 @@ def verify_closing_act(
                 check="WGT-3",
                 subject=marks.unit,
             )
+
+    # ACT-10: the committee signs which ballots were cast, and not just how many.
     if act.ballots != ballots:
         raise BoardInconsistency("The ballots in the log do not match the closing.", check="ACT-10")
 
@@ -170,10 +194,13 @@ def verify_amendment_in_time(act: Amendment, logged: Container[Kind]) -> None:
 
     Spec: AMD-4
     """
+    # AMD-4: no change of hours, suspension or resumption comes after `close`.
     if act.change.what in BEFORE_CLOSING and Kind.CLOSE in logged:
         raise VerificationError(
             "Times and suspensions cannot be changed once the vote is closed.", check="AMD-4"
         )
+
+    # CAN-2: no `share` or `paper` comes before a cancellation.
     if act.change.what == "cancel" and Kind.SHARE in logged:
         raise VerificationError(
             "Decryption has begun, so the vote can no longer be cancelled.", check="CAN-2"
@@ -182,6 +209,8 @@ def verify_amendment_in_time(act: Amendment, logged: Container[Kind]) -> None:
         raise VerificationError(
             "The paper count may be known, so the vote can no longer be cancelled.", check="CAN-2"
         )
+
+    # AMD-4: no amendment comes after the first `result`.
     if Kind.RESULT in logged or Kind.END in logged:
         raise VerificationError("Nothing can be amended once the result is published.", check="AMD-4")
 
@@ -195,22 +224,30 @@ def audit_amendments(
 
     Spec: ACT-7, AMD
     """
-    before: dict[bytes, set[Kind]] = {}
-    seen: set[Kind] = set()
-    for kind, digest in entries:
-        seen.add(kind)
-        if kind == Kind.AMEND:
-            before.setdefault(digest, set(seen))
+    logged = _kinds_up_to_amendments(entries)
     checks = election.course()
     valid = 0
     for number, act in enumerate(election.amendments, 1):
         with step.finding(paths.amendment_path(number)):
+            # ACT-7, AMD: each `next` verifies one more amendment, against those before it.
             next(checks)
-            verify_amendment_in_time(act, before.get(act.digest(), ()))
+            # AMD-4, CAN-2. Step 8 reports an amendment that the log does not name.
+            verify_amendment_in_time(act, logged.get(act.digest(), ()))
             valid = number
-        if valid < number:
+        if valid < number:  # the later ones build on it
             break
     return replace(election, amendments=election.amendments[:valid])
+
+
+def _kinds_up_to_amendments(entries: Sequence[tuple[Kind, bytes]]) -> dict[bytes, set[Kind]]:
+    """Map the digest of each logged amendment to the kinds of entry in the log up to its own."""
+    logged: dict[bytes, set[Kind]] = {}
+    seen: set[Kind] = set()
+    for kind, digest in entries:
+        seen.add(kind)
+        if kind == Kind.AMEND:
+            logged.setdefault(digest, set(seen))
+    return logged
 
 
 def verify_amendment_order(election: PublicElection, logged: Sequence[bytes]) -> None:
@@ -229,11 +266,14 @@ def verify_turnout(manifest: Manifest, act: Closing) -> None:
 
     Spec: ACT-9
     """
+    # ACT-9, "contests".
     if [turnout.contest for turnout in act.turnout] != [contest.id for contest in manifest.contests]:
         raise VerificationError("Turnout by hour must name each contest once, in order.", check="ACT-9")
     voters = {marks.unit: marks.voters for marks in act.marks}
     for turnout in act.turnout:
+        # ACT-9, "contiguous" and "none too small".
         _verify_cells(turnout, manifest.counting.minimum)
+        # ACT-9, "sum".
         marked = sum(voters[unit.id] for unit in manifest.units_of(turnout.contest))
         if sum(cell.voters for cell in turnout.cells) != marked:
             raise _turnout_error(
@@ -247,16 +287,33 @@ def _verify_represented(manifest: Manifest, turnout: ContestTurnout, marked: int
 
     Spec: PRX-4
     """
-    limit = manifest.proxy_limit or 0
+    limit = manifest.proxy_limit
     represented = turnout.represented
-    # This is an upper bound, since no giver holds a proxy.
-    holders = manifest.voters_of(turnout.contest) - (represented or 0)
-    if (represented is None) == bool(limit) or (represented or 0) > min(marked, limit * holders):
-        raise VerificationError(
-            "The number of ballots cast by proxy does not fit the sealed limit or the attendance.",
-            check="PRX-4",
-            subject=turnout.contest,
-        )
+
+    # The number is stated if, and only if, proxies are allowed.
+    if not limit:
+        if represented is not None:
+            raise _proxy_error(turnout)
+        return
+    if represented is None:
+        raise _proxy_error(turnout)
+
+    # A giver whose holder voted is marked like any voter.
+    if represented > marked:
+        raise _proxy_error(turnout)
+
+    # No holder exceeds the limit. No giver holds a proxy, which bounds the number of holders.
+    most_holders = manifest.voters_of(turnout.contest) - represented
+    if represented > limit * most_holders:
+        raise _proxy_error(turnout)
+
+
+def _proxy_error(turnout: ContestTurnout) -> VerificationError:
+    return VerificationError(
+        "The number of ballots cast by proxy does not fit the sealed limit or the attendance.",
+        check="PRX-4",
+        subject=turnout.contest,
+    )
 
 
 def _turnout_error(turnout: ContestTurnout, sentence: LiteralString) -> VerificationError:
@@ -281,6 +338,7 @@ def verify_turnout_span(hours: Timetable, opening: Opening, act: Closing) -> Non
 
     Spec: ACT-9
     """
+    # ACT-9, "the whole vote".
     span = turnout_span(opening.time, act.time, hours.grace_ends)
     for turnout in act.turnout:
         if (turnout.cells[0].start, turnout.cells[-1].end) != span:
@@ -296,17 +354,24 @@ def audit_closing_checkpoint(
 
     Spec: ACT-5, ACT-6, WIT-3
     """
+    # ACT-5: it is the log's checkpoint at the entry `close`.
     with step.finding(paths.CLOSING_CHECKPOINT, "ACT-5"):
         saved = folder.closing_checkpoint(election)
         if (saved.size, saved.root) != (point.size, point.root):
             raise VerificationError("The closing checkpoint does not match the log.", check="ACT-5")
+
     with step.finding(paths.CLOSING_CHECKPOINT, "ACT-6"):
-        # An invalid cosignature is refused at any stage.
+        # WIT-3: an invalid cosignature is refused at any stage.
         found = count_cosignatures(folder, election.manifest, paths.CLOSING_CHECKPOINT)
-        if report.until == "closed" or (report.until == "end" and not election.cancellation):
-            verify_cosigned(folder, election.manifest)
-            if election.manifest.witnesses and not step.failures:
-                report.note("Witnesses: {found}.", found=found.phrase)
+        if report.until not in ("closed", "end"):
+            return
+        # CAN-2: losing the witnesses is one reason to cancel.
+        if report.until == "end" and election.cancellation:
+            return
+        # ACT-6: a quorum of witnesses has seen the ballots that are to be opened.
+        verify_cosigned(folder, election.manifest)
+        if election.manifest.witnesses and not step.failures:
+            report.note("Witnesses: {found}.", found=found.phrase)
 
 
 def audit_cosignatures(folder: RecordFolder, election: PublicElection, report: Report, step: Step) -> None:
@@ -315,10 +380,13 @@ def audit_cosignatures(folder: RecordFolder, election: PublicElection, report: R
     Spec: WIT-3
     """
     with step.finding(CHECKPOINT):
+        # WIT-3: an invalid cosignature is refused at any stage.
         found = count_cosignatures(folder, election.manifest, CHECKPOINT)
-        if election.manifest.witnesses and report.until in ("sealed", "open"):
-            report.note("Witnesses: {found}.", found=found.phrase)
-            if not found.complete and folder.has(paths.OPEN):
-                report.note(
-                    "Too few witnesses vouch for this log: others may be shown another history. Ask them."
-                )
+        # From the stage "closed" on, the note is about the closing checkpoint instead.
+        if not election.manifest.witnesses or report.until not in ("sealed", "open"):
+            return
+        report.note("Witnesses: {found}.", found=found.phrase)
+        if not found.complete and folder.has(paths.OPEN):
+            report.note(
+                "Too few witnesses vouch for this log: others may be shown another history. Ask them."
+            )

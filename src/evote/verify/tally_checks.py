@@ -1,6 +1,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Checks of the files published after the closing: sums, decryption shares, results, seats, minutes and `end.json`.
 
+These are steps 10 to 15 of verifying.md, in order.
+
 Spec: SUM, SHR, RES, SEA, MIN, END, KEY-12
 """
 
@@ -42,8 +44,10 @@ def audit_sums(folder: RecordFolder, sums: Mapping[str, Sum], step: Step) -> Non
     expected = {paths.sum_path(unit): total for unit, total in sums.items()}
     for name in sorted({*published, *expected}):
         with step.finding(name):
+            # SUM-3: there is no other file.
             if name not in expected:
                 raise TallyMismatch("The sealed plan has no such sum.", check="SUM-3")
+            # SUM-3: each sum has its file, and the whole object is the recomputed one.
             if folder.read(name, Sum) != expected[name]:
                 raise TallyMismatch("The sum does not match the ballots.", check="SUM-3")
 
@@ -57,6 +61,7 @@ def audit_shares(
 
     Spec: SHR-1 to SHR-4, RES-3
     """
+    # SHR-1: each share is filed under its own sum and trustee.
     shares: list[DecryptionShare] = []
     for name in folder.names_in("shares"):
         with step.finding(name):
@@ -64,9 +69,13 @@ def audit_shares(
             if paths.share_path(share.unit, share.trustee) != name:
                 raise VerificationError("The share is filed under another name.", check="SHR-1")
             shares.append(share)
+
+    # SHR-1 to SHR-4, DEC: it is for a recomputed sum, signed and proved, and alone at its position.
     invalid = find_invalid_shares(election, sums, shares)
     for error in invalid.values():
         step.fail(error)
+
+    # RES-3: the valid shares of each sum come from a quorum.
     valid = [share for share in shares if (share.unit, share.trustee) not in invalid]
     for unit, total in sums.items():
         with step.finding(paths.sum_path(unit)):
@@ -81,6 +90,7 @@ def audit_results(
 
     Spec: RES-1, RES-2, RES-4
     """
+    # RES-1, RES-2: each sum has a result, which opens it.
     results = {}
     for unit, total in sums.items():
         name = paths.result_path(unit)
@@ -88,13 +98,20 @@ def audit_results(
             result = folder.read(name, Result)
             verify_result(election, total, result)
             results[unit] = result
+
+    # OPN-4: for questions (version 2), it is checked last, over all sums of a group.
     for group in opened_group_sums(election, sums, results):
         if group.version > 1:
             with step.finding(paths.result_path(group.unit)):
                 verify_counters(election, group, results)
-    for name in set(folder.names_in("results")) - {paths.result_path(unit) for unit in sums}:
+
+    # RES-1: there is no other result.
+    expected = {paths.result_path(unit) for unit in sums}
+    for name in set(folder.names_in("results")) - expected:
         with step.finding(name):
             raise TallyMismatch("The result is for a sum that is not to be opened.", check="RES-1")
+
+    # RES-4: a contest's counts are the totals of its groups.
     return count_contests(election, sums, results)
 
 
@@ -117,19 +134,27 @@ def audit_outcomes(
     """
     ties: dict[str, Drawing] = {}
     outcomes: dict[str, AnyOutcome] = {}
+    # SEA-19: `counting_order` reads `outcomes` as it fills, since substitutes depend on the full members.
     for counted in counting_order(counts, outcomes):
         contest = counted.contest
+
+        # SEA-9: the seats follow from the counts, and from the lots that broke any tie.
         seats = None
         with step.finding(paths.seats_path(contest.id)):
             drawings = read_ties(folder, contest)
-            seats = outcomes[contest.id] = derive_outcome(election, counted, drawings, outcomes)
+            seats = derive_outcome(election, counted, drawings, outcomes)
+            outcomes[contest.id] = seats
             ties |= drawings
             if folder.read(paths.seats_path(contest.id), type(seats)) != seats:
                 raise TallyMismatch("The seats do not match the counts.", check="SEA-9")
+
+        # MIN-1: the minutes follow from the derived seats, never from the published ones.
         with step.finding(paths.minutes_path(contest.id)):
             minutes = folder.read(paths.minutes_path(contest.id), minutes_kind(contest))
+            # If no seats could be derived, the finding above stands.
             if seats is not None and minutes != derive_minutes(election, contest, course, seats):
                 raise TallyMismatch("The minutes do not match the record.", check="MIN-1")
+
     # The digest that was read aloud for several drawings has them in the order of the contests (LOT-8).
     return outcomes, tuple(ties[name] for name in election.manifest.questions if name in ties)
 
@@ -143,13 +168,16 @@ def verify_minutes_act(
 
     Spec: MIN-2, ACT-8
     """
+    # MIN-2: the act belongs to this election, and is not older than the closing.
     if act.election != election.id or act.time < closing.time:
         raise VerificationError(
             "The act adopting the minutes is from another election, or is older than the closing.",
             check="MIN-2",
         )
+    # MIN-2: its digests are those of the files.
     if act.minutes != minutes_digests(election, partial(file_digest, folder)):
         raise TallyMismatch("The minutes that the act adopts differ from those in the record.", check="MIN-2")
+    # ACT-8: a quorum of the bureau signed it.
     if signed:
         verify_bureau_signatures(election, act)
 
@@ -169,9 +197,12 @@ def audit_end(folder: RecordFolder, election: PublicElection, step: Step) -> Non
     """
     with step.finding(paths.END):
         end = folder.read(paths.END, End)
+        # END-2: it belongs to this election.
         if end.election != election.id:
             raise VerificationError("The record's end belongs to another election.", check="END-2")
-        if end.files != (found := committed_files(folder)):
+        # END-2: it lists exactly the files in the folder.
+        found = committed_files(folder)
+        if end.files != found:
             unlisted = {file.path for file in found} - {file.path for file in end.files}
             raise VerificationError(
                 "The files listed at the record's end do not match its contents.",
@@ -192,5 +223,6 @@ def audit_destructions(folder: RecordFolder, election: PublicElection, step: Ste
             verify_statement(election.keys, election.id, statement, check="KEY-12")
             if paths.destruction_path(statement.trustee) != name:
                 raise VerificationError("The statement is filed under another name.", check="KEY-12")
-            names.append(election.keys.trustee(statement.trustee)[1].name)
+            _, trustee = election.keys.trustee(statement.trustee)
+            names.append(trustee.name)
     return tuple(names)
