@@ -11,8 +11,9 @@ import pytest
 
 from evote.ballot import Choice
 from evote.languages import translate
+from evote.office.documents.minutes_act_text import _describe_seats
 from evote.office.documents.record_reader import read_record
-from evote.office.documents.signed_act_text import _describe_seats, describe_seal
+from evote.office.documents.seal_text import describe_seal
 from evote.office.setup.second_round import _describe_bonuses, second_draft
 from evote.verify import audit_record
 from evote.web._hosting.screens.page_locale import FixedLocale, using_locale

@@ -16,7 +16,7 @@ from evote import Office, StateError, Trustee
 from evote.manifest import Contest
 from evote.office import RemoteElection, prepare_duty
 from evote.office.documents.paper_table import write_count_table
-from evote.office.documents.signed_act_text import describe_hours
+from evote.office.documents.seal_text import describe_hours
 from evote.office.trustee.proposal import Proposal
 from evote.office.trustee.task import following
 from evote.office.wizard.remote.session import run_remote_session

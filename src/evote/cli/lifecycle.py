@@ -31,7 +31,8 @@ from evote.errors import EvoteError, StateError
 from evote.office.box.election_phase import Phase
 from evote.office.box.service import BallotBox
 from evote.office.documents.question_text import describe_seats
-from evote.office.documents.signed_act_text import describe_act, describe_hours, describe_minimum
+from evote.office.documents.seal_text import describe_hours, describe_minimum
+from evote.office.documents.signed_act_text import describe_act
 from evote.office.organiser_api import Office
 from evote.office.readers.roll.eligibility_rules import RULES_FILE, EligibilityRules
 from evote.office.review.changes_since_seal import changes_since_seal

@@ -16,7 +16,7 @@ from evote.office.documents.minutes import minutes_printout
 from evote.office.documents.question_text import describe_contest_quorum
 from evote.office.documents.results_export import results_csv, results_json
 from evote.office.documents.results_spreadsheet import results_table
-from evote.office.documents.signed_act_text import describe_questions
+from evote.office.documents.seal_text import describe_questions
 from evote.office.setup.second_round import second_draft
 from support.document_text import minutes, words
 from support.sample_question_results import Held, meeting, read, votes

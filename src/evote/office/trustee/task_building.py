@@ -16,7 +16,7 @@ from evote._core.record.signatures import SignedAct
 from evote._core.record.signed_acts import Closing
 from evote._internal.clock import Clock, system_clock
 from evote.office.ceremony.replaced_keys import KeyNotes
-from evote.office.documents.signed_act_text import Lines, describe_seal
+from evote.office.documents.seal_text import Lines, describe_seal
 from evote.office.trustee.credentials import ListExport
 from evote.office.trustee.duties import DECRYPT, DutyFacts, remember_box, remember_history, run_checks
 from evote.office.trustee.history import ShownRecord

@@ -13,7 +13,7 @@ from evote._core.record.roll import RegisteredVoter, weighted_contests
 from evote.languages import hour_in_words
 from evote.office.documents.bureau_members_text import describe_quorum, describe_trustees
 from evote.office.documents.question_text import seats_in_words
-from evote.office.documents.signed_act_text import describe_questions, group_by_lists
+from evote.office.documents.seal_text import describe_questions, group_by_lists
 from evote.office.review.consequences import describe_consequences, describe_list_rules
 from evote.office.setup.body_rules import body_rules, describe_body_rules
 from evote.office.wizard.prompts import tell, tell_each, tell_in_terminal

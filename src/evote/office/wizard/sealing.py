@@ -12,7 +12,7 @@ from evote._core.manifest.draft import Draft
 from evote._core.record.sealed_election_data import PublicElection
 from evote.languages import hour_in_words
 from evote.office.box.election_phase import Phase
-from evote.office.documents.signed_act_text import describe_warnings
+from evote.office.documents.seal_text import describe_warnings
 from evote.office.organiser_api import Office
 from evote.office.review.changes_since_seal import changes_since_seal
 from evote.office.review.checklist import CheckItem

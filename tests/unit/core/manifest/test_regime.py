@@ -20,7 +20,7 @@ from evote._core.manifest.regime import (
 )
 from evote._core.manifest.templates import QUESTION_TEMPLATES, sample_key_policy, small_list_election
 from evote.manifest import Question
-from evote.office.documents.signed_act_text import describe_minimum
+from evote.office.documents.seal_text import describe_minimum
 from evote.office.documents.works_council_details import CouncilDetails
 from evote.office.documents.works_council_sheets import CouncilSheets
 from evote.office.setup.first_round_winners import FIRST_ROUND_FILE, FirstRound, with_regime

@@ -27,7 +27,7 @@ from evote.office.documents.profile_chart_geometry import lay_out_profile
 from evote.office.documents.record_reader import read_contest_result
 from evote.office.documents.results_export import results_csv, results_json
 from evote.office.documents.results_spreadsheet import results_table
-from evote.office.documents.signed_act_text import describe_questions
+from evote.office.documents.seal_text import describe_questions
 from evote.office.documents.template_context import compose
 from support import sample_question_results
 from support.document_text import minutes, words

@@ -15,7 +15,7 @@ from evote.manifest import MostVotesRule, Question, Threshold
 from evote.office.documents.minutes import minutes_printout
 from evote.office.documents.outcome_text import describe_outcome
 from evote.office.documents.results_spreadsheet import results_table
-from evote.office.documents.signed_act_text import describe_minimum
+from evote.office.documents.seal_text import describe_minimum
 from evote.office.documents.works_council_results_text import describe_mandates
 from support.document_text import cerfa, minutes, words
 from support.sample_question_results import Held, college, meeting, motion, option, read, votes

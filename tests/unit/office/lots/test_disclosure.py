@@ -13,7 +13,7 @@ from evote import Office
 from evote._core.manifest.candidate_ages import with_numbered_candidates
 from evote.errors import StateError
 from evote.manifest import Contest, QuestionContest, toy_draft
-from evote.office.documents.signed_act_text import describe_questions
+from evote.office.documents.seal_text import describe_questions
 from evote.office.trustee.proposal import Proposal
 from evote.storage import MemoryStorage
 from support.honest_server import Clock, set_up
