@@ -15,8 +15,8 @@ from evote._core.manifest.model import Mode
 from evote._core.record.ballot import Ballot
 from evote.office.box.attendance_and_turnout import VoterStatus
 from evote.office.box.election_phase import Phase
-from evote.storage.election.ballot_lookup import Presence, Waiting
 from evote.storage.election.closed_box import ClosingSigner
+from evote.storage.election.reference_verdict import Presence, Waiting
 from evote.web.errors import (
     AnotherVoter,
     BodyTooLarge,

@@ -16,7 +16,8 @@ from evote._core.record.sealed_election_data import PublicElection
 from evote.languages import Language
 from evote.office.box.attendance_and_turnout import VoterStatus
 from evote.office.box.election_phase import Phase
-from evote.storage.election.ballot_lookup import FoundBallot, ReferenceVerdict
+from evote.storage.election.ballot_lookup import FoundBallot
+from evote.storage.election.reference_verdict import ReferenceVerdict
 
 
 class ServedBox(Protocol):

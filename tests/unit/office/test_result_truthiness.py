@@ -12,7 +12,7 @@ from evote import Office, audit_record
 from evote.errors import StateError
 from evote.office.count.pipeline import Outcome
 from evote.office.trustee_usb_file_exchange import Collected
-from evote.storage.election.ballot_lookup import ReferenceVerdict
+from evote.storage.election.reference_verdict import ReferenceVerdict
 from evote.storage.election.witness.client import CosignResult
 from evote.storage.election.witness.quorum import Cosigned
 from evote.storage.files import remove_tree, write_durably

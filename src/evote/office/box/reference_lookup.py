@@ -12,7 +12,8 @@ from evote._core.record.ballot import Ballot
 from evote._core.record.ballot_reference import read_reference
 from evote.errors import StateError, StorageError
 from evote.office.box.shared_box_resources import BoxContext
-from evote.storage.election.ballot_lookup import ReferenceVerdict, check_reference_in, section_names
+from evote.storage.election.ballot_lookup import check_reference_in, section_names
+from evote.storage.election.reference_verdict import ReferenceVerdict
 from evote.storage.election.verified_log_cache import LogCache
 
 

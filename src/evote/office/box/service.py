@@ -39,8 +39,9 @@ from evote.office.box.signed_in_voters import connect_signed_in
 from evote.office.box.store_consistency import verify_at_start
 from evote.office.box.stores.database_locations import StoreLocations
 from evote.office.box.stores.encrypted_ballot_store import short_gil_interval
-from evote.storage.election.ballot_lookup import FoundBallot, ReferenceVerdict, find_code_in
+from evote.storage.election.ballot_lookup import FoundBallot, find_code_in
 from evote.storage.election.file_closure_markers import is_voter_data_purged
+from evote.storage.election.reference_verdict import ReferenceVerdict
 from evote.storage.election.restore_marker import restriction
 from evote.storage.election.verified_log_cache import LogCache
 from evote.storage.election.witness.client import CosignResult

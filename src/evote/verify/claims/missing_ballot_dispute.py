@@ -17,8 +17,9 @@ from evote._core.record.log_entry import Entry, Kind
 from evote._core.record.sealed_election_data import PublicElection
 from evote.errors import REFUSALS, BoardInconsistency, CouldNotCheck, VerificationError
 from evote.phrases import Phrase
-from evote.storage.election.ballot_lookup import ReferenceVerdict, check_reference_in
+from evote.storage.election.ballot_lookup import check_reference_in
 from evote.storage.election.record_folder import RecordFolder, log_key
+from evote.storage.election.reference_verdict import ReferenceVerdict
 
 Ruling = Literal["unfounded", "early", "altered", "forged", "undecided"]
 SENTENCES: Final[dict[Ruling, Phrase]] = {

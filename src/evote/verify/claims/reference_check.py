@@ -12,9 +12,10 @@ from evote._core.encoding.times import posix_seconds
 from evote._core.record.ballot_reference import Reference
 from evote._core.record.sealed_election_data import election_id
 from evote.errors import ParameterError, VerificationError, verify_type
-from evote.storage.election.ballot_lookup import ReferenceVerdict, check_reference_in
+from evote.storage.election.ballot_lookup import check_reference_in
 from evote.storage.election.packed_record import open_if_packed
 from evote.storage.election.record_folder import RecordFolder
+from evote.storage.election.reference_verdict import ReferenceVerdict
 from evote.storage.file_location_type import RecordSource
 
 

@@ -27,13 +27,9 @@ from evote.keys.sealed_election import roll_of
 from evote.office.box.attendance_and_turnout import VoterStatus, turnout_by_contest, turnout_by_hour
 from evote.office.box.election_phase import Phase
 from evote.office.box.stores.interfaces import MarkCount
-from evote.storage.election.ballot_lookup import (
-    FoundBallot,
-    ReferenceVerdict,
-    check_reference_in,
-    find_code_in,
-)
+from evote.storage.election.ballot_lookup import FoundBallot, check_reference_in, find_code_in
 from evote.storage.election.record_folder import RecordFolder
+from evote.storage.election.reference_verdict import ReferenceVerdict
 from evote.storage.election.verified_log_cache import LogCache
 from evote.web._board.clock import board_time, clock_of
 from evote.web._board.results import record_of

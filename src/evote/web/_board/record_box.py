@@ -16,12 +16,8 @@ from evote._core.record.signed_acts import HOUR, Closing, ContestTurnout
 from evote._internal.clock import Clock, system_clock
 from evote.office.box.election_phase import Phase
 from evote.office.box.stores.purged_store import refuse_as_purged
-from evote.storage.election.ballot_lookup import (
-    FoundBallot,
-    ReferenceVerdict,
-    check_reference_in,
-    find_code_in,
-)
+from evote.storage.election.ballot_lookup import FoundBallot, check_reference_in, find_code_in
+from evote.storage.election.reference_verdict import ReferenceVerdict
 from evote.storage.election.verified_log_cache import LogCache
 from evote.web._board.box import largest_ballot
 from evote.web._board.results import record_of
