@@ -270,16 +270,29 @@ def _source(value: object) -> ast.AST:
     return ast.parse(textwrap.dedent(inspect.getsource(value))).body[0]
 
 
+def _shown_bases(kind: type) -> list[type]:
+    """Return the bases in a class's own module, and the abstract ones in its package that are not public."""
+    if issubclass(kind, Exception):
+        return []
+    package = kind.__module__.rpartition(".")[0]
+    return [
+        base
+        for base in kind.__mro__[:0:-1]
+        if base.__module__ == kind.__module__
+        or (
+            base.__module__.rpartition(".")[0] == package
+            and inspect.isabstract(base)
+            and id(base) not in _exports()
+        )
+    ]
+
+
 def _class(kind: type, name: str) -> Iterator[str]:
-    """Yield a class with its fields and methods, and those that it inherits within its own module."""
+    """Yield a class with its fields and methods, and those that it inherits from its `_shown_bases`."""
     own = _source(kind)
     own.name = name
-    bases = (
-        []
-        if issubclass(kind, Exception)
-        else [one for one in kind.__mro__[:0:-1] if one.__module__ == kind.__module__]
-    )
-    body = [part for node in (*map(_source, bases), own) for part in node.body]
+    sources = [*((_source(base), base.__module__) for base in _shown_bases(kind)), (own, kind.__module__)]
+    body = {part: module for node, module in sources for part in node.body}
     fields = [ast.unparse(one) for one in body if isinstance(one, ast.AnnAssign | ast.Assign)]
     shown = {
         re.match(r"\w+", one)[0]: one.partition(" = field(")[0]
@@ -289,13 +302,12 @@ def _class(kind: type, name: str) -> Iterator[str]:
     head = f"class {own.name}({', '.join(map(ast.unparse, own.bases))})".removesuffix("()")
     yield _signature("\n    ".join([head + ":", *(shown.values() or ["..."])]), kind.__module__)
     yield from _prose(own)
-    for one in {
-        part.name: part for part in body if isinstance(part, ast.FunctionDef | ast.AsyncFunctionDef)
-    }.values():
+    methods = {part.name: part for part in body if isinstance(part, ast.FunctionDef | ast.AsyncFunctionDef)}
+    for one in sorted(methods.values(), key=lambda method: body[method] != kind.__module__):
         if one.name in ("__init__", "__call__") or not one.name.startswith(("_", "test_")):
             escaped = one.name.replace("__", r"\_\_")  # Markdown takes `__init__` for bold
             yield f"#### {own.name}.{escaped}"
-            yield from _function(one, kind.__module__)
+            yield from _function(one, body[one])
 
 
 def _function(node: ast.FunctionDef, module: str) -> Iterator[str]:

@@ -14,7 +14,8 @@ from evote.cli.terminal.i18n import usage_error
 from evote.cli.terminal.options import actor_option, folder_argument, json_option, verify_is_election
 from evote.errors import StateError, StorageError
 from evote.office.box.election_phase import Phase
-from evote.office.box.service import BallotBox, waiting_ballots
+from evote.office.box.service import BallotBox
+from evote.office.box.store_probe import waiting_ballots
 from evote.office.box.stores.throttled_problem_logging import ClockJumpDetector
 from evote.storage.election.handed_over_marker import verify_not_handed_over
 from evote.storage.election.private_folder import private_folder

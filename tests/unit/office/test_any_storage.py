@@ -77,7 +77,7 @@ def uncalled(monkeypatch) -> set[str]:
         return call
 
     for kind in (Office, Trustee, BallotBox):
-        for name, member in list(vars(kind).items()):
+        for name, member in inspect.getmembers_static(kind):
             label = f"{kind.__name__}.{name}"
             if name.startswith("_"):
                 continue

@@ -3,6 +3,8 @@
 
 from __future__ import annotations
 
+from collections import Counter
+
 from evote._core.record.log_entry import LogPhase
 from evote.office.box.election_phase import log_phase
 from evote.office.box.scheduled_ballot_publishing import due_publication_time
@@ -27,3 +29,12 @@ def probe_stores(box: BallotBox, *, count: bool) -> None:
 def due_publication(box: BallotBox) -> int | None:
     """Return the time whose ballots `BallotBox.publish` would publish now, if any."""
     return due_publication_time(box._context)  # noqa: SLF001 - as above
+
+
+def waiting_ballots(box: BallotBox) -> Counter[int]:
+    """Count the accepted ballots that are not yet published, by their publication time.
+
+    Spec: BOX-9
+    """
+    store = box._context.ballots.store  # noqa: SLF001 - as above
+    return Counter(head.slot for head in store.sealed_heads())
