@@ -14,6 +14,7 @@ import pytest
 from desk import works_council
 from desk.test_hosted_election import SUBMIT, TWO_LISTS, deal_key, prepare_lists
 from evote.office import Exchange
+from evote.office.setup.roll_details import read_applied_rules
 from evote.office.setup.works_council import WorksCouncil
 from support.desk_client import Desk
 from support.hosted_desk import BUREAU, HOURS, OPENS, Bureau, Site, hosting, mails_to
@@ -198,7 +199,7 @@ def test_server_seals_at_once_with_rules_weights_and_assigned_numbers(tmp_path: 
         assert "opens by itself" in site.look().text
         added = voter_import.accounts_of(DeskElection(desk.office.folder))["1022"]
         assert (added["postal_address"], added["phone"]) == ("3 rue A\nEspagne", "+34639980001")
-        assert (len(accounts()), len(desk.office.eligibility_rules().rules)) == (21, 2)
+        assert (len(accounts()), len(read_applied_rules(desk.office.folder).rules)) == (21, 2)
 
 
 @pytest.mark.e2e

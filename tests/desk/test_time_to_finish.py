@@ -13,6 +13,7 @@ from django.core import mail
 from desk.test_hosted_election import SUBMIT, deal_key, next_step, prepare_meeting
 from evote import BallotBox, Choice, Slot, encrypt_ballot
 from evote.office import Exchange
+from evote.office.box.proxy_connections import connected_voters
 from support.form_client import Tab, text_of
 from support.hosted_desk import BUREAU, CLOSES, OPENS, Bureau, Site, hosting
 from support.shared import built_once
@@ -93,7 +94,7 @@ def test_holder_between_two_ballots_casts_them_all_after_close_now(voting: Site)
     assert cast(voting, late) != 200
     assert "you can finish until" in holder.visit("/e/club/scrutins/").text
     assert [cast(voting, holder, giver) for giver in (2, 3)] == [200, 200]
-    assert voting.desk.office.connected_voters() == 0
+    assert connected_voters(voting.desk.office.folder) == 0
 
 
 @pytest.mark.exhaustive

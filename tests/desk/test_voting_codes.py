@@ -20,6 +20,7 @@ from desk.test_late_elector import ADD, WITHDRAW, ZOE
 from desk.test_paper_count import CONFIRM, COUNT, ENDS, ENTER, FIGURES, PAPER
 from evote import BallotBox, Office
 from evote.cli import main
+from evote.office.setup.election_folder_creation import voters_without_key
 from evote.storage.credentials.files import VoterKeys
 from support.credentials import Issuer
 from support.desk_client import Desk, Laptop, laptop, server
@@ -248,7 +249,11 @@ def test_late_elector_needs_a_key_and_withdrawal_restores_the_seal(site: Site, t
     ):  # the scheduler finishes it without the file
         desk.fill(ZOE, keys=file).press(ADD)
     site.tick()
-    assert (bureau.stage, len(desk.office.voters()), desk.office.voters_without_key()) == ("seal", 8, [])
+    assert (bureau.stage, len(desk.office.voters()), voters_without_key(desk.office.folder)) == (
+        "seal",
+        8,
+        [],
+    )
     desk.step("add-elector/").press(WITHDRAW)
     site.tick()
     assert (bureau.stage, desk.office.election.id, desk.office.voters()) == ("scheduled", *before)
@@ -302,7 +307,7 @@ def test_shown_commands_make_letters_for_a_draft_that_came_from_the_laptop(tmp_p
             "accepted: 1. Proxies accepted: 1"
             in give_notes(desk, Path("letters/notes.csv").read_bytes()).text
         )
-        assert not desk.office.voters_without_key()
+        assert not voters_without_key(desk.office.folder)
 
 
 def test_laptop_gives_the_record_for_the_checker(stage) -> None:

@@ -23,6 +23,7 @@ from evote.office.box import attendance_and_turnout, casting, vote_opening_and_c
 from evote.office.box.stores.sql_voter_register import SqlRegister
 from evote.office.election_snapshot import snapshot_election
 from evote.office.setup import issuer_notes
+from evote.office.setup.election_folder_creation import voters_without_key
 from evote.storage import MemoryStorage
 from evote.storage.credentials.credential import new_voting_code
 from evote.storage.credentials.files import MAX_FILE_BYTES, VoterKeys, read_notes, write_notes
@@ -153,7 +154,7 @@ def test_new_roll_keeps_keys_and_notes_and_is_not_sealed_while_a_voter_has_none(
     before = office.voters()
     office.import_roll(ROLL + "6,Late,council\n")
     assert (office.voters()[:5], office.proxies()) == (before, {"2": "1"})
-    assert [voter.id for voter in office.voters_without_key()] == ["6"]
+    assert [voter.id for voter in voters_without_key(office.folder)] == ["6"]
     assert "ELG-4" in failures()
     issuer.voters.append("6")
     office.import_keys(issuer.keys)

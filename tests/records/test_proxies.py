@@ -16,6 +16,7 @@ from evote import BallotBox, Choice, KeyPolicy, Office, audit_record, encrypt_ba
 from evote.errors import AlreadyVoted, EncodingError, NotEligible, NotOpen, ParameterError, StateError
 from evote.manifest import Contest, Manifest, toy_draft
 from evote.office.box import casting, vote_opening_and_closing
+from evote.office.box.proxy_connections import connected_voters
 from evote.office.documents.proxy_text import describe_proxies
 from evote.office.readers.proxies.table import MAX_PROXIES_BYTES
 from evote.storage import MemoryStorage
@@ -237,7 +238,7 @@ def test_giver_has_the_grace_period_only_after_connecting_in_person(
                 with suppress(NotEligible):
                     box.slot("2", "council", holder="1" if step == "holder" else None)
         assert box.status("2")["council"] == ("in progress" if may_finish else "not voted")
-        assert voting.office.connected_voters() == may_finish
+        assert connected_voters(voting.office.folder) == may_finish
         with nullcontext() if may_finish else pytest.raises(NotOpen, match="connected before"):
             box.cast("2", ballot_of(box, "2", "council"))
-        assert voting.office.connected_voters() == 0
+        assert connected_voters(voting.office.folder) == 0

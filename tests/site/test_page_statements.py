@@ -94,7 +94,10 @@ def test_eligibility_page_groups_rules_by_category_and_keeps_their_precedence(
         Staff,activité; en activité,<= 50 %,csn
         ,,> 90 %,none
         Staff,,,csn"""
-    monkeypatch.setattr(Office, "eligibility_rules", lambda _: EligibilityRules.read(table.encode()))
+    monkeypatch.setattr(
+        "voting_site.pages.eligibility_rules.read_applied_rules",
+        lambda _: EligibilityRules.read(table.encode()),
+    )
     visitor = Stranger(site).visit("/eligibility/")
     assert [words for words in ("retraitée", "en activité", "<=") if words in visitor.text] == []
     assert [

@@ -16,6 +16,7 @@ from evote.errors import EvoteError
 from evote.frontend.files import make_folder, move, remove_file, remove_tree, write_durably
 from evote.office.archive.purge import closure_times
 from evote.office.box.election_phase import Phase, phase_of
+from evote.office.endings import read_abandonment
 from evote.storage.files import is_file, try_lock
 from voting_site.desk.election_folders import DeskElection, read_json, write_json
 from voting_site.desk_names import slug
@@ -54,7 +55,7 @@ def may_be_archived(desk_election: DeskElection) -> bool:
         return False
     if (phase := phase_of(desk_election.folder)) is Phase.TALLIED:
         return True
-    if not (phase is Phase.CANCELLED or desk_election.office.abandonment()):
+    if not (phase is Phase.CANCELLED or read_abandonment(desk_election.folder)):
         return False
     # The archive holds the attendance list. Any earlier, cancelling would be a way to see who has voted.
     times = closure_times(desk_election.folder)

@@ -22,6 +22,7 @@ from evote.errors import WrongFile
 from evote.frontend.files import make_folder, write_durably
 from evote.manifest import Draft
 from evote.office import Exchange
+from evote.office.box.service_keys import derive_secret
 from evote.office.setup.first_round_winners import follows_first_round
 from evote.phrases import printable
 from evote.storage.election.file_closure_markers import is_destruction_requested, is_voter_data_purged
@@ -314,7 +315,7 @@ class DeskElection:
 
     def secret(self, purpose: str) -> bytes:
         """Derive 32 secret bytes for a purpose from the election service's private key, so they need not be stored."""
-        return Office(self.folder).derive_secret(f"evote-site/desk/{purpose}")
+        return derive_secret(self.folder, f"evote-site/desk/{purpose}")
 
     @property
     def rehearsal(self) -> DeskElection:

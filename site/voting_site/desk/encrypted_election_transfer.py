@@ -46,6 +46,7 @@ from evote.errors import REFUSALS, EvoteError, StateError
 from evote.frontend.files import drop_shared_stores, make_folder, move, remove_tree
 from evote.languages import describe_error
 from evote.office.box.stores.database_locations import STORES_FILE
+from evote.office.move_between_machines import verify_continues
 from evote.standby import SharedFolder
 from evote.storage.election.record_folder import ElectionFolder
 from evote.storage.files import file_names, is_file, open_plain, try_lock
@@ -316,7 +317,7 @@ def remove_superseded_folders() -> None:
             if served or not old.notes.away or any(map(is_file, old.folder.rglob("*.share"))):
                 continue
             copies = (copy for copy in found if copy.notes.id == old.notes.id)
-            max(copies, key=lambda copy: copy.notes.journey).office.verify_continues(old.folder)
+            verify_continues(max(copies, key=lambda copy: copy.notes.journey).folder, old.folder)
             discard(old.folder)
 
 

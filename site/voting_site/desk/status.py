@@ -6,7 +6,7 @@ from __future__ import annotations
 import time
 from abc import ABC, abstractmethod
 from dataclasses import dataclass
-from functools import cached_property
+from functools import cached_property, partial
 from itertools import chain, repeat
 
 from django.conf import settings
@@ -20,8 +20,10 @@ from evote.errors import EvoteError
 from evote.languages import describe_error, display_zone, using_zone, zone_in_words
 from evote.manifest import Timetable
 from evote.office.box.election_phase import voters_finishing
+from evote.office.box.proxy_connections import connected_voters
 from evote.office.lifecycle import ElectionStage
 from evote.office.remote.status import ExchangeStatus
+from evote.office.setup.election_folder_creation import voters_without_key
 from evote.office.status_and_next_step import Agenda
 from evote.web._hosting.screens.endings import Ending, ending_of
 from evote.web._hosting.screens.paper_notices import PaperNotices
@@ -150,7 +152,7 @@ class ElectionStatus(ABC):
         """Whether a draft with voting codes is filled in, but has electors for whom the issuer has made none."""
         if not (self.may_change and self.election.issuer) or set(self.to_do) - {"review"}:
             return False
-        return bool(self.desk_election.office.voters_without_key())
+        return bool(voters_without_key(self.desk_election.folder))
 
     @property
     def may_undo_transfer(self) -> bool:
@@ -276,10 +278,9 @@ class ElectionStatus(ABC):
         """Whether the closing time has passed, and voters are still finishing their ballots (ACT-3)."""
         if self.election_stage is not ElectionStage.GRACE:
             return False
+        connected = partial(connected_voters, self.desk_election.folder)
         try:
-            return (
-                voters_finishing(self._timetable, time.time(), self.desk_election.office.connected_voters) > 0
-            )
+            return voters_finishing(self._timetable, time.time(), connected) > 0
         except (EvoteError, OSError):  # a vote whose register is lost must still be shown, to be cancelled
             return False
 

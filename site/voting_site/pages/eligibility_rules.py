@@ -13,6 +13,7 @@ from evote._core.manifest.model import Election
 from evote._core.manifest.regime import is_second_round
 from evote.office import EligibilityRules
 from evote.office.readers.roll.eligibility_rules import EligibilityRule
+from evote.office.setup.roll_details import read_applied_rules
 from voting_site.pages.rule_values import in_words, may_overlap, values_of
 from voting_site.votes import current_vote
 
@@ -45,7 +46,7 @@ def published_rules() -> list[list[Category]]:
     return [
         _by_category(rules, office.election.manifest)
         for office in offices
-        if (rules := office.eligibility_rules())
+        if (rules := read_applied_rules(office.folder))
     ]
 
 

@@ -15,8 +15,9 @@ from pathlib import Path
 from django.conf import settings
 from django.utils.translation import gettext as _
 
-from evote import Office, RecordFolder
+from evote import RecordFolder
 from evote._core.record import paths
+from evote.office.endings import read_abandonment
 from evote.standby import ServerStatus
 from evote.storage.election.file_closure_markers import is_voter_data_purged
 from evote.storage.election.restore_marker import read_restored, restriction
@@ -46,7 +47,7 @@ def _is_given_up(folder: Path) -> bool:
     """The record of such a vote looks open for ever."""
     with suppress(*FAILURES):
         return bool(
-            is_voter_data_purged(folder) or restriction(folder) == "read-only" or Office(folder).abandonment()
+            is_voter_data_purged(folder) or restriction(folder) == "read-only" or read_abandonment(folder)
         )
     return False
 

@@ -28,7 +28,7 @@ from evote.office.readers.roll.eligibility_rules import EligibilityRules
 from evote.office.readers.roll.prepared_roll import PreparedRoll
 from evote.office.readers.roll.reading import MAX_ROLL_BYTES, read_roll
 from evote.office.readers.roll.unknown_labels import UnknownLabelsError
-from evote.office.setup.election_folder_creation import roll_commitments
+from evote.office.setup.election_folder_creation import roll_commitments, voters_without_key
 from evote.office.setup.roll_details import default_rules
 from evote.office.wizard.label_questions import LabelQuestions
 from evote.office.wizard.number_questions import with_earlier_numbers
@@ -138,7 +138,7 @@ def import_(
     with spinner("Saving the roll"):
         counted = office.import_roll(prepared, keys=keys)
         commitments = roll_commitments(directory)
-        lacking = () if keys else office.voters_without_key()
+        lacking = () if keys else voters_without_key(office.folder)
     ballots = ballots_in_words(ballots_to_cast(draft, commitments))
     say("{voters} imported, {ballots} to cast.", voters=voters_in_words(counted.voters), ballots=ballots)
     say_digest(roll_digest(commitments), "Digest of the roll:")

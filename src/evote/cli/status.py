@@ -27,6 +27,7 @@ from evote.office.box.election_phase import Phase
 from evote.office.box.service import BallotBox
 from evote.office.ceremony.share_handover import unclaimed_share_files
 from evote.office.election_facts import lacks_log_state
+from evote.office.endings import read_abandonment
 from evote.office.organiser_api import Office
 from evote.office.setup.election_folder_creation import count_roll
 from evote.office.status_and_next_step import Agenda
@@ -132,7 +133,7 @@ def _sealed_state(box: BallotBox, directory: Path) -> dict[str, Any]:
         state["shares"] = Phrase("a new key was dealt after sealing; the sealed one cannot be used to count")
     elif phase != Phase.TALLIED:
         state["shares"] = _shares_in_words(read_share_availability(directory)[1])
-    if abandonment := Office(directory).abandonment():
+    if abandonment := read_abandonment(directory):
         state["abandoned"] = abandonment.reason
     if suspended := [contest.id for contest in manifest.contests if public.is_suspended(contest.id)]:
         state["suspended"] = ", ".join(suspended)

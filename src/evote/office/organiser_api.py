@@ -7,12 +7,10 @@ from collections.abc import Callable, Iterable, Mapping, Sequence
 from contextlib import nullcontext, suppress
 from dataclasses import dataclass, field, replace
 from datetime import datetime
-from hashlib import sha256
 from pathlib import Path
 from typing import Any, Generic, NamedTuple, Self, TypedDict, Unpack, cast, overload
 
 from evote._core.crypto.password_encryption import STANDARD_COST, TOY_COST
-from evote._core.crypto.signed_notes import NoteSigner
 from evote._core.manifest.ballot_options import Profession
 from evote._core.manifest.contest_sections import keep_sections
 from evote._core.manifest.draft import Draft
@@ -47,9 +45,7 @@ from evote.office import amendments, endings, move_between_machines
 from evote.office.act_withdrawal import withdraw_act
 from evote.office.box.locks import sequencer_lock
 from evote.office.box.proxies import Proxy, read_proxies, revoke_proxy, verify_proxies
-from evote.office.box.proxy_connections import count_connected
 from evote.office.box.service import BallotBox
-from evote.office.box.service_keys import secrets_key_path
 from evote.office.box.shared_box_resources import BoxContext
 from evote.office.ceremony.dealer_key_generation import (
     dealing_lock,
@@ -64,7 +60,7 @@ from evote.office.ceremony.interrupted_deal import (
     was_deal_interrupted,
 )
 from evote.office.ceremony.quorum_decryption_drill import complete_drill
-from evote.office.ceremony.share_handover import ShareWriter, common_folder_writer, unclaimed_share_files
+from evote.office.ceremony.share_handover import ShareWriter, common_folder_writer
 from evote.office.count.paper_acts import PaperStatus, propose_paper, read_paper_status, secrecy_warnings
 from evote.office.count.pipeline import Outcome, finish_tally, start_tally
 from evote.office.count.remarks_for_minutes import Remarks
@@ -77,7 +73,6 @@ from evote.office.lots.commit_reveal import DrawingTable
 from evote.office.lots.manual_drawing_correction import correct_drawing
 from evote.office.readers.candidates.columns import MAX_LISTS_BYTES
 from evote.office.readers.candidates.profession_files import ProfessionFiles, files_of_table
-from evote.office.readers.roll.eligibility_rules import EligibilityRules
 from evote.office.readers.roll.prepared_roll import PreparedRoll
 from evote.office.readers.table_input import Table, is_program_rows, table_reader
 from evote.office.remote.key_changes import note_key_change
@@ -105,7 +100,6 @@ from evote.office.setup.election_folder_creation import (
 from evote.office.setup.hosting import verify_fits_host
 from evote.office.setup.issuer_notes import AcceptedNotes, accept_notes
 from evote.office.setup.list_import import ImportedLists, declare_no_candidates, import_lists
-from evote.office.setup.roll_details import read_applied_rules
 from evote.office.setup.sealing import seal_election
 from evote.office.setup.weight_consent import note_consent
 from evote.office.status_and_next_step import Agenda, read_agenda
@@ -130,7 +124,6 @@ from evote.storage.file_location_type import (
 )
 from evote.storage.file_lock import require_posix
 from evote.storage.files import is_file
-from evote.storage.signing_key_files import load_key
 from evote.verify.audit import audit_record
 from evote.verify.local_workers import local_engine, options_with_cache, workers_for
 from evote.verify.log_audit import Progress
@@ -328,10 +321,6 @@ class Office(Generic[LocationT_co]):
         """Require voting codes, given the issuer's `keys.csv` with every voter's key; None requires none (ELG-4)."""
         import_keys(self.folder, keys, self.actor, self.clock)
 
-    def voters_without_key(self) -> list[RegisteredVoter]:
-        """Return the voters who still need a voting code before the sealing; none if the election uses no codes."""
-        return [voter for voter in self.voters() if not voter.slots[0].key] if self.draft.issuer else []
-
     def accept_notes(self, data: bytes) -> AcceptedNotes:
         """Put the new letters and proxies of the issuer's `notes.csv` into force, until the vote closes.
 
@@ -339,10 +328,6 @@ class Office(Generic[LocationT_co]):
         """
         with BoxContext.open(self.folder, clock=self.clock) as context:
             return accept_notes(context, data, self.actor)
-
-    def eligibility_rules(self) -> EligibilityRules | None:
-        """Return the rules with which the roll was imported, without those that name individuals; None if none."""
-        return read_applied_rules(self.folder)
 
     def voters(self) -> list[RegisteredVoter]:
         """Return all voters on the roll, with their contests and weights; none if no roll was imported."""
@@ -396,11 +381,6 @@ class Office(Generic[LocationT_co]):
         from evote.office.trustee.paper_sheets import office_sheets
 
         return office_sheets(self.folder, self.actor, self.clock, roll).render(language, pdf=pdf)
-
-    def connected_voters(self) -> int:
-        """Return how many voters have signed in and not finished; they may vote until the grace period ends."""
-        with BoxContext.open(self.folder) as context:
-            return count_connected(context)
 
     def import_lists(
         self,
@@ -551,13 +531,6 @@ class Office(Generic[LocationT_co]):
             forget_unsaved_key(self.folder)
         return share_paths
 
-    def unclaimed_shares(self) -> list[str]:
-        """Return the names of the trustees who have not yet taken their key share file from the shared output folder.
-
-        Only a folder on a disk is checked.
-        """
-        return [file.header.name for file in unclaimed_share_files(self.folder).values()]
-
     def drill(self, present: Iterable[Trustee[Location]] = (), *, progress: Progress = no_progress) -> None:
         """Run a test decryption, which shows that every required quorum of trustees can use the key.
 
@@ -682,10 +655,6 @@ class Office(Generic[LocationT_co]):
         """
         return endings.abandon_vote(self.folder, reason=reason, actor=self.actor, now=self.clock())
 
-    def abandonment(self) -> Event | None:
-        """Return the declaration of `abandon_vote`, unless the trustees have since decrypted or cancelled the vote."""
-        return endings.read_abandonment(self.folder)
-
     def suspend(self, *contests: str, reason: str) -> Amendment:
         """Propose to stop accepting ballots in the named contests, or in all. `amend` applies the proposal."""
         return self._propose(SuspendChange.make(contests=self._in_order(contests)), reason)
@@ -758,14 +727,11 @@ class Office(Generic[LocationT_co]):
         the reception is logged, and an open vote gets a new slot key.
 
         Args:
-            previous: This machine's earlier copy, if any. It must pass `verify_continues`; its secrets are kept.
+            previous: This machine's earlier copy, if any. Its secrets are kept. Unless this folder has its whole log
+                and every ballot, `StateError` is raised (BOX-22).
         """
         earlier = None if previous is None else as_location(previous)
         move_between_machines.take_over(self.folder, earlier, self.actor, self.clock)
-
-    def verify_continues(self, previous: LocationLike) -> None:
-        """Raise `StateError` unless this folder has the whole log and every ballot of an earlier copy (BOX-22)."""
-        move_between_machines.verify_continues(self.folder, as_location(previous))
 
     def paper_status(self) -> PaperStatus:
         """Return the paper figures that were entered so far, and whether more can be."""
@@ -855,15 +821,6 @@ class Office(Generic[LocationT_co]):
 
         pack_record(self.folder, out)
 
-    def derive_secret(self, purpose: str) -> bytes:
-        """Return 32 secret bytes for a front end's own use, derived from the log's first private key and `purpose`.
-
-        They are the same wherever the office's folder is moved and after a resealing, and differ for each purpose.
-        Prefix `purpose` with the name of your application. Raises `StorageError` in a trustee's copy.
-        """
-        key = load_key(secrets_key_path(ElectionFolder(self.folder).private), NoteSigner).key
-        return sha256(key.sign(purpose.encode())).digest()  # the signature itself must not leave
-
     def write_minutes(
         self, file: Location | str, *, language: Language | None = None, progress: Progress = no_progress
     ) -> Report:
@@ -918,7 +875,7 @@ class Office(Generic[LocationT_co]):
             )
         if self.election.cancellation:
             documents, verified = dict[str, bytes](), self.verify(progress=progress).verified
-        elif self.abandonment():  # verified as far as it goes
+        elif endings.read_abandonment(self.folder):  # verified as far as it goes
             documents, verified = {}, self.verify(until="sealed", progress=progress).verified
         else:
             documents, verified = render_documents(self.folder, self.workers, progress)

@@ -29,7 +29,14 @@ from evote.office import organiser_api as office_module
 from evote.office import prepare_duty
 from evote.office.archive import purge
 from evote.office.archive.reader import audit_bundle, open_bundle, open_sealed_roll
+from evote.office.box.proxy_connections import connected_voters
+from evote.office.box.service_keys import derive_secret
+from evote.office.ceremony.share_handover import unclaimed_share_files
+from evote.office.endings import read_abandonment
 from evote.office.lifecycle import ElectionStage
+from evote.office.move_between_machines import verify_continues
+from evote.office.setup.election_folder_creation import voters_without_key
+from evote.office.setup.roll_details import read_applied_rules
 from evote.software import software
 from evote.storage import FileInfo, MemoryStorage, Storage, StoragePath, copy_files, read_files
 from evote.storage.election.restore_marker import RESTORED_FILE, Restored
@@ -126,7 +133,7 @@ class SignedElection:
         roll = b"voter_id,name,contests\nada,Ada,council;board\nbea,Bea,council;meeting\ncyd,Cyd,council\n"
         copy_files({"roll.csv": roll, "x.TXT": b"Vote for us.", "budget.txt": b"The budget."}, self.files)
         office.import_roll(self.files / "roll.csv")
-        assert office.eligibility_rules() is None
+        assert read_applied_rules(office.folder) is None
         office.import_lists("contest,list,candidate\ncouncil,X,Four\ncouncil,Y,Five\n", removing=bool)
         assert office.declare_no_candidates("board", removing=bool) == ("Three",)
         assert office.add_profession("council", "x", self.files / "x.TXT").file.endswith(".txt")
@@ -163,8 +170,8 @@ class SignedElection:
         assert office.check_list()
         assert not any(finding.blocks for finding in office.review())
         assert office.consequences()
-        assert len(office.derive_secret("tests")) == 32
-        assert office.unclaimed_shares() == []  # only folders on a disk are remembered
+        assert len(derive_secret(office.folder, "tests")) == 32
+        assert unclaimed_share_files(office.folder) == {}  # only folders on a disk are remembered
         self.signed(office.seal)
 
     def seal_again(self) -> None:
@@ -187,7 +194,7 @@ class SignedElection:
         with pytest.raises(StateError, match="handed over"):
             office.suspend(reason="Too late")
         office.take_back()
-        office.verify_continues(office.folder)
+        verify_continues(office.folder, office.folder)
         office.take_over()
 
     def amend(self, monkeypatch) -> None:
@@ -218,7 +225,7 @@ class SignedElection:
             assert (box.status("ada"), box.without_candidates("ada")) == ({"council": "voted"}, ("board",))
             assert box.attendance_note("ada", "council").startswith(b"evote/attendance/")
             assert (box.turnout()["council"], box.publish(forced=True)) == (2, 2)
-            assert self.office.connected_voters() == 0
+            assert connected_voters(self.office.folder) == 0
             assert (box.is_interrupted, box.is_publication_overdue()) == (False, False)
             box.turnout_by_hour()
             box.follow_log()
@@ -295,7 +302,7 @@ def end_without_result(election: SignedElection) -> None:
     office.withdraw("amend-1")
     election.clock.now += 2 * HOUR
     office.abandon_vote(reason="Codes lost")
-    assert office.abandonment().reason == "Codes lost"
+    assert read_abandonment(office.folder).reason == "Codes lost"
 
 
 def count_with_paper() -> None:
@@ -339,7 +346,7 @@ def test_every_method_of_office_trustee_and_ballot_box_works_in_memory_without_i
         issuer = Issuer(second.draft.origin, [voter.id for voter in second.voters()])
         second.import_keys(issuer.keys)
         assert second.accept_notes(issuer.replace(issuer.voters[0])).accepted
-        assert not second.voters_without_key()
+        assert not voters_without_key(second.folder)
     election.office.pack_record(tmp_path / "record.tar")  # its output needs a disk
     assert uncalled == set()
 

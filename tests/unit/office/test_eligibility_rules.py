@@ -13,6 +13,7 @@ from evote.errors import ParameterError
 from evote.office import EligibilityRules, read_roll
 from evote.office.readers.contest_names import find_college
 from evote.office.readers.roll.eligibility_rules import MAX_RULES_BYTES
+from evote.office.setup.roll_details import read_applied_rules
 from evote.storage import MemoryStorage
 from evote.storage.tables.people.stray_rows import is_total_row
 from evote.storage.tables.reading import TableReader
@@ -196,13 +197,13 @@ def test_any_condition_admits_a_person_or_is_refused(condition: str, value: str)
 def test_applied_rules_are_kept_until_another_roll_is_imported() -> None:
     office = Office.create(MemoryStorage(), CSPM)
     office.import_roll(read_roll("id;nom;statut;position\n1;A;PADHUE;activité\n", CSPM, ANNEX))
-    assert office.eligibility_rules().rules == ANNEX.rules
+    assert read_applied_rules(office.folder).rules == ANNEX.rules
     assert ANNEX.rules[0].ballot_titles(CSPM)[1:] == [
         "Commission statutaire nationale (CSN)",
         "Conseil de discipline (CD)",
     ]
     office.import_roll("id;nom;scrutins\n1;A;cspm-1\n")
-    assert office.eligibility_rules() is None
+    assert read_applied_rules(office.folder) is None
 
 
 def test_college_is_found_by_number_or_name_but_not_by_a_part_of_its_name() -> None:

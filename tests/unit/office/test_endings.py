@@ -15,6 +15,7 @@ from evote._core.record.log_entry import Kind
 from evote.box import Phase
 from evote.errors import InvalidProposal, NotOpen, ParameterError, StateError, TooEarly
 from evote.office.archive.purge import read_purge
+from evote.office.endings import read_abandonment
 from evote.office.remote.refusal import ExchangeRefusal
 from evote.office.remote.snapshot import RemoteDuty
 from evote.office.trustee.preparation import prepare_duty
@@ -268,13 +269,17 @@ def test_abandonment_waits_for_the_closing_time_and_binds_no_trustee(hosted_at: 
     with refused(ParameterError, "CAN-5"):
         hosted.exchange.abandon_vote(reason=" ")
     event = hosted.exchange.abandon_vote(reason="Two codes are lost.")
-    assert hosted.exchange.abandon_vote(reason="Pressed twice.") == event == hosted.office.abandonment()
+    assert (
+        hosted.exchange.abandon_vote(reason="Pressed twice.")
+        == event
+        == read_abandonment(hosted.office.folder)
+    )
     report = hosted.office.verify()
     assert (report.verified, report.abandoned) == (False, hosted.seat("alice").state()["abandoned"])
     assert "Unfinished" in str(report)
     assert read_purge(hosted.folder).closed == event.time
     report = hosted.run_until("ended", players=("alice", "bruno")).office.verify()
-    assert (report.verified, report.abandoned, hosted.office.abandonment()) == (True, "", None)
+    assert (report.verified, report.abandoned, read_abandonment(hosted.office.folder)) == (True, "", None)
     with refused(StateError, "CAN-5"):
         hosted.office.abandon_vote(reason="The result displeases.")
 

@@ -10,6 +10,8 @@ import pytest
 from evote import Office
 from evote._core.record.log_entry import Entry, Kind
 from evote.errors import StateError
+from evote.office.box.service_keys import derive_secret
+from evote.office.move_between_machines import verify_continues
 from evote.storage import read_files
 from evote.storage.election.log_writer import open_log
 from evote.storage.election.operations_journal import Journal
@@ -96,11 +98,11 @@ def test_handed_over_folder_is_not_resealed_or_opened_until_it_is_taken_back(sea
 
 
 def test_derived_secrets_survive_every_resealing(sealed: Office) -> None:
-    secret, keys = sealed.derive_secret("identifiers"), {sealed.election.seal.log_key}
+    secret, keys = derive_secret(sealed.folder, "identifiers"), {sealed.election.seal.log_key}
     for title in ("Second", "Third"):
         reseal(sealed, title)
         keys.add(sealed.election.seal.log_key)
-        assert sealed.derive_secret("identifiers") == secret
+        assert derive_secret(sealed.folder, "identifiers") == secret
     assert len(keys) == 3
 
 
@@ -108,9 +110,9 @@ def test_election_resealed_by_earlier_release_gets_receivers_secrets_back(sealed
     returning = copy_of(sealed, "returning")
     reseal(returning, "Second")
     (returning.folder / "private/secrets.key").unlink()
-    assert returning.derive_secret("identifiers") != sealed.derive_secret("identifiers")
+    assert derive_secret(returning.folder, "identifiers") != derive_secret(sealed.folder, "identifiers")
     returning.take_over(sealed.folder)
-    assert returning.derive_secret("identifiers") == sealed.derive_secret("identifiers")
+    assert derive_secret(returning.folder, "identifiers") == derive_secret(sealed.folder, "identifiers")
 
 
 def test_reception_is_logged_and_replaces_slot_key_without_losing_ballots(opened: Office) -> None:
@@ -152,6 +154,6 @@ def test_older_or_forked_log_does_not_continue_earlier_copy(opened: Office, seal
         (draft, sealed),
     ):
         with pytest.raises(StateError) as refused:
-            later.verify_continues(earlier.folder)
+            verify_continues(later.folder, earlier.folder)
         assert (refused.value.check, refused.value.subject) == ("BOX-22", "log")
-    opened.verify_continues(older.folder)
+    verify_continues(opened.folder, older.folder)

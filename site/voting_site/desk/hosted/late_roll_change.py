@@ -22,6 +22,7 @@ from evote.notices import collect_notices
 from evote.office import EligibilityRules
 from evote.office.readers.roll.numbering import GivenNumbers, UnclearPerson
 from evote.office.readers.roll.prepared_roll import PreparedRoll
+from evote.office.setup.roll_details import read_applied_rules
 from evote.storage.credentials.files import VoterKeys, voter_with_unusable_key
 from evote.storage.files import hold_lock, is_file
 from voting_site.desk.election_folders import DeskElection, read_json, write_json
@@ -82,7 +83,8 @@ class RollChange:
         """The additions that no seal covers yet."""
         if self._pending:
             return self._pending
-        desk_election, rules = self.desk_election, self.desk_election.office.eligibility_rules()
+        desk_election = self.desk_election
+        rules = read_applied_rules(desk_election.folder)
         basis, published = basis_of(desk_election, self.table.rows), rules.to_csv().decode() if rules else ""
         return LateAdditions(seal_of(desk_election), basis, self._next_line(), published, {}, {})
 

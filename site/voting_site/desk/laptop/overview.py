@@ -9,6 +9,7 @@ from django.http import Http404, HttpRequest, HttpResponse, StreamingHttpRespons
 from django.http.response import HttpResponseBase
 from django.views.decorators.http import require_GET
 
+from evote.office.ceremony.share_handover import unclaimed_share_files
 from voting_site.bilingual_settings import in_language
 from voting_site.desk import encrypted_election_transfer
 from voting_site.desk.laptop import local_test_site, station_link
@@ -34,7 +35,8 @@ def election(request: HttpRequest, status: LaptopStatus) -> HttpResponse:
         return render_page(request, "trustee", status=status, **seat)
     context = results_context(desk_election) | _trial_site_context(status)
     context["rehearsal"] = desk_election.rehearsal.exists and desk_election.rehearsal
-    context["left_together"] = ", ".join(desk_election.office.unclaimed_shares())
+    unclaimed = unclaimed_share_files(desk_election.folder).values()
+    context["left_together"] = ", ".join(file.header.name for file in unclaimed)
     context["paper"] = PaperEntry.of(status)
     context["second"] = "site" in context or status.needs_rehearsal
     if status.notes.away:

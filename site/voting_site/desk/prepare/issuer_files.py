@@ -15,6 +15,7 @@ from evote._core.manifest.regime import SECOND_ROUND_SUFFIX
 from evote._core.record.roll import RegisteredVoter
 from evote.encoding import decode_base64url
 from evote.errors import REFUSALS
+from evote.office.setup.election_folder_creation import voters_without_key
 from evote.storage.credentials.files import MAX_FILE_BYTES, VoterKeys
 from evote.storage.tables.postal_columns import postal_address
 from evote.storage.tables.writing import write_table
@@ -102,7 +103,7 @@ def keys_on_roll(desk_election: DeskElection) -> dict[str, bytes]:
 
 def missing_keys(desk_election: DeskElection) -> str:
     """Return a sentence that names the electors who need a key before the sealing, or ""."""
-    voters = desk_election.office.voters_without_key() if desk_election.election.issuer else []
+    voters = voters_without_key(desk_election.folder) if desk_election.election.issuer else []
     names = abbreviated([f"{voter.name} ({voter.id})" for voter in voters])
     return names and _("These electors have no voting code yet: %(names)s.") % {"names": names}
 

@@ -15,6 +15,7 @@ from evote import Office
 from evote.cli.terminal.i18n import language_in_use, translated
 from evote.errors import EvoteError
 from evote.notices import collect_notices
+from evote.office.setup.roll_details import read_applied_rules
 from evote.office.setup.voter_numbers import given_numbers, has_numbers
 from evote.storage.files import read_bounded
 from evote.storage.tables.flag_hints import flag_hints
@@ -78,7 +79,7 @@ class Command(VoteCommand):
             voters = [voter for office in offices for voter in office.voters()]
             given = (given_numbers(office.folder, voters) for office in offices if has_numbers(office.folder))
             roll = RollIndex(voters, next(given, None))
-            rules = next(filter(None, (office.eligibility_rules() for office in offices)), None)
+            rules = next(filter(None, (read_applied_rules(office.folder) for office in offices)), None)
             reader = _reader_of(file, options)
         except EvoteError as error:
             raise CommandError(translated("{error} Nothing was loaded.", error=error)) from error

@@ -105,7 +105,7 @@ def is_past_grace(hours: Timetable, now: float) -> bool:
 def voters_finishing(hours: Timetable, now: float, connected: Callable[[], int]) -> int:
     """Return for how many voters the closing must wait: those who are `connected`, but only in the grace period.
 
-    `connected`, such as `Office.connected_voters`, is called only then.
+    `connected`, such as `connected_voters`, is called only then.
 
     Spec: ACT-3
     """

@@ -18,6 +18,7 @@ from evote._core.encoding.fields import Field, Identifier
 from evote.office.box.proxies import holder_of, read_proxies
 from evote.office.box.shared_box_resources import BoxContext
 from evote.office.box.stores.interfaces import Attendance, Entitlement
+from evote.storage.file_location_type import Location
 from evote.storage.files import is_file, read_bounded, write_durably
 
 _FILE: Final = "proxy-connections.json"
@@ -91,3 +92,9 @@ def count_connected(context: BoxContext) -> int:
             count -= right.state == Attendance.IN_PROGRESS
             count += for_whoever_casts(context, giver, contest, right).state == Attendance.IN_PROGRESS
     return count
+
+
+def connected_voters(directory: Location) -> int:
+    """Do `count_connected` for an election whose stores are not open."""
+    with BoxContext.open(directory) as context:
+        return count_connected(context)

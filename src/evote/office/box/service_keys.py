@@ -6,12 +6,14 @@ Spec: BOX-5
 
 from __future__ import annotations
 
+from hashlib import sha256
 from typing import Final
 
 from evote._core.crypto.signed_notes import NoteSigner
 from evote._core.protocol.manifest_and_seal_building import ServiceKeys
 from evote.errors import StateError
 from evote.storage.election.log_writer_state import LOG_KEY
+from evote.storage.election.record_folder import ElectionFolder
 from evote.storage.file_location_type import Location
 from evote.storage.files import exists, make_folder, move, remove_file, storing
 from evote.storage.signing_key_files import load_key, save_key
@@ -42,8 +44,18 @@ def create_service_keys(private: Location, origin: str) -> ServiceKeys:
 
 
 def secrets_key_path(private: Location) -> Location:
-    """Return the key file that `Office.derive_secret` uses: the log's, until a resealing replaces it."""
+    """Return the key file that `derive_secret` uses: the log's, until a resealing replaces it."""
     return private / (SECRETS_KEY if exists(private / SECRETS_KEY) else LOG_KEY)
+
+
+def derive_secret(directory: Location, purpose: str) -> bytes:
+    """Return 32 secret bytes for a front end's own use, derived from the log's first private key and `purpose`.
+
+    They are the same wherever the election's folder is moved and after a resealing, and differ for each purpose.
+    Raises `StorageError` in a trustee's copy.
+    """
+    key = load_key(secrets_key_path(ElectionFolder(directory).private), NoteSigner).key
+    return sha256(key.sign(purpose.encode())).digest()  # the signature itself must not leave
 
 
 def _rename_key(path: Location, signer: NoteSigner) -> None:

@@ -24,6 +24,7 @@ from evote._core.record.signed_acts import Opening
 from evote.errors import StateError
 from evote.office.amendments import is_too_late
 from evote.office.box.election_phase import Phase, voters_finishing
+from evote.office.box.proxy_connections import connected_voters
 from evote.office.box.service import BallotBox
 from evote.office.count.count_stage_publishing import UnwritableLog
 from evote.office.count.paper_acts import apply_paper
@@ -286,7 +287,7 @@ class Steps:
         if snapshot.has_quorum(CLOSE):
             yield "close", self.office.close_vote
         elif snapshot.stage is ElectionStage.GRACE and not voters_finishing(
-            hours, snapshot.now, self.office.connected_voters
+            hours, snapshot.now, partial(connected_voters, self.office.folder)
         ):
             yield "propose-closing", self._propose_closing
 
@@ -295,7 +296,7 @@ class Steps:
         with BallotBox.open(office.folder, clock=office.clock) as box:
             if self.before_closing and office.clock() < hours.grace_ends:
                 self.before_closing(box)
-                if voters_finishing(hours, office.clock(), office.connected_voters):
+                if voters_finishing(hours, office.clock(), partial(connected_voters, office.folder)):
                     return
             box.propose_closing()
 

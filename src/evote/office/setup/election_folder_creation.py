@@ -226,6 +226,13 @@ def read_voters(directory: Location) -> list[RegisteredVoter]:
         return list(context.register.voters())
 
 
+def voters_without_key(directory: Location) -> list[RegisteredVoter]:
+    """Return the voters who still need a voting code before the sealing; none if the election uses no codes."""
+    if not read_draft(directory).issuer:
+        return []
+    return [voter for voter in read_voters(directory) if not voter.slots[0].key]
+
+
 def roll_commitments(directory: Location) -> tuple[RollCommitment, ...]:
     """Return the commitments to the electoral roll, one per group of voters counted together (counting unit).
 

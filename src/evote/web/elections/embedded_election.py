@@ -16,6 +16,7 @@ from evote._core.record import paths
 from evote.office.box.attendance_reader import open_for_reading
 from evote.office.box.election_phase import Phase
 from evote.office.box.service import BallotBox
+from evote.office.box.service_keys import derive_secret
 from evote.office.box.stores.database_locations import STORES_FILE
 from evote.office.box.stores.throttled_problem_logging import log_for_operator
 from evote.office.box.voter_names import voter_names
@@ -68,7 +69,7 @@ class EmbeddedElection(ServedElection, MountedElection):
 
     @cached_property
     def _secret(self) -> bytes:
-        return self._settings.exchange(self.vote_name).office.derive_secret("evote.web.Elections")
+        return derive_secret(self.folder, "evote.web.Elections")
 
     @property
     def names(self) -> Mapping[str, str]:

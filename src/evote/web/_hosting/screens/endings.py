@@ -13,7 +13,7 @@ from typing import Literal
 
 from evote._core.record.amendments import Amendment, HoursChange
 from evote._core.record.sealed_election_data import PublicElection
-from evote.office.organiser_api import Office
+from evote.office.endings import read_abandonment
 from evote.web._hosting.screens.page_locale import gettext as _
 
 
@@ -62,7 +62,7 @@ class Ending:
 
 def ending_of(folder: Path, public: PublicElection, now: float) -> Ending | None:
     """Return how a sealed election ended, if without a result. While people vote, this reads no file."""
-    return Ending.of(public, now, lambda: event.reason if (event := Office(folder).abandonment()) else "")
+    return Ending.of(public, now, lambda: event.reason if (event := read_abandonment(folder)) else "")
 
 
 def early_closing(public: PublicElection) -> Amendment | None:
