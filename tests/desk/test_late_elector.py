@@ -126,7 +126,10 @@ def test_refused_addition_changes_nothing(site: Site, bureau: Bureau) -> None:
         assert [wrong["name"] for wrong in desk.page.select("[aria-invalid]")] == [field]
     assert "its country code" in add(desk, ZOE | {"phone": "639980001", "postal_country": "Belgique"}).alert
     assert "another tab" in desk.post("add-elector/", name="Roy").alert
-    with patch.object(Exchange, "verify_submission", side_effect=OSError(5, "Input/output error")):
+    with patch(
+        "voting_site.desk.hosted.late_roll_change.verify_submission",
+        side_effect=OSError(5, "Input/output error"),
+    ):
         assert add(desk, ZOE).alert
     assert (bureau.stage, roll(desk)) == ("scheduled", "1234567")
 

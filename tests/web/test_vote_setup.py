@@ -16,6 +16,7 @@ from sqlalchemy import make_url
 from evote import Draft, EvoteError, KeyPolicy, ParameterError, StateError
 from evote.errors import TooEarly
 from evote.manifest import Contest
+from evote.office.remote.stored_state import is_opening_held
 from evote.storage import read_files
 from evote.web import Vote
 from support.dying import Died, Dying, SimulatedDying
@@ -282,7 +283,7 @@ def test_killed_change_can_be_repeated(host: Host, holder: str, stage: str, samp
     for folder in images.copies[sample]:
         with hosting(folder) as copy:
             vote = copy.votes["agm"]
-            if vote.is_opening_held():
+            if is_opening_held(vote.office.folder):
                 unfinished += 1
                 copy.clock.now = OPENS
                 vote.advance()

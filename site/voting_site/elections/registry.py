@@ -16,9 +16,9 @@ from fastapi import FastAPI
 
 from evote import BallotBox
 from evote.box import ProofProcesses
-from evote.office import Exchange
 from evote.office.box.integrity_problem_types import AlertKind
 from evote.office.box.stores.throttled_problem_logging import log_for_operator
+from evote.office.remote.stored_state import is_opening_held
 from evote.phrases import Phrase
 from evote.web import create_app
 from evote.web._hosting.integrity.findings import Finding
@@ -55,7 +55,7 @@ class SiteElection(ServedElection):
     def is_opening_held(self) -> bool:
         """Whether the organiser keeps the vote from opening. If that cannot be read, pages show the sealed hours."""
         try:
-            return bool(self.vote.desk_id) and Exchange(self.folder).is_opening_held()
+            return bool(self.vote.desk_id) and is_opening_held(self.folder)
         except ELECTION_FAILURES:
             return False
 

@@ -21,8 +21,8 @@ from django.utils.translation import override
 from evote import PublicElection
 from evote._core.manifest.sealed_manifest import Software
 from evote._core.record.amendments import Amendment, SoftwareChange
-from evote.office import Exchange
 from evote.office.box.integrity_problem_types import AlertKind
+from evote.office.remote.stored_state import retry_failed_steps
 from evote.software import software
 from evote.storage.files import hold_lock, read_bounded
 from evote.web._hosting.integrity.findings import Finding
@@ -46,7 +46,7 @@ def compare_software(served: ServedElection, vote: Vote) -> None:
     if software() in (proposed, served.public.software):
         return
     if vote.desk_id:
-        Exchange(served.folder).retry()  # for the organiser's and the trustees' pages
+        retry_failed_steps(served.folder)  # for the organiser's and the trustees' pages
     findings, subject = [software_finding(served, vote)], {"vote": vote.key, "election": served.name}
     with hold_lock(served.folder / "private" / "software-alert.lock"):
         recent = IntegrityReport.objects.filter(time__gt=timezone.now() - _QUIET_TIME, **subject)

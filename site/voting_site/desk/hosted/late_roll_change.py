@@ -22,6 +22,7 @@ from evote.notices import collect_notices
 from evote.office import EligibilityRules
 from evote.office.readers.roll.numbering import GivenNumbers, UnclearPerson
 from evote.office.readers.roll.prepared_roll import PreparedRoll
+from evote.office.remote.exchange import verify_submission
 from evote.office.setup.roll_details import read_applied_rules
 from evote.storage.credentials.files import VoterKeys, voter_with_unusable_key
 from evote.storage.files import hold_lock, is_file
@@ -200,7 +201,7 @@ class RollChange:
         keys = self._keys(additions)
         if keys and voter_with_unusable_key(keys.keys.items()):
             raise FormError(_("Choose keys.csv, as the issuer wrote it."), "keys")
-        self.desk_election.exchange.verify_submission(prepared.roll)
+        verify_submission(self.desk_election.exchange, prepared.roll)
         self.additions = replace(additions, is_applied=False)
         self.additions.save(self.desk_election)
         self._apply(table, prepared)

@@ -14,6 +14,7 @@ from typing import Final
 from django.conf import settings
 
 from evote.errors import EvoteError, StateError
+from evote.office.remote.stored_state import retry_failed_steps
 from evote.storage.election.file_closure_markers import is_destruction_requested
 from evote.storage.files import hold_lock
 from evote.web._hosting.clock import VoteClock
@@ -37,7 +38,7 @@ _STOPPING_SECONDS: Final = 120
 def retry_now(desk_election: DeskElection) -> None:
     """End the delay after which an election's failed steps are tried again."""
     Problems().retry_now(desk_election.folder)
-    desk_election.exchange.retry()
+    retry_failed_steps(desk_election.folder)
 
 
 @contextmanager

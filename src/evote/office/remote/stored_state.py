@@ -173,3 +173,19 @@ def update_state(directory: Location, change: Callable[[StoredState], StoredStat
 def set_state(directory: Location, **changes: Any) -> None:
     """Set some fields of the stored state."""
     update_state(directory, lambda state: state.replace(**changes))
+
+
+def retry_failed_steps(directory: Location) -> None:
+    """Have the next `Exchange.advance` try failed steps again, and compare the folder with its seal, without delay."""
+    update_state(
+        directory,
+        lambda state: state.replace(
+            compared_at=0, failures=tuple(failure.replace(time=0) for failure in state.failures)
+        ),
+    )
+
+
+def is_opening_held(directory: Location) -> bool:
+    """Tell whether the organiser holds the opening, or has taken the draft back; far cheaper than the status."""
+    state = read_state(directory)
+    return state.hold or state.submission == "withdrawn"

@@ -102,7 +102,7 @@ def _is_made_by_one_machine(snapshot: Snapshot) -> bool:
 
 
 def verify_with_roll(office: Office[Location], snapshot: Snapshot, roll: Roll) -> None:
-    """Check that the draft could be sealed with another roll; see `Exchange.verify_submission`."""
+    """Check that the draft could be sealed with another roll; see `exchange.verify_submission`."""
     verify_not_opened(snapshot)
     verify_set_up(office, snapshot.draft)
     verify_sealable_with(snapshot.draft, roll, software())

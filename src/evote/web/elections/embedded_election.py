@@ -20,6 +20,7 @@ from evote.office.box.service_keys import derive_secret
 from evote.office.box.stores.database_locations import STORES_FILE
 from evote.office.box.stores.throttled_problem_logging import log_for_operator
 from evote.office.box.voter_names import voter_names
+from evote.office.remote.stored_state import is_opening_held
 from evote.phrases import Phrase
 from evote.storage.files import change_stamp, open_plain
 from evote.web._hosting.installation import restart_notice
@@ -114,7 +115,7 @@ class EmbeddedElection(ServedElection, MountedElection):
     def is_opening_held(self) -> bool:
         """Whether the organiser keeps the vote from opening. If that cannot be read, pages show the sealed hours."""
         try:
-            return self._settings.exchange(self.vote_name).is_opening_held()
+            return is_opening_held(self.folder)
         except ELECTION_FAILURES:
             return False
 

@@ -105,7 +105,6 @@ class DatabaseVote(Vote):
     add_proxy = _needs_folder("add_proxy")
     revoke_proxy = _needs_folder("revoke_proxy")
     submit = _needs_folder("submit")
-    verify_submission = _needs_folder("verify_submission")
     unfreeze = _needs_folder("unfreeze")
     idle_until = _needs_folder("idle_until")
     seat = _needs_folder("seat")
@@ -167,9 +166,6 @@ class DatabaseVote(Vote):
         self._votes.advance(self._name, "program" if wait else "request")
         return []
 
-    def retry(self) -> None:
-        self._organise(lambda organiser: None if isinstance(organiser, BoardOrganiser) else organiser.retry())
-
     # The trustees
 
     def _participant(self, given: str | int | UUID) -> str:
@@ -211,9 +207,6 @@ class DatabaseVote(Vote):
 
     def hold(self, held: bool = True) -> None:
         self._organise(lambda organiser: organiser.hold(held))
-
-    def is_opening_held(self) -> bool:
-        return self._organise(lambda organiser: organiser.is_opening_held())
 
     def set_remarks(self, text: str) -> None:
         self._organise(lambda organiser: organiser.set_remarks(text))
