@@ -14,6 +14,7 @@ import pytest
 from desk import works_council
 from desk.test_hosted_election import SUBMIT, TWO_LISTS, deal_key, prepare_lists
 from evote.office import Exchange
+from evote.office.setup.roll_details import read_applied_rules
 from evote.office.setup.works_council import WorksCouncil
 from support.desk_client import Desk
 from support.hosted_desk import BUREAU, HOURS, OPENS, Bureau, Site, hosting, mails_to
@@ -125,7 +126,10 @@ def test_refused_addition_changes_nothing(site: Site, bureau: Bureau) -> None:
         assert [wrong["name"] for wrong in desk.page.select("[aria-invalid]")] == [field]
     assert "its country code" in add(desk, ZOE | {"phone": "639980001", "postal_country": "Belgique"}).alert
     assert "another tab" in desk.post("add-elector/", name="Roy").alert
-    with patch.object(Exchange, "verify_submission", side_effect=OSError(5, "Input/output error")):
+    with patch(
+        "voting_site.desk.hosted.late_roll_change.verify_submission",
+        side_effect=OSError(5, "Input/output error"),
+    ):
         assert add(desk, ZOE).alert
     assert (bureau.stage, roll(desk)) == ("scheduled", "1234567")
 
@@ -198,7 +202,7 @@ def test_server_seals_at_once_with_rules_weights_and_assigned_numbers(tmp_path: 
         assert "opens by itself" in site.look().text
         added = voter_import.accounts_of(DeskElection(desk.office.folder))["1022"]
         assert (added["postal_address"], added["phone"]) == ("3 rue A\nEspagne", "+34639980001")
-        assert (len(accounts()), len(desk.office.eligibility_rules().rules)) == (21, 2)
+        assert (len(accounts()), len(read_applied_rules(desk.office.folder).rules)) == (21, 2)
 
 
 @pytest.mark.e2e
