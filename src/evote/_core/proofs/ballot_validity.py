@@ -120,10 +120,11 @@ class SelectionWitness:
 
         Spec: SEL-P1, SEL-P2
         """
-        if (len(self.picks), len(self.nonces)) != (len(clauses.clauses), clauses.ciphertexts) or not all(
-            0 <= pick < len(clause) for pick, clause in zip(self.picks, clauses.clauses, strict=True)
-        ):
+        # SEL-P1. One form of each clause is picked, and each ciphertext has its delta.
+        if not self._fits(clauses):
             raise ParameterError("This option is not in the contest.", check="SEL-1")
+        # SEL-P2. A clause that brings in a ciphertext fixes it, so that the picked form is H^delta. In any other
+        # clause, the picked form must hold 0 already.
         plaintexts = [mpz(1)]
         exponents = [mpz(0)]
         for clause, pick in zip(clauses.clauses, self.picks, strict=True):
@@ -134,6 +135,11 @@ class SelectionWitness:
             elif evaluate(known, plaintexts):
                 raise ParameterError("The marks do not add up to the total that was picked.", check="SEL-4")
         return plaintexts, exponents
+
+    def _fits(self, clauses: Clauses) -> bool:
+        if (len(self.picks), len(self.nonces)) != (len(clauses.clauses), clauses.ciphertexts):
+            return False
+        return all(0 <= pick < len(clause) for pick, clause in zip(self.picks, clauses.clauses, strict=True))
 
 
 def exponent_bits(key: PublicKey, clauses: Clauses) -> int:
@@ -212,36 +218,44 @@ def prove_selection(
     sizes = statement.key.parameters
     clauses = statement.clauses
     plaintexts, exponents = witness.openings(clauses)
-    forms = [(evaluate(form, plaintexts), evaluate(form, exponents)) for form in clauses.forms]
+    form_plaintexts = [evaluate(form, plaintexts) for form in clauses.forms]
+    form_exponents = [evaluate(form, exponents) for form in clauses.forms]
+    # For each clause: the index of its picked form -> the indices of all its forms.
     picked = {span.start + pick: span for span, pick in zip(clauses.spans, witness.picks, strict=True)}
     while True:
-        # P3. Simulate every form; the partial challenge of a picked one is still open (0 for now).
-        challenges = [mpz(0) if i in picked else randomness(sizes.challenge_bits) for i in range(len(forms))]
+        # SEL-P3. Simulate every form; the partial challenge of a picked one is still open (0 for now).
+        challenges = [
+            mpz(0) if i in picked else randomness(sizes.challenge_bits) for i in range(statement.options)
+        ]
         # A true response is at least e delta, so simulated ones are drawn from the same range.
         responses = [
-            _random_at_least(e * forms[i][1], sizes.response_bits, randomness)
+            _random_at_least(e * form_exponents[i], sizes.response_bits, randomness)
             for i, span in picked.items()
             for e in challenges[span]
         ]
         # This equals H^z F^-e, but needs powers of the fixed base H only.
         commitments = tuple(
             encrypt_option(key, -e * message, z - e * exponent, powers)
-            for (message, exponent), e, z in zip(forms, challenges, responses, strict=True)
+            for message, exponent, e, z in zip(
+                form_plaintexts, form_exponents, challenges, responses, strict=True
+            )
         )
-        # P4. The challenge fixes the picked forms' shares. A response out of range would reveal one, so restart.
+        # SEL-P4. The challenge fixes the partial challenges of the picked forms.
         total = selection_challenge(statement, commitments)
         for i, span in picked.items():
             challenges[i] = (total - sum(challenges[span])) % (mpz(1) << sizes.challenge_bits)
-            responses[i] += challenges[i] * forms[i][1]
+            responses[i] += challenges[i] * form_exponents[i]
+        # A response out of range would reveal a pick, so start again.
         if all(z >= 0 and z.bit_length() <= sizes.response_bits for z in responses):
             return SelectionProof(commitments, tuple(challenges), tuple(responses))
 
 
 def _random_at_least(minimum: mpz, bits: int, randomness: RandomBits) -> mpz:
     """Return a uniform random integer below 2^bits that is at least `minimum`."""
-    while (value := randomness(bits)) < minimum:
-        pass
-    return value
+    while True:
+        value = randomness(bits)
+        if value >= minimum:
+            return value
 
 
 def check_selection_ranges(statement: SelectionStatement, proof: SelectionProof) -> None:
@@ -317,13 +331,15 @@ def _verify_equations(item: SelectionItem) -> None:
     statement, proof = item
     key = statement.key
     modulus = statement.key.square
+    # SEL-2. The one part that `check_selection_ranges` leaves open.
     _check_units(statement, proof)
+    # SEL-4. H^z = a F^e for every form.
     powers = plain_power(key)
     proof_parts = proof.commitments, proof.challenges, proof.responses
     for form, a, e, z in zip(statement.clauses.forms, *proof_parts, strict=True):
-        if not is_equal_up_to_small_order(
-            powers(z), a * power(statement.encrypted(form), e, modulus) % modulus, modulus
-        ):
+        left = powers(z)
+        right = a * power(statement.encrypted(form), e, modulus) % modulus
+        if not is_equal_up_to_small_order(left, right, modulus):
             raise InvalidProof("The equation of an option does not hold.", check="SEL-4")
 
 
@@ -373,12 +389,17 @@ def verify_selections(
     Spec: SEL-5
     """
     item_list = list(items)
+    if not item_list:
+        return
+    # SEL-1 to SEL-3. They are checked for each ballot, in a batch or not.
     for statement, proof in item_list:
         check_selection_ranges(statement, proof)
-    if item_list and not _batch_holds(item_list, randomness, powers):
-        # The single check decides (SEL-4): a batch can fail on a factor of small order, which the rule accepts.
-        for item in item_list:
-            _verify_equations(item)
+    # SEL-5. All equations at once.
+    if _batch_holds(item_list, randomness, powers):
+        return
+    # SEL-4. The single check decides: a batch can fail on a factor of small order, which the rule accepts.
+    for item in item_list:
+        _verify_equations(item)
 
 
 def _batch_holds(
@@ -387,6 +408,8 @@ def _batch_holds(
     """Tell whether a batch of ballot proofs holds, by testing a random combination of all their equations.
 
     With random exponents rho, the test is (H^(sum rho z))^2 = (prod a^rho prod c_k^(sum rho e x_k))^2.
+
+    Spec: SEL-5
     """
     key = items[0][0].key
     bits = key.parameters.batch_bits
@@ -394,6 +417,8 @@ def _batch_holds(
     exponents: list[mpz] = []
     response = mpz(0)
     message = mpz(0)
+    # Each equation gets its own rho. The exponents of H, of g and of each ciphertext are added up, so that each of
+    # these bases is raised only once.
     for statement, proof in items:
         combined = [message, *[mpz(0)] * len(statement.ciphertexts)]  # of g, c_1, c_2, ...
         for form, e, z in zip(statement.clauses.forms, proof.challenges, proof.responses, strict=True):
@@ -407,13 +432,14 @@ def _batch_holds(
         message = combined[0]
         bases += (*proof.commitments, *statement.ciphertexts)
         exponents += combined[1:]
+    # A negative exponent takes the inverse of its base.
     negative = [i for i, exponent in enumerate(exponents) if exponent < 0]
     try:
         for i, inverted in zip(negative, inverses([bases[i] for i in negative], key.square), strict=True):
             bases[i] = inverted
             exponents[i] = -exponents[i]
         product_of_powers = multi_power(bases, exponents, SquareResidues(key.n))
-    except ParameterError:  # a base is not a unit
+    except ParameterError:  # SEL-2. A base is not a unit.
         return False
     left = (powers or plain_power(key))(response)
     right = product_of_powers * key.message_power(message) % key.square

@@ -41,11 +41,13 @@ def open_with_root(statement: OpeningStatement, root: mpz) -> mpz:
     """Decrypt a Paillier ciphertext C, given its untrusted nonce R: return ((C R^-n mod n^2) - 1) / n.
 
     Raises:
-        InvalidProof: R is not the nonce of this ciphertext (OPN-2).
+        InvalidProof: R is not a unit (OPN-1), or not the nonce of this ciphertext (OPN-2).
     """
     key = statement.key
+    # OPN-1. R is a reduced unit.
     if not is_unit(root, key.n):
         raise InvalidProof("The nonce of the sum is not a unit.", check="OPN-1")
+    # OPN-2. C R^-n has the form 1 + m n.
     message_power = statement.ciphertext * inverse(power(root, key.n, key.square), key.square) % key.square
     if message_power % key.n != 1:
         raise InvalidProof("The nonce does not open the sum.", check="OPN-2")
@@ -61,12 +63,13 @@ def decode_counts(statement: OpeningStatement, value: mpz) -> tuple[int, ...]:
     Spec: OPN-3, OPN-4
     """
     bits = statement.digit_bits
-    # Under a malicious modulus, ballot proofs hold only modulo its larger factor. This bound is below that factor
-    # (PAR-4), so a value within it is the true sum.
+    # OPN-3. Under a malicious modulus, ballot proofs hold only modulo its larger factor. This bound is below that
+    # factor (PAR-4), so a value within it is the true sum.
     if not 0 <= value < mpz(1) << (bits * statement.options):
         raise InvalidProof("The opened number holds more than the contest's counters.", check="OPN-3")
     mask = (mpz(1) << bits) - 1
     counts = tuple(int(value >> (bits * option) & mask) for option in range(statement.options))
+    # OPN-4. The counters add up to the weight, which fits into one of them, so that none has carried.
     if statement.weight is not None and (statement.weight > mask or sum(counts) != statement.weight):
         raise InvalidProof("The counters do not add up to the weight of the ballots.", check="OPN-4")
     return counts
@@ -88,9 +91,12 @@ def verify_opening(statement: OpeningStatement, value: mpz, root: mpz) -> tuple[
     Spec: OPN-1 to OPN-4
     """
     key = statement.key
+    # OPN-1. R is a reduced unit.
     if not is_unit(root, key.n):
         raise InvalidProof("The nonce of the sum is not a unit.", check="OPN-1")
+    # OPN-3, OPN-4. They are cheaper than OPN-2, and bound m before it enters the equation.
     counts = decode_counts(statement, value)
+    # OPN-2. (1 + m n) R^n = C.
     if key.message_power(value) * power(root, key.n, key.square) % key.square != statement.ciphertext:
         raise InvalidProof("The opening does not match the sum.", check="OPN-2")
     return counts

@@ -155,13 +155,13 @@ def prove_decryption(
     Spec: DEC-P1 to DEC-P3
     """
     key = statement.key
-    # P1. The mask is longer than e s by the statistical slack: a shorter one would leak the share.
+    # DEC-P1. The mask is longer than e s by the statistical slack: a shorter one would leak the share.
     mask = randomness(key.parameters.mask_bits(statement.share_bits))
-    # P2. Commit.
+    # DEC-P2. Commit.
     base = power(statement.context.value, mpz(4 * statement.clearing), key.n)
     value_commitment = secret_power(base, mask, key.n)
     key_commitment = secret_power(verification_base(key, statement.clearing), mask, key.n)
-    # P3. Respond.
+    # DEC-P3. Respond.
     response = mask + decryption_challenge(statement, value_commitment, key_commitment) * key_share
     return DecryptionProof(value_commitment, key_commitment, response)
 
@@ -176,13 +176,13 @@ def check_decryption_ranges(statement: DecryptionStatement, proof: DecryptionPro
     """
     key = statement.key
     numbers = (statement.share, proof.value_commitment, proof.key_commitment)
-    # Combining shares can raise one to a negative exponent, which needs its inverse.
+    # DEC-1. Units and ranges. Combining shares can raise one to a negative exponent, which needs its inverse.
     if not all(is_unit(number, key.n) for number in numbers):
         raise InvalidProof("A share or commitment is not a unit modulo n.", check="DEC-1")
     bound = key.parameters.share_response_bits(statement.share_bits)
     if proof.response < 0 or proof.response.bit_length() > bound:
         raise InvalidProof("The response is out of range.", check="DEC-1")
-    # The equations use only the share's square, so both signs would pass them.
+    # DEC-2. The smaller sign. The equations use only the share's square, so both signs would pass them.
     if 2 * statement.share > key.n:
         raise InvalidProof("The share is the larger of its two signs.", check="DEC-2")
 
@@ -251,6 +251,8 @@ def _batch_holds(items: Sequence[DecryptionItem], randomness: RandomBits) -> boo
     """Tell whether a batch of decryption proofs holds, by testing a random combination of all their equations.
 
     Each equation is raised to a random power, and equal bases are merged.
+
+    Spec: DEC-5
     """
     first = items[0][0]
     key = first.key
@@ -270,6 +272,7 @@ def _batch_holds(items: Sequence[DecryptionItem], randomness: RandomBits) -> boo
         left[v] += sigma * proof.response
         right[proof.key_commitment] += sigma
         right[statement.position.verification_key] += sigma * e
-    sides = [multi_power(list(side), list(side.values()), PlainResidues(n)) for side in (left, right)]
+    left_product = multi_power(list(left), list(left.values()), PlainResidues(n))
+    right_product = multi_power(list(right), list(right.values()), PlainResidues(n))
     # Squaring removes factors of order two, which the random exponents would cancel half the time.
-    return bool(sides[0] ** 2 % n == sides[1] ** 2 % n)
+    return bool(left_product**2 % n == right_product**2 % n)

@@ -76,8 +76,10 @@ def prove_modulus(key: PublicKey, p: mpz, q: mpz) -> ModulusCertificate:
     Spec: MOD-P1, MOD-P2
     """
     order = (p - 1) * (q - 1)
+    # MOD-P1. The n-th root of each challenge.
     root_exponent = inverse(key.n, order)
-    square_exponent = (order // 4 + 1) // 2  # gives the square root that is itself a square
+    # MOD-P2. Of y and -y, take the one that is a square, and its root that is itself a square.
+    square_exponent = (order // 4 + 1) // 2
     squares = [y if jacobi(y, p) == 1 else key.n - y for y in square_challenges(key)]
 
     def powers(values: list[mpz], exponent: mpz) -> tuple[mpz, ...]:
@@ -100,11 +102,13 @@ def verify_modulus(key: PublicKey, certificate: ModulusCertificate) -> None:
         raise InvalidProof(
             "The modulus is even or has the wrong length for its parameter set.", check="MOD-1"
         )
-    # MOD-3, MOD-2, MOD-4. Not a power, which MOD-2 needs; not prime; no small factor.
+    # MOD-3. Not a power. It comes before MOD-2, whose search for a non-square would never end on a perfect square.
     if is_power(n):
         raise InvalidProof("The modulus is a perfect power.", check="MOD-3")
+    # MOD-2. Not prime.
     if _passes_as_prime(key):
         raise InvalidProof("The modulus is prime.", check="MOD-2")
+    # MOD-4. No small factor.
     if gcd(n, primorial(MOD_TRIAL_BOUND)) != 1:
         raise InvalidProof("The modulus has a small prime factor.", check="MOD-4")
     # MOD-5. The verifier fixes the number of rounds, never the prover.

@@ -26,8 +26,12 @@ def is_equal_up_to_small_order(left: mpz, right: mpz, modulus: mpz) -> bool:
 
     Spec: SEL-4, DEC-3, DEC-4
     """
-    sides = [side * side % modulus for side in (left, right)]
-    return sides[0] == sides[1] or len({power(side, SMALL_ORDERS, modulus) for side in sides}) == 1
+    left_square = left * left % modulus
+    right_square = right * right % modulus
+    # The first comparison only saves time: it implies the second.
+    return left_square == right_square or (
+        power(left_square, SMALL_ORDERS, modulus) == power(right_square, SMALL_ORDERS, modulus)
+    )
 
 
 def find_invalid(
@@ -60,14 +64,18 @@ def _bisect(
     items: Sequence[T], accepts: Callable[[Sequence[T]], bool], verify: Callable[[T], None]
 ) -> dict[int, InvalidProof]:
     """Find the invalid proofs in a batch by halving each batch that fails verification; return index -> error."""
-    if not items or (len(items) > 1 and accepts(items)):
+    if not items:
         return {}
+    # The single check is the rule, and the batch only its test.
     if len(items) == 1:
         try:
             verify(items[0])
         except InvalidProof as error:
             return {0: error}
         return {}
+    if accepts(items):
+        return {}
     middle = len(items) // 2
-    left, right = (_bisect(half, accepts, verify) for half in (items[:middle], items[middle:]))
+    left = _bisect(items[:middle], accepts, verify)
+    right = _bisect(items[middle:], accepts, verify)
     return left | {middle + index: error for index, error in right.items()}
