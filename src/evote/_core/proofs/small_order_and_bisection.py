@@ -29,7 +29,7 @@ def is_equal_up_to_small_order(left: mpz, right: mpz, modulus: mpz) -> bool:
     left_square = left * left % modulus
     right_square = right * right % modulus
     # The first comparison only saves time: it implies the second.
-    return left_square == right_square or (
+    return left_square == right_square or bool(
         power(left_square, SMALL_ORDERS, modulus) == power(right_square, SMALL_ORDERS, modulus)
     )
 
