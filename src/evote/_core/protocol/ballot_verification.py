@@ -32,7 +32,8 @@ from evote.phrases import Phrase
 # Larger batches gain little, and this size bounds a worker's memory.
 _BATCH_BYTES: Final = 80 << 20  # 5,000 ballots of 11 options at 3072 bits
 _INDEX_BYTES: Final = 8
-_SQUARE_BYTES: Final = _INDEX_BYTES + 32
+_DIGEST_BYTES: Final = 32
+_SQUARE_BYTES: Final = _INDEX_BYTES + _DIGEST_BYTES  # one ballot in `BallotAuditor.squares`
 _SQUARES_AT_ONCE: Final = 1 << 18  # per pass of the search for duplicates
 _verified: Final = WeakValueDictionary[int, Ballot]()
 """What `verify_ballot` has returned, by `id`; a copy or a changed ballot is another object."""
@@ -64,7 +65,9 @@ def verify_ballot(election: PublicElection, data: bytes) -> Ballot:
     verify_usable(election)
     verify_type("data", data, bytes)
     try:
-        verify_ballot_proof(election, ballot := Ballot.from_bytes(data))
+        # BAL-1. Canonical bytes, before any other check of the ballot.
+        ballot = Ballot.from_bytes(data)
+        verify_ballot_proof(election, ballot)
     except REFUSALS as error:
         raise invalid_ballot(error) from None
     _verified[id(ballot)] = ballot
@@ -87,9 +90,12 @@ def verify_ballot_proof(election: PublicElection, ballot: Ballot, powers: PowerO
     Raises:
         VerificationError, EncodingError: The ballot is invalid (BAL, SEL, PAR-3).
     """
-    item = election.selection_item(ballot)
-    verify_selections([item], powers=powers)
-    return square_digest(election, item[0].ciphertext)
+    # BAL-2, BAL-3. The statement is rebuilt from the election, which must know the contest, unit and weight.
+    statement, proof = election.selection_item(ballot)
+    # SEL-1 to SEL-4. The proof holds.
+    verify_selections([(statement, proof)], powers=powers)
+    # BAL-4 is left to the caller, who has the other ballots.
+    return square_digest(election, statement.ciphertext)
 
 
 @dataclass(frozen=True, slots=True)
@@ -151,18 +157,25 @@ class BallotAuditor:
         Spec: BAL-1 to BAL-3
         """
         try:
+            # BAL-1. Canonical bytes.
             ballot = Ballot.from_bytes(data)
-            item = self._election.selection_item(ballot)
+            # BAL-2, BAL-3. This election, and a contest, unit and weight that it has.
+            statement, proof = self._election.selection_item(ballot)
         except REFUSALS as error:
             self._add_finding(index, error)
             return
-        square = square_digest(self._election, item[0].ciphertext)
+        # BAL-4 is left to `find_duplicates`.
+        square = square_digest(self._election, statement.ciphertext)
         self.squares += index.to_bytes(_INDEX_BYTES, "big") + square
-        digest = b"" if self._proved is None else hashlib.sha256(data).digest()
-        if self._proved and digest in self._proved:
-            self._add_to_tally(item[0])
-            return
-        self._pending.append((index, digest, item))
+        # BBD-17. Within `verifying_proofs_once`, the same bytes need no second proof. Elsewhere, save the hashing.
+        digest = b""
+        if self._proved is not None:
+            digest = hashlib.sha256(data).digest()
+            if digest in self._proved:
+                self._add_to_tally(statement)
+                return
+        # SEL-1 to SEL-4 wait for a full batch.
+        self._pending.append((index, digest, (statement, proof)))
         self._pending_bytes += len(data)
         if self._pending_bytes >= self._batch_bytes:
             self.finish()
@@ -176,10 +189,10 @@ class BallotAuditor:
         for position, (index, digest, (statement, _)) in enumerate(pending):
             if position in invalid:
                 self._add_finding(index, invalid[position])
-            else:
-                self._add_to_tally(statement)
-                if self._proved is not None:
-                    self._proved.add(digest)
+                continue
+            self._add_to_tally(statement)
+            if self._proved is not None:
+                self._proved.add(digest)
 
     def _add_finding(self, index: int, error: EvoteError) -> None:
         """Record that the ballot at this index of the public log is invalid."""
@@ -213,7 +226,8 @@ def find_duplicates(parts: Callable[[], Iterable[bytes]]) -> Iterator[BallotFind
 
     Spec: BAL-4
     """
-    passes = 1 + sum(map(len, parts())) // _SQUARE_BYTES // _SQUARES_AT_ONCE
+    ballots = sum(map(len, parts())) // _SQUARE_BYTES
+    passes = 1 + ballots // _SQUARES_AT_ONCE
     for current_pass in range(passes):
         seen: dict[bytes, int] = {}
         for part in parts():
@@ -223,8 +237,10 @@ def find_duplicates(parts: Callable[[], Iterable[bytes]]) -> Iterator[BallotFind
                     continue
                 index = int.from_bytes(part[start : start + _INDEX_BYTES], "big")
                 first = seen.setdefault(digest, index)
-                if first != index:
-                    # The parts may come in any order, and the ballot with the higher index is the copy.
-                    seen[digest], later = sorted((first, index))
-                    copy = Phrase("The ballot is a copy of ballot {first}.", first=seen[digest])
-                    yield BallotFinding(later, "BAL-4", copy)
+                if first == index:
+                    continue
+                # The parts may come in any order, and the ballot with the higher index is the copy.
+                earlier, later = sorted((first, index))
+                seen[digest] = earlier
+                copy = Phrase("The ballot is a copy of ballot {first}.", first=earlier)
+                yield BallotFinding(later, "BAL-4", copy)

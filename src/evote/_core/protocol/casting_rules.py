@@ -40,8 +40,10 @@ def verify_has_candidates(manifest: Manifest, contest: str) -> None:
 
 def verify_place(election: PublicElection, ballot: Ballot, slot: Slot) -> None:
     """Check a ballot's election (BAL-2), counting unit and weight (BAL-3)."""
+    # BAL-2. This election.
     if ballot.election != election.id:
         raise InvalidBallot("The ballot belongs to another election.", check="BAL-2")
+    # BAL-3. Only the box knows the voter, so no verifier can repeat this comparison.
     if (ballot.unit, ballot.weight) != (slot.unit, slot.weight):
         raise InvalidBallot("The ballot's unit or weight does not match the voter's.", check="BAL-3")
 

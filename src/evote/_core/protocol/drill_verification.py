@@ -40,12 +40,14 @@ def drill_seed(keys: KeyRecord, contributions: Sequence[DrillContribution]) -> b
     Spec: DRL-1, DRL-2
     """
     digest = keys.digest()
+    # DRL-1. Exactly one contribution from every position, in order, and all for this key.
     positions = [(contribution.group, contribution.member) for contribution in contributions]
     key_digests = {contribution.keys for contribution in contributions}
     if positions != sorted(keys.positions) or key_digests - {digest}:
         raise VerificationError(
             "The drill needs one contribution from every position, in order.", check="DRL-1"
         )
+    # DRL-2. The seed depends on every contribution.
     values = (contribution.value for contribution in contributions)
     return framed_digest("evote/v1/drill-values", (digest, *values))
 
@@ -100,6 +102,7 @@ def verify_drill_shares(
     """
     items: list[DecryptionItem] = []
     for shares in posted:
+        # DRL-3. The shares are for this key and seed, and from a position of the key.
         if (
             shares.keys != keys.digest()
             or shares.seed != seed
@@ -109,6 +112,7 @@ def verify_drill_shares(
                 "Shares were made in another drill.", check="DRL-3", subject=f"{shares.group}.{shares.member}"
             )
         items += drill_items(keys, shares, contexts)
+    # DRL-3. Each share satisfies DEC.
     for index, error in find_invalid_decryptions(items).items():
         position = items[index][0].position
         raise InvalidProof(error.phrase, check=error.check, subject=f"{position.group}.{position.member}")
@@ -128,15 +132,20 @@ def verify_drill(keys: KeyRecord, drill: Drill, *, trusting: bool = False) -> No
 
     Spec: DRL-1 to DRL-5
     """
+    # DRL-1. The drill is of this key.
     if drill.keys != keys.digest():
         raise VerificationError("The drill was run with another key.", check="DRL-1")
+    # REC-7. The digest covers the key's, so a remembered transcript was verified for this very key.
     if trusting and drill.digest() in _valid:
         return
+    # DRL-1, DRL-2. The values are recomputed from the contributions.
     seed = drill_seed(keys, drill.contributions)
     contexts = drill_contexts(keys, seed)
+    # DRL-3. Every position gave its shares, and their proofs hold.
     if [(shares.group, shares.member) for shares in drill.shares] != sorted(keys.positions):
         raise VerificationError("The drill needs the shares of every position, in order.", check="DRL-3")
     verify_drill_shares(keys, seed, contexts, drill.shares)
+    # DRL-4, DRL-5. The roots are right, and every required quorum obtains them.
     roots = [keys.public_key.read_number(root) for root in drill.roots]
     verify_drill_roots(keys, contexts, drill_share_table(keys, drill.shares), roots)
     remember_valid(drill)
@@ -170,7 +179,7 @@ def verify_drill_roots(
     Spec: DRL-4, DRL-5
     """
     n = keys.public_key.n
-    # DRL-4. R_k^n = X_k.
+    # DRL-4. R_k is a unit, and R_k^n = X_k. A root that is no unit gives None, which equals no X_k.
     raised = parallel_map(lambda root: power(root, n, n) if is_unit(root, n) else None, roots, n.bit_length())
     if raised != [context.value for context in contexts]:
         raise InvalidProof("The committee's root of a drill value is wrong.", check="DRL-4")

@@ -73,8 +73,10 @@ def verify_marks(manifest: Manifest, act: Closing) -> None:
 
     Spec: ACT-3
     """
+    # ACT-3. Each unit of the manifest once, in order.
     if [entry.unit for entry in act.marks] != [unit.id for unit in manifest.counting.units]:
         raise VerificationError("The marks must name each counting unit once, in order.", check="ACT-3")
+    # ACT-3. In each unit, the marks are possible for some subset of the roll's voters.
     for marks, roll in zip(act.marks, manifest.roll, strict=True):
         if not marks.adds_up or not _fits_roll(roll, marks.voters, marks.weight, marks.voters_by_weight):
             raise VerificationError(
@@ -105,8 +107,14 @@ def verify_ballots_fit_roll(manifest: Manifest, tallies: Mapping[str, UnitTally]
 
 def _fits_roll(roll: RollCommitment, voters: int, weight: int, by_weight: Counter[int]) -> bool:
     """Tell whether a given number of a roll's voters can have this total vote weight, as each weighs at least 1."""
+    # Where weights are sealed, no weight occurs more often than on the roll.
     if roll.weights is not None:
         return by_weight <= roll.voters_by_weight
     # Both those who voted and those who did not must be able to have their part of the weight.
-    parts = (voters, weight), (roll.voters - voters, roll.weight - weight)
-    return all(0 < count <= total or count == total == 0 for count, total in parts)
+    absent = roll.voters - voters
+    return _can_weigh(voters, weight) and _can_weigh(absent, roll.weight - weight)
+
+
+def _can_weigh(voters: int, weight: int) -> bool:
+    """Tell whether so many voters can have this total weight: at least their number, and 0 if there are none."""
+    return 0 < voters <= weight or voters == weight == 0

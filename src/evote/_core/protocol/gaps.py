@@ -34,13 +34,12 @@ _CAUSES: Final = {
     ("fr", "spare"): "Le {until}, le vote a été poursuivi sans son dossier de secours.",
 }
 _STATEMENTS: Final = {
-    ("en", False): "The organiser states that no earlier data was put back: {reason}",
-    ("fr", False): "L’organisateur déclare qu’aucune donnée antérieure n’a été restaurée\xa0: {reason}",
-    (
-        "en",
-        True,
-    ): "The organiser states that earlier data was put back, so ballots may have been lost: {reason}",
-    ("fr", True): (
+    ("en", "kept"): "The organiser states that no earlier data was put back: {reason}",
+    ("fr", "kept"): "L’organisateur déclare qu’aucune donnée antérieure n’a été restaurée\xa0: {reason}",
+    ("en", "restored"): (
+        "The organiser states that earlier data was put back, so ballots may have been lost: {reason}"
+    ),
+    ("fr", "restored"): (
         "L’organisateur déclare que des données antérieures ont été restaurées, et que des bulletins ont donc pu être "
         "perdus\xa0: {reason}"
     ),
@@ -84,7 +83,8 @@ class GapAnswer(Part):
     def remark(self, language: str) -> str:
         """Return its line in the minutes."""
         cause = "gap" if self.since < self.until else "spare"
-        template = f"{_CAUSES[language, cause]} {_STATEMENTS[language, self.restored]}"
+        statement = "restored" if self.restored else "kept"
+        template = f"{_CAUSES[language, cause]} {_STATEMENTS[language, statement]}"
         return template.format(since=utc(self.since), until=utc(self.until), reason=self.reason)
 
 
@@ -107,10 +107,15 @@ class TimeNote(Document):
 
     def gap(self, hours: Timetable, now: float) -> Gap | None:
         """Return the gap that there is now, if any. It vanishes if a wrong clock is corrected soon enough."""
+        # GAP-5. The gap of a lost ballot lasts until its answer, whatever the clock says.
         if self.lost is not None:
             return Gap(self.lost, max(self.noticed or 0, self.lost + 1))
+        # GAP-1. There is a gap if the note is before `grace_ends`, and the clock is over 15 minutes past both the note
+        # and `opens`.
+        if self.time >= hours.grace_ends:
+            return None
         since = max(self.time, hours.opens)
-        if self.time >= hours.grace_ends or now <= since + GAP_SECONDS:
+        if now <= since + GAP_SECONDS:
             return None
         # `noticed` may come from a clock that was far ahead, and has been corrected since.
         return Gap(since, min(self.noticed or int(now), int(now)))
@@ -119,10 +124,11 @@ class TimeNote(Document):
         """Return the note as a pass of the scheduler leaves it. It never goes back, and stands still in a gap."""
         if gap := self.gap(hours, now):
             return self.replace(noticed=gap.until)
+        if self.time >= hours.grace_ends:
+            return self.replace(noticed=None)
         # The first pass after the voting always counts, so that a stop from then on needs no answer.
         is_due = now >= max(self.time + _STEP_SECONDS, hours.opens) or now >= hours.grace_ends
-        moves = is_due and self.time < hours.grace_ends
-        return self.replace(time=int(now) if moves else self.time, noticed=None)
+        return self.replace(time=int(now) if is_due else self.time, noticed=None)
 
     def after_loss(self, hours: Timetable, cast: int, now: int) -> TimeNote:
         """Return the note once a ballot that was cast at that time is found to be gone."""
@@ -135,12 +141,14 @@ class TimeNote(Document):
 
     def answered(self, gap: Gap, now: float, *, reason: str, restored: bool | None) -> TimeNote:
         """Return the note after the organiser's answer, or raise a `ParameterError` that names a wrong argument."""
+        # GAP-3. The answer says whether data was put back.
         if not isinstance(restored, bool):
             raise ParameterError(
                 "Say whether earlier data was put back: pass restored=True or restored=False.",
                 argument="restored",
                 check="GAP-3",
             )
+        # GAP-5. After a lost ballot, it says that it was.
         if self.lost is not None and not restored:
             raise ParameterError(
                 "The database has lost a ballot that had its receipt. Pass restored=True, and tell the voters to "
@@ -148,6 +156,7 @@ class TimeNote(Document):
                 argument="restored",
                 check="GAP-3",
             )
+        # GAP-3. It gives a reason, which the minutes will print.
         if not (isinstance(reason, str) and 0 < len(reason.strip()) <= _MAX_REASON and is_visible(reason)):
             raise ParameterError(
                 "Give a reason, on one line of at most {most} characters. It will be published.",
@@ -168,7 +177,9 @@ class TimeNote(Document):
 
 def first_note(hours: Timetable, now: float, *, is_opened: bool) -> TimeNote | None:
     """Return the note of a vote that has none. A clock that is past an unopened vote is suspect, and gives None."""
-    return TimeNote.make(time=int(now)) if is_opened or now < hours.closes else None
+    if not is_opened and now >= hours.closes:
+        return None
+    return TimeNote.make(time=int(now))
 
 
 def unanswered_gap_error() -> StateError:

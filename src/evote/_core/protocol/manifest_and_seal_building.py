@@ -26,6 +26,8 @@ from evote._core.record.signed_acts import Seal
 
 UNSPECIFIED_SOFTWARE: Final = Software.make(name="unspecified", release="unspecified", digest=bytes(32))
 """What the manifest of an election names if it was sealed with the core alone."""
+_SEAL_VERSION: Final = 1
+_SEAL_VERSION_WITH_CIRCLE: Final = 3  # whatever the manifest's version (ACT-1)
 
 
 @dataclass(frozen=True, slots=True)
@@ -45,7 +47,11 @@ class ServiceKeys:
 
 def generate_service_keys(origin: str) -> ServiceKeys:
     """Generate the voting service's signing keys, named after the election's origin as the seal requires (ACT-1)."""
-    return ServiceKeys(*(NoteSigner.generate(origin + suffix) for suffix in ("", "/reference", "/register")))
+    return ServiceKeys(
+        log=NoteSigner.generate(origin),
+        reference=NoteSigner.generate(origin + "/reference"),
+        register=NoteSigner.generate(origin + "/register"),
+    )
 
 
 def commit_to_roll(draft: Draft, roll: Roll, salt: bytes) -> tuple[Draft, tuple[RollCommitment, ...]]:
@@ -101,7 +107,7 @@ def make_seal(
     attestation (`circle`).
     """
     return Seal.make(
-        version=3 if "circle" in digests else 1,
+        version=_SEAL_VERSION_WITH_CIRCLE if "circle" in digests else _SEAL_VERSION,
         **digests,
         log_key=signers.log.note_key.to_text(),
         reference_key=signers.reference.note_key.to_text(),

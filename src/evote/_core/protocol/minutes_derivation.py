@@ -8,6 +8,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass
+from typing import Final
 
 from evote._core.manifest.contests import AnyContest, Contest
 from evote._core.protocol.sum_verification import ClosingPoint, ContestCount
@@ -18,6 +19,8 @@ from evote._core.record.sealed_election_data import PublicElection
 from evote._core.record.signed_acts import Closing, Opening
 from evote._core.record.tally import AnyOutcome, DecryptionShare, Machine, SeatsRecord
 from evote._core.seats.allocation import admitted_votes
+
+_VERSION_WITH_PAPER: Final = 4
 
 
 @dataclass(frozen=True, slots=True)
@@ -48,10 +51,17 @@ def derive_minutes(
     registered = manifest.voters_of(contest.id)
     voters = sum(entry.voters for entry in marks)
     turnout = (entry.cells for entry in context.closing.turnout if entry.contest == contest.id)
-    paper = _paper_figures(contest, context, voters) if context.paper and contest.has_candidates else None
-    envelopes = paper.last.count.envelopes if paper else 0
+    # The fields that only some minutes have.
+    optional: dict[str, object] = {}
+    envelopes = 0
+    if context.paper and contest.has_candidates:
+        paper = _paper_figures(contest, context, voters)
+        optional |= {"version": _VERSION_WITH_PAPER, "paper": paper}
+        # The last paper act counts (PAP-3), and each of its envelopes is a voter of weight 1 (PAP-1).
+        envelopes = paper.last.count.envelopes
+    if isinstance(contest, Contest) and isinstance(seats, SeatsRecord):
+        optional |= _list_figures(contest, seats)
     return minutes_kind(contest).make(
-        **({"version": 4, "paper": paper} if paper else {}),
         election=election.id,
         mode=manifest.mode,
         event=manifest.event,
@@ -72,19 +82,22 @@ def derive_minutes(
         participation=Ratio.make(numerator=voters + envelopes, denominator=registered),
         turnout=next(turnout, ()),
         outcome=seats,
-        incidents=tuple(
-            IncidentEntry.make(
-                what=incident.what, number=incident.number, time=max(incident.time, 0), reason=incident.reason
-            )
-            for incident in incidents_of(election, contest.id)
-            if incident.number <= context.point.amendments
-        ),
+        incidents=_incident_entries(election, contest, context.point),
         key_holders=context.key_holders,
-        **(
-            _list_figures(contest, seats)
-            if isinstance(contest, Contest) and isinstance(seats, SeatsRecord)
-            else {}
-        ),
+        **optional,
+    )
+
+
+def _incident_entries(
+    election: PublicElection, contest: AnyContest, point: ClosingPoint
+) -> tuple[IncidentEntry, ...]:
+    """Return a contest's incidents up to the closing."""
+    return tuple(
+        IncidentEntry.make(
+            what=incident.what, number=incident.number, time=max(incident.time, 0), reason=incident.reason
+        )
+        for incident in incidents_of(election, contest.id)
+        if incident.number <= point.amendments
     )
 
 

@@ -7,7 +7,7 @@ Spec: SEA
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Mapping, Sequence
-from typing import Any, NamedTuple
+from typing import Any, Final, NamedTuple
 
 from evote._core.manifest.ballot_encoding_plan import QuestionCount
 from evote._core.manifest.contest_quorum import count_quorum
@@ -43,6 +43,9 @@ from evote._core.seats.preference_methods import borda_order, judgment_order, sc
 from evote._core.seats.trade_union_vote_shares import union_parts, votes_of_unions
 from evote.errors import ParameterError, StateError, TallyMismatch
 
+_VERSION_WITH_LISTS_APART: Final = 3
+"""From this version of the manifest, separate lists of one affiliation count for separate unions (SEA-11)."""
+
 
 class _OutcomeContext(NamedTuple):
     """What a contest's outcome depends on besides the votes.
@@ -69,23 +72,30 @@ def _outcome_context(
 
     Raises `ParameterError` for a contest of substitutes if the outcome for their full members is not known yet.
     """
-    names: list[str] = []
-    if full := counted.contest.substitutes_of:
-        if not earlier or full not in earlier:
-            raise ParameterError("Count the full members before their substitutes.", check="SEA-19")
-        names = elected_names(earlier[full])
-    if election.manifest.paper and counted.contest.has_candidates and not counted.electronic:
-        raise ParameterError("These counts lack the paper votes; pass them through add_paper.", check="PAP-6")
     contest = counted.contest
+    # SEA-19. Full members are counted before their substitutes.
+    full_members: list[str] = []
+    if contest.substitutes_of:
+        if not earlier or contest.substitutes_of not in earlier:
+            raise ParameterError("Count the full members before their substitutes.", check="SEA-19")
+        full_members = elected_names(earlier[contest.substitutes_of])
+    # PAP-6. The rules apply to the totals of both channels. Only `add_paper` sets `electronic`.
+    if election.manifest.paper and contest.has_candidates and not counted.electronic:
+        raise ParameterError("These counts lack the paper votes; pass them through add_paper.", check="PAP-6")
     context = _OutcomeContext(
-        election.manifest.version, counted.registered, frozenset(names), bool(contest.passes_on)
+        version=election.manifest.version,
+        registered=counted.registered,
+        full_members=frozenset(full_members),
+        passes_on=bool(contest.passes_on),
     )
+    # SEA-15, SEA-26. A quorum of people compares ballots with voters, whatever their weights.
     if contest.quorum_of or any(question.quorum_counts_people for question in contest.questions):
         if counted.ballots is None:
             raise ParameterError(
                 "A quorum of people needs the number of ballots in the count.", check="SEA-1"
             )
         context = context._replace(ballots=counted.ballots, electors=election.manifest.voters_of(contest.id))
+    # SEA-26. If the contest misses its own quorum, all its questions are void.
     first = counted.questions[0]  # every ballot answers every question
     quorum = count_quorum(
         contest,
@@ -131,8 +141,9 @@ def _ties_of(
     context = _outcome_context(election, counted, earlier)
     for (name, question), count in zip(counted.contest.by_name.items(), counted.questions, strict=True):
         try:
-            _apply_rule(question, count, context, ())
+            _apply_rule(question, count, context, lots=())
         except StateError as error:
+            # SEA-6. Without lots, a rule stops at a tie that needs them, and names the tied options.
             found[name] = tie_subject(election, name, sorted(error.subject.split(",")))
     return found
 
@@ -150,11 +161,15 @@ def tie_subject(election: PublicElection, name: str, tied: Sequence[str]) -> Dra
 
 def _verify_tie_drawing(name: str, tie: DrawingSubject | None, drawing: Drawing | None) -> None:
     """Check that a valid drawing of lots exists exactly when a tie needs one (SEA-6, SEA-8, SEA-12)."""
+    # SEA-12. The drawing for a tie is valid, and between exactly the tied options.
     if tie and drawing:
         verify_drawing(drawing, tie)
-    elif drawing:
+        return
+    # SEA-8. There is no drawing without a tie.
+    if drawing:
         raise TallyMismatch("Lots were drawn although no tie required it.", check="SEA-8", subject=name)
-    elif tie:
+    # SEA-6. There is no outcome while a tie lacks its drawing.
+    if tie:
         raise StateError(
             "{contest}: there is a tie between {tied}; draw lots.",
             contest=name,
@@ -220,8 +235,11 @@ def _build_outcome(
     outcomes = []
     for (name, question), count in zip(counted.contest.by_name.items(), counted.questions, strict=True):
         drawing = drawings.get(name)
-        lots = drawing.order if drawing else ties[name].items if name in ties else ()
+        lots = _order_of_lots(drawing, ties.get(name))
         decided = _apply_rule(question, count, context, lots)
+        # SUM-2. A withheld contest decides nothing.
+        if counted.withheld:
+            decided = decided | {"quorum": False}
         outcomes.append(
             QuestionOutcome.make(
                 question=question.id,
@@ -231,7 +249,7 @@ def _build_outcome(
                 struck=count.struck,
                 lots=lots,
                 drawing=(drawing.digest(),) if drawing else (),
-                **(decided | {"quorum": False} if counted.withheld else decided),
+                **decided,
             )
         )
     contest = counted.contest
@@ -242,45 +260,73 @@ def _build_outcome(
     return QuestionsRecord.make(**head, questions=outcomes)
 
 
+def _order_of_lots(drawing: Drawing | None, tie: DrawingSubject | None) -> Sequence[str]:
+    """Return the order that breaks a question's tie; it is empty if there is no tie."""
+    if drawing:
+        return drawing.order
+    # Only a provisional outcome has a tie without its drawing, and any order will do for that.
+    if tie:
+        return tie.items
+    return ()
+
+
 def _apply_rule(
     question: Question, count: QuestionCount, context: _OutcomeContext, lots: Sequence[str]
 ) -> dict[str, Any]:
     """Apply a question's result rule to its votes, and return the `QuestionOutcome` fields that the rule decides."""
     rule = question.result
     votes = dict(zip(question.ids, count.votes, strict=True))
+    # Seats for lists. This comes before SEA-26, since a void question still states its lists and unions.
     if isinstance(rule, SeatsRule):
         return _allocate_to_lists(question, rule, count, context, lots)
+    # SEA-26. A void question has no winner.
     if context.is_void:
         return {"quorum": False, "vacant": question.seats, **_table_and_order(question, count)}
+    # RNK-9. A ranking or a judgment.
     if isinstance(rule, RankingRule | JudgmentRule):
-        return _elect_by_tiers(question, count, lots) if question.options else {"vacant": rule.seats}
+        if not question.options:
+            return {"vacant": rule.seats}
+        return _elect_by_tiers(question, count, lots)
+    # SEA-18. The rule `counts` has no winner, and gives at most a median grade.
     if not isinstance(rule, AnswerRule | MostVotesRule):
         return {"median": median_grade(votes) if rule.grades else ()}
+    # SEA-16. The other two need a majority.
     voters = count.valid + count.blank
     needed = majority_under(rule, _valid_votes(question, count), voters, context.registered).needed
-    if isinstance(rule, AnswerRule):
-        present, roll = (
-            (context.ballots, context.electors)
-            if question.quorum_counts_people
-            else (voters, context.registered)
-        )
-        quorum = present >= rule.quorum.quorum_needed(roll)
-        answers = {answer: number for answer, number in votes.items() if answer not in question.abstentions}
-        return {"quorum": quorum, "winners": winning_answer(answers, needed) if quorum else ()}
-    return _elect_highest(question, votes, needed, lots)
+    # SEA-17. The options with most votes win.
+    if isinstance(rule, MostVotesRule):
+        return _elect_highest(question, votes, needed, lots)
+    # SEA-15. An answer needs its quorum, towards which blank votes and abstentions count.
+    if question.quorum_counts_people:
+        has_quorum = context.ballots >= rule.quorum.quorum_needed(context.electors)
+    else:
+        has_quorum = voters >= rule.quorum.quorum_needed(context.registered)
+    if not has_quorum:
+        return {"quorum": False, "winners": ()}
+    # SEA-16. An abstention never wins.
+    answers = {answer: number for answer, number in votes.items() if answer not in question.abstentions}
+    return {"quorum": True, "winners": winning_answer(answers, needed)}
 
 
 def _elect_highest(
     question: Question, scores: Mapping[str, int], needed: int, lots: Sequence[str]
 ) -> dict[str, Any]:
     """Give the seats to the options with the highest scores of at least `needed` (SEA-17, SEA-24, SEA-25)."""
+    # SEA-24. An option must be ahead of "none of the above".
     if question.none_of_the_above:
         needed = max(needed, scores.get(question.none_of_the_above, 0) + 1)
-    tie_order = None
-    if "run-off" not in question.tie_rule:
-        tie_order = lots if "lot" in question.tie_rule else _oldest_first(question)
+    tie_order = _tie_order(question, lots)
     winners, tied = most_votes(question.seats, scores, needed, tie_order)
     return {"winners": winners, "tied": tied, "vacant": question.seats - len(winners)}
+
+
+def _tie_order(question: Question, lots: Sequence[str]) -> Sequence[str] | None:
+    """Return the order in which tied options win (SEA-17); None if none of them does, as before a run-off (SEA-25)."""
+    if "run-off" in question.tie_rule:
+        return None
+    if "lot" in question.tie_rule:
+        return lots
+    return _oldest_first(question)
 
 
 def _table_and_order(question: Question, count: QuestionCount) -> dict[str, Any]:
@@ -298,9 +344,12 @@ def _table_and_order(question: Question, count: QuestionCount) -> dict[str, Any]
 def _elect_by_tiers(question: Question, count: QuestionCount, lots: Sequence[str]) -> dict[str, Any]:
     """Fill the seats of a ranking or judgment tier by tier (RNK-9)."""
     found = _table_and_order(question, count)
-    worst_first = reversed(found["order"])
-    scores = {option: score for score, tier in enumerate(worst_first) for option in tier if count.valid}
-    return found | _elect_highest(question, scores, 0, lots)
+    # A better tier is a higher score. Without valid votes nobody has one, so nobody wins or is tied.
+    scores: dict[str, int] = {}
+    if count.valid:
+        worst_first = reversed(found["order"])
+        scores = {option: score for score, tier in enumerate(worst_first) for option in tier}
+    return found | _elect_highest(question, scores, needed=0, lots=lots)
 
 
 def _valid_votes(question: Question, count: QuestionCount) -> int:
@@ -324,17 +373,19 @@ def _allocate_to_lists(
 
     If a quorum is not met, no seat is won (SEA-13 to SEA-15, SEA-19, SEA-26).
     """
+    # SEA-26, SEA-15. The quorum of the contest, and then that of the question, in which blank votes do not count.
     quorum = not context.is_void and count.valid >= rule.quorum.fraction * context.registered
     counted = ListVotes(count.votes, count.struck, quorum)
     allocation, elected = elect_from_lists(
         question, rule, counted, context.full_members, passes_on=context.passes_on, lots=lots
     )
     outcomes = tuple(_list_outcomes(question, count.votes, elected, allocation))
+    parts = union_parts(question, add_up=context.version < _VERSION_WITH_LISTS_APART)
     return {
         "quorum": quorum,
         "lists": outcomes,
         "steps": tuple(_seat_steps(allocation)),
-        "unions": tuple(_union_votes(union_parts(question, add_up=context.version < 3), count.votes)),
+        "unions": tuple(_union_votes(parts, count.votes)),
         "vacant": rule.seats - sum(outcome.seats for outcome in outcomes),
     }
 

@@ -48,39 +48,44 @@ def electronic_ballots(manifest: Manifest, closing: Closing, contest_id: str) ->
 def paper_problems(manifest: Manifest, closing: Closing, count: PaperContest) -> list[PaperProblem]:
     """Return everything that is inconsistent in one contest's untrusted paper count (PAP-4)."""
     questions = manifest.contest(count.contest).questions
+    # PAP-4. The count has the shape of the ballot, which the other checks rely on.
     if len(questions) != len(count.questions) or not all(map(_fits, questions, count.questions)):
         return [PaperProblem("questions", _OTHER_BALLOT)]
     found = list(_attendance_problems(manifest, closing, count))
     for number, (question, figures) in enumerate(zip(questions, count.questions, strict=True)):
-        for key, sentence in (
-            *_vote_problems(question, figures, count.envelopes),
-            *_strike_problems(question, figures),
-        ):
+        problems = (*_vote_problems(question, figures, count.envelopes), *_strike_problems(question, figures))
+        for key, sentence in problems:
             titled = Phrase("{place}: {detail}", place=question.title, detail=sentence)
             found.append(PaperProblem(f"q{number}{key}", titled if len(questions) > 1 else sentence))
     return found
 
 
 def _fits(question: Question, figures: PaperQuestion) -> bool:
-    names = [len(option.candidates) for option in question.options if question.strike]
+    """Tell whether there is one figure for each option and, with strike-outs, one for each name."""
+    names = [len(option.candidates) for option in question.options] if question.strike else []
     return len(figures.votes) == len(question.options) and list(map(len, figures.struck)) == names
 
 
 def _attendance_problems(manifest: Manifest, closing: Closing, count: PaperContest) -> Iterator[PaperProblem]:
     channels = manifest.paper.channels if manifest.paper else ()
     signed = count.station + count.post
+    # PAP-4. A channel that is not sealed has 0.
     if count.station and "station" not in channels:
         yield PaperProblem("station", Phrase("This election has no polling station."))
     if (count.post or count.set_aside) and "post" not in channels:
         yield PaperProblem("post", Phrase("This election has no postal votes."))
-    if (count.represented is None) == bool(manifest.proxy_limit):
+    # PAP-4, rule 3. `represented` is present exactly if proxies are allowed, and is at most the signatures.
+    has_represented = count.represented is not None
+    if has_represented != bool(manifest.proxy_limit):
         yield PaperProblem(
             "represented", Phrase("Give the number of votes by proxy if proxies are allowed, and only then.")
         )
     elif (count.represented or 0) > signed:
         sentence = Phrase("There are more votes by proxy ({represented}) than signatures ({signed}).")
         yield PaperProblem("represented", sentence.filled(represented=count.represented, signed=signed))
-    if count.note.strip(" "):  # both differences happen to honest bureaus, and no envelope may be removed
+    # PAP-4, rule 4. Any note excuses the two differences below: both happen to honest bureaus, and no envelope may be
+    # removed.
+    if count.note.strip(" "):
         return
     if count.envelopes != signed:
         sentence = Phrase(
@@ -89,7 +94,8 @@ def _attendance_problems(manifest: Manifest, closing: Closing, count: PaperConte
         yield PaperProblem("note", sentence.filled(envelopes=count.envelopes, signed=signed))
     online = electronic_ballots(manifest, closing, count.contest)
     paper = max(count.envelopes, signed)
-    if online + paper > (electors := manifest.voters_of(count.contest)):
+    electors = manifest.voters_of(count.contest)
+    if online + paper > electors:
         sentence = Phrase(
             "Voters online ({online}) and on paper ({paper}) outnumber the electors ({electors}). Count again, or "
             "explain it in the note."
@@ -100,22 +106,22 @@ def _attendance_problems(manifest: Manifest, closing: Closing, count: PaperConte
 def _vote_problems(
     question: Question, figures: PaperQuestion, envelopes: int
 ) -> Iterator[tuple[str, Phrase]]:
+    """Yield what is wrong with a question's votes, each with the end of its `PaperProblem.field` (PAP-4, rule 1)."""
     invalid = figures.blank + figures.void
     marks = sum(figures.votes)
     valid = envelopes - invalid
     if figures.blank and question.least == 0:
         yield ".blank", Phrase("Here a ballot without a mark is valid; do not count it as blank.")
+    # With one mark on each valid ballot, one equation implies all the bounds below.
     if question.one_mark:
         if marks != valid:
-            yield (
-                "",
-                Phrase(
-                    "{number} envelope, but votes, blanks and voids add up to {counted}. Count again.",
-                    "{number} envelopes, but votes, blanks and voids add up to {counted}. Count again.",
-                    envelopes,
-                    counted=marks + invalid,
-                ),
+            sentence = Phrase(
+                "{number} envelope, but votes, blanks and voids add up to {counted}. Count again.",
+                "{number} envelopes, but votes, blanks and voids add up to {counted}. Count again.",
+                envelopes,
+                counted=marks + invalid,
             )
+            yield "", sentence
         return
     if valid < 0:
         sentence = Phrase(
@@ -138,6 +144,7 @@ def _vote_problems(
 
 
 def _strike_problems(question: Question, figures: PaperQuestion) -> Iterator[tuple[str, Phrase]]:
+    """Yield what is wrong with a question's strike-outs, as `_vote_problems` does (PAP-4, rule 2)."""
     for index, struck in enumerate(figures.struck):
         option = question.options[index]
         votes = figures.votes[index]
@@ -147,7 +154,11 @@ def _strike_problems(question: Question, figures: PaperQuestion) -> Iterator[tup
                     "{name} is struck out more often ({times}) than the list has votes ({votes}). Count again."
                 )
                 yield f".struck.{index}.{place}", sentence.filled(name=person.name, times=times, votes=votes)
-        if struck and max(struck) <= votes and sum(struck) > (most := (len(struck) - 1) * votes):
+        # The total of a list says nothing new if one of its figures is wrong already.
+        if not struck or max(struck) > votes:
+            continue
+        most = (len(struck) - 1) * votes
+        if sum(struck) > most:
             sentence = Phrase(
                 "The strike-outs of {name} add up to {times}, but at most {most} are possible: a ballot with every "
                 "name struck out is blank. Count again."
@@ -161,31 +172,40 @@ def verify_paper_act(
     """Check an untrusted paper act that must have this number. `signed` is False for a proposal."""
     manifest = election.manifest
     hours = election.in_force.paper
+    # PAP-3. Only an election with paper votes has such an act.
     if hours is None:
         raise VerificationError(NO_PAPER, check="PAP-3")
+    # PAP-3, "of this vote".
     if (act.election, act.closing) != (election.id, closing.signed_bytes()):
         raise VerificationError("The paper count names another election or closing.", check="PAP-3")
+    # PAP-3, "numbered".
     if act.number != number:
         raise VerificationError("The paper counts are not numbered in order.", check="PAP-3")
-    if bool(act.reason) != (number > 1):
+    # PAP-3, "reason". It is empty in act 1, and only there.
+    is_correction = number > 1
+    if bool(act.reason) != is_correction:
         raise VerificationError(
             "A correction needs a reason, and the first paper count has none.", check="PAP-3"
         )
+    # PAP-3, "hours".
     if act.opened > act.closed:
         raise VerificationError("The paper vote cannot close before it opens.", check="PAP-3")
+    # PAP-3, "mode REAL". The act is dated after all voting, on paper and online.
     if manifest.mode == "REAL" and act.time < max(hours.ends, act.closed, closing.time):
         raise VerificationError("The paper count is dated before the end of voting.", check="PAP-3")
-    if [count.contest for count in act.contests] != [
-        one.id for one in manifest.contests if one.has_candidates
-    ]:
+    # PAP-4. A count for each contest with candidates, in the manifest's order.
+    expected = [contest.id for contest in manifest.contests if contest.has_candidates]
+    if [count.contest for count in act.contests] != expected:
         raise VerificationError(
             "The paper count must have each contest with candidates once, in order.", check="PAP-4"
         )
+    # PAP-4, rules 1 to 4. The first problem refuses the act.
     for count in act.contests:
         for problem in paper_problems(manifest, closing, count):
             raise VerificationError(
                 "{place}: {detail}", place=count.contest, detail=problem.sentence, check="PAP-4"
             )
+    # ACT-8. Signed by the committee.
     if signed:
         verify_signed_act(election.keys, act, manifest.mode)
 

@@ -6,10 +6,10 @@ Spec: WGT-4
 
 from __future__ import annotations
 
-from contextlib import suppress
-
 from evote._core.crypto.merkle import leaf_hash, verify_inclusion
 from evote._core.encoding.base64url import decode_base64url
+from evote._core.manifest.roll_commitment import RollCommitment
+from evote._core.manifest.sealed_manifest import Manifest
 from evote._core.record.attendance import roll_entry
 from evote._core.record.ballot import Slot
 from evote._core.record.sealed_election_data import PublicElection
@@ -34,21 +34,34 @@ def verify_slot(election: PublicElection, slot: Slot) -> None:
     Spec: WGT-4
     """
     roll = next((commitment for commitment in election.manifest.roll if commitment.unit == slot.unit), None)
+    # WGT-4. The service names a sealed unit, and an entry of its roll.
     if roll is None or not slot.voter:
         raise VerificationError(
             "The voting service does not prove that this unit and weight are the voter's; nothing was encrypted.",
             check="WGT-4",
             subject=slot.contest,
         )
-    with suppress(*REFUSALS, OverflowError):
-        has_its_key = bool(slot.key) == bool(election.manifest.issuer)
-        if has_its_key and election.manifest.unit_of(slot.contest, slot.section).id == slot.unit:
-            path = [decode_base64url(node) for node in slot.roll_path]
-            verify_inclusion(slot.place, roll.voters, leaf_hash(slot_entry(slot)), path, roll.root)
-            return
-    raise VerificationError(
-        "The voting service names a unit or weight that is not the voter's on the sealed roll. Nothing was "
-        "encrypted; report it.",
-        check="WGT-4",
-        subject=slot.contest,
-    )
+    # WGT-4. That entry was sealed.
+    if not _is_on_roll(election.manifest, roll, slot):
+        raise VerificationError(
+            "The voting service names a unit or weight that is not the voter's on the sealed roll. Nothing was "
+            "encrypted; report it.",
+            check="WGT-4",
+            subject=slot.contest,
+        )
+
+
+def _is_on_roll(manifest: Manifest, roll: RollCommitment, slot: Slot) -> bool:
+    """Tell whether an untrusted slot proves its entry on this roll; a malformed one does not."""
+    # An entry has the key of a voting code exactly if the election has such codes.
+    if bool(slot.key) != bool(manifest.issuer):
+        return False
+    try:
+        # The entry names no contest, so the unit must be the one that this contest has for the voter's section.
+        if manifest.unit_of(slot.contest, slot.section).id != slot.unit:
+            return False
+        path = [decode_base64url(node) for node in slot.roll_path]
+        verify_inclusion(slot.place, roll.voters, leaf_hash(slot_entry(slot)), path, roll.root)
+    except (*REFUSALS, OverflowError):
+        return False
+    return True

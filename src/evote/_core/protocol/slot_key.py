@@ -85,6 +85,7 @@ class SlotKey:
     def name(self, digest: bytes) -> bytes:
         """Return the keyed hash under which an unpublished ballot is stored, given the SHA-256 of its bytes."""
         leaf = leaf_hash(Entry(Kind.BALLOT, digest).to_bytes())
+        # A key of an earlier release derives the name from the digest itself.
         return self.name_of_leaf(leaf) or self._derive(b"ballot", digest)
 
     def name_of_leaf(self, leaf: bytes) -> bytes | None:

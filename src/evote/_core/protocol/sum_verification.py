@@ -13,7 +13,7 @@ from dataclasses import dataclass
 from evote._core.crypto.fiat_shamir_transcript import framed_digest, u32, u64
 from evote._core.crypto.signing import verify_signature
 from evote._core.manifest.ballot_encoding_plan import BallotPlan, QuestionCount
-from evote._core.manifest.contests import AnyContest
+from evote._core.manifest.contests import AnyContest, Contest
 from evote._core.manifest.counting_plan import Unit
 from evote._core.manifest.plan_builder import Label
 from evote._core.manifest.sealed_manifest import Manifest
@@ -22,6 +22,7 @@ from evote._core.proofs.decrypted_sum_verification import OpeningStatement, veri
 from evote._core.proofs.decryption import (
     DecryptionContext,
     DecryptionItem,
+    Position,
     find_invalid_decryptions,
     tally_context,
 )
@@ -131,6 +132,7 @@ def opened_groups(
     Spec: SUM-2, WGT-6
     """
     found = {unit.id: tallies[unit.id] for unit in manifest.units_of(contest)}
+    # WGT-6. Where weights are sealed, a rare weight makes a group too small as well.
     if manifest.seals_weights:
         return merge_small_units(manifest, contest, {unit: tally.weights for unit, tally in found.items()})
     return merge_small_units(manifest, contest, {unit: tally.ballots for unit, tally in found.items()})
@@ -193,14 +195,18 @@ def share_item(election: PublicElection, total: Sum, posted: DecryptionShare) ->
     Spec: SHR-1 to SHR-3
     """
     name = posted.trustee
+    # SHR-1. Made for this election, closing and sum.
     made_for = (posted.election, posted.closing_size, posted.closing_root, posted.unit, posted.version)
     if made_for != (election.id, total.closing_size, total.closing_root, total.unit, total.version):
         raise VerificationError("The share was made for another sum.", check="SHR-1", subject=name)
+    # SHR-2. By a trustee of the committee.
     try:
         position, trustee = election.keys.trustee(name)
     except ParameterError:
         raise VerificationError("The share is not from a trustee.", check="SHR-2", subject=name) from None
+    # SHR-3. Signed by that trustee.
     verify_signature(trustee.key, posted.signed_bytes(), posted.signature, check="SHR-3", subject=name)
+    # SHR-1. The statement comes from the recomputed sum and the keys, never from the share.
     return posted.proven.item(election.keys, position, sum_context(election, total))
 
 
@@ -217,6 +223,7 @@ def find_invalid_shares(
     for share in posted:
         name = (share.unit, share.trustee)
         try:
+            # SHR-1. There are no shares for other sums, nor for empty ones.
             if share.unit not in sums or not needs_opening(sums[share.unit]):
                 raise VerificationError("The share is for a sum that is not to be opened.", check="SHR-1")
             items.append(share_item(election, sums[share.unit], share))
@@ -225,25 +232,43 @@ def find_invalid_shares(
             invalid[name] = error
         except REFUSALS as error:
             invalid[name] = VerificationError(error.phrase, check=error.check or "SHR-1")
+    # DEC-1 to DEC-4. The proofs hold; they are tested in one batch (DEC-5).
     unproved = find_invalid_decryptions(items)
     invalid |= {names[index]: error for index, error in unproved.items()}
-    # Only valid shares count as duplicates, so an invalid one cannot displace another.
-    taken: dict[tuple[str, int, int], str] = {}
-    for index, ((unit, trustee), (statement, _)) in enumerate(zip(names, items, strict=True)):
-        if index in unproved:
-            continue
-        position = (unit, statement.position.group, statement.position.member)
-        if position in taken:
-            invalid[unit, trustee] = VerificationError(
-                "{trustee} and {other} hold the same share: it counts once.",
-                trustee=trustee,
-                other=taken[position],
-                check="SHR-4",
-            )
-        taken.setdefault(position, trustee)
+    # SHR-4. Only valid shares count as duplicates, so an invalid one cannot displace another.
+    proved = (
+        (name, statement.position)
+        for index, (name, (statement, _)) in enumerate(zip(names, items, strict=True))
+        if index not in unproved
+    )
+    invalid |= _repeated_positions(proved)
     for (unit, trustee), failure in invalid.items():
         failure.subject = f"{unit}/{trustee}"
     return invalid
+
+
+def _repeated_positions(
+    shares: Iterable[tuple[tuple[str, str], Position]],
+) -> dict[tuple[str, str], VerificationError]:
+    """Return (counting unit, trustee) -> error for each share whose position an earlier share of that sum has taken.
+
+    A delegate and their substitutes hold the same key share.
+
+    Spec: SHR-4
+    """
+    repeated: dict[tuple[str, str], VerificationError] = {}
+    taken: dict[tuple[str, int, int], str] = {}
+    for (unit, trustee), position in shares:
+        place = (unit, position.group, position.member)
+        if place in taken:
+            repeated[unit, trustee] = VerificationError(
+                "{trustee} and {other} hold the same share: it counts once.",
+                trustee=trustee,
+                other=taken[place],
+                check="SHR-4",
+            )
+        taken.setdefault(place, trustee)
+    return repeated
 
 
 def verify_quorum(election: PublicElection, total: Sum, shares: Iterable[DecryptionShare]) -> None:
@@ -260,14 +285,18 @@ def opening_statement(election: PublicElection, total: Sum) -> OpeningStatement:
     """Return the public inputs against which the decryption of an encrypted sum of ballots is verified."""
     plan = election.plan(total.contest)
     planned = plan.sums_of(total.units[0]).get(total.unit)
+    # RES-1. The plan has a sum of this name.
     if planned is None:
         raise TallyMismatch("The result is for another sum.", check="RES-1", subject=total.unit)
+    # OPN-4. Only in a contest of lists do one sum's counters add up to the weight. For questions, `verify_counters`
+    # checks all sums of the group together.
+    weight = total.weight if isinstance(plan.contest, Contest) else None
     return OpeningStatement(
-        election.key,
-        election.key.read_ciphertext(total.ciphertext),
-        len(planned.labels),
-        plan.clauses.digit_bits,
-        total.weight if plan.version == 1 else None,
+        key=election.key,
+        ciphertext=election.key.read_ciphertext(total.ciphertext),
+        options=len(planned.labels),
+        digit_bits=plan.clauses.digit_bits,
+        weight=weight,
     )
 
 
@@ -280,14 +309,16 @@ def verify_result(election: PublicElection, total: Sum, result: Result) -> None:
 
     Spec: RES-1, RES-2, OPN
     """
+    # RES-1. The result is for this sum.
     made_for = (result.election, result.contest, result.unit, result.version)
     if made_for != (election.id, total.contest, total.unit, total.version):
         raise TallyMismatch("The result is for another sum.", check="RES-1", subject=total.unit)
     key = election.key
+    # OPN-1 to OPN-4. Its plaintext and nonce open the recomputed ciphertext.
     with concerning(total.unit, InvalidProof):
-        counts = verify_opening(
-            opening_statement(election, total), key.read_number(result.value), key.read_number(result.nonce)
-        )
+        statement = opening_statement(election, total)
+        counts = verify_opening(statement, key.read_number(result.value), key.read_number(result.nonce))
+    # RES-2. The stated counts are the digits of that plaintext.
     if counts != result.counts:
         raise TallyMismatch("The counts do not match the opening.", check="RES-2", subject=total.unit)
 
@@ -312,10 +343,15 @@ def opened_group_sums(
     election: PublicElection, sums: Mapping[str, Sum], results: Mapping[str, Result]
 ) -> list[Sum]:
     """Return the first encrypted sum of each group of counting units whose sums have all been decrypted."""
-    firsts = (total for total in sums.values() if total.unit == total.units[0])
-    return [
-        total for total in firsts if election.plan(total.contest).sums_of(total.unit).keys() <= results.keys()
-    ]
+    opened = []
+    for total in sums.values():
+        # SUM-1. A group's first sum is named after its first unit.
+        if total.unit != total.units[0]:
+            continue
+        planned = election.plan(total.contest).sums_of(total.unit)
+        if planned.keys() <= results.keys():
+            opened.append(total)
+    return opened
 
 
 def _count_questions(
@@ -339,11 +375,10 @@ def verify_counters(election: PublicElection, group: Sum, results: Mapping[str, 
     """
     plan = election.plan(group.contest)
     counts = zip(_count_questions(plan, [group], results), plan.contest.questions, strict=True)
-    # The counters are digits in base 2^digit_bits. With a total weight of that base or more, one counter could have
-    # carried into the next.
-    if group.weight >> plan.clauses.digit_bits or not all(
-        count.adds_up(question) for count, question in counts
-    ):
+    # OPN-4. The counters are digits in base 2^digit_bits. With a total weight of that base or more, one counter could
+    # have carried into the next.
+    may_have_carried = group.weight >> plan.clauses.digit_bits != 0
+    if may_have_carried or not all(count.adds_up(question) for count, question in counts):
         raise InvalidProof(
             "The counters do not add up to the weight of the ballots.", check="OPN-4", subject=group.unit
         )
@@ -363,9 +398,9 @@ def count_contests(
         groups[group.contest].append(group)
     return [
         ContestCount(
-            contest,
-            _count_questions(election.plan(contest.id), groups[contest.id], results),
-            manifest.weight_of(contest.id),
+            contest=contest,
+            questions=_count_questions(election.plan(contest.id), groups[contest.id], results),
+            registered=manifest.weight_of(contest.id),
             withheld=contest.id not in opened,
             ballots=sum(group.ballots for group in groups[contest.id]),
         )

@@ -52,21 +52,27 @@ class VerifiedSums:
         """Verify the ballots, and add them homomorphically into encrypted sums, as `add_ballots` describes."""
         auditor = BallotAuditor(election)
         leaves = []
+        # BAL-1 to BAL-3, SEL. Every ballot is valid: none is left out.
         for index, data in enumerate(ballots):
             verify_type("ballots", data, bytes)
             auditor.add(index, data)
             leaves.append(leaf_hash(Entry.of(Kind.BALLOT, data).to_bytes()))
         auditor.finish()
-        if findings := [*auditor.findings, *find_duplicates(lambda: [bytes(auditor.squares)])]:
+        # BAL-4. No two are alike.
+        copies = find_duplicates(lambda: [bytes(auditor.squares)])
+        findings = [*auditor.findings, *copies]
+        if findings:
             # Findings are not in the order of the ballots: proofs are verified in batches, and copies are found last.
             first = min(findings, key=lambda finding: finding.index)
             error = invalid_ballot(first)
             error.subject = str(first.index)
             raise error
+        # ACT-4. There is no closing to compare with, so the ballots must fit the roll.
         verify_ballots_fit_roll(election.manifest, auditor.tallies)
         # The root is computed here, never given: with a false one, other ballots would pass the usage log. It cannot
         # be the root of an election's log, which starts with the seal. Sorting makes the order irrelevant.
         point = ClosingPoint(len(leaves), root_of(sorted(leaves)), len(election.amendments))
+        # SUM-1, SUM-2. Only the sums that the sealed plan opens.
         sums = MappingProxyType(expected_sums(election, point, auditor.tallies))
         vars(self).update(election=election, point=point, sums=sums)
 
@@ -163,14 +169,22 @@ def verify_tally(election: PublicElection, ballots: Iterable[bytes], result: Tal
             (RES-2) is wrong; or the election is invalid, as `PublicElection` describes.
     """
     verify_type("result", result, TallyResult)
+    # SUM-1, SUM-2. The sums are recomputed from the ballots, never taken from the result.
     sums = VerifiedSums(election, ballots).sums
+    # SHR-1 to SHR-4, DEC. Every decryption share is valid.
     verify_shares(election, sums, result.shares)
+    # RES-1. One opening for each sum, and no other.
     if result.openings.keys() != sums.keys():
         raise TallyMismatch("The result is for another sum.", check="RES-1")
     for name, total in sums.items():
+        # RES-3. A quorum opened the sum.
         verify_quorum(election, total, result.shares)
+        # RES-1, RES-2, OPN. The opening is right.
         verify_result(election, total, result.openings[name])
-    if result.counts != TallyResult.of(election, sums, result.openings, result.shares).counts:
+    # OPN-4, RES-4. The counters of each group fit together, and add up to the contests' counts.
+    recomputed = TallyResult.of(election, sums, result.openings, result.shares)
+    # RES-2. Those are the stated counts.
+    if result.counts != recomputed.counts:
         raise TallyMismatch("The counts do not match the opening.", check="RES-2")
 
 

@@ -65,10 +65,12 @@ def decide(
     for counted in counting_order(counts, decided.outcomes):
         ties = find_ties(election, counted, decided.outcomes)
         for name, subject in ties.items():
-            if (drawing := find_drawing(name, subject)) is None:
+            drawing = find_drawing(name, subject)
+            if drawing is None:
                 decided.ties[name] = subject
             else:
                 decided.drawings[name] = drawing
+        # SEA-6. A contest waits until each of its ties has a drawing.
         if ties.keys() <= decided.drawings.keys():
             outcome = derive_outcome(election, counted, decided.drawings, decided.outcomes)
             decided.outcomes[counted.contest.id] = outcome

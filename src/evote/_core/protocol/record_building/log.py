@@ -68,8 +68,9 @@ def extend_log(
     """
     number, width = divmod(edge.size, log_tiles.TILE_WIDTH)
     while lines:
-        chunk = lines[: log_tiles.TILE_WIDTH - width]
-        lines = lines[log_tiles.TILE_WIDTH - width :]
+        room = log_tiles.TILE_WIDTH - width
+        chunk = lines[:room]
+        lines = lines[room:]
         written = [entry.to_bytes() for entry, _ in chunk]
         entries += log_tiles.pack_entries(written)
         ballots += b"".join(log_tiles.pack_ballot(ballot) for _, ballot in chunk)
