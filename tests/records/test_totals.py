@@ -7,6 +7,8 @@ from collections import Counter
 
 import pytest
 
+from evote._core.manifest.roll_commitment import RollCommitment
+from evote._core.protocol.encrypted_unit_totals import _fits_roll
 from evote.verify import audit_record
 from records.honest import sealed
 from support.second_verifier import second_report
@@ -39,3 +41,11 @@ def test_both_verifiers_reject_ballot_totals_only_when_impossible_for_the_roll(
     first = [one.check for one in audit_record(world.record.path, until=until).failures]
     second = [one[0] for one in second_report(world.record.path, until).findings]
     assert first == second == [rule] * bool(rule)
+
+
+@pytest.mark.parametrize(("voters", "weight", "fits"), [(2, 2, True), (2, 1, False), (0, 1, False)])
+def test_marked_voters_weigh_at_least_their_number_and_nothing_if_there_are_none(
+    voters: int, weight: int, fits: bool
+) -> None:
+    roll = RollCommitment.of("one-all", Counter({2: 5}), bytes(32), sealed=False)
+    assert _fits_roll(roll, voters, weight, Counter()) is fits

@@ -56,6 +56,13 @@ def test_selection_proof_with_wrong_witness_is_rejected() -> None:
     assert caught.value.check == "SEL-1"
 
 
+@pytest.mark.parametrize(("picks", "nonces"), [((-1,), 1), ((0, 0), 1), ((0,), 2)])
+def test_witness_of_another_shape_than_the_clauses_is_refused(picks: tuple[int, ...], nonces: int) -> None:
+    with pytest.raises(ParameterError) as caught:
+        SelectionWitness(picks, (mpz(5),) * nonces).openings(Clauses.one_of(OPTIONS, BITS))
+    assert caught.value.check == "SEL-1"
+
+
 @pytest.mark.parametrize("field", ["commitments", "challenges", "responses"])
 def test_selection_proof_with_missing_or_extra_element_is_rejected(field: str) -> None:
     statement, proof = prove(factored_key()[0], 0)

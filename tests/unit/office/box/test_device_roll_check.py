@@ -50,6 +50,7 @@ def test_device_requires_roll_proof_when_contest_has_several_units(tmp_path: Pat
     [
         {"salt": "QR"},
         {"salt": ""},
+        {"key": "AA"},  # this election has no voting codes
         {"place": -1},
         {"place": 1 << 70},
         {"roll_path": ("AA",)},
