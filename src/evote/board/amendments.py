@@ -25,6 +25,9 @@ from evote.board.tables import NO_ROWS, Rows, State
 from evote.errors import ParameterError, StateError, proposing
 
 _YEAR: Final = 366 * 24 * 3600
+_HOURS_VERSION: Final = 1  # of an amendment's format
+_CANCEL_VERSION: Final = 4
+_QUOTED_DIGITS: Final = 16  # of an act's digest, in the minutes
 _DROPPED: Final = "dropped/"
 # Trustees' tools look for exactly these lines in the minutes. The core reads no catalogue, so a test compares them.
 _UNRECORDED: Final = {
@@ -49,14 +52,20 @@ def later_hours(hours: Timetable, closes: int) -> HoursChange:
 
 def propose_extension(board: Context, state: State, closes: int, now: int, reason: str) -> Amendment | None:
     """Propose a later closing, in place of any that lacks a quorum. Return None if one must first be put into force."""
-    if state.stage != "vote" or max(now, state.frozen) >= board.election_at(state).timetable.closes:
+    # No vote is reopened (AMD-1).
+    if state.stage != "vote" or _has_closing_time_come(board, state, now):
         raise StateError(
             "Only an open vote can be extended, and only before its closing time.", check="AMD-1"
         )
+
+    # A board has no early closing, which could undo a mistyped year.
     hours = board.election_at(state).timetable
-    if closes - hours.closes > _YEAR:  # a board has no early closing to undo it
+    if closes - hours.closes > _YEAR:
         raise ParameterError("The vote would last more than a year. Check the year.", argument="closes")
-    if (waiting := board.pending_amendment(state)) and board.has_quorum(waiting):
+
+    # What a quorum has signed is not replaced.
+    waiting = board.pending_amendment(state)
+    if waiting and board.has_quorum(waiting):
         return None
     return propose_amendment(board, state, later_hours(hours, closes), now, reason)
 
@@ -67,7 +76,7 @@ def propose_amendment(
     """Propose an amendment in place of any other. The same one keeps its signatures, so that a retry voids none."""
     election = board.election_at(state)
     act = Amendment.make(
-        version=4 if change.what == "cancel" else 1,
+        version=_CANCEL_VERSION if change.what == "cancel" else _HOURS_VERSION,
         election=election.id,
         number=len(election.amendments) + 1,
         time=now,
@@ -95,33 +104,46 @@ def drop_amendment(board: Context, state: State, act: Amendment, private: Rows =
 
 def settle_amendment(board: Context, state: State, act: Amendment, now: int) -> bool:
     """Put the pending amendment into force, drop it if it is too late, or correct its date; False if it waits."""
+    # Too late, it lapses (AMD-1, CAN-4). An extension does not during a gap, since the clock may have leapt (GAP-2).
     if is_too_late(board, state, act, now):
-        if act.change.what == "hours" and present_gap(board, state, now):  # the clock may have leapt
+        if act.change.what == "hours" and present_gap(board, state, now):
             return False
         drop_amendment(board, state, act, notes_row(board, lapsed=act.change.what, lapsed_at=now))
-    elif not board.has_quorum(act):
+        return True
+
+    # Until a quorum has signed it, it is only kept fit to be signed (ACT-12).
+    if not board.has_quorum(act):
         if not _is_ahead(act, now):
             return False
         board.propose_amendment(state, act.replace(time=now, signatures=()), _dropped_rows(board, act))
-    elif act.change.what == "cancel":
+        return True
+
+    if act.change.what == "cancel":
         log_cancellation(board, state, act)
-    elif state.published == state.frozen:  # no entry may split a batch
-        rows = log_documents(board, state, {Kind.AMEND: {paths.amendment_path(act.number): act}})
-        cleared = {act_path(amendment_name(state)): None}
-        board.tables.commit(state, {**rows, **cleared}, amending=None, amendments=act.number)
-    else:
+        return True
+
+    # No entry may split a batch.
+    if state.published != state.frozen:
         return False
+    rows = log_documents(board, state, {Kind.AMEND: {paths.amendment_path(act.number): act}})
+    cleared = {act_path(amendment_name(state)): None}
+    board.tables.commit(state, {**rows, **cleared}, amending=None, amendments=act.number)
     return True
 
 
 def is_too_late(board: Context, state: State, act: Amendment, now: int) -> bool:
     """Tell whether the vote has advanced too far for an amendment to take effect."""
     if act.change.what == "hours":  # voters have been told that the vote is over
-        return max(now, state.frozen) >= board.election_at(state).timetable.closes
+        return _has_closing_time_come(board, state, now)
     if can_know_result(board, state):
         return True
     # With too few ballots for any sum, the minutes come next.
     return state.stage == "decrypt" and not any(map(needs_opening, read_sums(board, state).values()))
+
+
+def _has_closing_time_come(board: Context, state: State, now: int) -> bool:
+    """Tell that by `now`, or by the frozen batch, which shows how far another process's clock has come."""
+    return max(now, state.frozen) >= board.election_at(state).timetable.closes
 
 
 def _is_ahead(act: Amendment, now: int) -> bool:
@@ -142,8 +164,10 @@ def _dropped_rows(board: Context, act: Amendment) -> Rows:
             name=election.keys.trustee(signer)[1].name,
             number=act.number,
             change=_CHANGES[language, act.change.what],
-            digest=act.signed_bytes().hex()[:16],
+            digest=act.signed_bytes().hex()[:_QUOTED_DIGITS],
         )
         for signer in act.signers
     ]
-    return {**decision_rows(board, lines), _dropped_name(act): b""} if lines else NO_ROWS
+    if not lines:
+        return NO_ROWS
+    return {**decision_rows(board, lines), _dropped_name(act): b""}

@@ -18,7 +18,7 @@ from evote._core.record.tally import DecryptionShare
 from evote.board.context import Context, amendment_name
 from evote.board.count import awaits_shares, read_sums
 from evote.board.remarks import decision_rows
-from evote.board.tables import State
+from evote.board.tables import State, inbox_row
 from evote.errors import EncodingError, StateError, VerificationError
 
 Act = TypeVar("Act", bound=SignedAct)
@@ -27,12 +27,18 @@ Act = TypeVar("Act", bound=SignedAct)
 def receive_answer(board: Context, state: State, answer: Mapping[str, bytes]) -> None:
     """Store the untrusted files of one or more trustees, all or none."""
     files = {name: data for name, data in answer.items() if not name.startswith(("record/", "acts/"))}
+
+    # An amendment awaits signatures beside the stage's own duty, so only the files' names tell which is answered.
     name = amendment_name(state)
-    if any(row.endswith(f"/sign-{name}.json") for row in files) and (act := board.pending_amendment(state)):
-        signed = _with_signatures(board, act, name, files)
-        if signed != act and not board.has_quorum(act):  # as for the other acts
-            board.propose_amendment(state, signed)
-    elif state.pending:
+    if any(row.endswith(f"/{signature_file(name)}") for row in files):
+        amendment = board.pending_amendment(state)
+        if amendment:
+            signed = _with_signatures(board, amendment, name, files)
+            if signed != amendment and not board.has_quorum(amendment):  # as for the other acts
+                board.propose_amendment(state, signed)
+            return
+
+    if state.pending:
         _receive_signatures(board, state, files)
     elif state.stage == "decrypt":
         _receive_shares(board, state, files)
@@ -40,15 +46,29 @@ def receive_answer(board: Context, state: State, answer: Mapping[str, bytes]) ->
         raise _not_awaited()
 
 
+def signature_file(act: str) -> str:
+    """Return the name of the file in which a trustee signs the act of this name (EXC-1)."""
+    return f"sign-{act}.json"
+
+
 def _not_awaited() -> StateError:
     return StateError("The board does not await this answer. Has a quorum answered already?", check="ACT-8")
 
 
 def _senders(board: Context, files: Mapping[str, bytes], names: list[str]) -> list[str]:
-    """Return the trustees who have sent files with these names; each must have sent all, and nothing else."""
-    trustees = [trustee.id for trustee in board.secret.election.keys.trustees]
-    senders = [trustee for trustee in trustees if names and f"inbox/{trustee}/{names[0]}" in files]
-    if not senders or files.keys() != {f"inbox/{trustee}/{name}" for trustee in senders for name in names}:
+    """Return the trustees who have sent files with these names."""
+    # Some file is awaited.
+    if not names:
+        raise _not_awaited()
+
+    # It comes from a trustee of this election (EXC-2).
+    trustees = board.secret.election.keys.trustees
+    senders = [trustee.id for trustee in trustees if inbox_row(trustee.id, names[0]) in files]
+    if not senders:
+        raise _not_awaited()
+
+    # Each sender has sent all the files, and the answer holds nothing else (BBD-6).
+    if files.keys() != {inbox_row(trustee, name) for trustee in senders for name in names}:
         raise _not_awaited()
     return senders
 
@@ -60,8 +80,10 @@ def misfiled_error(trustee: str) -> VerificationError:
 
 def _with_signatures(board: Context, act: Act, name: str, files: Mapping[str, bytes]) -> Act:
     signed = act
-    for trustee in _senders(board, files, [f"sign-{name}.json"]):
-        signature = ActSignature.from_bytes(files[f"inbox/{trustee}/sign-{name}.json"])
+    file = signature_file(name)
+    for trustee in _senders(board, files, [file]):
+        signature = ActSignature.from_bytes(files[inbox_row(trustee, file)])
+        # It is this trustee's (EXC-2), and is valid for this act (ACT-8).
         if signature.trustee != trustee:
             raise misfiled_error(trustee)
         signed = signed.with_signatures(signature.verify(board.secret.election.keys, act))
@@ -79,23 +101,30 @@ def _receive_signatures(board: Context, state: State, files: Mapping[str, bytes]
 
 
 def _receive_shares(board: Context, state: State, files: dict[str, bytes]) -> None:
+    """Verify all of an answer before any of it is stored (BBD-6)."""
     sums = read_sums(board, state)
     needed = [name for name, total in sums.items() if needs_opening(total)]
     decisions = _decisions_in(files.pop(decisions_name(board.election.id), b""))
     senders = _senders(board, files, [f"{name}.json" for name in needed])
+
+    # Each share is of the trustee and the sum that its name says (EXC-2).
     shares = []
     for trustee in senders:
         for name in needed:
-            shares.append(share := DecryptionShare.from_bytes(files[f"inbox/{trustee}/{name}.json"]))
+            share = DecryptionShare.from_bytes(files[inbox_row(trustee, f"{name}.json")])
             if (share.trustee, share.unit) != (trustee, name):
                 raise misfiled_error(trustee)
+            shares.append(share)
+
+    # Each is proved to be a share of its sum (SHR).
     verify_shares(board.election, sums, shares)
+
+    # Shares beyond the first quorum change nothing, and nor does a repeated answer (BBD-6).
     new = _still_needed(board, state, senders)
-    rows: dict[str, bytes | None] = {
-        name: share.to_bytes()
-        for name, share in share_files(one for one in shares if one.trustee in new).items()
-    }
-    if not set(senders) <= set(state.decrypted):
+    kept = share_files(share for share in shares if share.trustee in new)
+    rows: dict[str, bytes | None] = {name: share.to_bytes() for name, share in kept.items()}
+    is_repeated = set(senders) <= set(state.decrypted)
+    if not is_repeated:
         rows.update(decision_rows(board, decisions))
     if rows:
         board.tables.commit(state, private=rows, decrypted=tuple(sorted({*state.decrypted, *new})))
@@ -112,10 +141,14 @@ def _still_needed(board: Context, state: State, senders: list[str]) -> list[str]
 
 def _decisions_in(data: bytes) -> list[str]:
     """Return the lines of an untrusted file of decisions; raise `EncodingError` if the minutes could not hold them."""
+    if len(data) > MAX_DECISIONS_BYTES:
+        raise _unreadable_decisions()
     try:
-        text = data.decode() if len(data) <= MAX_DECISIONS_BYTES else None
+        text = data.decode()
     except UnicodeDecodeError:
-        text = None
-    if text is None:
-        raise EncodingError("The file of decisions is too long, or is not UTF-8.", check="EXC-2")
+        raise _unreadable_decisions() from None
     return [line for line in map(str.strip, publishable_remarks(text).splitlines()) if line]
+
+
+def _unreadable_decisions() -> EncodingError:
+    return EncodingError("The file of decisions is too long, or is not UTF-8.", check="EXC-2")

@@ -64,7 +64,8 @@ class Board:
         self, secret: SealedElection, /, *, public: dict[str, bytes], private: dict[str, bytes]
     ) -> None:
         verify_secret(secret)
-        if secret.election.manifest.mode != "TEST" or not (type(public) is type(private) is dict):
+        is_in_dicts = type(public) is dict and type(private) is dict
+        if secret.election.manifest.mode != "TEST" or not is_in_dicts:
             raise ParameterError(
                 "Board holds only a test election, in two dicts. Use SqlBoard; "
                 "SqlBoard.create(secret, url, public=…, private=…) copies the tables of a vote that has begun.",
@@ -96,8 +97,10 @@ class Board:
             return self._context.election
         except Exception as error:
             last = self._context.last_election
+            if last is None:
+                raise
             is_down = isinstance(error, CouldNotCheck) and error.check == "BBD-11"
-            if last is None or (isinstance(error, EvoteError) and not is_down):  # the tables have answered
+            if isinstance(error, EvoteError) and not is_down:  # the tables have answered
                 raise
             return last
 

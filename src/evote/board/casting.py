@@ -6,7 +6,7 @@ Spec: BBD-2, BOX-4, BOX-6 to BOX-8
 
 from __future__ import annotations
 
-from contextlib import suppress
+from collections.abc import Callable
 from typing import Final
 
 from evote._core.crypto.fixed_base_exponentiation import adaptive_power
@@ -19,11 +19,11 @@ from evote._core.protocol.casting_rules import (
     verify_place,
 )
 from evote._core.protocol.record_building.log import publication_slot
-from evote._core.record.ballot import Ballot, Slot
+from evote._core.record.ballot import Ballot
 from evote._core.record.ballot_reference import Receipt, make_receipt
 from evote._core.record.sealed_election_data import PublicElection, verify_not_cancelled
 from evote.board.context import Context
-from evote.board.copies import WITH_COPIES, Stored, find_copy, find_copy_unlocked, seen_row
+from evote.board.copies import WITH_COPIES, Found, Stored, find_copy, find_copy_unlocked, seen_row
 from evote.board.gaps import look_for_last_marks, mark_of, remember_mark
 from evote.board.grace import is_connected
 from evote.board.tables import State
@@ -43,104 +43,152 @@ def mark_name(board: Context, voter: str, contest: str) -> str:
 
 
 def cast_ballot(board: Context, voter: str, data: bytes, now: int) -> Receipt:
-    """Make the checks of `BallotBox` in the same order, store the ballot, and then sign its receipt."""
+    """Check a cast by the numbered steps of BOX-6, store its ballot, and then sign its receipt."""
+    tables = board.tables
+
+    # 1. Canonical bytes, within the size limit (ENC).
     ballot = parse_cast(data)
+
+    # 2. The voter is on the roll of the ballot's contest (BOX-7).
     place = place_of(board.secret, voter, ballot.contest)
     verify_has_candidates(board.secret.election.manifest, ballot.contest)
+
+    # 3. The voter has no mark (BOX-7). A ballot that is sent again gets the same receipt.
     mark = mark_name(board, voter, ballot.contest)
-    state = board.tables.state()
-    due = None
-    if mark in board.tables.private:
-        with board.tables.locked() as state:
-            due = _due_if_voted(board, state, mark, ballot, data)
-    if due is None:
-        _verify_open(board, state, voter, now)
-        square = _verify_ballot(board.election_at(state), ballot, place)
-        due = _store(board, voter, ballot, data, square, now)
-    else:
-        board.tables.confirm()
-    return make_receipt(board.election_at(state), board.secret.service_keys.reference, ballot, due)
+    state = tables.state()
+    if mark in tables.private:
+        with tables.locked() as state:
+            has_voted = mark in tables.private  # a failover may have lost it since
+            if has_voted:
+                due = _due_of_repeated_ballot(board, state, ballot, data)
+        if has_voted:
+            tables.confirm()  # the cast that wrote these rows may still be waiting for a standby (BBD-11)
+            return _sign_receipt(board, board.election_at(state), ballot, due)
+
+    # 4. Voting hours (BOX-8).
+    _verify_open(board, state, voter, now)
+
+    # 5. The election (BAL-2), and the voter's unit and weight (BAL-3).
+    election = board.election_at(state)
+    verify_place(election, ballot, place)
+
+    # 6. The proof (SEL). It is slow, so no lock is held.
+    try:
+        square = verify_ballot_proof(election, ballot, adaptive_power(election.key))
+    except REFUSALS as error:
+        raise invalid_ballot(error) from None
+
+    # No receipt is signed before its commit is safe (BBD-2).
+    due = _store(board, voter, ballot, data, square, now)
+    return _sign_receipt(board, board.election_at(state), ballot, due)
 
 
 def find_receipt(board: Context, data: bytes) -> Receipt:
     """Return the receipt of the ballot with these untrusted bytes. It takes no lock, and reads no voter's mark."""
     election = board.election
-    found = None
-    with suppress(InvalidBallot):
+    try:
         ballot = parse_cast(data)
-        if square := _square_of(election, ballot):
-            found = find_copy_unlocked(board, square, data)
-    if found and found.is_same:
-        board.tables.confirm()  # the cast that wrote these rows may still be waiting for a standby
-        return make_receipt(election, board.secret.service_keys.reference, ballot, found.due)
+    except InvalidBallot:
+        pass  # it is refused below, like any ballot that the box lacks
+    else:
+        found = _find_same(board, election, ballot, data, find_copy_unlocked)
+        if found:
+            board.tables.confirm()  # the cast that wrote these rows may still be waiting for a standby (BBD-11)
+            return _sign_receipt(board, election, ballot, found.due)
+
+    # A cancellation and the closing delete the rows by which a ballot is found (BBD-16, BBD-4).
     verify_not_cancelled(election)
     if board.tables.state().stage in ("closed", "decrypt", "minutes", "ended"):
         raise StateError("The vote is closed; look the ballot up in the published record.", check="BOX-6")
     raise StateError("This ballot is not in the box.", check="BOX-6")
 
 
-def _square_of(election: PublicElection, ballot: Ballot) -> bytes:
-    """Return the digest that identifies a ballot's copies; b"" if it cannot be read, and so is not in the box."""
+def _sign_receipt(board: Context, election: PublicElection, ballot: Ballot, due: int) -> Receipt:
+    return make_receipt(election, board.secret.service_keys.reference, ballot, due)
+
+
+def _find_same(
+    board: Context,
+    election: PublicElection,
+    ballot: Ballot,
+    data: bytes,
+    find: Callable[[Context, bytes, bytes], Found | None],
+) -> Found | None:
+    """Look in the box for a ballot with these very bytes."""
     try:
-        return square_digest(election, election.selection_item(ballot)[0].ciphertext)
-    except REFUSALS:
-        return b""
+        square = square_digest(election, election.selection_item(ballot)[0].ciphertext)
+    except REFUSALS:  # such a ballot was never accepted
+        return None
+    found = find(board, square, data)
+    if found and found.is_same:
+        return found
+    return None
 
 
 def _verify_open(board: Context, state: State, voter: str, now: int) -> None:
+    """Raise `NotOpen` unless this voter may cast a ballot now (BOX-8)."""
     election = board.election_at(state) if state.election else board.secret.election
-    verify_not_cancelled(election)
     hours = election.timetable
+
+    # A cancellation is final (CAN-4).
+    verify_not_cancelled(election)
+
+    # Once the last batch is frozen, no batch would publish the ballot, whatever the caller's time (BBD-3).
     if state.frozen >= hours.grace_ends:
         raise NotOpen("The vote is closed.", check="BOX-8")
-    if now >= hours.grace_ends or (now >= hours.closes and not is_connected(board, voter, hours.closes)):
+
+    # Never after the grace period.
+    if now >= hours.grace_ends:
         raise NotOpen("The vote is over.", check="BOX-8")
+
+    # During it, only from a voter who was connected (BBD-14).
+    if now >= hours.closes and not is_connected(board, voter, hours.closes):
+        raise NotOpen("The vote is over.", check="BOX-8")
+
+    # Never before the act of opening, or before the opening time.
     if state.stage != "vote" or now < hours.opens:
         raise NotOpen("The vote is not open yet.", check="BOX-8")
-
-
-def _verify_ballot(election: PublicElection, ballot: Ballot, place: Slot) -> bytes:
-    """Verify a ballot without holding the lock; return the digest that identifies its copies."""
-    verify_place(election, ballot, place)
-    try:
-        return verify_ballot_proof(election, ballot, adaptive_power(election.key))
-    except REFUSALS as error:
-        raise invalid_ballot(error) from None
 
 
 def _store(board: Context, voter: str, ballot: Ballot, data: bytes, square: bytes, now: int) -> int:
     """Commit the mark and the ballot, and return the time at which the ballot will be published."""
     mark = mark_name(board, voter, ballot.contest)
-    sealed = board.slot_key.seal(data, square, 0)
+    sealed = board.slot_key.seal(data, square, slot=0)  # a board keeps that time in the row's name
     tables = board.tables
     with tables.locked() as state:
-        # Again, since this voter may have cast, or the vote closed, while the proof was verified.
-        if (due := _due_if_voted(board, state, mark, ballot, data)) is not None:
-            return due
+        # Steps 3 and 4 again, since this voter may have cast, or the vote closed, while the proof was verified.
+        if mark in tables.private:
+            return _due_of_repeated_ballot(board, state, ballot, data)
         _verify_open(board, state, voter, now)
+
+        # The box holds no copy of the ballot, waiting or published (BAL-4).
         if find_copy(board, square, data):
             raise copied_ballot_error()
+
         due = publication_slot(board.election_at(state), now, state.frozen)
-        accounted_for = look_for_last_marks(board, state, now)  # before this mark takes their place
-        rows = {mark: mark_of(now), f"{WAITING}{due}/{sealed.key.hex()}": sealed.sealed}
-        tables.write(private={**rows, **seen_row(board, Stored(square, data, due))})
+        accounted_for = look_for_last_marks(board, state, now)  # before this mark takes their place (GAP-5)
+
+        # The three rows of a cast (BBD-3).
+        tables.write(
+            private={
+                mark: mark_of(now),
+                f"{WAITING}{due}/{sealed.key.hex()}": sealed.sealed,
+                **seen_row(board, Stored(square, data, due)),
+            }
+        )
     remember_mark(board, mark, now, in_place_of=accounted_for)
     return due
 
 
-def _due_if_voted(board: Context, state: State, mark: str, ballot: Ballot, data: bytes) -> int | None:
-    """Return the time of publication of a ballot that a voter sends again; None if they have not voted.
-
-    The caller holds the lock. Any ballot in the box gets its receipt, or whoever signs in as a voter could find theirs.
-    Any other gets `AlreadyVoted`, and so does every ballot once the closing is logged.
-    """
-    if mark not in board.tables.private:
-        return None
+def _due_of_repeated_ballot(board: Context, state: State, ballot: Ballot, data: bytes) -> int:
+    """Return when a ballot from a voter who has a mark is published, or raise `AlreadyVoted`. Hold the lock."""
+    # The closing has deleted the ballot's row `seen/…`, but a query for it would still tell the database whose it
+    # was (BBD-4).
     if state.stage not in WITH_COPIES:
-        # The ballot's row `seen/…` is deleted, but a query for it would still tell the database whose it was (BBD-4).
         raise already_voted_error()
-    square = _square_of(board.election_at(state), ballot)
-    found = find_copy(board, square, data) if square else None
-    if not found or not found.is_same:
+
+    # Any ballot in the box gets its receipt, or whoever signs in as a voter could find theirs.
+    found = _find_same(board, board.election_at(state), ballot, data, find_copy)
+    if not found:
         raise already_voted_error()
     return found.due

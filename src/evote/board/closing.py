@@ -29,6 +29,8 @@ def propose_closing(board: Context, state: State, now: int) -> None:
     """Propose the closing of a vote whose ballots are all published; raise `StateError` if the marks differ (ACT-4)."""
     election = board.election
     minutes = voted(board)
+
+    # Each unit has as many ballots of each weight as it has marks (ACT-4).
     units = roll_of(board.secret).hashes(minutes, election.id)
     ballots: defaultdict[str, Counter[int]] = defaultdict(Counter)
     for ballot in map(Ballot.from_bytes, published_ballots(board, state)):
@@ -36,6 +38,8 @@ def propose_closing(board: Context, state: State, now: int) -> None:
     head = ballots_head(board, state)
     for unit, hashes in units.items():
         verify_marks_match(unit, hashes.marked, ballots[unit])
+
+    # The turnout by hour (ACT-9).
     hours: defaultdict[str, Counter[int]] = defaultdict(Counter)
     for (contest, _), minute in minutes.items():
         hours[contest][minute // HOUR * HOUR] += 1
@@ -44,6 +48,8 @@ def propose_closing(board: Context, state: State, now: int) -> None:
     turnout = make_turnout(
         election.manifest, hours, turnout_span(opened, time, election.timetable.grace_ends)
     )
+
+    # The act commits to the log's ballots (ACT-10), and to the marks.
     marks = {unit: (hashes.marked, root_of_entries(hashes.marks())) for unit, hashes in units.items()}
     act = make_closing(election, board.secret.service_keys.register, time, head, marks, turnout)
     board.propose(state, "close", act)

@@ -6,7 +6,7 @@ from __future__ import annotations
 from collections.abc import Callable, Mapping
 from dataclasses import replace
 from hashlib import sha256
-from typing import Final
+from typing import Final, NamedTuple
 
 from evote._core.protocol.slot_key import SlotKey
 from evote._core.record import paths
@@ -31,12 +31,26 @@ ServerTrustee = Callable[[Mapping[str, bytes], str, KeyShare, int], dict[str, by
 """Given the public rows, a duty, the key share and the time, it makes a trustee's checks and returns their answer."""
 
 
+class PublishedCopy(NamedTuple):
+    """A process's copy of the row `published`.
+
+    Attributes:
+        digest: The SHA-256 of the row.
+        step: That of the state before the row was read. A first copy has none, and so serves for one search.
+        lines: The row's lines, sorted.
+    """
+
+    digest: bytes
+    step: int | None
+    lines: bytes
+
+
 class Context:
     """One board. Threads can share it.
 
     Attributes:
         last_marks: In a real vote, the marks that this process has written last, with the times of their casts.
-        published_copy: Once the row `published` is long: its digest, the step before it was read, and its sorted lines.
+        published_copy: Kept only once that row is long.
         server_trustee: For a server-held key. `Elections` sets it, since a trustee's tools stand above the board.
     """
 
@@ -48,7 +62,7 @@ class Context:
         self.tables = tables
         self.running = running or Running()
         self.last_marks: dict[str, int] = {}
-        self.published_copy = (b"", -1, b"")
+        self.published_copy: PublishedCopy | None = None
         self.server_trustee: ServerTrustee | None = None
         self._cached: tuple[bytes, PublicElection] | None = None
 
@@ -82,11 +96,8 @@ class Context:
         try:
             acts = tuple(Amendment.from_bytes(self.tables.file(name)) for name in names)
             last = self.last_election
-            if last and (last.id, last.amendments) == (
-                state.election,
-                acts,
-            ):  # it is verified, and has its tables
-                return last
+            if last and last.id == state.election and last.amendments == acts:
+                return last  # it is verified, and has its tables
             election = replace(self.secret.election, seal=Seal.from_bytes(seal), amendments=acts)
             list(election.course())  # verifies the amendments
         except (EncodingError, VerificationError):  # no verdict on the ballot that is being cast

@@ -16,8 +16,8 @@ from collections.abc import Iterable
 from hashlib import sha256
 from typing import Final, NamedTuple
 
-from evote.board.context import Context
-from evote.board.tables import Rows
+from evote.board.context import Context, PublishedCopy
+from evote.board.tables import NO_ROWS, Rows
 
 WITH_COPIES: Final = ("vote", "close")
 """The stages at which these rows exist."""
@@ -27,7 +27,9 @@ _PUBLISHED_DIGEST: Final = "published-digest"
 _KEPT_FROM: Final = 1 << 14  # bytes; a shorter row is read as fast as its digest
 _DIGEST: Final = 16  # bytes are enough, since passing for another voter's ballot takes a second preimage
 _TIME: Final = 8
-_LINE: Final = 2 * _DIGEST + _TIME
+_LINE: Final = (
+    2 * _DIGEST + _TIME
+)  # of the row `published`: digests of the square and of the ballot, then the time
 
 
 class Stored(NamedTuple):
@@ -61,11 +63,20 @@ def find_copy_unlocked(board: Context, square: bytes, ballot: bytes) -> Found | 
 
 
 def _find(board: Context, published: bytes, square: bytes, ballot: bytes) -> Found | None:
+    # A published ballot must not lead to a query for its row `seen/…` (BBD-3).
     if published:
-        return Found(published[_DIGEST:-_TIME] == _digest(ballot), int.from_bytes(published[-_TIME:]))
-    if line := board.tables.private.get(_seen_name(board, square), b""):
-        return Found(line[:-_TIME] == _keyed_digest(board, ballot), int.from_bytes(line[-_TIME:]))
-    return None
+        digest, due = _digest_and_time(published[_DIGEST:])
+        return Found(is_same=digest == _digest(ballot), due=due)
+
+    seen = board.tables.private.get(_seen_name(board, square))
+    if not seen:
+        return None
+    digest, due = _digest_and_time(seen)
+    return Found(is_same=digest == _keyed_digest(board, ballot), due=due)
+
+
+def _digest_and_time(data: bytes) -> tuple[bytes, int]:
+    return data[:-_TIME], int.from_bytes(data[-_TIME:])
 
 
 def seen_row(board: Context, stored: Stored) -> Rows:
@@ -84,7 +95,10 @@ def published_row(board: Context, ballots: Iterable[Stored]) -> Rows:
         for square, ballot, due in ballots
         if square[:_DIGEST] not in known
     )
-    return {_PUBLISHED: old + new, _PUBLISHED_DIGEST: sha256(old + new).digest()} if new else {}
+    if not new:
+        return NO_ROWS
+    row = old + new
+    return {_PUBLISHED: row, _PUBLISHED_DIGEST: sha256(row).digest()}
 
 
 def count_seen(board: Context) -> int:
@@ -100,20 +114,34 @@ def deleted_rows(board: Context) -> Rows:
 def _published_line(board: Context, square: bytes) -> bytes:
     """Return a square's line of the row `published`, or b"". The queries do not depend on the square."""
     private = board.tables.private
-    digest, step, ordered = board.published_copy
-    # Also by the step, since a worker of 0.6.0 extends the row and leaves its digest as it was.
-    now = board.tables.state().step if digest else -1
-    if not digest or now != step or private.get(_PUBLISHED_DIGEST) != digest:
-        row = private.get(_PUBLISHED, b"")
-        if len(row) < _KEPT_FROM:
-            board.published_copy = (b"", -1, b"")
-            return _line_of(row, square)
-        if (found := sha256(row).digest()) != digest:
-            ordered = b"".join(sorted(row[start : start + _LINE] for start in range(0, len(row), _LINE)))
-        board.published_copy = (found, now, ordered)
-    starts = range(0, len(ordered), _LINE)
-    index = bisect_left(starts, square[:_DIGEST], key=lambda start: ordered[start : start + _DIGEST])
-    return _line_of(ordered[index * _LINE : (index + 1) * _LINE], square)
+    kept = board.published_copy
+
+    # The copy serves while the state and the row's digest are unchanged (BBD-3). The digest alone would not do, since
+    # a worker of 0.6.0 extends the row and leaves its digest as it was.
+    step = None
+    if kept:
+        step = board.tables.state().step
+        if step == kept.step and private.get(_PUBLISHED_DIGEST) == kept.digest:
+            return _line_of_sorted(kept.lines, square)
+
+    row = private.get(_PUBLISHED, b"")
+    if len(row) < _KEPT_FROM:
+        board.published_copy = None
+        return _line_of(row, square)
+
+    digest = sha256(row).digest()
+    if kept and kept.digest == digest:
+        lines = kept.lines
+    else:
+        lines = b"".join(sorted(row[start : start + _LINE] for start in range(0, len(row), _LINE)))
+    board.published_copy = PublishedCopy(digest, step, lines)
+    return _line_of_sorted(lines, square)
+
+
+def _line_of_sorted(lines: bytes, square: bytes) -> bytes:
+    starts = range(0, len(lines), _LINE)
+    index = bisect_left(starts, square[:_DIGEST], key=lambda start: lines[start : start + _DIGEST])
+    return _line_of(lines[index * _LINE : (index + 1) * _LINE], square)
 
 
 def _line_of(lines: bytes, square: bytes) -> bytes:

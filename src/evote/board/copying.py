@@ -27,8 +27,9 @@ def checked_rows(
     secret: SealedElection, identity: bytes, public: Mapping[str, bytes], private: Mapping[str, bytes]
 ) -> tuple[dict[str, bytes], dict[str, bytes]]:
     """Return the public and the private rows, without the lock; refuse them unless a board could go on with them."""
-    rows = _read("public", public), _read("private", private)
-    tables = Tables(dict(rows[0]), dict(rows[1]), InMemory(), identity)
+    public_rows = _read("public", public)
+    private_rows = _read("private", private)
+    tables = Tables(dict(public_rows), dict(private_rows), InMemory(), identity)
     if STATE not in tables.private:  # a wrong name of a table must not start the vote again
         raise ParameterError(
             "The private table holds no board. Give the tables that the election has used.",
@@ -38,12 +39,12 @@ def checked_rows(
     try:
         _verify_whole(Context(secret, slot_key_of(secret), tables))
     finally:  # rows that were read during a write look damaged too
-        if rows != (_read("public", public), _read("private", private)):
+        if (public_rows, private_rows) != (_read("public", public), _read("private", private)):
             raise StateError(
                 "These tables have changed while they were read. Stop every worker and job, and copy them again.",
                 check="BRD-17",
             )
-    return rows
+    return public_rows, private_rows
 
 
 def _read(argument: str, table: Mapping[str, bytes]) -> dict[str, bytes]:
@@ -52,20 +53,35 @@ def _read(argument: str, table: Mapping[str, bytes]) -> dict[str, bytes]:
 
 
 def _verify_whole(board: Context) -> None:
-    with board.tables.locked() as state:  # which compares the two tables' checkpoints
+    # The two tables have the same checkpoint, which taking the lock checks (BRD-18).
+    with board.tables.locked() as state:
         pass
+
+    # A new board's secret has its attachments (BBD-1).
     if state.stage == "new":
         verify_can_propose(board.secret)
+
+    # Each file of the record is as the board wrote it (ANS-4).
     for name, digest in board.tables.digests(state).items():
         if sha256(board.tables.file(name)).digest() != digest:
             raise damaged_row(RECORD + name)
+
+    # So are the seal and the acts that await signatures: reading one compares it with the state.
     if state.election:
         board.election_at(state)
     if state.pending:
         board.pending(state)
     board.pending_amendment(state)
-    if state.stage == "cancelled":  # its waiting ballots are deleted
+
+    # A cancellation deletes the waiting ballots, and leaves the marks (BBD-16).
+    if state.stage == "cancelled":
         return
+
+    # There are as many ballots as marks.
     marks = len(board.tables.private.names(VOTED))
-    if ballots_in_box(board, state) != marks or (state.stage in WITH_COPIES and count_seen(board) != marks):
+    if ballots_in_box(board, state) != marks:
+        raise different_ages()
+
+    # Until the closing, a copy of each would be found (BAL-4).
+    if state.stage in WITH_COPIES and count_seen(board) != marks:
         raise different_ages()

@@ -80,8 +80,9 @@ def _open_sums(board: Context, state: State) -> TallyResult | None:
     try:
         openings = {name: open_sum(election, total, shares.get(name, ())) for name, total in sums.items()}
     except ProtocolError as error:
+        # Another trustee's shares may still open the sum (SHR-6).
         if error.check == "OPN-2" and has_spare_share(election.keys, state.decrypted):
-            return None  # SHR-6
+            return None
         raise
     return TallyResult.of(election, sums, openings, [share for of_sum in shares.values() for share in of_sum])
 
@@ -95,7 +96,9 @@ def awaits_shares(board: Context, state: State) -> bool:
 
 
 def _read_share(board: Context, unit: str, trustee: str) -> DecryptionShare:
-    if (data := board.tables.private.get(name := paths.share_path(unit, trustee))) is None:
+    name = paths.share_path(unit, trustee)
+    data = board.tables.private.get(name)
+    if data is None:
         raise damaged_row(name)
     return DecryptionShare.from_bytes(data)
 
@@ -108,7 +111,8 @@ def _kept_drawing(board: Context, name: str) -> Drawing | None:
 def verify_not_drawn_otherwise(board: Context, drawings: Mapping[str, Drawing]) -> None:
     """Raise `StateError` if other lots have already decided one of these questions."""
     for name, drawing in drawings.items():
-        if _kept_drawing(board, name) not in (None, drawing):
+        kept = _kept_drawing(board, name)
+        if kept is not None and kept != drawing:
             raise StateError(
                 "Other lots were already drawn for {name}.", name=name, check="LOT-6", subject=name
             )
@@ -123,7 +127,8 @@ def verify_lots_taken(board: Context, drawings: Mapping[str, Drawing]) -> None:
 
 def _decide(board: Context, tally: TallyResult, given: Mapping[str, Drawing]) -> Decided:
     def find_drawing(name: str, subject: DrawingSubject) -> Drawing | None:
-        if drawing := _kept_drawing(board, name) or given.get(name):
+        drawing = _kept_drawing(board, name) or given.get(name)
+        if drawing:
             verify_drawing(drawing, subject)
         return drawing
 
@@ -132,25 +137,36 @@ def _decide(board: Context, tally: TallyResult, given: Mapping[str, Drawing]) ->
 
 def open_ties(board: Context, state: State) -> dict[str, DrawingSubject]:
     """Return the subjects of the drawings that the count awaits, by question."""
-    tally = _open_sums(board, state) if state.stage == "decrypt" else None
-    return _decide(board, tally, {}).ties if tally else {}
+    if state.stage != "decrypt":
+        return {}
+    tally = _open_sums(board, state)
+    if tally is None:
+        return {}
+    return _decide(board, tally, given={}).ties
 
 
 def publish_result(
     board: Context, state: State, now: int, given: Mapping[str, Drawing]
-) -> Literal["trustees", "lots"] | None:
+) -> Literal["trustees", "lots", "advanced"]:
     """Publish shares, results, seats and minutes at once, and propose their adoption; or say what is still awaited."""
-    if (tally := _open_sums(board, state)) is None:
+    tally = _open_sums(board, state)
+    if tally is None:
         return "trustees"
+
     election = board.election
     tables = board.tables
+
+    # Lots are stored as soon as they decide a tie, so that no others can replace them (LOT-6).
     decided = _decide(board, tally, given)
     new = {name: drawing for name, drawing in decided.drawings.items() if not _kept_drawing(board, name)}
     if new:
         tables.commit(state, private={paths.lots_path(name): lots.to_bytes() for name, lots in new.items()})
-        return None
+        return "advanced"
+
+    # Nothing is published before every tie is decided (SEA-6).
     if decided.ties:
         return "lots"
+
     files = tables.documents(state)
     opening = Opening.from_bytes(files[paths.OPEN])
     closing = Closing.from_bytes(files[paths.CLOSE])
@@ -160,7 +176,7 @@ def publish_result(
     logged = {Kind.SHARE: share_files(tally.shares), Kind.RESULT: result_files(tally.openings)}
     act = make_minutes_act(election, closing, now, _digests(files, derived), collected_remarks(board))
     board.propose(state, "minutes", act, {**log_documents(board, state, logged), **record_rows(derived)})
-    return None
+    return "advanced"
 
 
 def end_record(board: Context, state: State, act: SignedAct) -> None:

@@ -13,7 +13,7 @@ from evote._core.record.key_share import ShareDestruction, verify_statement
 from evote._core.record.signed_acts import MinutesAct
 from evote.board.context import Context
 from evote.board.stored_shares import share_row
-from evote.board.tables import INBOX, State
+from evote.board.tables import INBOX, State, inbox_row
 from evote.errors import StateError, VerificationError
 
 DESTROYED: Final = "destroyed.json"
@@ -21,23 +21,29 @@ DESTROYED: Final = "destroyed.json"
 
 def receive_destruction(board: Context, state: State, trustee: str, data: bytes) -> None:
     """Verify and store a trustee's untrusted statement. It erases their stored share file."""
-    is_abandoned = paths.event_path(1) in board.tables.record
+    # No share may be destroyed while the count still needs it (KEY-12).
+    is_abandoned = paths.event_path(1) in board.tables.record  # a board logs no other event
     if not (state.stage == "minutes" or state.is_over or is_abandoned):
         raise StateError("The minutes are not proposed yet.", check="KEY-12")
+
+    # The statement is this trustee's (EXC-2).
     election = board.election_at(state)
     statement = ShareDestruction.from_bytes(data)
     if statement.trustee != trustee:
         raise VerificationError("The file is not the one that its name says.", check="EXC-2", subject=trustee)
+
+    # They have signed it, for this election (KEY-12).
     verify_statement(election.keys, election.id, statement, check="KEY-12")
-    if not has_destroyed(
-        board, trustee
-    ):  # by a commit, so that remarks which come meanwhile are judged again
-        board.tables.commit(state, private={_row(trustee): data, share_row(trustee): None})
+
+    if has_destroyed(board, trustee):
+        return
+    # By a commit, so that remarks which come meanwhile are judged again.
+    board.tables.commit(state, private={inbox_row(trustee, DESTROYED): data, share_row(trustee): None})
 
 
 def has_destroyed(board: Context, trustee: str) -> bool:
     """Tell whether a trustee has made that statement."""
-    return _row(trustee) in board.tables.private
+    return inbox_row(trustee, DESTROYED) in board.tables.private
 
 
 def destroyed_shares(board: Context) -> set[str]:
@@ -49,14 +55,12 @@ def verify_can_be_signed_again(board: Context, act: MinutesAct, author: str = ""
     """Refuse to void a signature that cannot be made again, if a quorum would then be lacking, or need the author."""
     keys = board.secret.election.keys
     destroyed = destroyed_shares(board)
+    if destroyed.isdisjoint(act.signers):
+        return
     others = [trustee.id for trustee in keys.trustees if trustee.id not in (*destroyed, author)]
-    if not destroyed.isdisjoint(act.signers) and keys.still_needed(others):
+    if keys.still_needed(others):
         raise StateError(
             "The minutes are final. Write a late observation on the printed minutes or in an annex, and "
             "sign it by hand.",
             check="MIN-2",
         )
-
-
-def _row(trustee: str) -> str:
-    return f"{INBOX}{trustee}/{DESTROYED}"

@@ -33,14 +33,16 @@ def _partial_decryptions(board: Context) -> list[str]:
 
 def decrypting_trustees(board: Context, state: State) -> set[str]:
     """Return the ids of the trustees from whom any decryption share has come."""
-    partial = _partial_decryptions(board) if state.stage == "decrypt" else []
-    return {*state.decrypted, *(row.split("/")[1] for row in partial)}
+    trustees = set(state.decrypted)
+    if state.stage == "decrypt":
+        trustees.update(row.split("/")[1] for row in _partial_decryptions(board))
+    return trustees
 
 
 def can_know_result(board: Context, state: State) -> bool:
     """Tell whether the count is published, or a quorum's decryption shares have arrived."""
     if state.stage != "decrypt":
-        return state.stage in ("minutes", "ended")
+        return state.is_counted
     return not board.secret.election.keys.still_needed(decrypting_trustees(board, state))
 
 

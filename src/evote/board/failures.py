@@ -27,9 +27,11 @@ def read_failure(board: Context) -> tuple[str, str] | None:
 def note_failure(board: Context, error: Exception) -> None:
     """Store why a pass has failed, if an organiser reads this board's status and the tables still answer."""
     # The text of an unforeseen error may hold anything, so only its type is kept.
-    failure = (error.check, str(error)) if isinstance(error, EvoteError) else ("", type(error).__name__)
-    if failure[0] == "BBD-11":  # the database does not answer, and the caller would wait for it twice
-        return
+    failure = ("", type(error).__name__)
+    if isinstance(error, EvoteError):
+        if error.check == "BBD-11":  # the database does not answer, and the caller would wait for it twice
+            return
+        failure = (error.check, str(error))
     with suppress(EvoteError):  # the caller reports the first error, which this one must not replace
         if read_notes(board).submitted_at and read_failure(board) != failure:
             with board.tables.locked():

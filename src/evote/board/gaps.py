@@ -17,9 +17,8 @@ from evote.board.tables import Rows, State, damaged_row
 from evote.errors import EncodingError
 
 _NOTE: Final = "time-note"
-_COUNTED: Final = (
-    "counted"  # among the last marks; no row has this name, so it is lost whenever ballots are at stake
-)
+# Among the last marks. No row has this name, so it is lost whenever ballots are at stake.
+_COUNTED: Final = "counted"
 
 
 def _read_note(board: Context) -> TimeNote | None:
@@ -40,17 +39,25 @@ def _hours_at_stake(board: Context, state: State) -> Timetable | None:
     if not applies_to(board.secret.election.manifest):
         return None
     if not state.is_opened:
-        return (board.election_at(state) if state.amendments else board.secret.election).timetable
-    if state.stage == "vote" and state.frozen < (hours := board.election_at(state).timetable).grace_ends:
-        return hours
-    return None
+        election = board.election_at(state) if state.amendments else board.secret.election
+        return election.timetable
+    if state.stage != "vote":
+        return None
+    hours = board.election_at(state).timetable
+    if state.frozen >= hours.grace_ends:
+        return None
+    return hours
 
 
 def present_gap(board: Context, state: State, now: int) -> Gap | None:
     """Return the gap that awaits an answer, if any."""
     hours = _hours_at_stake(board, state)
-    note = _read_note(board) if hours else None
-    return note.gap(hours, now) if hours and note else None
+    if hours is None:
+        return None
+    note = _read_note(board)
+    if note is None:
+        return None
+    return note.gap(hours, now)
 
 
 def note_pass(board: Context, now: int) -> None:
@@ -58,17 +65,20 @@ def note_pass(board: Context, now: int) -> None:
     if not applies_to(board.secret.election.manifest):
         return
     with board.tables.locked() as state:
+        # Should the vote be found open again, a second count would reveal the lost votes (GAP-5).
         if state.stage in ("decrypt", "minutes", "ended"):
             board.last_marks[_COUNTED] = now
-        if (hours := _hours_at_stake(board, state)) is None:
+        hours = _hours_at_stake(board, state)
+        if hours is None:
             return
         look_for_last_marks(board, state, now)
         note = _read_note(board)
-        moved = (
-            note.after_pass(hours, now) if note else first_note(hours, now, is_opened=state.stage == "vote")
-        )
+        if note:
+            moved: TimeNote | None = note.after_pass(hours, now)
+        else:
+            moved = first_note(hours, now, is_opened=state.stage == "vote")
         if moved and moved != note:
-            board.tables.write(private={_NOTE: moved.to_bytes()})
+            board.tables.write(private=note_row(moved))
 
 
 def mark_of(time: int) -> bytes:
@@ -89,36 +99,53 @@ def look_for_last_marks(board: Context, state: State, now: int) -> list[str]:
     marks = dict(board.last_marks)
     # By its minute too, since the voter may have voted again through another process.
     lost = {name: time for name, time in marks.items() if board.tables.private.get(name) != mark_of(time)}
-    if lost and (hours := _hours_at_stake(board, state)):
-        note = _read_note(board) or TimeNote.make(time=now)
-        lost = {name: time for name, time in lost.items() if not note.admits_loss_at(time)}
-        if lost and (new := note.after_loss(hours, min(lost.values()), now)) != note:
-            board.tables.write(private={_NOTE: new.to_bytes()})
-            board.tables.outdate(state)  # another process may be about to freeze the last batch
+    if lost:
+        lost = _note_loss(board, state, lost, now)
     return [name for name in marks if name not in lost]
+
+
+def _note_loss(board: Context, state: State, lost: dict[str, int], now: int) -> dict[str, int]:
+    """Store the gap that lost marks cause (GAP-5), and return those that must still be watched."""
+    hours = _hours_at_stake(board, state)
+    if hours is None:
+        return lost
+    note = _read_note(board) or TimeNote.make(time=now)
+    unadmitted = {name: time for name, time in lost.items() if not note.admits_loss_at(time)}
+    if not unadmitted:
+        return {}
+    new = note.after_loss(hours, min(unadmitted.values()), now)
+    if new != note:
+        board.tables.write(private=note_row(new))
+        board.tables.outdate(state)  # another process may be about to freeze the last batch
+    return unadmitted
 
 
 def answer_gap(board: Context, now: int, *, reason: str, restored: bool | None) -> None:
     """Record the organiser's answer, so that the vote goes on."""
     with board.tables.locked() as state:
-        note, gap = _read_note(board), present_gap(board, state, now)
-        if not (note and gap):
+        note = _read_note(board)
+        gap = present_gap(board, state, now)
+        if note is None or gap is None:
             raise nothing_to_continue_error()
-        board.tables.write(
-            private={_NOTE: note.answered(gap, now, reason=reason, restored=restored).to_bytes()}
-        )
+        board.tables.write(private=note_row(note.answered(gap, now, reason=reason, restored=restored)))
 
 
 def answer_lines(board: Context, language: str = "") -> list[str]:
     """Return the lines that the answers put into the minutes; by default in the language of the minutes."""
     manifest = board.secret.election.manifest
-    note = _read_note(board) if applies_to(manifest) else None
-    return [one.remark(language or manifest.languages[0]) for one in note.answers] if note else []
+    if not applies_to(manifest):
+        return []
+    note = _read_note(board)
+    if note is None:
+        return []
+    return [answer.remark(language or manifest.languages[0]) for answer in note.answers]
 
 
 def last_loss(board: Context) -> str:
     """Return a name for the last time at which ballots may have been lost, or "". Its answer does not change it."""
-    note = _read_note(board) if applies_to(board.secret.election.manifest) else None
+    if not applies_to(board.secret.election.manifest):
+        return ""
+    note = _read_note(board)
     if note is None:
         return ""
     starts = [answer.since for answer in note.answers if answer.restored]
@@ -131,6 +158,4 @@ def skip_to(board: Context, now: int) -> None:
     """Move the note without an answer, since the time is simulated."""
     with board.tables.locked():
         if note := _read_note(board):
-            board.tables.write(
-                private={_NOTE: note.replace(time=max(now, note.time), noticed=None).to_bytes()}
-            )
+            board.tables.write(private=note_row(note.replace(time=max(now, note.time), noticed=None)))

@@ -9,7 +9,7 @@ from __future__ import annotations
 from typing import Final
 
 from evote.board.context import Context
-from evote.board.tables import Rows, State
+from evote.board.tables import Rows
 
 _CONNECTED: Final = "connected/"
 _LAST_SECONDS: Final = 10 * 60
@@ -30,19 +30,23 @@ def connect_voter(board: Context, voter: str, given: int) -> bool:
     hours = board.election_at(state).timetable
     if now >= hours.closes:
         return now < hours.grace_ends and is_connected(board, voter, hours.closes)
-    row = _row_due(board, state, voter, now)
-    if row and row not in board.tables.private:
-        with board.tables.locked() as state:
-            if row := _row_due(board, state, voter, now):  # or it could outlast the closing
-                board.tables.write(private={row: b""})
+    if _is_in_last_minutes(now, hours.closes) and not is_connected(board, voter, hours.closes):
+        _store_connection(board, voter, now)
     return False
 
 
-def _row_due(board: Context, state: State, voter: str, now: int) -> str:
-    if state.stage != "vote":
-        return ""
-    closes = board.election_at(state).timetable.closes
-    return _row(board, voter, closes) if closes - _LAST_SECONDS <= now < closes else ""
+def _store_connection(board: Context, voter: str, now: int) -> None:
+    with board.tables.locked() as state:
+        # Again under the lock, or the row could outlast the closing.
+        if state.stage != "vote":
+            return
+        closes = board.election_at(state).timetable.closes
+        if _is_in_last_minutes(now, closes):
+            board.tables.write(private={_row(board, voter, closes): b""})
+
+
+def _is_in_last_minutes(now: int, closes: int) -> bool:
+    return closes - _LAST_SECONDS <= now < closes
 
 
 def is_connected(board: Context, voter: str, closes: int) -> bool:

@@ -35,8 +35,12 @@ def end_of_wait(state: State) -> int | None:
 
 def is_waiting(board: Context, state: State, act: SignedAct, now: int) -> bool:
     """Tell whether minutes that a quorum has signed are still open to the others."""
-    is_over = (end := end_of_wait(state)) is not None and now >= end
-    return not (state.remarks_closed or is_over) and bool(awaited_signers(board, act))
+    if state.remarks_closed:
+        return False
+    end = end_of_wait(state)
+    if end is not None and now >= end:
+        return False
+    return bool(awaited_signers(board, act))
 
 
 def start_waiting(board: Context, state: State, now: int) -> bool:
@@ -51,13 +55,25 @@ def end_log(board: Context, state: State) -> None:
     """Close the remarks, and end the log. Raises `StateError` until a quorum has signed the minutes."""
     if state.stage == "ended":
         return
+
+    # A cancelled vote has no minutes (CAN-4).
     if state.stage == "cancelled":
         raise StateError(CANCELLED, check="CAN-4")
-    if state.stage != "minutes" or not board.has_quorum(act := board.pending(state)):
-        raise StateError(
-            "The log cannot end yet: a quorum has not signed the minutes as they now stand.", check="RMT-18"
-        )
+
+    # The minutes are proposed, and a quorum has signed them (RMT-18).
+    if state.stage != "minutes":
+        raise _unsigned_minutes()
+    act = board.pending(state)
+    if not board.has_quorum(act):
+        raise _unsigned_minutes()
+
     if not state.remarks_closed:
         # A commit of its own: the next signs a checkpoint over the act, which the database sees even if it fails.
         state = board.tables.commit(state, private={SERVER_SHARE: None}, remarks_closed=True)
     end_record(board, state, act)
+
+
+def _unsigned_minutes() -> StateError:
+    return StateError(
+        "The log cannot end yet: a quorum has not signed the minutes as they now stand.", check="RMT-18"
+    )

@@ -15,15 +15,16 @@ from evote._core.protocol.tally import verify_shares
 from evote._core.record.amendments import CANCELLED
 from evote._core.record.signatures import ActSignature
 from evote._core.record.tally import DecryptionShare
-from evote.board.answers import misfiled_error, receive_answer
+from evote.board.answers import misfiled_error, receive_answer, signature_file
 from evote.board.context import ACTS, Context, amendment_name
 from evote.board.count import read_sums
 from evote.board.destruction import DESTROYED, receive_destruction
-from evote.board.tables import State
+from evote.board.tables import State, inbox_row
 from evote.errors import EncodingError, ParameterError, StateError, VerificationError
 from evote.phrases import printable
 
 _TOKEN: Final = "token/"  # noqa: S105 - the name of a row
+_TOKEN_BYTES: Final = 32
 _SIGNATURE: Final = "sign-"
 
 
@@ -47,7 +48,7 @@ def token_row(participant: str) -> str:
 
 def replace_token(board: Context, participant: str) -> str:
     """Return a new token, and store its hash in place of the former one's."""
-    token = secrets.token_urlsafe(32)
+    token = secrets.token_urlsafe(_TOKEN_BYTES)
     with board.tables.locked():
         board.tables.write(private={token_row(participant): _hash(token)})
     return token
@@ -84,14 +85,18 @@ def receive_file(board: Context, state: State, trustee: str, name: str, data: by
     elif not name.startswith(_SIGNATURE) or name.removesuffix(".json") in _sum_names(board):
         _receive_share(board, state, trustee, name, data)
     elif name in _awaited_signatures(state):
-        receive_answer(board, state, {_row(trustee, name): data})
+        receive_answer(board, state, {inbox_row(trustee, name): data})
     else:
         _verify_in_force(board, state, name.removeprefix(_SIGNATURE).removesuffix(".json"), data)
 
 
 def _awaited_signatures(state: State) -> list[str]:
-    acts = ((state.stage, state.pending), (amendment_name(state), state.amending))
-    return [f"{_SIGNATURE}{name}.json" for name, digest in acts if digest]
+    names = []
+    if state.pending:
+        names.append(signature_file(state.stage))
+    if state.amending:
+        names.append(signature_file(amendment_name(state)))
+    return names
 
 
 def _sum_names(board: Context) -> set[str]:
@@ -112,46 +117,65 @@ def _verify_in_force(board: Context, state: State, act: str, signature: bytes) -
 
 
 def _receive_share(board: Context, state: State, trustee: str, name: str, data: bytes) -> None:
-    """Keep a decryption share in the private table, until all of this trustee's have come."""
+    """Verify one decryption share, and keep it until all of this trustee's have come."""
+    # The file is named after a sum of this election (EXC-2).
     unit = name.removesuffix(".json")
-    if unit == name or unit not in _sum_names(board):
+    if not name.endswith(".json") or unit not in _sum_names(board):
         raise StateError("Trustees post no file of this name.", check="EXC-2")
+
+    # A cancelled vote is never decrypted (CAN-4).
     if state.stage == "cancelled":
         raise StateError(CANCELLED, check="CAN-4")
-    if state.stage in ("minutes", "ended") or trustee in state.decrypted:
+
+    # A late or repeated share changes nothing (BBD-6).
+    if state.is_counted or trustee in state.decrypted:
         return
+
+    # The sums are in the log (SUM-3).
     if state.stage != "decrypt":
         raise StateError("The count has not started yet.", check="SUM-3")
+
+    # The share is of the trustee and the sum that its name says (EXC-2).
     sums = read_sums(board, state)
-    rows = [_row(trustee, f"{other}.json") for other, total in sums.items() if needs_opening(total)]
     share = DecryptionShare.from_bytes(data)
-    if (share.trustee, share.unit) != (trustee, unit) or _row(trustee, name) not in rows:
+    if (share.trustee, share.unit) != (trustee, unit):
         raise misfiled_error(trustee)
+
+    # That sum is to be opened.
+    row = inbox_row(trustee, name)
+    needed = [inbox_row(trustee, f"{other}.json") for other, total in sums.items() if needs_opening(total)]
+    if row not in needed:
+        raise misfiled_error(trustee)
+
+    # Its proof holds (SHR).
     verify_shares(board.election_at(state), sums, [share])
+    _keep_share(board, row, data, needed)
+
+
+def _keep_share(board: Context, row: str, data: bytes, needed: list[str]) -> None:
+    """Store a verified share. Once all the `needed` rows are there, receive them as one answer, and delete them."""
     tables = board.tables
-    with tables.locked() as current:  # so that of two files that come at once, the later one sees the earlier
-        if current.stage == "cancelled":
+    with tables.locked() as state:  # so that of two files that come at once, the later one sees the earlier
+        if state.stage == "cancelled":
             raise StateError(CANCELLED, check="CAN-4")
-        if current.amending:  # a cancellation that is being logged must see this share (CAN-4)
-            tables.outdate(current)
-        tables.write(private={_row(trustee, name): data})
-        if not all(row in tables.private for row in reversed(rows)):  # the last one usually comes last
+        if state.amending:  # a cancellation that is being logged must see this share (CAN-4)
+            tables.outdate(state)
+        tables.write(private={row: data})
+        if not all(name in tables.private for name in reversed(needed)):  # the last one usually comes last
             return
-        files = {row: tables.private[row] for row in rows}
+        files = {name: tables.private[name] for name in needed}
+
     # After a failure here, the trustee is still awaited, and their tool sends the files again.
+    deleted = dict.fromkeys(needed)
     try:
         tables.retrying(lambda latest: _receive_all(board, latest, files))
     except (EncodingError, VerificationError):
         # Each was verified when it came, so the table has damaged an earlier one. That is no verdict on this file.
-        rows.remove(_row(trustee, name))
+        del deleted[row]
     with tables.locked():
-        tables.write(private=dict.fromkeys(rows))
+        tables.write(private=deleted)
 
 
 def _receive_all(board: Context, state: State, files: dict[str, bytes]) -> None:
-    if state.stage not in ("minutes", "ended"):  # or else the others' shares were enough
+    if not state.is_counted:  # or else the others' shares were enough
         receive_answer(board, state, files)
-
-
-def _row(trustee: str, name: str) -> str:
-    return f"inbox/{trustee}/{name}"

@@ -59,6 +59,8 @@ def _append(board: Context, state: State, lines: Sequence[_Line]) -> Rows:
     """Return the changed tiles and bundles, and the new checkpoint. Only the log's right edge is read."""
     if not lines:
         return {}
+
+    # The edge has the root of the board's own checkpoint (ANS-4).
     head = head_of(board, state)
     try:
         edge = log_tiles.TileEdge.load(head.size, board.tables.file)
@@ -66,6 +68,8 @@ def _append(board: Context, state: State, lines: Sequence[_Line]) -> Rows:
         raise damaged_row(RECORD + error.subject) from None
     if edge.root() != head.root:
         raise damaged_row(f"{RECORD}tile/")
+
+    # The last tile and bundle are replaced by longer ones, so a partial bundle is checked and written again.
     number, width = divmod(head.size, log_tiles.TILE_WIDTH)
     last = _read_bundle(board, number, edge.levels[0]) if width else []
     entries = log_tiles.pack_entries([entry.to_bytes() for entry, _ in last])

@@ -69,7 +69,8 @@ def notes_row(board: Context, **changes: object) -> Rows:
 def commit_notes(board: Context, state: State, **changes: object) -> bool:
     """Change the notes, within `retrying`; False if they said so already."""
     notes = read_notes(board)
-    if (changed := notes.replace(**changes)) == notes:
+    changed = notes.replace(**changes)
+    if changed == notes:
         return False
     board.tables.commit(state, private={_NOTES: changed.to_bytes()})
     return True

@@ -81,9 +81,11 @@ def set_remarks(board: Context, state: State, author: str, name: str, text: str)
     """
     if state.stage == "cancelled":
         raise StateError(CANCELLED, check="CAN-4")
+
+    # The text has all the earlier lines, or its author would believe that one is withdrawn (BBD-16).
     known = lines_of(name, current_remarks(board, state)) if name else committee_lines(board)
     given = dict.fromkeys(line.strip() for line in publishable_remarks(text).splitlines())
-    if not given.keys() >= set(known):  # or its author would believe that a line is withdrawn
+    if not given.keys() >= set(known):
         raise StateError(
             "In this election, no remark can be withdrawn or changed. Send your earlier lines again, and add to them.",
             check="MIN-2",
@@ -91,17 +93,24 @@ def set_remarks(board: Context, state: State, author: str, name: str, text: str)
     new = [line for line in given if line and line not in known]
     if not new:
         return
+
+    # The limit is on all of one author's lines together.
     if len("\n".join(given)) > MAX_OWN_REMARKS_CHARACTERS:
         raise StateError(
             "Remarks may have {most} characters; put longer ones in an annex.",
             most=MAX_OWN_REMARKS_CHARACTERS,
             check="MIN-2",
         )
-    labelled = [f"[{name}] {line}" for line in new] if name else new
-    rows = NO_ROWS if name else {_COMMITTEE: "\n".join([*known, *new]).encode()}
+
+    if name:
+        labelled = [f"[{name}] {line}" for line in new]
+        rows = NO_ROWS
+    else:  # no label tells the committee's lines from the others, so a row lists them
+        labelled = new
+        rows = {_COMMITTEE: "\n".join([*known, *new]).encode()}
     if state.stage in ("close", "closed", "decrypt"):
         board.tables.commit(state, private={**rows, **decision_rows(board, labelled)})
-    elif state.stage in ("minutes", "ended"):
+    elif state.is_counted:
         _add_to_proposed_minutes(board, state, author, labelled, rows)
     else:
         raise StateError("Remarks are taken once the vote has closed.", check="MIN-2")
@@ -113,10 +122,15 @@ def remarks_closed_error() -> StateError:
 
 
 def _add_to_proposed_minutes(board: Context, state: State, author: str, lines: list[str], rows: Rows) -> None:
+    # The act is fixed before any checkpoint over it is signed (BBD-15).
     if state.stage == "ended" or state.remarks_closed:
         raise remarks_closed_error()
+
+    # A remark voids the signatures (BBD-15).
     act = board.pending_minutes(state)
     verify_can_be_signed_again(board, act, author)
+
+    # So nobody may do that for ever.
     counter = f"changes/{author}"
     changes = int(board.tables.private.get(counter, b"0"))
     if changes >= MAX_REMARKS_CHANGES:
@@ -124,6 +138,7 @@ def _add_to_proposed_minutes(board: Context, state: State, author: str, lines: l
             "You have changed your remarks too often, and the minutes must now be signed. Put the rest in an annex.",
             check="MIN-2",
         )
+
     longer = publishable_remarks("\n".join([*act.remarks.splitlines(), *lines]))
     act = act.replace(remarks=longer, signatures=())
     board.propose(state, "minutes", act, private={**rows, counter: b"%d" % (changes + 1)})

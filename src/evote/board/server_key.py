@@ -36,7 +36,8 @@ def answer_as_trustee(board: Context, duty: str, now: int) -> dict[str, bytes]:
     if board.server_trustee is None:
         raise ParameterError(NO_SERVER_KEY, check="BBD-7")
     row = board.tables.private.get(SERVER_SHARE, b"")
-    if (secret := WrappingKey(board.slot_key.key).decrypt(row, SERVER_SHARE.encode())) is None:
+    secret = WrappingKey(board.slot_key.key).decrypt(row, SERVER_SHARE.encode())
+    if secret is None:
         raise damaged_row(SERVER_SHARE)
     share = KeyShare.of(board.secret.election.keys, SERVER, KeyShareSecret.from_bytes(secret))
     return board.server_trustee(board.tables.public, duty, share, now)

@@ -49,6 +49,8 @@ from evote.errors import StateError
 Awaited = Literal["trustees", "opening", "voters", "gap", "lots", "ended"]
 Outcome = Awaited | Literal["busy"]
 """What a pass ends with; "busy" if the next step is left to another process."""
+_Progress = Outcome | Literal["advanced"]
+"""What a step ends with; "advanced" if the board has changed, so that another step may be due."""
 
 
 class Pass(NamedTuple):
@@ -64,14 +66,14 @@ def run_pass(board: Context, given: Pass) -> Outcome:
     """Take every step that is due at the caller's time, as far as no other process is taking it."""
     clock = board.running.clock(given.now)
 
-    def step(state: State) -> Outcome | None:
+    def step(state: State) -> _Progress:
         # After the state is read. With an earlier time, a process that was frozen would take the others' acts for
         # those of a clock that ran ahead, and date them again.
         this = given._replace(now=clock())
         note_pass(board, this.now)
         verify_not_drawn_otherwise(board, this.drawings)
         outcome = _take_step(board, state, this)
-        if outcome and outcome != "busy":
+        if outcome not in ("advanced", "busy"):
             verify_lots_taken(board, this.drawings)
             if this.remarks:
                 _verify_remarks_taken(board, state, this.remarks)
@@ -80,8 +82,9 @@ def run_pass(board: Context, given: Pass) -> Outcome:
     try:
         # The server's key signs the closing, decrypts and signs the minutes in one pass, and verifies before each.
         with verifying_proofs_once() if is_server_held(board) else nullcontext():
-            while not (outcome := board.tables.retrying(step)):
-                pass
+            outcome: _Progress = "advanced"
+            while outcome == "advanced":
+                outcome = board.tables.retrying(step)
     except Exception as error:
         if not (given.drawings or given.remarks):  # then it may be the caller's mistake
             note_failure(board, error)
@@ -91,15 +94,17 @@ def run_pass(board: Context, given: Pass) -> Outcome:
     return outcome
 
 
-def _take_step(board: Context, state: State, this: Pass) -> Outcome | None:
-    """Take the step that is due and return None, or return what the election awaits."""
+def _take_step(board: Context, state: State, this: Pass) -> _Progress:
+    """Take the step that is due, or return what the election awaits."""
     amendment = board.pending_amendment(state)
     if amendment and _follow_amendment(board, state, amendment, this.now):
-        return None
+        return "advanced"
     outcome = _follow_stage(board, state, this)
     if outcome == "trustees" and is_server_held(board):
         return _act_as_trustee(board, state, this)
-    return "trustees" if amendment and outcome in ("opening", "voters") else outcome
+    if amendment and outcome in ("opening", "voters"):
+        return "trustees"
+    return outcome
 
 
 def _follow_amendment(board: Context, state: State, act: Amendment, now: int) -> bool:
@@ -114,7 +119,7 @@ def _follow_amendment(board: Context, state: State, act: Amendment, now: int) ->
     return True
 
 
-def _act_as_trustee(board: Context, state: State, this: Pass) -> Outcome | None:
+def _act_as_trustee(board: Context, state: State, this: Pass) -> _Progress:
     """Sign or decrypt with a server-held key. From the closing on, that verifies every ballot."""
 
     def answer() -> None:
@@ -124,14 +129,17 @@ def _act_as_trustee(board: Context, state: State, this: Pass) -> Outcome | None:
     if state.is_opened:
         return _under_lease(board, state, this, answer)
     answer()
-    return None
+    return "advanced"
 
 
-def _follow_stage(board: Context, state: State, this: Pass) -> Outcome | None:
+def _follow_stage(board: Context, state: State, this: Pass) -> _Progress:
+    # A vote that has not opened by its closing time never opens (ACT-2).
     if not state.is_opened:
-        verify_can_open(board.election_at(state) if state.amendments else board.secret.election, this.now)
+        election = board.election_at(state) if state.amendments else board.secret.election
+        verify_can_open(election, this.now)
+
     if _note_time(board, state, this.now):
-        return None
+        return "advanced"
     if state.stage in ACTS:
         return _follow_act(board, state, this.now, this.remarks)
     match state.stage:
@@ -145,24 +153,33 @@ def _follow_stage(board: Context, state: State, this: Pass) -> Outcome | None:
             return _under_lease(board, state, this, lambda: publish_sums(board, state))
         case "decrypt":
             return follow_count(board, state, this.now, this.drawings)
-        case _:
-            return None if finish_ending(board, state, this.now) else "ended"
-    return None
+        case _:  # ended or cancelled
+            if not finish_ending(board, state, this.now):
+                return "ended"
+    return "advanced"
 
 
 def _note_time(board: Context, state: State, now: int) -> bool:
     """Note when an act has taken effect, where a duty depends on it: the act bears only the time of its proposal."""
-    if state.stage == "sealed" and (notes := read_notes(board)).submitted_at and not notes.sealed_at:
-        return commit_notes(board, state, sealed_at=now)
-    has_period = state.stage == "closed" and board.secret.election.manifest.checking_minutes
-    return bool(has_period) and not read_notes(board).closed_at and commit_notes(board, state, closed_at=now)
+    if state.stage == "sealed":
+        notes = read_notes(board)
+        if notes.submitted_at and not notes.sealed_at:
+            return commit_notes(board, state, sealed_at=now)
+    if state.stage == "closed" and board.secret.election.manifest.checking_minutes:
+        notes = read_notes(board)
+        if not notes.closed_at:
+            return commit_notes(board, state, closed_at=now)
+    return False
 
 
-def _under_lease(board: Context, state: State, this: Pass, step: Callable[[], object]) -> Outcome | None:
+def _under_lease(board: Context, state: State, this: Pass, step: Callable[[], object]) -> _Progress:
+    """Take a long step, unless another process is taking it or has taken it (BBD-13)."""
     with board.running.lease(board, state, this.now, this.caller) as is_ours:
         if is_ours:
             step()
-    return None if is_ours or board.tables.state() != state else "busy"
+    if is_ours or board.tables.state() != state:
+        return "advanced"
+    return "busy"
 
 
 def _propose_opening(board: Context, state: State, now: int) -> None:
@@ -170,68 +187,102 @@ def _propose_opening(board: Context, state: State, now: int) -> None:
     board.propose(state, "open", make_opening(board.election, board.secret.service_keys.register, time))
 
 
-def _follow_vote(board: Context, state: State, this: Pass) -> Outcome | None:
+def _follow_vote(board: Context, state: State, this: Pass) -> _Progress:
     """Freeze the batch that is due, publish it, and after the last one propose the closing."""
     now = this.now
     election = board.election_at(state)
+
+    # During a gap, nothing is published or closed (GAP-2).
     if present_gap(board, state, now):
         return "gap"
+
+    # The closing follows the last batch (BBD-14).
     if state.frozen >= election.timetable.grace_ends:
         return _under_lease(
             board, state, this, lambda: propose_closing(board, publish_frozen(board, state), now)
         )
-    if state.published < state.frozen:  # a batch is finished before the next one is frozen
-        if not ((amendment := board.pending_amendment(state)) and board.has_quorum(amendment)):
-            return _under_lease(board, state, this, lambda: publish_frozen(board, state))
-        publish_frozen(board, state)  # a signed extension could lapse while a frozen process held the lease
-    elif (due := last_slot(election, now - board.running.freezing_delay(this.caller))) > state.frozen:
+
+    # A batch is finished before the next one is frozen.
+    if state.published < state.frozen:
+        amendment = board.pending_amendment(state)
+        if amendment and board.has_quorum(amendment):
+            # No lease, since the signed extension could lapse while a frozen process held it (BBD-13).
+            publish_frozen(board, state)
+            return "advanced"
+        return _under_lease(board, state, this, lambda: publish_frozen(board, state))
+
+    # A batch is frozen at its time, or later for the ballots that are still in a queue (BBD-3, BBD-12).
+    due = last_slot(election, now - board.running.freezing_delay(this.caller))
+    if due > state.frozen:
         board.tables.commit(state, frozen=due)
-    else:
-        return "voters"
-    return None
+        return "advanced"
+    return "voters"
 
 
-def _follow_act(board: Context, state: State, now: int, remarks: str) -> Awaited | None:
+def _follow_act(board: Context, state: State, now: int, remarks: str) -> _Progress:
     """Put an act into force once a quorum has signed it; until then, keep it fit to be signed."""
     act = board.pending(state)
     if not board.has_quorum(act):
         return _revise_act(board, state, act, now, remarks)
     if isinstance(act, Opening):
-        if now < act.time or read_notes(board).hold:
-            return "opening"
-        rows = {**log_documents(board, state, {Kind.OPEN: {paths.OPEN: act}}), act_path("open"): None}
-        board.tables.commit(state, rows, stage="vote", pending=b"")
-    elif isinstance(act, Closing):
+        return _follow_signed_opening(board, state, act, now)
+    if isinstance(act, MinutesAct):
+        return _follow_signed_minutes(board, state, act, now, remarks)
+    if isinstance(act, Closing):
         log_closing(board, state, act)
-    elif isinstance(act, MinutesAct):
-        if not is_waiting(board, state, act, now):
-            _verify_has_remarks(act, remarks)
-            end_log(board, state)
-        elif not _has_remarks(act, remarks):
-            _add_remarks(board, state, act, remarks)
-        elif not start_waiting(board, state, now):
-            return "trustees"
     else:
         log_seal(board, state, act)
-    return None
+    return "advanced"
 
 
-def _revise_act(board: Context, state: State, act: SignedAct, now: int, remarks: str) -> Awaited | None:
-    """Propose an act again if a clock that ran ahead has dated it, since no trustee would sign it; or add remarks."""
-    opens = board.secret.election.timetable.opens
-    if isinstance(act, Opening) and act.time > max(now, opens) + MAX_CLOCK_SKEW:
-        _propose_opening(board, state, now)
-    elif (
-        isinstance(act, Closing) and act.time > max(now, board.election.timetable.grace_ends) + MAX_CLOCK_SKEW
-    ):
-        propose_closing(board, state, now)
-    elif isinstance(act, MinutesAct) and act.time > (time := max(now, _closed_at(board))) + MAX_CLOCK_SKEW:
-        board.propose(state, "minutes", act.replace(time=time, signatures=()))
-    elif isinstance(act, MinutesAct) and not _has_remarks(act, remarks):
+def _follow_signed_opening(board: Context, state: State, act: Opening, now: int) -> _Progress:
+    # It can be signed in advance (ACT-12), and the organiser can hold it (BBD-16).
+    if now < act.time or read_notes(board).hold:
+        return "opening"
+    rows = {**log_documents(board, state, {Kind.OPEN: {paths.OPEN: act}}), act_path("open"): None}
+    board.tables.commit(state, rows, stage="vote", pending=b"")
+    return "advanced"
+
+
+def _follow_signed_minutes(
+    board: Context, state: State, act: MinutesAct, now: int, remarks: str
+) -> _Progress:
+    """End the log once the wait for the other trustees is over. Until then, take remarks (BBD-15)."""
+    if not is_waiting(board, state, act, now):
+        _verify_has_remarks(act, remarks)
+        end_log(board, state)
+        return "advanced"
+    if not _has_remarks(act, remarks):
         _add_remarks(board, state, act, remarks)
-    else:
-        return "trustees"
-    return None
+        return "advanced"
+    if start_waiting(board, state, now):
+        return "advanced"
+    return "trustees"
+
+
+def _revise_act(board: Context, state: State, act: SignedAct, now: int, remarks: str) -> _Progress:
+    """Add remarks, or propose again an act that a clock has dated ahead, since no trustee would sign it (ACT-12)."""
+    if isinstance(act, Opening):
+        time = max(now, board.secret.election.timetable.opens)
+        if act.time > time + MAX_CLOCK_SKEW:
+            _propose_opening(board, state, now)
+            return "advanced"
+
+    if isinstance(act, Closing):
+        time = max(now, board.election.timetable.grace_ends)
+        if act.time > time + MAX_CLOCK_SKEW:
+            propose_closing(board, state, now)
+            return "advanced"
+
+    if isinstance(act, MinutesAct):
+        time = max(now, _closed_at(board))
+        if act.time > time + MAX_CLOCK_SKEW:
+            board.propose(state, "minutes", act.replace(time=time, signatures=()))
+            return "advanced"
+        if not _has_remarks(act, remarks):
+            _add_remarks(board, state, act, remarks)
+            return "advanced"
+    return "trustees"
 
 
 def _add_remarks(board: Context, state: State, act: MinutesAct, remarks: str) -> None:

@@ -10,7 +10,7 @@ from typing import Final
 
 from evote._core.record.key_share import ShareCheck, verify_statement
 from evote.board.context import Context
-from evote.board.tables import INBOX, State
+from evote.board.tables import State, inbox_row
 from evote.errors import VerificationError
 
 CHECKED: Final = "checked.json"
@@ -23,16 +23,23 @@ def share_row(trustee: str) -> str:
 
 def last_check(board: Context, trustee: str) -> ShareCheck | None:
     """Return a trustee's last statement that their share opens, if any."""
-    data = board.tables.private.get(f"{INBOX}{trustee}/{CHECKED}")
+    data = board.tables.private.get(inbox_row(trustee, CHECKED))
     return None if data is None else ShareCheck.from_bytes(data)
 
 
 def receive_check(board: Context, state: State, trustee: str, check: ShareCheck) -> None:
     """Verify such an untrusted statement, and store it unless a later one has come."""
     election = board.election_at(state)
+
+    # The statement is this trustee's (EXC-2).
     if check.trustee != trustee:
         raise VerificationError("The file is not the one that its name says.", check="EXC-2", subject=trustee)
+
+    # They have signed it, for this election (KEY-10).
     verify_statement(election.keys, election.id, check, check="KEY-10")
+
+    # Only a later check replaces one (EXC-3).
     with board.tables.locked():
-        if (last := last_check(board, trustee)) is None or last.time < check.time:
-            board.tables.write(private={f"{INBOX}{trustee}/{CHECKED}": check.to_bytes()})
+        last = last_check(board, trustee)
+        if last is None or last.time < check.time:
+            board.tables.write(private={inbox_row(trustee, CHECKED): check.to_bytes()})

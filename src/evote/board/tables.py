@@ -60,6 +60,7 @@ INBOX: Final = "inbox/"
 _DOCUMENTS: Final = "documents"
 _LOG: Final = ("tile/", "ballots/")
 _ATTEMPTS: Final = 20
+_LOCK_BYTES: Final = 8
 
 Rows = Mapping[str, bytes | None]
 """Rows to write; None deletes one."""
@@ -114,6 +115,11 @@ class State(Document):
     def is_opened(self) -> bool:
         """Whether the vote was opened or cancelled."""
         return self.stage not in ("new", "seal", "sealed", "open")
+
+    @property
+    def is_counted(self) -> bool:
+        """Whether the result is published."""
+        return self.stage in ("minutes", "ended")
 
     @property
     def is_over(self) -> bool:
@@ -237,8 +243,9 @@ class Tables:
         rows. Writing one row before reading any makes the database queue the other writers behind this one.
         """
         with self._transactions.begin():
-            self._private[LOCK] = secrets.token_bytes(8)
+            self._private[LOCK] = secrets.token_bytes(_LOCK_BYTES)
             state = self.state()
+            # Nothing is written to tables of different ages (BRD-18).
             if state.checkpoint != self.record.get(CHECKPOINT, b""):
                 raise different_ages()
             yield state
@@ -259,7 +266,8 @@ class Tables:
         Call it only within `retrying`. It returns the new state.
         """
         checkpoint = public.get(RECORD + CHECKPOINT) or state.checkpoint
-        if added := "".join(_document_lines(public)).encode():
+        added = "".join(_document_lines(public)).encode()
+        if added:
             listed = self._listed(state) + added
             private = {**private, _DOCUMENTS: listed}
             changes = {**changes, "documents": sha256(listed).digest()}
@@ -317,7 +325,8 @@ class Tables:
         return {name: bytes.fromhex(digest) for digest, _, name in lines}
 
     def _listed(self, state: State) -> bytes:
-        if sha256(listed := self.private.get(_DOCUMENTS, b"")).digest() != state.documents:
+        listed = self.private.get(_DOCUMENTS, b"")
+        if sha256(listed).digest() != state.documents:
             raise damaged_row(_DOCUMENTS)
         return listed
 
@@ -329,11 +338,19 @@ class Tables:
 
 
 def _document_lines(public: Rows) -> Iterator[str]:
+    """Yield a line of the row `documents` for each file that these rows add to the record."""
     for row, data in public.items():
+        if data is None or not row.startswith(RECORD):
+            continue
         name = row.removeprefix(RECORD)
-        # A name equals its row if the row is outside the record. The state's checkpoint already covers the log.
-        if data is not None and name not in (row, CHECKPOINT) and not name.startswith(_LOG):
-            yield f"{sha256(data).hexdigest()} {name}\n"
+        if name == CHECKPOINT or name.startswith(_LOG):  # the state's checkpoint already covers the log
+            continue
+        yield f"{sha256(data).hexdigest()} {name}\n"
+
+
+def inbox_row(trustee: str, name: str) -> str:
+    """Return the name of a trustee's file, in an answer and in the private table (EXC-1)."""
+    return f"{INBOX}{trustee}/{name}"
 
 
 def damaged_row(name: str) -> StateError:

@@ -19,7 +19,9 @@ from evote.board.tables import State
 
 def noted_ties(board: Context, state: State) -> tuple[DrawingSubject, ...]:
     """Return the ties that the count has found, and that no lots have decided yet."""
-    ties = read_notes(board).ties if state.stage == "decrypt" else ()
+    if state.stage != "decrypt":
+        return ()
+    ties = read_notes(board).ties
     return tuple(tie for tie in ties if paths.lots_path(tie.contest) not in board.tables.private)
 
 
@@ -38,7 +40,7 @@ def needs_decryptions(board: Context, state: State) -> bool:
 
 def follow_count(
     board: Context, state: State, now: int, given: Mapping[str, Drawing]
-) -> Literal["trustees", "lots"] | None:
+) -> Literal["trustees", "lots", "advanced"]:
     """Publish the result, or note and return what it awaits."""
     if not given and noted_ties(board, state):
         return "lots"
