@@ -1,5 +1,5 @@
 #!/bin/sh
-# A members' site with embedded votes, on a fresh machine: makes the environment, and starts examples/club with its clock,
+# A members' site with embedded votes, on a fresh machine: makes the environment, and starts examples/club with its scheduler,
 # on a temporary SQLite database under a temporary key.
 EXTRAS='.[web]'
 . "$(dirname "$0")/parts/environment.sh"

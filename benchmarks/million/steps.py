@@ -110,7 +110,7 @@ def check(_: Plan) -> str:
 
 
 def back_up(_: Plan) -> str:
-    """As the clock of `Elections` does."""
+    """As the scheduler of `Elections` does."""
     from support.filled_box import write_backup
 
     pause = write_backup(ELECTION.resolve(), file := Path("election.evote-backup"))

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Start the FastAPI site, its clock and two toy votes, in a temporary SQLite database. Ctrl-C ends it."""
+"""Start the FastAPI site, its scheduler and two toy votes, in a temporary SQLite database. Ctrl-C ends it."""
 
 import os
 import secrets

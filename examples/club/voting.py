@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The club's votes, in any framework. `python voting.py` runs their clock."""
+"""The club's votes, in any framework. `python voting.py` runs their scheduler."""
 
 from datetime import datetime, timedelta
 

@@ -10,7 +10,7 @@ from pathlib import Path
 import pytest
 
 from evote.web._hosting.backup.state import ScheduleState
-from support.backed_up_site import backup_clock, make_site
+from support.backed_up_site import backup_scheduler, make_site
 from support.django_in_process import configured
 from voting_site.serving_lock import is_running
 
@@ -30,7 +30,7 @@ def test_restore_can_tell_whether_the_site_is_running(tmp_path: Path) -> None:
 @pytest.mark.e2e
 def test_two_workers_make_one_backup_in_a_subprocess(tmp_path: Path) -> None:
     with configured(make_site(tmp_path)):
-        for thread in [*backup_clock().start_due(), *backup_clock().start_due()]:
+        for thread in [*backup_scheduler().start_due(), *backup_scheduler().start_due()]:
             thread.join()
     assert ScheduleState.read(tmp_path / "site").failure == ""
     assert len([*(tmp_path / "backups").iterdir()]) == 1

@@ -48,7 +48,7 @@ def meeting(*candidates: str) -> QuestionContest:
 
 
 class Reader:
-    """Acts for the organiser, as the clock, the members and the trustees do their part."""
+    """Acts for the organiser, as the scheduler, the members and the trustees do their part."""
 
     def __init__(self, voting: ModuleType, holder: str, folder: Path, clock, capsys) -> None:
         self.voting, self.votes, self.names = voting, voting.votes, {"votes": voting.votes}
@@ -73,7 +73,7 @@ class Reader:
         return self.names["vote"]
 
     def wait(self, until: datetime | None = None) -> None:
-        """Let the clock and the trustees do what is due, now and at a later moment."""
+        """Let the scheduler and the trustees do what is due, now and at a later moment."""
         self.votes.tick()
         while sum(self._trustees.act(self.votes[name]) for name in self.votes):
             self.votes.tick()

@@ -113,7 +113,7 @@ def test_demonstration_takes_ballots_from_python_and_node(python, tmp_path, monk
 
 
 class Trustees(HostedElection):
-    """Trustees who use the links that they were mailed, and leave every step to the site's clock."""
+    """Trustees who use the links that they were mailed, and leave every step to the site's scheduler."""
 
     def __init__(self, root: Path, vote: Path, mails: str, stack: ExitStack) -> None:
         super().__init__(root, OPENS)
@@ -135,7 +135,7 @@ class Trustees(HostedElection):
         def is_reached() -> bool:
             for trustee in self._clients:
                 for duty in self.seat(trustee).state()["duties"][:1]:
-                    # A third signature could arrive after the clock has applied the act.
+                    # A third signature could arrive after the scheduler has applied the act.
                     if duty["step"] == "drill" or (trustee != "3" and duty["step"] != "join"):
                         self.do(trustee, RemoteDuty(**duty))
             return self.stage == stage
@@ -153,7 +153,7 @@ def install_wheel_without_django(folder: Path) -> None:
 
 
 @pytest.mark.exhaustive
-def test_wheel_holds_two_votes_under_three_workers_while_a_clock_is_killed(
+def test_wheel_holds_two_votes_under_three_workers_while_a_scheduler_is_killed(
     python, tmp_path, monkeypatch
 ) -> None:
     install_wheel_without_django(tmp_path / "installed")
@@ -165,8 +165,8 @@ def test_wheel_holds_two_votes_under_three_workers_while_a_clock_is_killed(
     (tmp_path / "served.py").write_text(SERVED)
     write_durably(tmp_path / "now", b"%d" % OPENS)
     assert python("-c", CREATE).wait(DEADLINE) == 0, said.read_text()
-    run_clock = ("-c", "from served import votes; votes.run()")
-    first_clock = python(*run_clock)
+    run_scheduler = ("-c", "from served import votes; votes.run()")
+    first_scheduler = python(*run_scheduler)
     options = (
         "--workers",
         3,
@@ -197,9 +197,9 @@ def test_wheel_holds_two_votes_under_three_workers_while_a_clock_is_killed(
         trustees.clock.now = OPENS + 1801  # past the grace period
         write_durably(tmp_path / "now", b"%d" % trustees.clock.now)
         wait_until(lambda: trustees.stage != "voting", said.read_text)
-        first_clock.kill()
-        assert first_clock.wait(DEADLINE) == -signal.SIGKILL
-        python(*run_clock)
+        first_scheduler.kill()
+        assert first_scheduler.wait(DEADLINE) == -signal.SIGKILL
+        python(*run_scheduler)
         trustees.act_until("tie")
         wait_until(lambda: re.search(r"\btie\b", said.read_text()), said.read_text)
         trustees.office.draw_by_hand("council", ["green", "blue"], witnesses=["Ada Roy", "Bo Duc"])

@@ -90,7 +90,7 @@ def start(
     def start_at(stage: str, root: Path = tmp_path, *, without: str = "") -> Host:
         host = running.enter_context(copy(stage, root, has_backups=True))
         if without:
-            del host.clock.jobs[without]
+            del host.scheduler.jobs[without]
         host.wait(MINUTE, ticks=2)  # attaching the spare causes a second backup
         assert host.messages() == []
         return host

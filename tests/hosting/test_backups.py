@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The backups that the clock makes can be restored, and trying one harms nothing."""
+"""The backups that the scheduler makes can be restored, and trying one harms nothing."""
 
 from __future__ import annotations
 
@@ -136,7 +136,7 @@ def test_vote_is_extended_closed_and_counted_while_a_backup_hangs(host: Host, mo
     monkeypatch.setattr(publication, "WAIT_SECONDS", 0)
     monkeypatch.setattr("evote.web._hosting.backup.schedule.can_start_python", lambda: False)
     monkeypatch.setattr(BackupJob, "deadline", 0)
-    others, worker = set(threading.enumerate()), host.new_clock()
+    others, worker = set(threading.enumerate()), host.new_scheduler()
     worker.jobs = {"backup": worker.jobs["backup"]}
     host.set_time(host.now + 11 * MINUTE)
     worker.start_due()

@@ -15,7 +15,7 @@ from evote.errors import CouldNotCheck
 from evote.office.box.store_consistency import BallotScan
 from evote.storage.election.record_folder import ElectionFolder
 from evote.storage.election.spare_folder import claim_spares, configured_spare
-from evote.web._hosting import clock, result_publishing
+from evote.web._hosting import result_publishing, vote_scheduler
 from evote.web._hosting.jobs import advance
 from evote.web._hosting.result_publishing import results_folder
 from hosting import faults
@@ -41,7 +41,7 @@ def assert_told_once(host: Host, words: str, *, within: int = 2 * MINUTE, votes:
 
 
 def assert_other_vote_goes_on(host: Host) -> None:
-    """It takes a ballot, and the clock puts an amendment into force."""
+    """It takes a ballot, and the scheduler puts an amendment into force."""
     host.vote(CLEO, OTHER_VOTE)
     office = host.exchange(OTHER_VOTE).office
     office.extend_vote(closes := office.election.timetable.closes + HOUR, reason="A power cut.")
@@ -142,13 +142,13 @@ def test_stopped_database(busy_host: Host, cluster: Cluster) -> None:
 def test_hung_database(busy_host: Host, cluster: Cluster, monkeypatch: pytest.MonkeyPatch) -> None:
     """The jobs have threads, as on a server. Their deadlines pass at each look, unless they have ended."""
     host, threads, looks = busy_host, [], 0
-    monkeypatch.setattr(clock, "monotonic", lambda: looks * DAY)
+    monkeypatch.setattr(vote_scheduler, "monotonic", lambda: looks * DAY)
 
     def look() -> list[str]:
         nonlocal looks
         looks += 1
-        threads.extend(host.clock.start_due())
-        for (folder, job), thread in list(host.clock._threads.items()):
+        threads.extend(host.scheduler.start_due())
+        for (folder, job), thread in list(host.scheduler._threads.items()):
             if folder != host.folder() or job == "notify":
                 thread.join(DEADLINE)
                 assert not thread.is_alive(), f"The job {job} of {folder.name} hangs too."

@@ -20,7 +20,7 @@ from evote.storage.election.spare_folder import RESTORE_ID_FILE, SPARE_FILE, SPA
 from evote.storage.files import try_lock
 from evote.web._hosting.backup.attempt import Outcome
 from evote.web._hosting.backup.state import ScheduleState
-from support.backed_up_site import backup_clock, make_site
+from support.backed_up_site import backup_scheduler, make_site
 from support.django_in_process import configured
 from voting_site.backup.key import backup_key, record_dry_run
 from voting_site.backup_state import last_backup_time, record_erasure, request_backup
@@ -41,7 +41,7 @@ class Running:
         self.restart()
 
     def restart(self) -> None:
-        self.schedule = backup_clock()
+        self.schedule = backup_scheduler()
 
     def write(self, target: Path) -> Outcome:
         self.attempts.append(target)
@@ -153,7 +153,7 @@ def test_only_the_worker_with_the_lock_backs_up(running: Running) -> None:
     running.log("sealed")
     with try_lock(running.site / "backups.lock"):
         assert not running.backs_up()
-    backup_clock().tick()
+    backup_scheduler().tick()
     assert (len(running.attempts), running.backs_up()) == (2, False)
 
 

@@ -32,7 +32,7 @@ from evote.web._hosting.backup.file import BackupWriter
 from evote.web._hosting.backup.state import ScheduleState
 from evote.web._hosting.integrity.examination import examine
 from evote.web._hosting.screens.restore_notices import restore_state
-from support.backed_up_site import backup_clock
+from support.backed_up_site import backup_scheduler
 from support.django_in_process import configured
 from support.hosted import GRACE_ENDS, HostedElection, hosted_draft
 from support.hosted_stages import hosted_at  # noqa: F401 - a fixture
@@ -436,7 +436,7 @@ def test_vote_goes_on_after_three_hours_without_room_for_a_backup(hosted_at, tmp
     old, full = machine.hosted, OSError(errno.ENOSPC, "No space left on device")
     old.cast(["together", "renewal"])
     with time_machine.travel(old.clock.now, tick=False) as clock, configured({FOLDER: str(machine.old)}):
-        schedule = backup_clock()
+        schedule = backup_scheduler()
         schedule.tick()
         old.cast(["renewal"], first=3)
         write_durably(old.folder / "private" / EVIDENCE / "file", b"Every check raises an alert for it.")
@@ -539,7 +539,7 @@ def test_election_that_a_restore_left_behind_is_backed_up_and_restored_alone(hos
     shutil.copytree(other, machine.old / "desk/other")
     environ = {FOLDER: str(machine.old), "DJANGO_SETTINGS_MODULE": "voting_site.settings"}
     with configured(environ), time_machine.travel(machine.hosted.clock.now, tick=False):
-        backup_clock().tick()
+        backup_scheduler().tick()
     state = ScheduleState.read(machine.old)
     (file,) = state.files
     assert (state.failure, file.is_complete, file.path.parent.parent) == ("", True, backups)

@@ -27,10 +27,10 @@ def make_site(root: Path, **changed: object) -> dict[str, str]:
     return {"EVOTE_SITE": str(root / "site"), "DJANGO_SETTINGS_MODULE": "voting_site.settings"}
 
 
-def backup_clock():
-    """Return the clock of the site that Django is set up for, with no job but its backups."""
+def backup_scheduler():
+    """Return the scheduler of the site that Django is set up for, with no job but its backups."""
     from voting_site.desk.hosted.scheduler import Scheduler
 
-    clock = Scheduler()
-    clock.jobs = {"backup": clock.jobs["backup"]}
-    return clock
+    scheduler = Scheduler()
+    scheduler.jobs = {"backup": scheduler.jobs["backup"]}
+    return scheduler

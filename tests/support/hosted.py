@@ -327,7 +327,7 @@ class HostedElection:
         online: bool = False,
         votes: Sequence[str | Choice] = VOTES,
     ) -> HostedElection:
-        """Act as the organiser, these trustees (by default all), the clock and the voters, until a stage is reached."""
+        """Act as the organiser, these trustees (by default all), the scheduler and the voters, until a stage is reached."""
         for _ in range(40):
             status = self.exchange.status()
             if status.stage == stage and (stage != "seal" or status.act):

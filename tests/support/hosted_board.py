@@ -118,7 +118,7 @@ class HostedBoard(HostedElection):
         return has_acted
 
     def run_until(self, stage: str, *, votes: Sequence[str | Choice] = VOTES, **_: Any) -> HostedBoard:
-        """Act as two trustees, the clock and the voters, until a stage is reached."""
+        """Act as two trustees, the scheduler and the voters, until a stage is reached."""
         for _round in range(20):
             self.at(self.clock())
             if (status := self.organiser.status()).stage == stage:

@@ -65,7 +65,7 @@ class Site:
         self._now = now
 
     def play(self, until=lambda status: False) -> None:
-        """Run the clock, and have the trustees do what awaits them."""
+        """Run the scheduler, and have the trustees do what awaits them."""
         with known_primes("toy-512"):
             while True:
                 self.votes.tick()

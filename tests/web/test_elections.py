@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""`Elections`: its votes, its clock and its reports. The examples' tests cover Django and FastAPI."""
+"""`Elections`: its votes, its scheduler and its reports. The examples' tests cover Django and FastAPI."""
 
 from __future__ import annotations
 
@@ -217,7 +217,7 @@ def test_real_vote_from_elsewhere_is_served_and_not_deleted(host: Host, monkeypa
     assert "Voting is open" in host.browser("1").get("election/").text
 
 
-def test_page_logs_that_no_clock_runs(host: Host, caplog) -> None:
+def test_page_logs_that_no_scheduler_runs(host: Host, caplog) -> None:
     host.open("unwatched")
     host.browser("1").get("unwatched/")
     assert not caplog.text
@@ -240,12 +240,12 @@ def test_run_starts_each_job_in_a_thread_of_its_own(host: Host) -> None:
     started = {}
 
     def pause(_seconds: float) -> None:
-        started.update(host.votes._votes.clock._threads)
-        for thread in host.votes._votes.clock._threads.values():
+        started.update(host.votes._votes.scheduler._threads)
+        for thread in host.votes._votes.scheduler._threads.values():
             thread.join()
         if ("agm", "scheduled") in host.reports:
             raise KeyboardInterrupt
 
     with patch("evote.web.elections.host.time.sleep", pause), pytest.raises(KeyboardInterrupt):
         host.votes.run()
-    assert {job for _, job in started} == set(host.votes._votes.clock.jobs) - {"deletion", "proofs"}
+    assert {job for _, job in started} == set(host.votes._votes.scheduler.jobs) - {"deletion", "proofs"}

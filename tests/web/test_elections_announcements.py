@@ -23,7 +23,7 @@ def submit(host: Host) -> Exchange:
 
 
 def told_at(folder: Path, now: float, *, failing: str = "") -> list[Notification]:
-    """Start another clock, and return what it tells voters."""
+    """Start another scheduler, and return what it tells voters."""
     told = []
 
     def notify(notification: Notification) -> None:

@@ -43,7 +43,7 @@ def test_each_means_connects_recent_visitors_only(host: Host, means: str) -> Non
     host.clock.now += 30
     assert "too late to start" in host.browser("4").get("agm/").text
     if means == "job":
-        del host.votes._votes.clock.jobs["advance"]
+        del host.votes._votes.scheduler.jobs["advance"]
         host.votes.tick()
     elif means == "before_closing":
         host.votes["agm"].advance()

@@ -98,11 +98,11 @@ def test_hourly_check_finds_altered_ballot_and_keeps_time_of_last_sound_one(host
 
 
 def test_outage_is_told_once_although_jobs_fail_first_and_leaves_no_alert(host: Host, told: list) -> None:
-    clock, store = host.votes._votes.clock, type(host.votes.box("agm")._context.ballots.store)
+    scheduler, store = host.votes._votes.scheduler, type(host.votes.box("agm")._context.ballots.store)
     with patch.object(store, "state", side_effect=StorageError("It is away.")):
         host.clock.now = OPENS + HOUR
         for job in ("publish", "notify"):
-            clock._run_job(host.folder / "elections/agm", job, in_background=True, is_unchanged=False)
+            scheduler._run_job(host.folder / "elections/agm", job, in_background=True, is_unchanged=False)
         host.votes.tick()
     host.at(OPENS + HOUR + 60)
     assert (kinds(told), alerts(host)) == (["unavailable"], set())
@@ -116,7 +116,7 @@ def test_full_disk_is_told_once(host: Host, told: list) -> None:
     assert (kinds(told), alerts(host)) == (["disk"], set())
 
 
-def test_alert_of_a_workers_box_reaches_the_clock_and_ends_after_a_check(host: Host, told: list) -> None:
+def test_alert_of_a_workers_box_reaches_the_scheduler_and_ends_after_a_check(host: Host, told: list) -> None:
     with hosting(host.folder) as worker:
         worker.clock.now = OPENS
         worker.votes.box("agm")._context.alert(make_alert(AlertKind.COPY_REFUSED, "council", "A copy."))
@@ -125,7 +125,7 @@ def test_alert_of_a_workers_box_reaches_the_clock_and_ends_after_a_check(host: H
     assert (kinds(told), alerts(host)) == (["copy-refused"], set())
 
 
-def test_health_check_answers_despite_silent_clock_damaged_state_and_hung_database(host: Host) -> None:
+def test_health_check_answers_despite_silent_scheduler_damaged_state_and_hung_database(host: Host) -> None:
     host.clock.now += 301
     assert any("scheduler is not running" in sentence for sentence in host.votes.check())
     (host.folder / "elections/agm/private/exchange/state.json").write_bytes(b"{")

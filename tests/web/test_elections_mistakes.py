@@ -99,7 +99,7 @@ def test_coroutine_does_not_count_as_delivered(host: Host, options: dict, caplog
     shutil.rmtree(options["backup_to"])
     with hosting(
         host.folder, notify=lambda one: send(one.text), on_change=lambda *told: send(told), **options
-    ) as clock:
-        clock.at(OPENS + 600)
+    ) as scheduler:
+        scheduler.at(OPENS + 600)
     assert "delivery" in [alert.kind for alert in host.votes["agm"].status().alerts]
     assert "on_change must be an ordinary function" in caplog.text

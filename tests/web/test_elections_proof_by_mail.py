@@ -175,8 +175,7 @@ def test_second_scheduler_leaves_a_proof_to_the_one_that_is_sending_it(club: Clu
 
 
 def test_running_scheduler_pauses_only_the_proof_that_has_failed(club: Club) -> None:
-    votes = club.votes._votes
-    scheduler = votes.scheduler if isinstance(votes, DatabaseVotes) else votes.clock
+    scheduler = club.votes._votes.scheduler
 
     def recipients_after_a_look() -> list[str]:
         for thread in scheduler.start_due():

@@ -384,7 +384,9 @@ def test_box_with_fewer_ballots_than_the_backup_is_set_aside_even_if_read_only(m
 
 
 @pytest.mark.e2e
-def test_clock_that_is_still_connected_does_not_bring_its_password_back(machines, postgres: Cluster) -> None:
+def test_scheduler_that_is_still_connected_does_not_bring_its_password_back(
+    machines, postgres: Cluster
+) -> None:
     register, box = postgres.fresh_urls()
     postgres.sql("CREATE ROLE overlapping LOGIN PASSWORD 'first' IN ROLE evote_box")
     first, second = (changed(box, username="overlapping", password=one) for one in ("first", "second"))

@@ -13,7 +13,7 @@ from evote import KeyPolicy, ParameterError, StateError
 from evote._core.protocol.gaps import Gap, TimeNote
 from evote.office.remote.seat import advance_lock
 from evote.testing import Sandbox
-from evote.web._board import clock as board_clock
+from evote.web._board import request_scheduler
 from support.embedded import hosting, page_of
 from support.gaps import HOUR, LOSS, MINUTE, YEAR, BoardVote, FolderVote, as_if_real, remarks_of, run  # noqa: F401
 from support.hosted import OPENS, HostedElection, hosted_draft
@@ -231,9 +231,9 @@ def test_sandbox_may_move_the_clock(tmp_path, as_if_real) -> None:  # noqa: F811
 
 def test_served_board_passes_without_any_request(tmp_path, as_if_real, monkeypatch) -> None:  # noqa: F811
     board, has_passed = BoardVote(tmp_path).election.board, Event()
-    monkeypatch.setattr(board_clock, "PASS_SECONDS", 0.01)
-    monkeypatch.setattr(board_clock, "serve_pass", lambda _: has_passed.set() or "ended")
-    board_clock.clock_of(board)
+    monkeypatch.setattr(request_scheduler, "PASS_SECONDS", 0.01)
+    monkeypatch.setattr(request_scheduler, "serve_pass", lambda _: has_passed.set() or "ended")
+    request_scheduler.scheduler_of(board)
     assert has_passed.wait(60)
 
 

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The clock's problems, deadlines and heartbeat, and the contract of `notify` and `on_change` (RMT-15)."""
+"""The scheduler's problems, deadlines and heartbeat, and the contract of `notify` and `on_change` (RMT-15)."""
 
 from __future__ import annotations
 
@@ -56,18 +56,20 @@ def last_report(on_change: Mock) -> tuple[str, set[str]]:
 
 
 def run_threads(host: Host) -> None:
-    for thread in host.votes._votes.clock.start_due():
+    for thread in host.votes._votes.scheduler.start_due():
         thread.join()
 
 
-def test_damaged_state_is_told_once_by_two_clocks_and_again_if_it_comes_back(host, notify, on_change) -> None:
+def test_damaged_state_is_told_once_by_two_schedulers_and_again_if_it_comes_back(
+    host, notify, on_change
+) -> None:
     state = host.open().office.folder / "private/exchange/state.json"
     sound = state.read_bytes()
     state.write_text("{")
     on_change.reset_mock()
     with hosting(host.folder, notify=notify, on_change=on_change) as restarted:
-        for clock in (restarted, host, restarted):
-            clock.at(OPENS)
+        for scheduler in (restarted, host, restarted):
+            scheduler.at(OPENS)
     assert (kinds(notify), on_change.call_count) == (["failure"], 1)
     assert last_report(on_change) == ("voting", {"failure"})
     state.write_bytes(sound)
@@ -83,7 +85,7 @@ def test_problem_is_told_once_when_no_file_can_be_written_or_locked(host, notify
     host.at(START)
     on_change.reset_mock()
     with (
-        patch("evote.web._hosting.clock.try_lock", side_effect=FULL),
+        patch("evote.web._hosting.vote_scheduler.try_lock", side_effect=FULL),
         patch("os.replace", side_effect=FULL),
         patch("os.rename", side_effect=FULL),
     ):
@@ -96,7 +98,7 @@ def test_problem_is_told_once_when_no_file_can_be_written_or_locked(host, notify
 
 
 def test_failure_is_told_without_its_cause_once_nothing_explains_it(host, notify) -> None:
-    vote, problems = host.create(), host.votes._votes.clock.problems
+    vote, problems = host.create(), host.votes._votes.scheduler.problems
     problems.report(vote.office.folder, "test", [Problem("disk", Phrase("The disk is full."))])
     with patch(f"{ADVANCE}.advance_vote", side_effect=FULL):
         host.at(START)
@@ -114,14 +116,14 @@ def test_failure_is_told_without_its_cause_once_nothing_explains_it(host, notify
 
 
 def test_hung_job_and_frozen_lock_holder_are_reported_but_a_standby_is_not(host, notify) -> None:
-    vote, clock, release = host.create(), host.votes._votes.clock, Event()
+    vote, scheduler, release = host.create(), host.votes._votes.scheduler, Event()
     with patch(f"{ADVANCE}.advance_vote", side_effect=not_active(host.folder)):
         host.at(START)
     assert not vote.status().alerts
-    clock.jobs["advance"].deadline, entered = -1, Event()
+    scheduler.jobs["advance"].deadline, entered = -1, Event()
     with patch(f"{ADVANCE}.advance_vote", lambda *_, **__: entered.set() or (release.wait() and [])):
-        threads = clock.start_due()
-        hung = clock._threads[vote.office.folder, "advance"]
+        threads = scheduler.start_due()
+        hung = scheduler._threads[vote.office.folder, "advance"]
         entered.wait()
         for thread in set(threads) - {hung}:
             thread.join()
@@ -156,7 +158,7 @@ def test_vote_that_vanishes_is_reported_until_it_is_back(host, notify, on_change
     assert "agm" not in str(host.votes.check())
 
 
-def test_clock_finishes_a_deletion_and_spares_the_next_vote_of_that_name(host, notify) -> None:
+def test_scheduler_finishes_a_deletion_and_spares_the_next_vote_of_that_name(host, notify) -> None:
     host.open()
     with patch("evote.web.elections.deletion.drop_shared_stores", side_effect=FULL):
         with pytest.raises(OSError, match="No space"):
@@ -173,20 +175,20 @@ def test_publication_or_count_may_take_hours(host, notify, job, now) -> None:
     host.open()
     with hold_lock(host.folder / f"locks/agm.{job}.lock"):
         for hours, expected in ((0, []), (2, []), (13, ["failure"])):
-            with patch("evote.web._hosting.clock.monotonic", return_value=hours * 3600):
+            with patch("evote.web._hosting.vote_scheduler.monotonic", return_value=hours * 3600):
                 host.at(now)
             assert kinds(notify) == expected
 
 
-def test_clock_that_stops_can_wait_for_its_publication(host) -> None:
+def test_scheduler_that_stops_can_wait_for_its_publication(host) -> None:
     host.create()
-    clock, release = host.votes._votes.clock, Event()
-    with patch.object(clock.jobs["publish"], "run", lambda _: release.wait()):
-        threads = clock.start_due()
-        clock.wait_for("publish", 0)
+    scheduler, release = host.votes._votes.scheduler, Event()
+    with patch.object(scheduler.jobs["publish"], "run", lambda _: release.wait()):
+        threads = scheduler.start_due()
+        scheduler.wait_for("publish", 0)
         release.set()
-        clock.wait_for("publish", 60)
-        assert not clock._threads[host.folder / "elections/agm", "publish"].is_alive()
+        scheduler.wait_for("publish", 60)
+        assert not scheduler._threads[host.folder / "elections/agm", "publish"].is_alive()
         for thread in threads:
             thread.join()
 
@@ -195,9 +197,9 @@ def test_worker_sees_the_heartbeat_stop(host) -> None:
     host.create()
     host.at(START)
     with hosting(host.folder) as worker:
-        assert not worker.votes._votes.clock.heartbeat.problems()
+        assert not worker.votes._votes.scheduler.heartbeat.problems()
         worker.clock.now += 300
-        assert worker.votes._votes.clock.heartbeat.problems()
+        assert worker.votes._votes.scheduler.heartbeat.problems()
 
 
 def test_trustees_are_told_of_each_duty_and_a_failing_message_delays_no_other(host, notify) -> None:

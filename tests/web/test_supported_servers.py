@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A vote of `Elections` under each server that the manual names. The test's own process is the clock."""
+"""A vote of `Elections` under each server that the manual names. The test's own process is the scheduler."""
 
 from __future__ import annotations
 

@@ -93,7 +93,9 @@ def test_folders_must_be_apart(tmp_path: Path, monkeypatch, backup_to: str, spar
         Host(Path("votes"), backup_to=backup_to, backup_key=KEY.hex(), spare=spare)
 
 
-def test_file_is_written_by_the_clock_and_holds_the_vote_without_its_keys(host: Host, tmp_path: Path) -> None:
+def test_file_is_written_by_the_scheduler_and_holds_the_vote_without_its_keys(
+    host: Host, tmp_path: Path
+) -> None:
     """BAK-31, BAK-32"""
     before = files(host)
     host.cast("1", "together")
@@ -291,7 +293,7 @@ def test_ended_votes_leave_a_place_for_the_backup_of_an_open_one(monkeypatch) ->
 def test_member_of_a_vote_that_was_restored_elsewhere_cannot_vote(host: Host, tmp_path: Path) -> None:
     (member, *_) = host.votes["agm"].yet_to_vote()
     claim_spares(tmp_path / "elsewhere", *(tmp_path / "spare").iterdir())
-    host.votes._votes.clock.adopt(host.votes["agm"].office.folder)  # every job is due
+    host.votes._votes.scheduler.adopt(host.votes["agm"].office.folder)  # every job is due
     host.votes.tick()
     assert host.votes["agm"].state_of(member) == "not-open"
     assert "restored on another machine" in " ".join(map(str, host.votes.check()))

@@ -47,7 +47,7 @@ def argument_at_fault(call, *given, **named) -> str:
     return refused.value.argument
 
 
-def test_extension_survives_a_late_clock_and_one_by_the_office_lapses_with_an_alert(host, notify) -> None:
+def test_extension_survives_a_late_scheduler_and_one_by_the_office_lapses_with_an_alert(host, notify) -> None:
     vote = host.open()
     for wrong in (vote.closes, vote.closes + timedelta(days=3650), vote.closes.replace(tzinfo=None), None):
         assert argument_at_fault(vote.extend_vote, wrong, reason=REASON) == "closes"

@@ -23,7 +23,7 @@ POLL_SECONDS = 15
 def compare_new_elections(compared: WeakSet[SiteElection]) -> None:
     """Compare the software of each election that this worker has not seen yet."""
     for served in set(unfinished_elections()).difference(compared):
-        with suppress(*ELECTION_FAILURES):  # the clock reports those, and this is tried again
+        with suppress(*ELECTION_FAILURES):  # the scheduler reports those, and this is tried again
             with suppress(DatabaseError):  # the email has left all the same
                 compare_software(served, served.vote)
             compared.add(served)

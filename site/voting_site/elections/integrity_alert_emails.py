@@ -90,12 +90,12 @@ def _mail(report: IntegrityReport) -> bool:
     The details are left out: reading them needs a sign-in. Only the software's releases, which are public, are named.
     """
     with using_vote(vote_with_key(report.vote) or Vote()):
-        told = site_settings.current().alert_addresses if _is_told_by_the_clock(report) else ()
+        told = site_settings.current().alert_addresses if _is_told_by_the_scheduler(report) else ()
         recipients = [address for address in alert_recipients() if address not in told]
         return not (report.findings and recipients) or send_alert(_alert_mail(report, recipients))
 
 
-def _is_told_by_the_clock(report: IntegrityReport) -> bool:
+def _is_told_by_the_scheduler(report: IntegrityReport) -> bool:
     """Tell whether the job `notify` tells the organiser of these findings, who then needs no second email."""
     if current_vote().desk_id and not current_vote().rehearsal:
         with suppress(*ELECTION_FAILURES):  # better a second email than none

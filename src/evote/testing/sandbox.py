@@ -168,7 +168,7 @@ class Sandbox:
             gaps.skip_to(context_of(stage.board), seconds)
 
     def _catch_up(self) -> None:
-        """Let the clock and the trustees take turns, until nothing is due."""
+        """Let the scheduler and the trustees take turns, until nothing is due."""
         for _ in range(_MAX_TURNS):
             self._votes.tick()
             if not sum(map(self._play_trustees, list(self._votes))):

@@ -104,7 +104,7 @@ def create_trustee_app(
 
 
 def passive_trustee_app(exchange: Exchange) -> FastAPI:
-    """Create the same application, but leave every step to a clock elsewhere: a count would hold up a WSGI worker."""
+    """Create the same application, but leave every step to a scheduler: a count would hold up a WSGI worker."""
     return _create_app(_Service(exchange, None, None, advances=False))
 
 

@@ -16,7 +16,7 @@ from evote.office import Exchange
 from evote.office.remote.file_closure import FileClosure
 from evote.web import Elections, Notification
 from evote.web._hosting.backup.file import VOTE_FORMAT, read_backup
-from evote.web._hosting.clock import VoteClock
+from evote.web._hosting.vote_scheduler import VoteScheduler
 from hosting.drivers.host import (
     BACKUP_KEY,
     GIVER,
@@ -58,8 +58,8 @@ class EmbeddedHost(Host):
         with self._worker(self.home) as self._votes:
             yield
 
-    def new_clock(self) -> VoteClock:
-        return self._running.enter_context(self._worker(self.home))._votes.clock
+    def new_scheduler(self) -> VoteScheduler:
+        return self._running.enter_context(self._worker(self.home))._votes.scheduler
 
     def _notify(self, notification: Notification) -> None:
         is_problem = notification.audience == "organiser" and notification.kind != "result"

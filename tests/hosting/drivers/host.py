@@ -16,7 +16,7 @@ import httpx
 from evote import Choice, Slot, encrypt_ballot
 from evote.office import Exchange
 from evote.office.remote.snapshot import RemoteDuty
-from evote.web._hosting.clock import VoteClock
+from evote.web._hosting.vote_scheduler import VoteScheduler
 from support.hosted import HostedElection
 from support.hosted_desk import HOUR, OPENS, START
 
@@ -79,10 +79,10 @@ class Host(ABC):
     """A server with three disks below `root`: `home`, `spare` and `backups`. A copy of `root` can be started again.
 
     Attributes:
-        clock: That of the running server.
+        scheduler: That of the running server.
     """
 
-    clock: VoteClock
+    scheduler: VoteScheduler
 
     def __init__(self, root: Path, *, has_backups: bool = True) -> None:
         self.root, self.has_backups = root, has_backups
@@ -99,8 +99,8 @@ class Host(ABC):
         """Run the server, with nothing in its memory."""
 
     @abstractmethod
-    def new_clock(self) -> VoteClock:
-        """Return the clock of one more worker."""
+    def new_scheduler(self) -> VoteScheduler:
+        """Return the scheduler of one more worker."""
 
     @abstractmethod
     def _submit(self, vote: str, *, has_trustees: bool, stores: tuple[str, str] | None) -> None:
@@ -142,11 +142,11 @@ class Host(ABC):
     def decrypt(self, backup: Path) -> Iterator[tuple[str, bytes]]:
         """Yield the name and the bytes of each file in a backup."""
 
-    # The server and its clock
+    # The server and its scheduler
 
     def __enter__(self) -> Self:
         self._running.enter_context(self._serving())
-        self.clock = self.new_clock()
+        self.scheduler = self.new_scheduler()
         return self
 
     def __exit__(self, *_: object) -> None:
@@ -169,7 +169,7 @@ class Host(ABC):
         self.observed.now = now
 
     def tick(self) -> None:
-        self.clock.tick()
+        self.scheduler.tick()
         self.note_checkpoints()
 
     def note_checkpoints(self) -> None:
@@ -218,7 +218,7 @@ class Host(ABC):
             self.vote(BEN, vote)
 
     def settle(self, vote: str = VOTE) -> None:
-        """Let the clock and any trustees take turns, until no trustee has anything to do."""
+        """Let the scheduler and any trustees take turns, until no trustee has anything to do."""
         for _ in range(12):
             self.tick()
             if not self.let_trustees_act(vote):

@@ -15,7 +15,7 @@ from django.core import mail
 
 from evote.office import Exchange
 from evote.web._hosting.backup.file import read_backup
-from evote.web._hosting.clock import VoteClock
+from evote.web._hosting.vote_scheduler import VoteScheduler
 from hosting.drivers.host import (
     BACKUP_KEY,
     GIVER,
@@ -65,7 +65,7 @@ class SiteHost(Host):
             yield
             self._collect_mail()
 
-    def new_clock(self) -> VoteClock:
+    def new_scheduler(self) -> VoteScheduler:
         from voting_site.desk.hosted.scheduler import Scheduler
 
         return Scheduler()

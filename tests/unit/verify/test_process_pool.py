@@ -73,7 +73,7 @@ def test_library_starts_no_pool_of_multiprocessing() -> None:
 
 @pytest.mark.smoke
 def test_worker_does_not_run_an_unguarded_program_again(tmp_path) -> None:
-    program = tmp_path / "clock.py"
+    program = tmp_path / "scheduler.py"
     program.write_text(f"{POOL}print('started', flush=True)\nprint(pool.submit(abs, -2).result())")
     assert python("-W", "error", program) == "started\n2\n"
 

@@ -137,7 +137,7 @@ def _put_online(status: ElectionStatus, form: Form) -> None:
     """Take over an election that an earlier release received, or that commands sealed."""
     holder = SERVER if status.election.policy.is_server_held else LAPTOP
     status.desk_election.update_notes(key_holder=holder, language=language())
-    with suppress(BusyError):  # the clock is already at it
+    with suppress(BusyError):  # the scheduler is already at it
         advance_vote(SiteSteps(status.desk_election))
 
 

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The site as the host of the library's clock."""
+"""The site as the host of the library's scheduler."""
 
 from __future__ import annotations
 

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Runs the library's clock, with the site's job of trustees' mail. Each worker has one; file locks keep them apart."""
+"""Runs the library's scheduler, with the site's job of trustees' mail. Each worker has one; locks keep them apart."""
 
 from __future__ import annotations
 
@@ -16,12 +16,12 @@ from django.conf import settings
 from evote.errors import EvoteError, StateError
 from evote.storage.election.file_closure_markers import is_destruction_requested
 from evote.storage.files import hold_lock
-from evote.web._hosting.clock import VoteClock
 from evote.web._hosting.host import Host
 from evote.web._hosting.job_runner import POLL_SECONDS
 from evote.web._hosting.jobs.job import Job, JobRun
 from evote.web._hosting.jobs.publish import PublishJob
 from evote.web._hosting.problems import Problems
+from evote.web._hosting.vote_scheduler import VoteScheduler
 from voting_site.configuration import site_folder
 from voting_site.desk.election_folders import CLOSING_FILE, DeskElection
 from voting_site.desk.hosted.election import ACCOUNTS_FILE, HostedElection
@@ -43,9 +43,9 @@ def retry_now(desk_election: DeskElection) -> None:
 @contextmanager
 def jobs_paused(desk_election: DeskElection) -> Iterator[None]:
     """Wait for an election's running jobs, and keep every worker from starting another within this block."""
-    clock, folder = Scheduler(), desk_election.folder
+    scheduler, folder = Scheduler(), desk_election.folder
     # Here `notify` calls nothing that deletes, and must not queue a mailing for voters who are being erased.
-    with clock.paused(folder), hold_lock(clock.host.lock_path(folder, "notify")):
+    with scheduler.paused(folder), hold_lock(scheduler.host.lock_path(folder, "notify")):
         yield
 
 
@@ -92,8 +92,8 @@ class MailJob(Job):
             self._mailed[desk_election.folder] = change
 
 
-class Scheduler(VoteClock):
-    """The site's clock. It stops watching finished elections, of which a site gathers hundreds."""
+class Scheduler(VoteScheduler):
+    """The site's scheduler. It stops watching finished elections, of which a site gathers hundreds."""
 
     def __init__(self) -> None:
         host = SiteHost()
@@ -123,7 +123,7 @@ def _is_being_erased(folder: Path) -> bool:
 
 @asynccontextmanager
 async def advancing_elections() -> AsyncIterator[None]:
-    """Run the clock in the background while this context is open."""
+    """Run the scheduler in the background while this context is open."""
     scheduler = Scheduler()
 
     async def watch() -> None:

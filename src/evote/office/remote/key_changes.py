@@ -55,6 +55,6 @@ def _most_known(sources: Sequence[Path]) -> int:
 
 
 def _key_changes(directory: Location) -> int:
-    with suppress(EvoteError):  # a damaged state shows nothing, and the clock reports it
+    with suppress(EvoteError):  # a damaged state shows nothing, and the scheduler reports it
         return read_state(directory).key_changes or 0
     return 0

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The files in which the clock's jobs leave their problems, so that every process can show them as alerts.
+"""The files in which the scheduler's jobs leave their problems, so that every process can show them as alerts.
 
 Each job has its own file, so writing one needs no further lock.
 

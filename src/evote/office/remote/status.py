@@ -80,8 +80,8 @@ class Alert:
     Attributes:
         kind: `software`, `draft`, `key` or `roll` differs from the seal; the opening is `late`; the key `meeting` is
             for other trustees than the draft's; or an automatic step ended in `failure`. A restore has left the vote
-            `halted`, `cancel-only` or `read-only`, or a `restored-draft`. The clock of `Elections` or of the site adds
-            the kinds of problem that its jobs find. An amendment that has `lapsed` is an alert for one day.
+            `halted`, `cancel-only` or `read-only`, or a `restored-draft`. The scheduler of `Elections` or of the site
+            adds the kinds of problem that its jobs find. An amendment that has `lapsed` is an alert for one day.
             During a `gap`, nothing is published or counted until `Exchange.continue_vote` is called.
         text: A sentence for the organiser and the trustees.
         check: The rule concerned, if any.

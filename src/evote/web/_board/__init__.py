@@ -1,2 +1,2 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A `Board` behind the voters' and the trustees' web APIs, and the clock that their requests drive."""
+"""A `Board` behind the voters' and the trustees' web APIs, and the scheduler that their requests drive."""

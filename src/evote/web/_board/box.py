@@ -35,7 +35,7 @@ from evote.storage.election.ballot_lookup import (
 )
 from evote.storage.election.record_folder import RecordFolder
 from evote.storage.election.verified_log_cache import LogCache
-from evote.web._board.clock import board_time, clock_of
+from evote.web._board.request_scheduler import board_time, scheduler_of
 from evote.web._board.results import record_of
 from evote.web.arrival import arrival_time
 from evote.web.record_files import open_record_file
@@ -60,7 +60,7 @@ class BoardBox:
     def __init__(self, board: Board) -> None:
         self._board = board
         self._context = context_of(board)
-        self._clock = clock_of(board)
+        self._scheduler = scheduler_of(board)
         self._known_log = LogCache()
         self._record = record_of(self._context.tables.public)
         self._counting = Lock()
@@ -72,7 +72,7 @@ class BoardBox:
         return largest_ballot(self._context.secret.election)
 
     def _advanced(self) -> Board:
-        self._clock.catch_up(self._board)
+        self._scheduler.catch_up(self._board)
         return self._board
 
     @property

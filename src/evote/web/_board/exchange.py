@@ -13,8 +13,8 @@ from evote.board.links import holder_of
 from evote.board.notes import read_notes
 from evote.languages import zone_by_name
 from evote.office.remote.refusal import unknown_link
-from evote.web._board.clock import clock_of
 from evote.web._board.files import BoardFiles
+from evote.web._board.request_scheduler import scheduler_of
 from evote.web._board.seat import BoardSeat
 from evote.web._board.status import participants_of
 
@@ -31,7 +31,7 @@ class BoardExchange:
     def __init__(self, board: Board, zone: str = "") -> None:
         self._board = board
         self._context = context_of(board)
-        self._clock = clock_of(board)
+        self._scheduler = scheduler_of(board)
         self._zone = zone and zone_by_name(zone).key
         self._files = BoardFiles(self._context)
 
@@ -48,9 +48,9 @@ class BoardExchange:
     def seat(self, participant: str) -> BoardSeat:
         """Return the access of a participant who is authenticated."""
         if person := participants_of(self._context).get(participant):
-            return BoardSeat(person, self._board, self._clock, self._files, self._zone)
+            return BoardSeat(person, self._board, self._scheduler, self._files, self._zone)
         raise unknown_link()
 
     def advance(self) -> None:
         """Take the steps that a post has made due."""
-        self._clock.catch_up(self._board, after_post=True)
+        self._scheduler.catch_up(self._board, after_post=True)

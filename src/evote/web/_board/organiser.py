@@ -40,8 +40,8 @@ from evote.office.remote.status import ExchangeStatus
 from evote.phrases import Phrase
 from evote.storage.election.operations_journal import election_detail
 from evote.web._board import status
-from evote.web._board.clock import board_time
 from evote.web._board.exchange import uses_own_copy
+from evote.web._board.request_scheduler import board_time
 
 _MakeChange = Callable[[State, int], HoursChange | CancelChange]
 

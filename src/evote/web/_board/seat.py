@@ -25,8 +25,8 @@ from evote.languages import Language, using_zone
 from evote.office.remote import stored_shares
 from evote.office.remote.refusal import absent, forbidden, judging, verify_check_not_ahead
 from evote.office.remote.snapshot import Participant
-from evote.web._board.clock import RequestClock, board_time, serve_pass
 from evote.web._board.files import BoardFiles
+from evote.web._board.request_scheduler import RequestScheduler, board_time, serve_pass
 from evote.web._board.state import describe_state
 
 _OWN_FAULTS: Final = ("ANS-4", "BBD-1", "BBD-2", "BRD-18")
@@ -39,7 +39,7 @@ class BoardSeat:
 
     participant: Participant
     _board: Board = field(repr=False)
-    _clock: RequestClock = field(repr=False)
+    _scheduler: RequestScheduler = field(repr=False)
     _files: BoardFiles = field(repr=False)
     _zone: str = field(repr=False)
 
@@ -49,8 +49,8 @@ class BoardSeat:
 
     def state(self, language: Language = "en") -> dict[str, Any]:
         """Return the election's stage and this participant's duties."""
-        self._clock.catch_up(self._board)
-        board, has_failed = context_of(self._board), bool(self._clock.failure)
+        self._scheduler.catch_up(self._board)
+        board, has_failed = context_of(self._board), bool(self._scheduler.failure)
         return board.tables.reading(
             lambda state: describe_state(
                 board, state, self.participant, language, zone=self._zone, has_failed=has_failed

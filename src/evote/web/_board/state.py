@@ -16,7 +16,7 @@ from evote.languages import Language, translate
 from evote.office.remote.seat_state import describe_seat, describe_vote, with_revision
 from evote.office.remote.snapshot import Participant
 from evote.office.remote.status import STEP_FAILED
-from evote.web._board.clock import board_time
+from evote.web._board.request_scheduler import board_time
 from evote.web._board.status import BoardFacts
 
 

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Leaves the proposal of the closing, which publishes the last ballots, to the clock and its backups.
+"""Leaves the proposal of the closing, which publishes the last ballots, to the scheduler and its backups.
 
 Spec: BAK-32
 """
@@ -43,7 +43,7 @@ def propose_closing(host: Host, run: JobRun, exchange: Exchange) -> None:
     is_retry = any(failure.step == _STEP for failure in read_state(run.folder).failures)
     cast_by = hours.closes if is_retry else min(host.clock(), hours.grace_ends)
     with between_backups(host, run, cast_by=cast_by), advance_lock(run.folder):
-        exchange._advance_with(may_propose).run()  # noqa: SLF001 - only the clock may override `may_close`
+        exchange._advance_with(may_propose).run()  # noqa: SLF001 - only the scheduler may override `may_close`
 
 
 def is_closing_due(folder: Path, exchange: Exchange) -> bool:

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Shows other processes that a clock runs, since one that has died raises nothing."""
+"""Shows other processes that a scheduler runs, since one that has died raises nothing."""
 
 from __future__ import annotations
 
@@ -22,13 +22,13 @@ _SILENT: Final = Problem(
 
 
 class Heartbeat:
-    """The time of the clock's last look, in memory and, if there is a `file`, for other processes."""
+    """The time of the scheduler's last look, in memory and, if there is a `file`, for other processes."""
 
     def __init__(self, file: Path | None, clock: Clock) -> None:
         self._file, self._clock, self._last = file, clock, -math.inf
 
     def beat(self) -> None:
-        """Note that the clock runs."""
+        """Note that the scheduler runs."""
         if abs((now := self._clock()) - self._last) >= _WRITE_SECONDS:
             self._last = now
             with suppress(EvoteError, OSError):  # the jobs report the disk
@@ -43,7 +43,7 @@ class Heartbeat:
         return read_bounded(self._file, 20) if self._file else b""
 
     def problems(self) -> list[Problem]:
-        """Return a problem if no clock has looked at the votes for five minutes."""
+        """Return a problem if no scheduler has looked at the votes for five minutes."""
         times = [self._last]
         with suppress(EvoteError, OSError, ValueError):  # an unreadable heartbeat is none
             times.append(int(self._read()))

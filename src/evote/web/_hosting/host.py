@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What the clock needs from whoever serves the votes: `Elections`, or the site."""
+"""What the scheduler needs from whoever serves the votes: `Elections`, or the site."""
 
 from __future__ import annotations
 
@@ -30,7 +30,7 @@ class Host(ABC):
     Args:
         clock: Returns the time in POSIX seconds.
         shared_files: What every job depends on, besides its vote's folder.
-        heartbeat_file: Where the clock shows other processes that it runs; None if each has its own clock.
+        heartbeat_file: Where the scheduler shows other processes that it runs; None if each has its own scheduler.
     """
 
     def __init__(
@@ -56,7 +56,7 @@ class Host(ABC):
 
     @abstractmethod
     def is_managed(self, folder: Path) -> bool:
-        """Tell whether the clock takes a vote's steps. If not, commands do, and it is only served."""
+        """Tell whether the scheduler takes a vote's steps. If not, commands do, and it is only served."""
 
     @abstractmethod
     def exchange(self, folder: Path) -> Exchange:
@@ -119,7 +119,7 @@ class Host(ABC):
     def told_earlier(self, folder: Path, events: Sequence[Message]) -> Mapping[str, float]:
         """Return the keys of what must not be told of a vote from an earlier release, each with a POSIX time.
 
-        `events` have happened before the clock first saw the vote.
+        `events` have happened before the scheduler first saw the vote.
         """
 
 

@@ -96,7 +96,7 @@ class ServedElection(ShownElection):
         """Keep a check's findings for the committee. Without an `actor` they are the box's own, and a cast waits."""
 
     def alert(self, alert: Alert) -> None:
-        """Log an alert of the ballot box, and leave it for the clock, which may run in another process."""
+        """Log an alert of the ballot box, and leave it for the scheduler, which may run in another process."""
         log_alert(alert)
         found, now = finding_from_alert(alert), self.clock()
         with self._state:

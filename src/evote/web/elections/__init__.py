@@ -1,2 +1,2 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""`Elections`: votes inside another site, with their pages and their clock."""
+"""`Elections`: votes inside another site, with their pages and their scheduler."""

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""`Elections`: any number of votes inside another site, with the voter's pages, the trustees' page and a clock."""
+"""`Elections`: any number of votes inside another site, with the voter's pages, the trustees' page and a scheduler."""
 
 from __future__ import annotations
 
@@ -90,8 +90,8 @@ class Elections:
             a server-held key, except on localhost. To replace it, give every process `OLD,NEW`, then `NEW,OLD`,
             and once the scheduler has logged that the others are no longer needed, `NEW`.
         databases: With a folder, the URLs of the register and the box in PostgreSQL, for new and restored votes; by
-            default each vote has two SQLite files. The clock passes a new password on to the votes that use them.
-        backup_to: With a folder, an existing one on another disk, in which the clock keeps encrypted backups.
+            default each vote has two SQLite files. The scheduler passes a new password on to the votes that use them.
+        backup_to: With a folder, an existing one on another disk, in which the scheduler keeps encrypted backups.
         backup_key: Their key, which `backup_to` needs. Make it once with `openssl rand -hex 32`, and keep a copy
             away from this machine.
         spare: An existing folder for the keys that backups must not hold, without which an open vote cannot be
@@ -196,7 +196,7 @@ class Elections:
         attachments: Mapping[str, bytes] | None = None,
         prepare: Callable[[Vote], object] | None = None,
     ) -> Vote:
-        """Create a vote, which the clock then seals, opens, closes and counts.
+        """Create a vote, which the scheduler then seals, opens, closes and counts.
 
         It is atomic: after a failure or a kill, either the whole vote exists or its name is free.
 
@@ -268,7 +268,7 @@ class Elections:
         Raises:
             KeyError: There is no such vote.
             StateError: It is a real vote that was opened, and `close_file` has not purged it (ARC-6).
-            CouldNotCheck: Its databases or backups cannot be reached. It is no longer served; the clock finishes.
+            CouldNotCheck: Its databases or backups cannot be reached. It is no longer served; the scheduler finishes.
                 Or it may have been restored elsewhere, as when its spare folder is missing; nothing was changed.
         """
         self._votes.delete(name)
@@ -300,7 +300,7 @@ class Elections:
     def switch_databases(self) -> None:
         """Have every vote in PostgreSQL use `databases`, to which you have moved the register and the box.
 
-        Stop the workers and the clock before you copy the databases, and start them after this call.
+        Stop the workers and the scheduler before you copy the databases, and start them after this call.
 
         Raises:
             StateError: A vote is missing there, out of date or damaged. No vote was switched.
@@ -344,7 +344,7 @@ class Elections:
         """
         return adapters.django_urls(self._route, self._votes.settings.path, authenticate)
 
-    # The clock
+    # The scheduler
 
     def check(self) -> list[str]:
         """Return a sentence for each thing that is wrong now; none if all is well. Call it from your monitoring.

@@ -116,7 +116,7 @@ class VoteBackups(BackupUnit):
         return request.attempt_apart() if in_subprocess else request.attempt(self._settings.clock)
 
     def key_problems(self) -> Iterator[Phrase]:
-        """Yield a sentence if this process could not open the newest backup, as when the clock has another key."""
+        """Yield a sentence if this process could not open the newest backup, as when the scheduler has another key."""
         for path in [file.path for file in self.read_state().files if file.is_complete][-1:]:
             try:
                 with open_plain(path) as file:
@@ -206,7 +206,7 @@ def backup_warnings(
     try:
         for backups in filter(None, (VoteBackups.of(settings, folder) for folder in folders)):
             state = backups.read_state()
-            if not (state.attempted or is_sealed(backups.folder)):  # the clock has yet to see a new vote
+            if not (state.attempted or is_sealed(backups.folder)):  # the scheduler has yet to see a new vote
                 continue
             if state.failure and is_explained(backups.folder):
                 continue
@@ -222,7 +222,7 @@ def backup_warnings(
 def _backups_of_lost_votes(settings: Settings, backup_to: Path) -> Iterator[Phrase]:
     for name in filter(is_name, (folder.name for folder in paths_in(backup_to, leftovers=True))):
         listed, own = list_backups(backup_to, name), own_backups(backup_to, settings.folder_of(name))
-        # The clock may have deleted a file between the two listings.
+        # The scheduler may have deleted a file between the two listings.
         if others := [file for file in listed if file not in own and stamp(file.parent, file.name)]:
             yield Phrase(
                 "{file} is a backup of a vote that is not here. If its machine is lost, restore that vote, or erase "

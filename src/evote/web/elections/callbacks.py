@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The host's `notify` and `on_change`. The clock awaits nothing, so a coroutine must not count as a finished call."""
+"""The host's `notify` and `on_change`. The scheduler awaits nothing, so a coroutine must not count as finished."""
 
 from __future__ import annotations
 

@@ -33,11 +33,11 @@ from evote.office.setup.validation import verify_separate_database_users
 from evote.phrases import Phrase
 from evote.storage.election.file_closure_markers import is_voter_data_purged
 from evote.storage.files import is_file, read_document, write_durably
-from evote.web._hosting.clock import VoteClock
 from evote.web._hosting.host import Host
 from evote.web._hosting.job_runner import RETRY_SECONDS
 from evote.web._hosting.jobs.job import Job, JobRun
 from evote.web._hosting.problems import Problem
+from evote.web._hosting.vote_scheduler import VoteScheduler
 from evote.web.elections.database_urls import Urls, are_same_databases, saved_urls
 from evote.web.elections.settings import Settings
 
@@ -137,14 +137,14 @@ def _owner(folder: Path) -> str:
     return database_owner_id(private, create=False) if has_database_owner(private) else ""
 
 
-def switch_databases(settings: Settings, clock: VoteClock) -> None:
+def switch_databases(settings: Settings, scheduler: VoteScheduler) -> None:
     """Point every vote in PostgreSQL at `databases`, unless one of them is not wholly there."""
     if not (urls := settings.databases):
         raise ParameterError("Name the new databases first, in the argument databases of Elections.")
     folders = [one for one in map(settings.folder_of, settings.names()) if _is_outdated(one, urls)]
     with ExitStack() as held:
         for folder in folders:
-            held.enter_context(clock.paused(folder))
+            held.enter_context(scheduler.paused(folder))
             held.enter_context(locks.all_locks(folder / "private", handed_over_too=True))
             try:
                 _verify_copy(folder, urls)
@@ -157,7 +157,7 @@ def switch_databases(settings: Settings, clock: VoteClock) -> None:
                 ) from None
         for folder in folders:
             _save(folder, urls)
-            clock.problems.report(folder, DatabasesJob.name, [])
+            scheduler.problems.report(folder, DatabasesJob.name, [])
 
 
 def _is_outdated(folder: Path, urls: Urls) -> bool:

@@ -98,7 +98,7 @@ class EmbeddedElection(ServedElection, MountedElection):
                 log_for_operator(f"Visits to the vote {self.vote_name} cannot be noted: {error}")
 
     def connect_near_closing(self, voter: str) -> None:
-        """Let a member whose visit spans the closing time cast all their ballots, without waiting for the clock."""
+        """Let a member whose visit spans the closing time cast all their ballots, without waiting for the scheduler."""
         if not is_closing_near(self, SESSION_SECONDS):
             return
         since: float | None = self.clock()

@@ -24,7 +24,7 @@ from evote.office.restore_sources import read_owner
 from evote.phrases import Phrase, printable
 from evote.storage.election.file_closure_markers import is_voter_data_purged
 from evote.storage.files import exists, hold_lock, remove_tree
-from evote.web._hosting.clock import VoteClock
+from evote.web._hosting.vote_scheduler import VoteScheduler
 from evote.web.elections.backups import VoteBackups, back_up_now
 from evote.web.elections.database_urls import are_same_databases, saved_urls
 from evote.web.elections.embedded_election import SealedVotes
@@ -32,11 +32,13 @@ from evote.web.elections.restoring.set_aside import SET_ASIDE, WORK_FOLDER, eras
 from evote.web.elections.settings import Settings
 
 
-def close_file(settings: Settings, clock: VoteClock, sealed: SealedVotes, name: str, by: str) -> list[str]:
+def close_file(
+    settings: Settings, scheduler: VoteScheduler, sealed: SealedVotes, name: str, by: str
+) -> list[str]:
     """Close a vote's file, and return a sentence for each place that may still name its voters."""
     verify_author(by)
     folder = settings.folder_of(name)
-    with hold_lock(settings.lock_path(name, "create")), clock.paused(folder):
+    with hold_lock(settings.lock_path(name, "create")), scheduler.paused(folder):
         if not (closure := FileClosure.read(settings.exchange(name))):
             raise not_ended_error()
         if backups := VoteBackups.of(settings, folder):

@@ -8,7 +8,6 @@ from functools import partial
 from pathlib import Path
 
 from evote.phrases import Phrase
-from evote.web._hosting.clock import VoteClock
 from evote.web._hosting.host_key_checks import clear_code_warnings, wrong_key_warnings
 from evote.web._hosting.installation import restart_notice
 from evote.web._hosting.jobs.backup import BackupJob
@@ -16,6 +15,7 @@ from evote.web._hosting.jobs.job import JobRun, MissingVoteError
 from evote.web._hosting.jobs.probe import ProbeJob
 from evote.web._hosting.notifications import ROOT_CAUSES
 from evote.web._hosting.problems import Problem
+from evote.web._hosting.vote_scheduler import VoteScheduler
 from evote.web.elections.backups import backup_warnings
 from evote.web.elections.databases import database_warnings
 from evote.web.elections.deletion import DeletionJob, unfinished_deletions
@@ -28,32 +28,32 @@ from evote.web.elections.setup.staging import setup_warnings
 class FolderHealth(HealthCheck):
     """It probes each running vote's databases and disk, and looks at the backups."""
 
-    def __init__(self, settings: Settings, clock: VoteClock) -> None:
+    def __init__(self, settings: Settings, scheduler: VoteScheduler) -> None:
         super().__init__(settings.language)
         self._settings = settings
-        self._clock = clock
+        self._scheduler = scheduler
 
     def _sources(self) -> dict[str, Callable[[], Iterator[Phrase]]]:
-        return {folder.name: partial(self._of_vote, folder) for folder in self._clock.host.folders()}
+        return {folder.name: partial(self._of_vote, folder) for folder in self._scheduler.host.folders()}
 
     def _of_host(self) -> Iterator[Phrase]:
-        yield from map(with_cause, self._clock.heartbeat.problems())
+        yield from map(with_cause, self._scheduler.heartbeat.problems())
         if notice := restart_notice():
             yield notice
         yield from backup_warnings(self._settings, self._explains_failed_backup)
         yield from setup_warnings(self._settings)
         yield from restore_leftovers(self._settings)
         for folder in unfinished_deletions(self._settings):
-            if failure := self._clock.problems.of_job(folder, DeletionJob.name).failure:
+            if failure := self._scheduler.problems.of_job(folder, DeletionJob.name).failure:
                 yield Phrase("{vote}: {problem}", vote=folder.name, problem=with_cause(failure))
         yield from database_warnings(self._settings)
 
     def _explains_failed_backup(self, folder: Path) -> bool:
-        problems = self._clock.problems
+        problems = self._scheduler.problems
         return bool(problems.of_job(folder, BackupJob.name).found) or _has_root_cause(problems.of(folder))
 
     def _of_vote(self, folder: Path) -> Iterator[Phrase]:
-        host, problems = self._clock.host, self._clock.problems
+        host, problems = self._scheduler.host, self._scheduler.problems
         try:
             if not host.has(folder):
                 return

@@ -76,7 +76,7 @@ class FolderVote(Vote):
         self._votes.counted(self._name)
         draft = second_round_draft(self._settings, self._folder, opens, closes)
         attachments = profession_files(self._folder, draft)
-        with creating(self._settings, self._votes.clock, name, draft, attachments) as folder:
+        with creating(self._settings, self._votes.scheduler, name, draft, attachments) as folder:
             self.office.second_round(folder)  # keeps the draft that it finds, and adds the roll
             write_accounts(folder, read_accounts(self._folder).under(draft.policy).replace(removed=()))
             finish_setup(second := FolderVote(self._votes, name, folder), prepare)
@@ -94,4 +94,4 @@ class FolderVote(Vote):
 
     def close_file(self, *, by: str) -> list[str]:
         votes = self._votes
-        return file_closing.close_file(self._settings, votes.clock, votes.sealed_votes, self._name, by)
+        return file_closing.close_file(self._settings, votes.scheduler, votes.sealed_votes, self._name, by)

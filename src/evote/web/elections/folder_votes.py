@@ -20,9 +20,9 @@ from evote.storage.election.file_closure_markers import is_voter_data_purged
 from evote.storage.election.restore_marker import RestoreOutcome
 from evote.storage.files import hold_lock, is_file, is_folder, make_folder, move, try_lock
 from evote.web._hosting.backup.folders import real_path
-from evote.web._hosting.clock import VoteClock
 from evote.web._hosting.jobs.job import Job
 from evote.web._hosting.served_election import ELECTION_FAILURES
+from evote.web._hosting.vote_scheduler import VoteScheduler
 from evote.web.elections.announce_job import AnnounceJob
 from evote.web.elections.databases import DatabasesJob, switch_databases
 from evote.web.elections.deletion import DeletionJob, finish_deletion, prepare_deletion
@@ -46,7 +46,7 @@ from evote.web.trustee_app import passive_trustee_app
 
 
 class FolderVotes(Votes):
-    """Each vote is an `Exchange` in a folder of its own, whose steps only the clock takes."""
+    """Each vote is an `Exchange` in a folder of its own, whose steps only the scheduler takes."""
 
     settings: Settings
 
@@ -62,8 +62,8 @@ class FolderVotes(Votes):
             ProofJob(host),
         ]
         own_jobs += [RememberJob(host, host.known), DeletionJob(host), DatabasesJob(host, settings.databases)]
-        self.clock = VoteClock(host, own_jobs)
-        self.health = FolderHealth(settings, self.clock)
+        self.scheduler = VoteScheduler(host, own_jobs)
+        self.health = FolderHealth(settings, self.scheduler)
         self._trustee_apps: dict[str, ASGIApp] = {}
 
     def has(self, name: object) -> bool:
@@ -87,7 +87,7 @@ class FolderVotes(Votes):
         prepare: Prepare,
     ) -> None:
         """Build a vote in a staging folder, and move it into place."""
-        with creating(self.settings, self.clock, name, draft, attachments) as folder:
+        with creating(self.settings, self.scheduler, name, draft, attachments) as folder:
             fill_and_submit(FolderVote(self, name, folder), roll, prepare)
 
     def box(self, name: str) -> BallotBox:
@@ -106,7 +106,7 @@ class FolderVotes(Votes):
         removed = self.settings.folder / "deleted" / name
         with (
             hold_lock(self.settings.lock_path(name, "create")),
-            self.clock.paused(self.settings.folder_of(name)),
+            self.scheduler.paused(self.settings.folder_of(name)),
         ):
             if is_folder(removed):  # an earlier call was interrupted
                 finish_deletion(self.host, removed)
@@ -138,11 +138,11 @@ class FolderVotes(Votes):
         restore = VoteRestore(
             self.settings, name, None if file is None else real_path(file), accept_loss=accept_loss
         )
-        return restore.rehearse() if dry_run else restore.carry_out(self.clock, self.sealed_votes)
+        return restore.rehearse() if dry_run else restore.carry_out(self.scheduler, self.sealed_votes)
 
     def switch_databases(self) -> None:
         """Point every vote in PostgreSQL at `databases`."""
-        switch_databases(self.settings, self.clock)
+        switch_databases(self.settings, self.scheduler)
 
     # Serving
 
@@ -151,13 +151,13 @@ class FolderVotes(Votes):
         return self.sealed_votes.get(name) if self.has(name) else None
 
     def trustee_app(self, name: str) -> ASGIApp:
-        """Return an application that leaves every step to the clock."""
+        """Return an application that leaves every step to the scheduler."""
         if name not in self._trustee_apps:
             self._trustee_apps.setdefault(name, passive_trustee_app(self.settings.exchange(name)))
         return self._trustee_apps[name]
 
     def note_waiting(self, name: str) -> None:
-        """Tell the operator if a step that needs nobody was not taken: the usual cause is that no clock runs."""
+        """Tell the operator if a step that needs nobody was not taken: the usual cause is that no scheduler runs."""
         exchange = self.settings.exchange(name)
         status, late = exchange.status(), self.settings.clock() - OVERDUE_SECONDS
         if status.alerts or status.hold:
@@ -170,7 +170,7 @@ class FolderVotes(Votes):
         if not is_overdue:
             return
         with try_lock(self.settings.lock_path(name, "advance")) as free:
-            is_unattended = free  # otherwise a clock is at work, for instance on the key
+            is_unattended = free  # otherwise a scheduler is at work, for instance on the key
         if is_unattended:
             log_for_operator(
                 f"A step of the vote {name} is due. Does a process call Elections.run or Elections.tick?"
@@ -182,7 +182,7 @@ class FolderVotes(Votes):
             return bool(name) and are_casts_stopped(self.settings.folder_of(name) / "private")
         return False
 
-    # The clock
+    # The scheduler
 
     def check(self) -> list[str]:
         """Return what is wrong now."""
@@ -190,11 +190,11 @@ class FolderVotes(Votes):
 
     def tick(self) -> None:
         """Do what is due."""
-        self.clock.tick()
+        self.scheduler.tick()
 
     def run(self) -> NoReturn:
         """Do what is due, for ever."""
-        run_for_ever(self.clock, self.sealed_votes)
+        run_for_ever(self.scheduler, self.sealed_votes)
 
     def close(self) -> None:
         """Close every ballot box."""

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""`Elections` as the host of a clock."""
+"""`Elections` as the host of a scheduler."""
 
 from __future__ import annotations
 
@@ -14,13 +14,13 @@ from evote.errors import EvoteError
 from evote.office.remote.exchange import Exchange
 from evote.office.remote.snapshot import Snapshot
 from evote.storage.files import paths_in
-from evote.web._hosting.clock import VoteClock
 from evote.web._hosting.deliveries import Deliveries
 from evote.web._hosting.host import Host
 from evote.web._hosting.job_runner import POLL_SECONDS
 from evote.web._hosting.jobs.advance import HostSteps
 from evote.web._hosting.notifications import Message, Notification
 from evote.web._hosting.served_election import ServedElection
+from evote.web._hosting.vote_scheduler import VoteScheduler
 from evote.web.elections.backups import VoteBackups
 from evote.web.elections.callbacks import call_notify, job_context, make_notification
 from evote.web.elections.embedded_election import EmbeddedElection, SealedVotes
@@ -137,11 +137,11 @@ class EmbeddedHost(Host):
         return {event.key: 0 for event in events}
 
 
-def run_for_ever(clock: VoteClock, sealed: SealedVotes) -> NoReturn:
+def run_for_ever(scheduler: VoteScheduler, sealed: SealedVotes) -> NoReturn:
     """Start every job when it is due, in a thread of its own."""
     while True:
         try:
-            clock.start_due()
+            scheduler.start_due()
             sealed.close_unused()
         except (EvoteError, OSError) as error:  # the disk may be away for a while
             log.error("The votes could not be listed: %s", error)  # noqa: TRY400

@@ -15,7 +15,7 @@ from evote.web.elections.site_settings import is_name
 
 
 class ProofJob(Job):
-    """Runs at every look while a vote has a queue, since a request changes no file that the clock watches."""
+    """Runs at every look while a vote has a queue, since a request changes no file that the scheduler watches."""
 
     name = "proofs"
     host: EmbeddedHost

@@ -80,7 +80,7 @@ class Vote(Exchange):
         """The id to announce to voters, which `evote verify` prints. A `change` leads to a new one.
 
         Raises:
-            TooEarly: The clock has not sealed the vote yet.
+            TooEarly: The scheduler has not sealed the vote yet.
         """
         snapshot = self._snapshot()
         if not snapshot.is_sealed:  # after a change, the record still holds the former seal
@@ -90,7 +90,7 @@ class Vote(Exchange):
     @property
     def title(self) -> str:
         """The title to show in a list of votes. It never raises: a vote that cannot be read goes by its name."""
-        with suppress(EvoteError, OSError):  # the clock reports it
+        with suppress(EvoteError, OSError):  # the scheduler reports it
             return self.office.draft.title
         return self._name
 
@@ -148,7 +148,7 @@ class Vote(Exchange):
         prepare: Callable[[Vote], object] | None = None,
         accept_server_key: bool = False,
     ) -> None:
-        """Replace the draft, the voters or both, until the vote opens. The clock then has it sealed again.
+        """Replace the draft, the voters or both, until the vote opens. The scheduler then has it sealed again.
 
         Under the same key policy, the trustees keep their key, but sign again. Under another they make a new one, and
         any who are removed are notified. A refused change alters nothing. If the call is interrupted, repeat it: the
@@ -209,7 +209,7 @@ class Vote(Exchange):
     def draw_by_hand(
         self, contest: str, order: Sequence[str], *, witnesses: Sequence[str], remark: str = ""
     ) -> Drawing:
-        """Record lots that people have drawn. After the last tie, the clock finishes the count.
+        """Record lots that people have drawn. After the last tie, the scheduler finishes the count.
 
         Args:
             contest: The `id` of a `Tie`.

@@ -89,7 +89,7 @@ class Votes(ABC):
             raise TooEarly("The vote {name} is not counted and verified yet.", name=name)
         return served
 
-    # The clock
+    # The scheduler
 
     @abstractmethod
     def check(self) -> list[str]:

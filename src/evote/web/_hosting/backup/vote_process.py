@@ -27,7 +27,7 @@ class BackupRequest(BaseModel, frozen=True, hide_input_in_errors=True):
     """A backup to write.
 
     Attributes:
-        lock: Held while it is written, by a process that may outlive the clock and the job's lock.
+        lock: Held while it is written, by a process that may outlive the scheduler and the job's lock.
         key: In hexadecimal.
         host_key: As `EVOTE_KEY` is written, or empty.
     """

@@ -1,2 +1,2 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The jobs of the clock, one in each module."""
+"""The jobs of the scheduler, one in each module."""

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What every job of the clock has in common.
+"""What every job of the scheduler has in common.
 
 A job derives what is due from the vote's folder under a lock, so any process can repeat it after a crash.
 """
@@ -59,7 +59,7 @@ class Job(ABC):
     Attributes:
         name: Names its lock and its file of problems.
         deadline: After how many seconds a run counts as hung.
-        writes: Whether it may change a vote, so that `VoteClock.paused` must wait for it.
+        writes: Whether it may change a vote, so that `VoteScheduler.paused` must wait for it.
         delivers: Whether it tells people of problems, and so runs even if its vote or its lock cannot be opened.
         delivers_first: Whether it starts before the other jobs that deliver.
         retries_at_once: Whether it runs at the next look after a failure, and not after `RETRY_SECONDS`.

@@ -241,7 +241,7 @@ class DatabaseVotes(Votes):
         if stage := self.stage(name):
             stage.advance_soon()
 
-    # The clock
+    # The scheduler
 
     def check(self) -> list[str]:
         """Return what is wrong now."""

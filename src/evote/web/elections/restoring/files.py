@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Reads a vote's backups: the clock's files, and the folders that the guide of earlier releases had a host write."""
+"""Reads a vote's backups: the scheduler's files, and the folders that earlier releases' guide had a host write."""
 
 from __future__ import annotations
 

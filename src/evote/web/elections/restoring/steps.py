@@ -47,7 +47,7 @@ from evote.storage.files import (
 from evote.storage.shared_folder import SharedFolder
 from evote.web._hosting.backup.survivors import Survivors
 from evote.web._hosting.backup.vote_file import USED_KEYS, VOTE
-from evote.web._hosting.clock import VoteClock
+from evote.web._hosting.vote_scheduler import VoteScheduler
 from evote.web.elections.backups import back_up_now
 from evote.web.elections.database_urls import are_same_databases, saved_urls
 from evote.web.elections.embedded_election import SealedVotes
@@ -87,23 +87,23 @@ class VoteRestore:
         with self._working():
             return self._plan(dry_run=True).outcome
 
-    def carry_out(self, clock: VoteClock, sealed: SealedVotes) -> RestoreOutcome | Literal["open"]:
+    def carry_out(self, scheduler: VoteScheduler, sealed: SealedVotes) -> RestoreOutcome | Literal["open"]:
         """Restore the vote, or finish an interrupted restore, and back it up."""
         with self._working(), hold_lock(self._settings.lock_path(self._name, "create")):
             is_in_place = self._is_in_place()
             if holds_vote(self._folder) and not is_in_place:
                 self._verify_accepted([still_there(self._folder)])
-            with clock.paused(self._folder):
+            with scheduler.paused(self._folder):
                 outcome = _present_outcome(self._folder) if is_in_place else self._replace_folder()
                 if outcome in (*CONTINUING, "open"):
                     erase_keys_set_aside(self._settings, self._name)
                 if loss := describe_lost_ballots(self._folder / "private"):
                     log.warning("The vote %s is restored. %s", self._name, loss)
                 sealed.close(self._name)
-                clock.adopt(self._folder)
+                scheduler.adopt(self._folder)
                 for problem in back_up_now(
                     self._settings, self._name
-                ):  # the clock reports it, and tries again
+                ):  # the scheduler reports it, and tries again
                     log.error("The vote %s is restored, but not backed up yet: %s", self._name, problem)
         remove_file(self._folder / UNFINISHED)  # last, so that a repeated call succeeds after any kill
         return outcome
@@ -185,7 +185,7 @@ class VoteRestore:
         if plan.outcome == "read-only":
             mark_read_only(folder, time, ballots)
         os.sync()
-        # Before the copy signs anything: if this call is interrupted, the clock would go on with the old log.
+        # Before the copy signs anything: if this call is interrupted, the scheduler would go on with the old log.
         set_folder_aside(self._settings, self._name, note=self._replaced)
 
     def _apply_table(self) -> RestoreOutcome:
@@ -198,7 +198,8 @@ class VoteRestore:
         outcome, doubt = survivors.apply_table(self._restored, time, dry_run=False)
         if outcome == "unconfirmed":  # the spare has gone since the plan was made
             raise CouldNotCheck("{text}", text=doubt, check="BAK-4")
-        with suppress(CouldNotCheck):  # an old folder's code under a former key; the clock raises the alert
+        # An old folder's code may be under a former key. The scheduler raises the alert.
+        with suppress(CouldNotCheck):
             renew_code(self._restored, self._settings.key)
         return "draft" if outcome == "sealed-since" else outcome
 

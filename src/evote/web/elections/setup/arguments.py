@@ -48,10 +48,10 @@ def verify_name(name: object) -> None:
 
 
 def checked_draft(settings: SiteSettings, draft: Draft) -> Draft:
-    """Return the draft to store, if the clock could run it."""
+    """Return the draft to store, if the scheduler could run it."""
     with about_argument("draft"):
         verify_type("draft", draft, Draft)
-        if not draft.policy.is_server_held:  # the clock will invite all the trustees, and nobody else
+        if not draft.policy.is_server_held:  # the scheduler will invite all the trustees, and nobody else
             verify_circle_size(
                 len(draft.policy.members),
                 too_few=Phrase("name more trustees"),

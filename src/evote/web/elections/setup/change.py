@@ -167,7 +167,7 @@ def _verify_changeable(snapshot: Snapshot) -> None:
 
 
 def _verify_reason(reason: str) -> None:
-    """Require it even before the sealing, which the clock may do at any moment."""
+    """Require it even before the sealing, which the scheduler may do at any moment."""
     with about_argument("reason"):
         if not (isinstance(reason, str) and reason.strip()):
             raise ParameterError("Say why the vote is changed.", check="ACT-1")

@@ -12,7 +12,7 @@ from evote.office.box.stores.database_locations import has_database_owner, prefe
 from evote.office.organiser_api import Office
 from evote.office.remote.stored_state import mark_hosted
 from evote.storage.files import exists, make_folder, move, remove_tree, storing
-from evote.web._hosting.clock import VoteClock
+from evote.web._hosting.vote_scheduler import VoteScheduler
 from evote.web.elections.databases import use_databases
 from evote.web.elections.settings import Settings
 from evote.web.elections.setup.arguments import verify_name
@@ -24,7 +24,7 @@ from evote.web.elections.votes import name_taken_error
 @contextmanager
 def creating(
     settings: Settings,
-    clock: VoteClock,
+    scheduler: VoteScheduler,
     name: str,
     draft: Draft,
     attachments: Mapping[str, bytes] | None = None,
@@ -47,4 +47,4 @@ def creating(
         with storing(target):
             make_folder(target.parent)
             move(folder, target)
-        clock.adopt(target)
+        scheduler.adopt(target)

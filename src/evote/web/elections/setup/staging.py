@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The folders in which a vote is built or a change is tried, where neither pages nor the clock look."""
+"""The folders in which a vote is built or a change is tried, where neither pages nor the scheduler look."""
 
 from __future__ import annotations
 

@@ -12,7 +12,7 @@ from unittest.mock import Mock, patch
 
 import pytest
 
-from evote.web._board import background_passes, clock
+from evote.web._board import background_passes, request_scheduler
 from support.board_election import CLOSES, OPENS, BoardElection
 from support.served_board import ServedBoard, serve_board  # noqa: F401 - a fixture
 from support.waiting import DEADLINE
@@ -26,7 +26,7 @@ def served(serve_board) -> ServedBoard:
 @contextmanager
 def held_pass(served: ServedBoard) -> Iterator[list[str]]:
     """Let a request start a pass, and hold that at its end. Yield what the passes have returned."""
-    advance = clock.serve_pass
+    advance = request_scheduler.serve_pass
     results = []
     is_held = threading.Event()
     may_end = threading.Event()
@@ -39,7 +39,7 @@ def held_pass(served: ServedBoard) -> Iterator[list[str]]:
             may_end.wait(DEADLINE)
         return awaited
 
-    with patch.object(clock, "serve_pass", holding), ThreadPoolExecutor(1) as pool:
+    with patch.object(request_scheduler, "serve_pass", holding), ThreadPoolExecutor(1) as pool:
         request = pool.submit(served.visitor("voter-a").get, "voter")
         try:
             assert is_held.wait(DEADLINE)
@@ -88,12 +88,12 @@ def test_reads_start_no_pass_during_the_pause_but_a_post_does(served, monkeypatc
     monkeypatch.setattr(background_passes, "_PAUSE_SECONDS", float("inf"))
     monkeypatch.setattr(background_passes, "_MAX_PAUSE_SECONDS", float("inf"))
     served.set_time(CLOSES)
-    monkeypatch.setattr(clock, "serve_pass", Mock(wraps=clock.serve_pass))
+    monkeypatch.setattr(request_scheduler, "serve_pass", Mock(wraps=request_scheduler.serve_pass))
     served.visitor().get("election")
     served.state()
-    assert clock.serve_pass.call_count == 1
+    assert request_scheduler.serve_pass.call_count == 1
     served.post("chair", served.files_of("chair", CLOSES))
-    assert clock.serve_pass.call_count == 2
+    assert request_scheduler.serve_pass.call_count == 2
 
 
 def test_failing_pass_is_logged_once_without_its_text_and_alerts_the_trustees(
@@ -101,13 +101,15 @@ def test_failing_pass_is_logged_once_without_its_text_and_alerts_the_trustees(
 ) -> None:
     before = served.state()
     monkeypatch.setattr(
-        clock, "serve_pass", Mock(wraps=clock.serve_pass, side_effect=ConnectionError("voter-a"))
+        request_scheduler,
+        "serve_pass",
+        Mock(wraps=request_scheduler.serve_pass, side_effect=ConnectionError("voter-a")),
     )
     assert served.visitor("voter-a").post("ballot", content=served.vote.encrypt("voter-a")).status_code == 200
     failing = served.state()
     assert len(failing["alerts"]) == 1
     assert failing["revision"] != before["revision"]
-    assert clock.serve_pass.call_count == 2
+    assert request_scheduler.serve_pass.call_count == 2
     assert caplog.messages == ["The board could not advance: ConnectionError"]
-    clock.serve_pass.side_effect = None
+    request_scheduler.serve_pass.side_effect = None
     assert served.state()["alerts"] == []

@@ -36,7 +36,7 @@ def serve_pass(board: Board) -> Outcome:
     return run_pass(context_of(board), Pass(int(system_clock()), "request"))
 
 
-class RequestClock:
+class RequestScheduler:
     """One process's passes over a board that it serves.
 
     Attributes:
@@ -49,7 +49,7 @@ class RequestClock:
         self._passes = BackgroundPasses()
         self.awaited = ""
         self.failure = ""
-        reset_after_fork(self, RequestClock._reset)
+        reset_after_fork(self, RequestScheduler._reset)
 
     def _reset(self) -> None:
         self._lock = threading.Lock()
@@ -103,11 +103,11 @@ class RequestClock:
                 self._has_ended.set()
 
 
-_CLOCKS: Final[WeakKeyDictionary[Board, RequestClock]] = WeakKeyDictionary()
+_SCHEDULERS: Final[WeakKeyDictionary[Board, RequestScheduler]] = WeakKeyDictionary()
 
 
-def clock_of(board: Board) -> RequestClock:
-    """Return the clock that all of a board's applications share in this process."""
-    clock = _CLOCKS.setdefault(board, RequestClock())
-    clock.keep_ticking(board)
-    return clock
+def scheduler_of(board: Board) -> RequestScheduler:
+    """Return the scheduler that all of a board's applications share in this process."""
+    scheduler = _SCHEDULERS.setdefault(board, RequestScheduler())
+    scheduler.keep_ticking(board)
+    return scheduler

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The clock that keeps a host's votes safe: its jobs, their locks, and what becomes of one that fails or hangs.
+"""The scheduler that keeps a host's votes safe: its jobs, their locks, and what becomes of one that fails or hangs.
 
 Spec: RMT-18, BOX-9
 """
@@ -52,7 +52,7 @@ JOBS: Final[tuple[type[Job], ...]] = (
 _HUNG: Final = Phrase("A task has not finished in time. A disk, a database or a process may be hanging.")
 
 
-class VoteClock(job_runner.JobRunner):
+class VoteScheduler(job_runner.JobRunner):
     """Runs the jobs of all votes: under `tick` in this thread, and under `start_due` each in its own.
 
     Attributes:

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Each of the clock's jobs is needed, and none forks the log or loses a message when its worker dies or is deposed."""
+"""Each of the scheduler's jobs is needed, and none forks the log or loses a message when its worker dies or is deposed."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ from evote import RecordFolder
 from evote.office import Exchange
 from evote.standby import SharedFolder
 from evote.storage.election.ballot_lookup import check_reference_in
-from evote.web._hosting import clock
+from evote.web._hosting import vote_scheduler
 from evote.web._hosting.jobs.job import JobRun
 from hosting import faults
 from hosting.drivers.host import CLEO, DAN, MINUTE, PUBLISHES, Host, Refused
@@ -73,8 +73,8 @@ def lost_machine_is_restored(host: Host) -> None:
 def long_step_causes_no_gap(host: Host) -> None:
     with mock.patch("evote._core.protocol.gaps._MODES", ("REAL", "TEST")):
         host.wait(MINUTE)
-        with mock.patch.dict(host.clock.jobs):
-            del host.clock.jobs["advance"]  # as if it were still running
+        with mock.patch.dict(host.scheduler.jobs):
+            del host.scheduler.jobs["advance"]  # as if it were still running
             host.wait(30 * MINUTE, ticks=3)
         assert all(alert.kind != "gap" for alert in host.exchange().status().alerts), "There is a gap."
     (host.folder() / "private/time-note.json").unlink()  # a test election has none
@@ -94,7 +94,7 @@ DUTIES = {
 
 
 def test_every_job_has_a_case() -> None:
-    assert {job.name for job in clock.JOBS} == set(DUTIES)
+    assert {job.name for job in vote_scheduler.JOBS} == set(DUTIES)
 
 
 @setups("embedded-sqlite-server", only="sqlite-server")
@@ -121,11 +121,12 @@ class DyingWorkers:
         self._die(next(self._writes))
         self._die(next(self._writes))
         with ThreadPoolExecutor(2) as workers:
-            for ticked in [workers.submit(one.tick) for one in (self._host.clock, self._host.new_clock())]:
+            schedulers = (self._host.scheduler, self._host.new_scheduler())
+            for ticked in [workers.submit(one.tick) for one in schedulers]:
                 ticked.result()
 
     def _die(self, write: int) -> None:
-        doomed, dying = self._host.new_clock(), SimulatedDying(write, "")
+        doomed, dying = self._host.new_scheduler(), SimulatedDying(write, "")
         job, run_job = doomed.jobs[self._job], doomed.jobs[self._job].run
 
         def run_and_die(run: JobRun) -> float:
