@@ -478,9 +478,7 @@ def optional(kind: str) -> set[str]:
     own["ratio"] = {"strict", "minimum"}
     own["filled"] = {"substitutes", "by_bonus"}
     earlier = OPTIONAL | OPTIONAL_4 | OPTIONAL_5 | OPTIONAL_6 | OPTIONAL_7
-    own["contest"] = own["decision:seats"] = (
-        earlier | OPTIONAL_8
-    )  # a group of trustees must have its threshold
+    own["contest"] = own["decision:seats"] = earlier | OPTIONAL_8  # a group of trustees must have its threshold
     return own.get(kind, earlier)
 
 
