@@ -34,6 +34,13 @@ def test_unknown_question_id_error_lists_valid_questions() -> None:
         Choice.answers({"acord": "yes"}).answers_to(contest)
 
 
+def test_unhashable_question_id_is_refused_as_unknown() -> None:
+    contest = QuestionContest.of_questions("Meeting", [Question.of_motion("Accord")])
+    [(name, answer)] = Choice.answers({"accord": "yes"}).given
+    with pytest.raises(ParameterError, match="has no question"):
+        Choice("", given=(([name], answer),)).answers_to(contest)
+
+
 @pytest.mark.parametrize("value", [66, Fraction(3, 2), -1])
 def test_majority_or_quorum_outside_zero_to_one_is_rejected(value) -> None:
     for name in ("majority", "quorum"):

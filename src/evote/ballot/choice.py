@@ -108,7 +108,6 @@ class Choice:
         # A choice that names no question answers the first. Only a blank vote answers all.
         answered = ids if self.id == "blank" else ids[:1]
         given = self.given or [(name, _as_answer(self)) for name in answered]
-        answers = dict(given)
 
         # QST-8. Every question of the contest is answered once, and no other.
         if unknown := [name for name, _ in given if name not in ids]:
@@ -119,6 +118,7 @@ class Choice:
                 ids=", ".join(ids),
                 check="QST-8",
             )
+        answers = dict(given)
         if missing := [name for name in ids if name not in answers]:
             raise ParameterError(
                 "{contest}: there is no answer to {ids}.",
