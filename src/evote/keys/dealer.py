@@ -127,7 +127,7 @@ def deal_from_primes(plan: Election, p: mpz, q: mpz) -> Deal:
         ),
     )
 
-    # KEY-P6. Check the record as any auditor will (MOD, KEY-6).
+    # KEY-P6. Check the record as any auditor will (MOD, KEY-6). KEY-5 is left to `open_key_share`.
     verify_key_record(record, plan)
     return Deal(record, secrets)
 

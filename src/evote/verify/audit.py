@@ -269,7 +269,7 @@ def _run_steps(
     if not _audit_manifest(report, election):
         return None
 
-    # 3. The key is well formed, and was dealt according to the policy. No proof can be checked under another key.
+    # 3. The key is well formed, and was dealt according to the policy. No proof can be checked under an invalid key.
     if not _audit_key(report, state):
         return None
 
