@@ -149,8 +149,8 @@ def _commit_step(connection: psycopg.Connection) -> str:
     database = connection.info.dbname.rpartition("_")[2]
     if database == "files":  # its other transactions only read
         return _this.change if _this.is_committing else ""
-    frame = sys._getframe()
-    while "/evote/box/" not in frame.f_code.co_filename or frame.f_code.co_name.strip("_") in (
+    frame, box = sys._getframe(), str(Path(casting.__file__).parent)
+    while not frame.f_code.co_filename.startswith(box) or frame.f_code.co_name.strip("_") in (
         "commit",
         "transaction",
         "write",
