@@ -14,7 +14,15 @@ from pathlib import Path
 from random import Random
 
 HERE = Path(__file__).parent
-ARITHMETIC = [f"evote._core.crypto.{name}" for name in ("fixed_base", "multi_power", "primes", "residues")]
+ARITHMETIC = [
+    f"evote._core.crypto.{name}"
+    for name in (
+        "fixed_base_exponentiation",
+        "multi_exponentiation",
+        "safe_prime_generation",
+        "modular_multiplication",
+    )
+]
 """Long loops without decisions about input: to watch them tells nothing and takes most of the time."""
 sys.path[:0] = [str(HERE.parent), str(HERE.parents[1] / "src")]
 
