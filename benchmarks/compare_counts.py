@@ -30,14 +30,20 @@ from typing import TYPE_CHECKING
 import psutil
 
 from evote import BallotBox, Choice, KeyPolicy, Office, Trustee, encrypt_ballot, verify_record
-from evote._core.manifest.hospital_election_drafts import replay_2024
 from evote.ballot import base_table
 from evote.manifest import Contest, Timetable, toy_draft
 from evote.office import prepare_duty
 from evote.office.remote.snapshot import RemoteDuty
-from evote.testing.demo.scripted_bureau import QUORUM
-from evote.testing.demo.synthetic_voters import plan_2024
 from evote.web import Elections
+
+try:
+    from evote._core.manifest.hospital_election_drafts import replay_2024
+    from evote.testing.demo.scripted_bureau import QUORUM
+    from evote.testing.demo.synthetic_voters import plan_2024
+except ImportError:  # the other checkout has no `_core`
+    from evote.demo.scripted_bureau import QUORUM
+    from evote.demo.synthetic_voters import plan_2024
+    from evote.manifest.hospital_election_drafts import replay_2024
 
 if TYPE_CHECKING:
     from benchmarks.trustees_on_disk import TrusteesOnDisk

@@ -43,10 +43,11 @@ HEADINGS = (
 
 READING = """
 import pathlib, sys, time
-from evote._core.manifest.templates import QUESTION_TEMPLATES
+from evote.manifest import Contest, toy_draft
 from evote.notices import collect_notices
 from evote.office import read_roll
-draft, data = QUESTION_TEMPLATES["board"](2_000_000_000), pathlib.Path(sys.argv[1]).read_bytes()
+draft = toy_draft(Contest.of_lists("Council", {"Blue": ["Ann"], "Green": ["Bob"]}, seats=1))
+data = pathlib.Path(sys.argv[1]).read_bytes()
 start = time.process_time()
 with collect_notices():
     read_roll(data, draft)

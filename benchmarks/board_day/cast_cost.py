@@ -28,7 +28,8 @@ def serve(checkout: Path) -> None:
     if not Path(inspect.getfile(SqlBoard)).is_relative_to(checkout):
         sys.exit(f"{checkout} is no checkout of evote.")
     with suppress(ImportError):  # so that a toy key pays for every guard of a real vote
-        import_module("evote._core.protocol.gaps")._MODES = ("REAL", "TEST")  # noqa: SLF001
+        rules = inspect.getmodule(import_module("evote.board.gaps").applies_to)
+        rules._MODES = ("REAL", "TEST")  # noqa: SLF001
     draft = toy_draft(Contest.of_lists("Council", {"Blue": ["Ann"], "Green": ["Bob"]}, seats=1))
     opens = int(time.time()) - 60
     draft = draft.replace(

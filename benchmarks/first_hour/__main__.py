@@ -9,6 +9,7 @@ python -m benchmarks.first_hour --voters 300 --seconds 60 --standby --against . 
 
 In the last run a worker is killed when a third have voted, and the database restarts at two thirds.
 With --against, both checkouts run at once and without failures, and the ratio of their processor times is printed.
+The ballots are made with private modules, so the other checkout must have `evote._core` too.
 
 Each voter starts with an empty cache, and makes the requests of the real pages in turn. Typing and choosing take 11
 seconds. With --standby, Patroni and etcd are left out, since their work does not depend on the voters.

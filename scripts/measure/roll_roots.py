@@ -29,9 +29,10 @@ PAIRS, MAX_RATIO = 3, 0.5
 # No public call computes the roots alone, so this program uses whichever function a checkout's closing calls.
 # That is why it is not among the benchmarks, which use only public names.
 ROOTS = """
-import pathlib, sys, time
-from evote.office.box import vote_opening_and_closing as acts
+import importlib, pathlib, sys, time
+from evote import BallotBox
 
+acts = importlib.import_module("..vote_opening_and_closing", BallotBox.__module__)
 with acts.BoxContext.open(pathlib.Path(sys.argv[1])) as context:
     election, start = context.election.id, time.process_time()
     if hasattr(acts, "read_closing_marks"):
