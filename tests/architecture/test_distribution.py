@@ -34,7 +34,14 @@ def test_wheel_omits_catalogue_sources_and_has_the_digest_of_the_clone(
     with zipfile.ZipFile(next(tmp_path.glob("*.whl"))) as wheel:
         catalogues = [Path(name) for name in wheel.namelist() if "/locale/" in name]
         assert {path.suffix for path in catalogues if path.name != "checker.json"} == {".mo"}
-        assert {path.parts[2] for path in catalogues} >= {"de", "es", "fr", "it", "nl", "pt"}
+        assert {path.parts[path.parts.index("locale") + 1] for path in catalogues} >= {
+            "de",
+            "es",
+            "fr",
+            "it",
+            "nl",
+            "pt",
+        }
         wheel.extractall(tmp_path / "installed")
     program = f"import {module} as module; print(module.__file__); print(module.{digest}().hex())"
     printed = subprocess.check_output([sys.executable, "-c", program], cwd=tmp_path / "installed", text=True)

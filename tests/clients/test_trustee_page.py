@@ -511,8 +511,8 @@ def test_minutes_with_another_winner_show_both_outcomes_and_are_signed_without_a
     """RMT-9."""
     honest = outcome_derivation._apply_rule
 
-    def elect_second(*arguments):
-        decided = honest(*arguments)
+    def elect_second(*arguments, **options):
+        decided = honest(*arguments, **options)
         lists = [one.replace(elected=["Second"]) if one.elected else one for one in decided["lists"]]
         return decided | {"lists": lists}
 
