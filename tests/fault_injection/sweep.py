@@ -52,6 +52,7 @@ _FORK_SECONDS = 0.012  # a fork's cost; a point that is reached sooner is cheape
 ACCUSING = re.compile(
     r"(?i)not verified|failed|altered|invalid|damaged|wrong|missing|history|backup|retire|remove |destroy "
 )
+_INSTALLED_FILE = re.compile(r"/(src/evote|clients/js/src)/\S+")
 _RANDOM = re.compile(r"[\w+/=-]{24,}|\b\w{4}-\w{4}-\w{4}\b|\b[0-9a-f]{4,}\b|\d+\.\d+")
 # Work that goes on without a cache, a reminder or the state folder says so.
 _HARMLESS_NOTES = re.compile(
@@ -238,6 +239,7 @@ class Trials:
         """Tell whether a step that could not finish blames somebody, or says more than its one sentence."""
         accusing = set(ACCUSING.findall(result.out)) - set(ACCUSING.findall(self._expected.out))
         said = result.err.replace(": backup", "").replace(" backup.key", "")  # the scenario's own paths
+        said = _INSTALLED_FILE.sub("", said)  # such as web/_hosting/backup/publication.py
         return bool(accusing or ACCUSING.search(said) or result.err.count("evote: ") != 1)
 
     def _judge_second_run(self, fingerprint: int) -> str:
