@@ -61,12 +61,12 @@ def judged(english: None, monkeypatch: pytest.MonkeyPatch):
                 election=election,
                 stage=lambda: stage,
                 agenda=lambda: SimpleNamespace(done=words),
-                connected_voters=lambda: int("voting" in words),
             ),
         )
         monkeypatch.setattr(laptop_status, "running_wizard", lambda _: "running" in words)
         monkeypatch.setattr(laptop_status, "is_published", lambda _: "published" in words)
         ending = Ending("cancelled", "A wrong roll.") if "cancelled" in words else None
+        monkeypatch.setattr(status, "connected_voters", lambda _: int("voting" in words))
         monkeypatch.setattr(status, "ending_of", lambda *_: ending)
         monkeypatch.setattr(status, "is_wholly_suspended", lambda _: False)
         with (
