@@ -293,6 +293,12 @@ def test_spreadsheet_export_of_results_has_human_readable_headings(record) -> No
     assert lines[1].startswith('"Contest one",')
 
 
+def test_lost_minutes_of_an_ended_election_are_a_finding_and_not_an_unfinished_count(record) -> None:
+    (record / paths.minutes_path("one")).unlink()
+    result = run("results", record)
+    assert (result.exit_code, "[DOC-4]" in result.stderr, "[REC-" in result.stderr) == (1, False, True)
+
+
 def test_results_of_invalid_record_are_unverified_and_exit_with_1(record) -> None:
     (record / paths.README).write_bytes(b"")
     result = run("results", record)

@@ -18,7 +18,7 @@ from evote.office.remote_client.http_connection import Answer
 from evote.office.remote_client.key_meeting import KeyMeeting, seat_of
 from evote.office.remote_client.relay_transport import ServerRelay
 from evote.office.remote_client.server_state import RemotePerson
-from support.dkg import absentee, flipped, invited
+from support.dkg import absentee, bureau_of, flipped, invited
 from support.hosted import CODE, TRUSTEES
 from support.remote_in_process import LINK, answering
 from support.seeding import seed_secrets
@@ -301,3 +301,12 @@ def test_damaged_message_opens_the_attempt_and_the_verdict_can_be_read_from_the_
     call["bruno"].terminal.kill()
     call.start("bruno", "ceremony", "open", "--relay", call["bruno"].answers.link)
     assert (call["bruno"].terminal.end(), "No signed message is wrong" in call["bruno"].said) == (0, True)
+
+
+def test_missing_random_value_is_blamed_on_no_participant() -> None:
+    invitation = Invitation.of(bureau_of(3))
+    sides = [NumberComparison(invitation, bytes(32), index) for index in (1, 2, 3)]
+    values = [side.reveal([one.commitment for one in sides]) for side in sides]
+    with pytest.raises(ProtocolError) as caught:
+        sides[1].finish(values[:2])
+    assert (caught.value.check, invitation.name(1) in str(caught.value)) == ("RMT-3", False)

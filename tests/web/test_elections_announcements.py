@@ -66,6 +66,18 @@ def test_each_change_is_told_once_to_those_concerned(tmp_path: Path) -> None:
         assert str(OPENS) not in (vote.office.folder / "private/announced.json").read_text()
 
 
+def test_party_who_may_have_had_a_notice_hears_that_its_change_is_undone(tmp_path: Path) -> None:
+    """A callback that raises after sending leaves the same state as a kill before the delivery is noted."""
+    with hosting(tmp_path) as host:
+        vote = submit(host)
+        assert summary(told_at(tmp_path, START, failing="1")) == ["proxy-recorded 1", "proxy-recorded 2"]
+        vote.office.revoke_proxy("1")
+        assert summary(told_at(tmp_path, START, failing="1")) == ["proxy-revoked 1", "proxy-revoked 2"]
+        vote.office.add_proxy("1", "2")
+        assert summary(told_at(tmp_path, START)) == ["proxy-recorded 1", "proxy-recorded 2"]
+        assert told_at(tmp_path, START) == []
+
+
 @pytest.mark.parametrize("is_upgrade", [False, True])
 def test_new_callback_hears_nothing_old(tmp_path: Path, is_upgrade: bool) -> None:
     with hosting(tmp_path) as host:

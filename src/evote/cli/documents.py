@@ -212,7 +212,7 @@ def results(folder: Path, form: str, out: Path | None, workers: int | None, *, e
     """Verify a record and print its results, for other programs or for a spreadsheet.
 
     In the folder where you counted, the proofs that you verified then are not verified again. Exit status 1 if the
-    record is not verified: the results are still printed, and say so.
+    record is not verified: results that can be read are still printed, and say so.
 
     Example: evote results election --table --out results.csv
     """

@@ -111,7 +111,7 @@ class NumberComparison:
         """Check all participants' untrusted random values against their commitments, and return the nine digits.
 
         Raises:
-            ProtocolError: A value is not the one that was committed to.
+            ProtocolError: A value is missing, or is not the one that was committed to.
             StateError: `reveal` was not called.
         """
         if not self._commitments:
@@ -121,20 +121,19 @@ class NumberComparison:
 
         # RMT-3, step 2. There is one value for each commitment, and it opens that commitment.
         if len(values) != len(self._commitments):
-            raise self._wrong_value_error(sender=1)
+            raise ProtocolError(
+                "The server did not pass on one random value for each participant.", check="RMT-3"
+            )
         for sender, (value, commitment) in enumerate(zip(values, self._commitments, strict=True), 1):
             if len(value) != VALUE_BYTES or commitment_to(self._attempt, sender, value) != commitment:
-                raise self._wrong_value_error(sender)
+                raise ProtocolError(
+                    "The random value of {name} is not the one that was committed to.",
+                    name=self._invitation.name(sender),
+                    check="RMT-3",
+                )
 
         # RMT-3, step 3.
         return authentication_number(self._attempt, values)
-
-    def _wrong_value_error(self, sender: int) -> ProtocolError:
-        return ProtocolError(
-            "The random value of {name} is not the one that was committed to.",
-            name=self._invitation.name(sender),
-            check="RMT-3",
-        )
 
 
 def verify_heard_number(number: str, typed: str) -> None:

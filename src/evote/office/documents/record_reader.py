@@ -45,6 +45,7 @@ from evote.verify.audit import audit_count, run_audit
 from evote.verify.file_inventory import verify_entries
 from evote.verify.log_audit import Progress
 from evote.verify.paper import add_paper_verdict, audit_unlogged_paper
+from evote.verify.report import raise_first_finding
 from evote.verify.tally_checks import read_ties
 
 
@@ -360,6 +361,8 @@ def read_record(path: Location, report: Report) -> RecordContents:
     if missing := [contest.id for contest in contests if not counted.has(paths.minutes_path(contest.id))]:
         if folder.is_cancelled():
             raise StateError(CANCELLED, check="DOC-4")
+        if folder.has(paths.END):  # the count is finished, so the file has been lost
+            raise_first_finding(report)
         raise StateError(
             "There are no minutes for {contest} yet; they are produced when the count is finished: evote tally finish",
             contest=missing[0],

@@ -33,6 +33,9 @@ class _Entry(NamedTuple):
     is_event: bool = False
 
 
+_OFFERED: Final = _Entry(is_event=True)
+
+
 def _entries_from(rows: Mapping[str, Any]) -> dict[str, _Entry]:
     return {
         key: _Entry(int(endings), bool(is_told), float(time), bool(is_event))
@@ -111,10 +114,22 @@ class StoredDeliveries(ABC):
         """Return the keys of the messages that have been delivered."""
         return {key for key, entry in self._entries.items() if entry.is_told}
 
+    def unconfirmed_keys(self) -> set[str]:
+        """Return the keys of the events that were offered, and may or may not have been delivered."""
+        return {key for key, entry in self._entries.items() if entry == _OFFERED}
+
     def id_of(self, message: Message) -> str:
         """Return an id that lasts until the message is delivered and its state has ended."""
         endings = self._entries.get(message.key, _Entry()).endings
         return hashlib.sha256(f"{self._salt} {endings} {message.key}".encode()).hexdigest()[:32]
+
+    def note_offer(self, key: str) -> None:
+        """Remember that an event is about to be offered, since a crash can come between its delivery and `note`."""
+        if self._may_have_changed():
+            self.load()
+        if key not in self._entries:
+            self._entries[key] = self._unsaved[key] = _OFFERED
+            self._save_one(key)
 
     def note(self, message: Message, now: float) -> None:
         """Remember that a message has been delivered, unless the callback has given the name to a new vote."""

@@ -37,6 +37,7 @@ from evote.web.elections.host import EmbeddedHost
 from evote.web.elections.site_settings import SiteSettings
 
 _FILE: Final = "announced.json"
+_PROXY: Final = "proxy "  # begins the key of a notice of a proxy
 
 
 class AnnounceJob(NotifyJob):
@@ -81,9 +82,15 @@ class AnnounceJob(NotifyJob):
             deliveries.begin(dict.fromkeys(keys, 0), keys)
         return math.inf
 
+    def _offer(self, folder: Path, message: Message, message_id: str) -> bool:
+        if message.key.startswith(_PROXY):
+            self._deliveries[folder].note_offer(message.key)
+        return super()._offer(folder, message, message_id)
+
     def _about_proxies(self, served: ServedElection, deliveries: Deliveries) -> Iterator[Message]:
         if served.is_finished:
             return
+        _settle_undone_notices(served, deliveries)
         keys = _ProxyKeys(served, deliveries)
         if not (changes := proxy_changes(served, keys.announced())):
             return
@@ -97,6 +104,16 @@ class AnnounceJob(NotifyJob):
                 yield voter_message(
                     self._settings, served.folder.name, keys.next_key(party), kind, text, (party.voter,)
                 )
+
+
+def _settle_undone_notices(served: ServedElection, deliveries: Deliveries) -> None:
+    """Count an unconfirmed notice as told if its change has been undone, so that the party hears of that too."""
+    if not (unconfirmed := deliveries.unconfirmed_keys()):
+        return
+    keys = _ProxyKeys(served, deliveries)
+    still_due = set(map(keys.next_key, proxy_parties(served) ^ keys.announced()))
+    if undone := unconfirmed - still_due:
+        deliveries.begin(dict.fromkeys(undone, 0), undone)
 
 
 def voters_locale(settings: SiteSettings) -> AbstractContextManager[object]:
@@ -160,7 +177,7 @@ class _ProxyKeys:
 
     def __init__(self, served: ServedElection, deliveries: Deliveries) -> None:
         self._served = served
-        keys = (key.split() for key in deliveries.told_keys() if key.startswith("proxy "))
+        keys = (key.split() for key in deliveries.told_keys() if key.startswith(_PROXY))
         self._counts = Counter(tuple(words[1:-1]) for words in keys)
         self._off_the_roll: set[str] = set()
 
@@ -177,7 +194,7 @@ class _ProxyKeys:
     def next_key(self, party: ProxyParty) -> str:
         """Return the key of the next message to a party."""
         digests = tuple(map(self._digest, party))
-        return f"proxy {' '.join(digests)} {self._counts[digests]}"
+        return f"{_PROXY}{' '.join(digests)} {self._counts[digests]}"
 
     def _digest(self, voter: str) -> str:
         return voter if voter in self._off_the_roll else self._served.derive_secret("announced", voter)[:16]
