@@ -48,7 +48,7 @@ def closed(at, terminal, tmp_path: Path) -> BaseTerminal:
 
 
 def give_no_receipts(person: BaseTerminal) -> None:
-    person.answer("just press Enter.", "")
+    person.answer("just press Enter. >", "")
 
 
 def test_one_entry_closes_and_decrypts_and_the_minutes_need_another(closed, tmp_path) -> None:
@@ -92,7 +92,7 @@ def meet_a_failure(person: BaseTerminal, place: Path) -> None:
 
 
 def press_control_c(person: BaseTerminal, _: Path) -> None:
-    person.see("just press Enter.")
+    person.see("just press Enter. >")
     person.press_control_c()
     assert person.end() == 1
 

@@ -54,7 +54,7 @@ def test_tally_wizard_reaches_verified_result_despite_mistakes_and_kill(start, a
         person.see("Signed by")
     person.see("3 ballots, 3 attendance marks")
     person.see("Fingerprint of the ballot box")
-    person.answer("just press Enter.", "")
+    person.answer("just press Enter. >", "")
     person.answer("Lucie Fontaine, your share is still open. Do you wish to decrypt", "no")
     come(person, folder, "moreau", "Philippe Moreau", "not the code")
     person.see("[KEY-9]")
@@ -87,7 +87,7 @@ def test_tally_wizard_reaches_verified_result_despite_mistakes_and_kill(start, a
     assert person.see("Step 1 of", "Step 2 of") == "Step 2 of"
     was_killed_in_time = person.see("Step 3 of", "Step 4 of") == "Step 3 of"
     if was_killed_in_time:
-        person.answer("just press Enter.", "")
+        person.answer("just press Enter. >", "")
         person.choose("Trustees work at this machine")
         person.answer("to use this one? (yes/no)", "yes")
         come(person, folder, "garnier", "Paul Garnier")
@@ -153,7 +153,7 @@ def test_receipts_are_asked_for_before_anybody_is_offered_to_decrypt(start, at, 
 
 def test_tally_wizard_warns_once_when_no_quorum_is_left(start, at, tmp_path) -> None:
     person = start(at("closed"), tmp_path / "state")
-    person.answer("just press Enter.", "")
+    person.answer("just press Enter. >", "")
     for name, said in (
         ("Claire Petit", "Can act instead: Philippe Moreau, Samir Roux, Lucie Fontaine."),
         ("Samir Roux", "Can act instead: Philippe Moreau, Lucie Fontaine."),
@@ -174,7 +174,7 @@ def test_tally_wizard_warns_once_when_no_quorum_is_left(start, at, tmp_path) -> 
 def test_wizard_creates_missing_usb_drive_folder_only_after_confirmation(start, at, tmp_path) -> None:
     folder, stick = at("closed"), tmp_path / "stick"
     person = start(folder, tmp_path / "state")
-    person.answer("just press Enter.", "")
+    person.answer("just press Enter. >", "")
     person.choose("on a spare USB stick")
     person.choose("Back")
     person.choose("on a spare USB stick")
@@ -205,7 +205,7 @@ def test_wizard_discards_input_typed_while_busy(start, at, tmp_path) -> None:
     person = start(at("closed"), tmp_path / "state", program=("-c", program))
     person.see("Step 2 of")
     person.type("a code, typed too early")
-    person.answer("just press Enter.", "")
+    person.answer("just press Enter. >", "")
     person.choose("Later")
     assert person.end() == 1
     assert person.echoes
@@ -227,7 +227,7 @@ def test_wizard_restores_terminal_echo_on_interrupt_or_quit(start, at, tmp_path,
 
 def test_activation_code_typed_at_menu_is_masked_and_ignored(start, at, tmp_path) -> None:
     person = start(at("closed"), tmp_path / "state")
-    person.answer("just press Enter.", "")
+    person.answer("just press Enter. >", "")
     for typed in ("hidden words", "0", "99"):
         person.answer("Your choice (number):", typed)
         person.see("Type a number from 1 to")

@@ -11,7 +11,7 @@ from support.terminal import BaseTerminal
 
 _MENU, _YES_OR_NO, _PATH = "Your choice (number):", "(yes/no)", "(0 = back)"
 _HIDDEN, _WORDS, _AGAIN, _NAMES = "(hidden):", "may be empty):", "Type it again:", "separated by commas):"
-_RECEIPTS = "with none, just press Enter."
+_RECEIPTS = "with none, just press Enter. >"  # what is typed before the prompt is discarded
 _DONE = "Done: "
 _USUAL = (
     "Each participant types secret words",
