@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Among how many voters a ballot hides: one in k, k counted by contest and publication, at the sizes of June 2024.
 
-python -m benchmarks.anonymity            # writes the table of docs/explanation/security.md anew
+python -m benchmarks.anonymity            # writes the table of proofs/security.md anew
 """
 
 from __future__ import annotations
@@ -14,7 +14,7 @@ from benchmarks.report import markdown_table, write_page
 
 from evote._core.manifest.sample_election_figures import apportion, turnout_2024
 
-PAGE = Path(__file__).resolve().parent.parent / "docs" / "explanation" / "security.md"
+PAGE = Path(__file__).resolve().parent.parent / "proofs" / "security.md"
 SLOTS = 8  # the vote of 2024 lasted eight days: one publication a day, the last one at closing
 PROFILES: Mapping[str, Sequence[int]] = {
     "at closing only": (1,),

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Measure everything and update docs/explanation/measurements.md.
+"""Measure everything and update docs/measurements.md.
 
 python -m benchmarks.report             # several minutes on one core
 python -m benchmarks.report --quick     # smaller batches, fewer rounds; prints and leaves the page alone
@@ -34,7 +34,7 @@ from benchmarks.crypto_timings import (
 
 from evote.testing.demo.crypto_benchmarks import TimingComparison, machine
 
-PAGE = Path(__file__).resolve().parent.parent / "docs" / "explanation" / "measurements.md"
+PAGE = Path(__file__).resolve().parent.parent / "docs" / "measurements.md"
 _SIZES = ("evote-3072", "evote-2048")
 
 

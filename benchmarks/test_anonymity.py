@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The table of docs/explanation/security.md is what the sizes of 2024 give."""
+"""The table of proofs/security.md is what the sizes of 2024 give."""
 
 from __future__ import annotations
 

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A voter's device: sign in to the club's demo, cast a ballot, check its receipt; docs/how-to/own-screens.md."""
+"""A voter's device: sign in to the club's demo, cast a ballot, check its receipt; docs/front-end.md."""
 
 from argparse import ArgumentParser
 from dataclasses import replace

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Open a toy vote in a new folder, and print its id. The key protects nothing; docs/how-to/own-screens.md."""
+"""Open a toy vote in a new folder, and print its id. The key protects nothing; docs/front-end.md."""
 
 from argparse import ArgumentParser
 from secrets import token_urlsafe

@@ -1,5 +1,5 @@
 (* SPDX-License-Identifier: GPL-3.0-or-later *)
-(** The rules of docs/spec, as functions that run, and the notions in which Theorems.v speaks of them.
+(** The rules of spec, as functions that run, and the notions in which Theorems.v speaks of them.
     Extracted, they are the count checker. Its caller supplies b, the questions and all ballots of one group of units, runs
     [key_ok], [ballots_ok] and [count_ok], and compares the published counts with every digit of the openings (RES-2).
     PAR-1 and MOD must be checked elsewhere: without MOD, a count that passes can be wrong.

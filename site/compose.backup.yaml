@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-# Adds scheduled backups to compose.yaml: see docs/how-to/backup.md.
+# Adds scheduled backups to compose.yaml: see docs/backup.md.
 # Both are folders of the host that belong to user 10001. Named volumes would be lost with the site's own.
 services:
   site:

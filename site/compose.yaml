@@ -11,7 +11,7 @@ services:
     environment:
       # Only Caddy can reach the site, which publishes no port; and Caddy does not pass on what clients say of themselves.
       FORWARDED_ALLOW_IPS: "*"
-      # Needed for real votes whose key the server holds: see docs/how-to/server.md. It must stay out of the volume.
+      # Needed for real votes whose key the server holds: see docs/server.md. It must stay out of the volume.
       EVOTE_KEY: ${EVOTE_KEY:-}
     volumes:
       - site:/site

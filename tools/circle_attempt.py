@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Play one honest attempt of docs/spec/circle.md, written from the specification alone, and compare it with the
+"""Play one honest attempt of spec/circle.md, written from the specification alone, and compare it with the
 test vectors. It looks for no lies and keeps nothing secret.
 Usage: python tools/circle_attempt.py tests/vectors/circles.json
 """

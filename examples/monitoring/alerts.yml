@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-# Prometheus alert rules for the voting site: see docs/how-to/monitoring.md.
+# Prometheus alert rules for the voting site: see docs/monitoring.md.
 groups:
   - name: evote
     rules:

@@ -2,7 +2,7 @@
 """An honest trustee: what their tool remembers, and the rules by which it refuses a request.
 
 Each rule is a function that tells whether it lets the duty go on. The checks that they cite are those of
-docs/spec/duties.md. The record itself has been verified by then: `logs.py` makes only valid logs.
+spec/duties.md. The record itself has been verified by then: `logs.py` makes only valid logs.
 """
 
 from __future__ import annotations

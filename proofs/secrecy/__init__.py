@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The simulator of the proof that votes stay secret. Read it beside `docs/explanation/protocol.md`.
+"""The simulator of the proof that votes stay secret. Read it beside `proofs/paper.md`.
 
 game.py          the moves of the game, and which coalitions are covered
 reduction.py     the whole game, played from n and y alone; begin here
@@ -12,7 +12,7 @@ verification.py  the library's verifier, on all that was simulated
 adversary.py     a scripted adversary
 residuosity.py   challenges (n, y); the only one of these files that has the factors
 
-A key that the trustees make together has its own proof, in `docs/explanation/circle-secrecy.md`.
+A key that the trustees make together has its own proof, in `proofs/circle-secrecy.md`.
 
 circle.py         step C: the honest participants, and the planted modulus; begin here
 circle_rounds.py  steps D and E: their messages for that modulus

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Step C of the circle's proof: play every honest participant, and plant a modulus whose factors are unknown.
 
-Read it beside `docs/explanation/circle-secrecy.md`. It plays one attempt, in which everybody gets the same messages
+Read it beside `proofs/circle-secrecy.md`. It plays one attempt, in which everybody gets the same messages
 and every message has the right form. Signatures, and so step A, are left out.
 """
 

@@ -37,7 +37,7 @@ INTRODUCTION = """# Python reference
 
 Start from [the five packages](#the-five-packages).
 Most programs need only the {count} names of the [main API](#the-main-api);
-the [tutorial](../tutorial/python.md) and the examples import no others.
+the [tutorial](../python.md) and the examples import no others.
 Then come [the other public names](#other-names-by-module), which the guides need.
 A name that is not on this page may change in any release; `evote.__version__` tells which one is installed."""
 FULL_ENTRIES = """`help()` describes each name. So does the manual that `./scripts/site.sh` builds,
@@ -50,7 +50,7 @@ CONVENTIONS = """### Conventions
 Published objects, such as a `Draft` or a `Contest`, are frozen: build one with `make(field=…)` and derive another with
 `replace(field=…)`. Whole documents also have `to_bytes()`, `from_bytes()` and `digest()`.
 A report or verdict is true only on success (ANS-2).
-Ids such as BOX-7 are rules of the [specification](../spec/README.md); an error carries its rule in `check`."""
+Ids such as BOX-7 are rules of the [specification](../../spec/README.md); an error carries its rule in `check`."""
 COMMANDS = """# Commands
 
 `evote COMMAND --help` describes a command and its options. Add `--lang fr` to any command for French."""

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The lists of files on the reviewer's page, with their sizes. The manual's build adds them from review.toml.
 
-python scripts/make/review.py    print docs/review.md with its lists
+python scripts/make/review.py    print proofs/README.md with its lists
 """
 
 from __future__ import annotations
@@ -13,7 +13,7 @@ from pathlib import Path
 from typing import Any
 
 ROOT = Path(__file__).parents[2]
-PAGE = ROOT / "docs" / "review.md"
+PAGE = ROOT / "proofs" / "README.md"
 LISTS = tomllib.loads(Path(__file__).with_suffix(".toml").read_text(encoding="utf-8"))
 MARKER = re.compile(r"^<!-- files: (?P<name>[\w-]+) -->$", re.MULTILINE)
 VENDORED = {"vendor", "qr.js"}

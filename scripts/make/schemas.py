@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """JSON Schemas (draft 2020-12) of the documents of `evote/1`, from the classes that read them.
 
-python scripts/make/schemas.py            write docs/spec/schemas anew
+python scripts/make/schemas.py            write spec/schemas anew
 python scripts/make/schemas.py --check    write nothing; exit with 1 if a file would change
 """
 
@@ -36,7 +36,7 @@ from evote._core.record.paper import PaperAct
 from evote.keys.dkg.session_parameters import AbsentTrusteeKeys, Invitation
 from evote.manifest import Draft, Manifest
 
-FOLDER = Path(__file__).parents[2] / "docs" / "spec" / "schemas"
+FOLDER = Path(__file__).parents[2] / "spec" / "schemas"
 DIALECT = "https://json-schema.org/draft/2020-12/schema"
 DOCUMENTS: tuple[type[Document], ...] = (
     # files of a record

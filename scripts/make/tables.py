@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The manual's tables of what the code holds: the regimes, the review's findings and the stages.
 
-python scripts/make/tables.py    rewrite what stands between `<!-- table: NAME -->` and `<!-- end -->` in docs/
+python scripts/make/tables.py    rewrite what stands between `<!-- table: NAME -->` and `<!-- end -->`
 
 A table of `BUILT_TABLES` is not committed. The manual's build puts it in the place of `<!-- built: NAME -->`.
 """
@@ -18,7 +18,7 @@ from evote._core.manifest.regime import REGIMES, Regime
 from evote.office.lifecycle import PROJECTIONS, ElectionStage
 from evote.office.review.checks import CHECKS
 
-DOCS = Path(__file__).parents[2] / "docs"
+ROOT = Path(__file__).parents[2]
 BLOCK = re.compile(r"<!-- table: (?P<name>[\w-]+) -->\n.*?<!-- end -->", re.DOTALL)
 BUILT_MARK = re.compile(r"<!-- built: (?P<name>[\w-]+) -->")
 RULES = [field.name for field in fields(Regime) if field.name not in ("name", "advises_own_copy")]
@@ -94,9 +94,14 @@ def block(name: str) -> str:
     return f"<!-- table: {name} -->\n\n{markdown(TABLES[name]())}\n\n<!-- end -->"
 
 
-def add_built_tables(docs: Path) -> None:
+def pages(root: Path) -> list[Path]:
+    """Return the pages of the manual and of the specification."""
+    return [*root.glob("docs/**/*.md"), *root.glob("spec/*.md")]
+
+
+def add_built_tables(root: Path) -> None:
     """Write the tables that are not committed into a copy of the manual's pages."""
-    for page in docs.rglob("*.md"):
+    for page in pages(root):
         text = page.read_text(encoding="utf-8")
         built = BUILT_MARK.sub(lambda found: markdown(BUILT_TABLES[found["name"]]()), text)
         if built != text:
@@ -105,7 +110,7 @@ def add_built_tables(docs: Path) -> None:
 
 def main() -> None:
     """Rewrite the pages whose tables are out of date."""
-    for page in DOCS.rglob("*.md"):
+    for page in pages(ROOT):
         text = page.read_text(encoding="utf-8")
         updated = BLOCK.sub(lambda found: block(found["name"]), text)
         if updated != text:

@@ -50,20 +50,20 @@ def rewrite(page: Path, change: Callable[[str], str]) -> None:
     page.write_text(change(page.read_text(encoding="utf-8")), encoding="utf-8")
 
 
-def add_generated_pages(docs: Path) -> None:
+def add_generated_pages(copy: Path) -> None:
     """Add what is not committed: the full reference, the modules of each check, and the built tables and lists."""
     for name, text in generator("reference")["full_pages"]().items():
-        page = docs / "reference" / name
+        page = copy / "docs" / "reference" / name
         page.parent.mkdir(exist_ok=True)
         page.write_text(text, encoding="utf-8")
-    rewrite(docs / "spec" / "checks.md", with_modules)
-    rewrite(docs / "review.md", generator("review")["with_lists"])
-    generator("tables")["add_built_tables"](docs)
+    rewrite(copy / "spec" / "checks.md", with_modules)
+    rewrite(copy / "proofs" / "README.md", generator("review")["with_lists"])
+    generator("tables")["add_built_tables"](copy)
 
 
 def with_pdf_link(page: str) -> str:
     """Put a link to the paper's PDF below the title of its page, in HTML, since Sphinx does not know that file."""
-    link = '<p><a href="../../paper.pdf">This paper as a PDF</a></p>'
+    link = '<p><a href="../paper.pdf">This paper as a PDF</a></p>'
     return re.sub(r"(?m)^# .*\n", rf"\g<0>\n{link}\n\n", page, count=1)
 
 
@@ -72,8 +72,8 @@ def build(manual: Path) -> None:
     with tempfile.TemporaryDirectory() as work:
         copy = Path(work, "sources").resolve()
         copy_sources(copy)
-        add_generated_pages(copy / "docs")
-        rewrite(copy / "docs" / "explanation" / "protocol.md", with_pdf_link)
+        add_generated_pages(copy)
+        rewrite(copy / "proofs" / "paper.md", with_pdf_link)
         sphinx = [sys.executable, "-m", "sphinx", "-q", "-W", "--keep-going", "-c", "scripts/site"]
         command = [*sphinx, "-d", Path(work, "doctrees"), ".", manual]
         done = subprocess.run(command, cwd=copy, stderr=subprocess.PIPE, text=True, check=False)

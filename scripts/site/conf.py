@@ -18,7 +18,8 @@ root_doc = "README"
 include_patterns = [
     "*.md",
     "docs/**.md",
-    "proofs/acts/README.md",
+    "spec/*.md",
+    "proofs/**.md",
     "tests/README.md",
     "tests/*/README.md",
     "clients/*/README.md",

@@ -14,7 +14,7 @@ from typing import Final
 ROOT: Final = Path(__file__).parents[2]
 INDEX: Final = "docs/README"
 FOLDER_INDEXES: Final = {
-    "docs/spec/README": "docs/spec/",
+    "spec/README": "spec/",
     "docs/adr/README": "docs/adr/",
     "docs/compliance/README": "docs/compliance/",
     "docs/reference/python": "docs/reference/python/",

@@ -25,9 +25,9 @@ _catalogued: Final[dict[str, str]] = {}
 def find_definitions(app: Sphinx, page: nodes.document) -> None:
     """Note the rules that a page defines: in a heading, in bold before a paragraph, or first in a row."""
     name = app.env.current_document.docname
-    if not name.startswith("docs/spec/"):
+    if not name.startswith("spec/"):
         return
-    known = _catalogued if name == "docs/spec/checks" else _definitions
+    known = _catalogued if name == "spec/checks" else _definitions
     for node in page.findall(lambda one: isinstance(one, (nodes.section, nodes.paragraph, nodes.row))):
         first = next((one for one in node.children if one.astext()), None)
         found = (

@@ -73,9 +73,7 @@ class Configuration:
             return value
         guide = "providers" if name.startswith(("EMAIL_", "BOUNCE_", "TEXT_")) else "voting-site"
         raise SettingError(
-            translated(
-                "The setting {name} is missing: docs/how-to/{guide}.md describes it.", name=name, guide=guide
-            )
+            translated("The setting {name} is missing: docs/{guide}.md describes it.", name=name, guide=guide)
         )
 
     def number(self, name: str, default: int, least: int = 1) -> int:

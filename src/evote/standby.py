@@ -6,7 +6,7 @@ itself.
 
 The two servers share a folder, whose files a `Mirror` keeps in PostgreSQL and on both disks. The server that
 holds the `Lease` is *active*, and the other is the *standby*. Each period in which one server holds the lease
-is a numbered *term*. `docs/spec/server.md` has the invariants and the limits.
+is a numbered *term*. `spec/server.md` has the invariants and the limits.
 
 You need psycopg, and four empty databases on a PostgreSQL with synchronous failover. Each database is owned by
 its own role, and both servers use the same roles. Below, `databases` maps `"site"`, `"register"`, `"box"` and

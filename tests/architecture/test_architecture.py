@@ -101,9 +101,7 @@ def test_public_functions_have_docstrings() -> None:
 
 def specification() -> tuple[str, str]:
     """Return the catalogue of checks, and all the rest of the specification."""
-    pages = "\n".join(
-        page.read_text(encoding="utf-8") for page in sorted((ROOT / "docs" / "spec").glob("*.md"))
-    )
+    pages = "\n".join(page.read_text(encoding="utf-8") for page in sorted((ROOT / "spec").glob("*.md")))
     before, _, after = pages.partition("## Catalogue of checks")
     tables, end, rest = after.partition("\n## ")
     return tables, before + end + rest
@@ -142,7 +140,7 @@ def test_no_rule_is_defined_twice() -> None:
 
 def test_specification_quotes_record_readme_byte_for_byte() -> None:
     """REC-5: who writes a verifier has nothing but the pages."""
-    page = (ROOT / "docs" / "spec" / "record.md").read_text(encoding="utf-8")
+    page = (ROOT / "spec" / "record.md").read_text(encoding="utf-8")
     annex = page.partition("## Annex: README.txt\n")[2]
     assert annex.partition("```text\n")[2].partition("```")[0].encode() == README_TEXT
     assert hashlib.sha256(README_TEXT).hexdigest() in annex
@@ -150,7 +148,7 @@ def test_specification_quotes_record_readme_byte_for_byte() -> None:
 
 def test_specification_lists_every_hash_domain_separator() -> None:
     """FS-2: its two tables are complete."""
-    page = (ROOT / "docs" / "spec" / "transcript.md").read_text(encoding="utf-8")
+    page = (ROOT / "spec" / "transcript.md").read_text(encoding="utf-8")
     used = {
         domain
         for path in (*SOURCES, *(ROOT / "clients" / "js" / "trustee").rglob("*.js"))

@@ -11,7 +11,7 @@ with_modules = runpy.run_path(str(ROOT / "scripts" / "site" / "checks.py"))["wit
 
 
 def test_built_catalogue_gives_the_modules_of_every_row() -> None:
-    page = with_modules((ROOT / "docs" / "spec" / "checks.md").read_text(encoding="utf-8"))
+    page = with_modules((ROOT / "spec" / "checks.md").read_text(encoding="utf-8"))
     checks = page.partition("\n## Identifiers that are not checks")[0]
     rows = [line for line in checks.splitlines() if line.startswith("|")]
     assert rows[:2] == ["| check | what | raises | where |", "|---|---|---|---|"]

@@ -9,6 +9,7 @@ from collections.abc import Iterator
 from functools import cache
 from pathlib import Path
 
+from support.guide_blocks import ALL_PAGES
 from support.tiers import MARKERS
 
 ROOT = Path(__file__).parents[2]
@@ -49,7 +50,7 @@ def unmarked_citations(text: str) -> Iterator[str]:
 
 def test_cited_test_runs_at_every_merge_or_its_tier_is_named() -> None:
     outside = [ROOT / name for name in ("README.md", "SECURITY.md", "tests/adversarial/README.md")]
-    pages = [*outside, *(ROOT / "docs").rglob("*.md")]
+    pages = [*outside, *ALL_PAGES]
     assert [(page.name, test) for page in pages for test in unmarked_citations(page.read_text("utf-8"))] == []
 
 

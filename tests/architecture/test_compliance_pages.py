@@ -15,7 +15,7 @@ from evote.cli import main
 ROOT = Path(__file__).parents[2]
 COMPLIANCE = ROOT / "docs" / "compliance"
 CODE, CNIL = COMPLIANCE / "code-de-la-fonction-publique.md", COMPLIANCE / "cnil-2026-045.md"
-SECURITY = ROOT / "docs" / "explanation" / "security.md"
+SECURITY = ROOT / "proofs" / "security.md"
 PAGES = (
     SECURITY,
     COMPLIANCE / "README.md",

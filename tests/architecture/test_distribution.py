@@ -15,6 +15,8 @@ from pathlib import Path
 
 import pytest
 
+from support.guide_blocks import ALL_PAGES
+
 ROOT = Path(__file__).parents[2]
 
 
@@ -77,8 +79,8 @@ def test_release_tests_pass_with_lowest_allowed_dependency_versions(tmp_path: Pa
 
 def test_manual_promises_only_the_pythons_of_the_classifiers() -> None:
     known = re.findall(r"Python :: (3\.\d+)", (ROOT / "pyproject.toml").read_text())
-    pages = {ROOT / "README.md", ROOT / "proofs/acts/README.md", *(ROOT / "docs").rglob("*.md")}
-    pages.remove(ROOT / "docs/spec/record.md")  # it quotes the record's README, whose bytes are fixed
+    pages = {ROOT / "README.md", *ALL_PAGES}
+    pages.remove(ROOT / "spec/record.md")  # it quotes the record's README, whose bytes are fixed
     for page in pages:
         for promised in re.findall(r"\b3\.11 (?:or later|to 3\.\d+)", page.read_text()):
             assert promised == f"{known[0]} to {known[-1]}", page

@@ -81,15 +81,8 @@ def test_navigation_opens_with_the_seven_paths() -> None:
         "Trustee",
         "Operator",
     ]
-    assert top["Trustee"] == ["docs/how-to/trustee-page", "docs/how-to/lost-shares"]
-    assert "docs/fr/page-du-detenteur" in top["En français"]
-
-
-def test_each_guide_names_its_case_before_its_first_section() -> None:
-    openings = {"how-to": "This page follows ", "tutorial": "This page follows ", "fr": "Cette page suit "}
-    for folder, words in openings.items():
-        for page in (ROOT / "docs" / folder).glob("*.md"):
-            assert words in page.read_text(encoding="utf-8").partition("\n## ")[0], page
+    assert top["Trustee"] == ["docs/trustee", "docs/lost-shares"]
+    assert "docs/fr/detenteur" in top["En français"]
 
 
 def test_every_equation_of_the_manual_converts_to_mathml() -> None:
@@ -150,7 +143,7 @@ def test_documentation_site_builds_with_all_pages_and_no_dead_links(site: Path) 
     )
     assert read["index.html"] == read["README.html"]
     assert '<html class="no-js" lang="fr"' in read["docs/fr/poste.html"]
-    assert '<html class="no-js" lang="en"' in read["docs/how-to/desk.html"]
+    assert '<html class="no-js" lang="en"' in read["docs/desk.html"]
     reference = "".join(text for name, text in read.items() if name.startswith("docs/reference/python/"))
     assert all(f'id="{name.lower().replace("_", "-")}"' in reference for name in evote.__all__)
     assert "Board.__init__" in read["docs/reference/python/evote.board.html"]
@@ -158,13 +151,13 @@ def test_documentation_site_builds_with_all_pages_and_no_dead_links(site: Path) 
     assert "<p>Types: " not in reference
     assert 'id="evote-tally-finish"' in read["docs/reference/commands.html"]
     assert 'href="#evote-tally-finish"><code' in read["docs/reference/commands.html"]
-    assert "proofs.modulus_certificate" in read["docs/spec/checks.html"]
-    assert "<munder><mo>∏</mo><mi>b</mi></munder>" in read["docs/spec/tally.html"]
-    assert re.search(r'href="\.\./spec/\w+\.html#box-7', read["docs/reference/python.html"])
+    assert "proofs.modulus_certificate" in read["spec/checks.html"]
+    assert "<munder><mo>∏</mo><mi>b</mi></munder>" in read["spec/tally.html"]
+    assert re.search(r'href="\.\./\.\./spec/\w+\.html#box-7', read["docs/reference/python.html"])
     assert re.search(r'href="\.\./\.\./spec/checks\.html#[a-z]{3}-\d', reference)  # a rule without a section
-    assert "<!-- files:" not in read["docs/review.html"]
-    assert f">{CHECKS[0].kind}<" in read["docs/spec/review.html"]
-    assert 'href="../../paper.pdf"' in read["docs/explanation/protocol.html"]
+    assert "<!-- files:" not in read["proofs/README.html"]
+    assert f">{CHECKS[0].kind}<" in read["spec/review.html"]
+    assert 'href="../paper.pdf"' in read["proofs/paper.html"]
     assert (site / "paper.pdf").read_bytes().startswith(b"%PDF-")
     assert [name for name in read if "seance" in name] == []
     assert "Office.voters" in read["docs/reference/python/evote.html"]

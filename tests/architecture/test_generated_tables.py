@@ -11,13 +11,14 @@ import pytest
 from evote.office.box.election_phase import Phase
 from evote.office.lifecycle import ExchangeStage
 from evote.office.review.checks import CHECKS
+from support.guide_blocks import ALL_PAGES
 
 ROOT = Path(__file__).parents[2]
 SCRIPT = runpy.run_path(str(ROOT / "scripts" / "make" / "tables.py"))
 
 
 def test_each_generated_table_stands_once_and_is_up_to_date():
-    pages = (page.read_text(encoding="utf-8") for page in (ROOT / "docs").rglob("*.md"))
+    pages = (page.read_text(encoding="utf-8") for page in ALL_PAGES)
     blocks = [found for page in pages for found in SCRIPT["BLOCK"].finditer(page)]
     assert sorted(found["name"] for found in blocks) == sorted(SCRIPT["TABLES"])
     for found in blocks:
@@ -25,8 +26,9 @@ def test_each_generated_table_stands_once_and_is_up_to_date():
 
 
 def test_built_table_of_findings_has_a_row_for_each_check(tmp_path):
-    page = tmp_path / "review.md"
-    page.write_bytes((ROOT / "docs" / "spec" / "review.md").read_bytes())
+    page = tmp_path / "spec" / "review.md"
+    page.parent.mkdir()
+    page.write_bytes((ROOT / "spec" / "review.md").read_bytes())
     SCRIPT["add_built_tables"](tmp_path)
     kinds = re.findall(r"(?m)^\| `([\w-]+)` \|", page.read_text(encoding="utf-8"))
     assert kinds == [check.kind for check in CHECKS]
@@ -36,10 +38,10 @@ def test_built_table_of_findings_has_a_row_for_each_check(tmp_path):
     ("page", "heading", "names"),
     [
         ("spec/remote.md", "| stage | waits for |", get_args(ExchangeStage)),
-        ("glossary.md", "| `Phase` in Python |", [phase.value for phase in Phase]),
+        ("docs/glossary.md", "| `Phase` in Python |", [phase.value for phase in Phase]),
     ],
     ids=["server", "phases"],
 )
 def test_written_table_has_a_row_for_each_stage(page, heading, names):
-    table = (ROOT / "docs" / page).read_text(encoding="utf-8").partition(heading)[2].partition("\n\n")[0]
+    table = (ROOT / page).read_text(encoding="utf-8").partition(heading)[2].partition("\n\n")[0]
     assert sorted(re.findall(r"(?m)^\| `(\w+)`", table)) == sorted(names)

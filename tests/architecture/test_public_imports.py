@@ -19,6 +19,7 @@ from types import ModuleType
 import pytest
 
 import evote
+from support.guide_blocks import ALL_PAGES
 from support.public_api import public_names, reference_generator
 
 ROOT = Path(__file__).parents[2]
@@ -108,7 +109,7 @@ def outside_front_door(source: str) -> set[str]:
 
 def test_tutorials_readme_and_examples_use_only_the_front_door() -> None:
     sources = {path: path.read_text(encoding="utf-8") for path in (ROOT / "examples").rglob("*.py")}
-    for page in (ROOT / "README.md", *(ROOT / "docs" / "tutorial").glob("*.md")):
+    for page in (ROOT / "README.md", ROOT / "docs" / "python.md", ROOT / "docs" / "verify.md"):
         blocks = re.findall(r"(?s)```python\n(.*?)```", page.read_text(encoding="utf-8"))
         sources[page] = "\n".join(map(dedent, blocks))
     found = {path.name: outside_front_door(source) for path, source in sources.items()}
@@ -116,7 +117,7 @@ def test_tutorials_readme_and_examples_use_only_the_front_door() -> None:
 
 
 def test_every_page_imports_only_public_names() -> None:
-    pages = [ROOT / "CHANGELOG.md", ROOT / "SECURITY.md", *(ROOT / "docs").rglob("*.md")]
+    pages = [ROOT / "CHANGELOG.md", ROOT / "SECURITY.md", *ALL_PAGES]
     imports = re.compile(r"(?m)^ *(from evote\S* import (?:\([^)]*\)|.*))")
     found = {page.name: private_names("\n".join(imports.findall(page.read_text("utf-8")))) for page in pages}
     assert {page: names for page, names in found.items() if names} == {}

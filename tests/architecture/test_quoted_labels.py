@@ -14,8 +14,8 @@ pytestmark = pytest.mark.e2e
 
 ROOT = Path(__file__).parents[2]
 SOURCES = ("site/voting_site", "src/evote", "clients/js/trustee/page")
-OFFLINE_CHECK = ("how-to/verify-in-browser.md", "fr/verifier-un-resultat.md")
-OF_COMMANDS = ("how-to/terminal.md", "fr/terminal.md")  # these need quote nothing
+OFFLINE_CHECK = ("verify-in-browser.md", "fr/verifier-un-resultat.md")
+OF_COMMANDS = ("terminal.md", "fr/terminal.md")  # these need quote nothing
 
 
 def one_line(text: str) -> str:

@@ -150,7 +150,7 @@ def check_library(commands: Path, sources: Path, folder: Path) -> None:
     run(commands / "evote-verify-record", "demo/record", cwd=folder)
     assert "C_u = ∏_b c_b^{w_b}" in run(commands / "evote", "verify", "--explain", "SUM-1", cwd=folder)
     (package,) = commands.parent.glob("lib/*/site-packages/evote")
-    pages = {page.name: page.read_bytes() for page in (sources / "docs" / "spec").glob("*.md")}
+    pages = {page.name: page.read_bytes() for page in (sources / "spec").glob("*.md")}
     assert {page.name: page.read_bytes() for page in (package / "specification").iterdir()} == pages
 
 

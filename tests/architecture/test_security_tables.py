@@ -15,7 +15,7 @@ from proofs.acts.properties import PROPERTIES
 from support.model_page import rows_of, verdicts
 
 ROOT = Path(__file__).parents[2]
-_PAGE = (ROOT / "docs" / "explanation" / "security.md").read_text(encoding="utf-8")
+_PAGE = (ROOT / "proofs" / "security.md").read_text(encoding="utf-8")
 TABLES = {
     section.partition("\n")[0]: rows_of(section)[1:]
     for section in _PAGE.split("\n### ")
@@ -40,7 +40,7 @@ def has_standing(cell: str) -> bool:
         "cannot, *model-checked*": names & set(PROPERTIES),
         "cannot, *proved on paper*": "](#secrecy)" in cell,
         "cannot, *argued*": "](#" in cell or "](../spec/" in cell,
-        "*only tested*": "](../../tests/" in cell,
+        "*only tested*": "](../tests/" in cell,
     }
     return any(cell.startswith(standing) and found for standing, found in evidence.items())
 
@@ -52,7 +52,7 @@ def test_every_guarantee_in_the_tables_gives_its_standing_and_evidence() -> None
         for cell in (alone, alone if with_trustee.startswith("cannot, likewise") else with_trustee):
             assert has_standing(cell) or "cannot" not in cell, aim
             for name in names_in(cell):
-                assert name in THEOREMS or name in PROPERTIES or f"[`{name}`](../../tests/" in cell, name
+                assert name in THEOREMS or name in PROPERTIES or f"[`{name}`](../tests/" in cell, name
 
 
 @pytest.mark.parametrize(("tool", "headings"), [("page", [OWN_COPY]), ("Python", [OWN_COPY, LAPTOP])])

@@ -27,7 +27,11 @@ SERVERS_WORD = "the server's word"
 
 
 def table_rows() -> list[list[str]]:
-    table = (DOCS / "spec" / "signed.md").read_text(encoding="utf-8").partition("|---|---|---|---|---|\n")[2]
+    table = (
+        (DOCS.parent / "spec" / "signed.md")
+        .read_text(encoding="utf-8")
+        .partition("|---|---|---|---|---|\n")[2]
+    )
     lines = table.partition("\n\n")[0].splitlines()
     return [[cell.strip() for cell in line.split("|")[1:-1]] for line in lines]
 
@@ -64,7 +68,7 @@ def test_table_lists_every_signed_field_once() -> None:
         for kind in group.partition(": ")[0].split(", ")
         for field in re.findall(r"`(\w+)`", group)
     )
-    assert not signed - set(listed), "say in docs/spec/signed.md what each tool does with these fields"
+    assert not signed - set(listed), "say in spec/signed.md what each tool does with these fields"
     assert not listed - Counter(signed), "these fields are listed twice, or are not signed"
 
 
@@ -73,7 +77,7 @@ def test_every_row_gives_one_of_three_answers_for_each_tool() -> None:
 
 
 def test_servers_word_that_can_change_a_result_is_on_the_security_page() -> None:
-    security = (DOCS / "explanation" / "security.md").read_text(encoding="utf-8")
+    security = (DOCS.parent / "proofs" / "security.md").read_text(encoding="utf-8")
     aims = [aim for row in table_rows() for aim in re.findall(r"Can change a result:\*\* \[(.+?)\]", row[4])]
     assert aims
     for aim in aims:

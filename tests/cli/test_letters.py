@@ -387,7 +387,7 @@ def commands_of(guide: str) -> list[str]:
 def test_french_guide_has_the_same_commands() -> None:
     english, french = (
         [re.sub('".*?"', "", line) for line in commands_of(guide)]
-        for guide in ("how-to/credentials.md", "fr/codes-de-vote.md")
+        for guide in ("credentials.md", "fr/codes-de-vote.md")
     )
     assert english == french
 
@@ -397,7 +397,7 @@ def test_guide_leads_from_the_letters_to_the_check_of_the_signatures() -> None:
     set_up(Path("election"), plan)
     write("mandates.csv", "Giver,Proxy holder\n1001,1002\n")
     letters, output = {}, ""
-    make, print_letters, destroy, proxy, replace = commands_of("how-to/credentials.md")
+    make, print_letters, destroy, proxy, replace = commands_of("credentials.md")
     # The guide has the issuer's commands; `evote letters --help` describes the others.
     accept = "letters accept election issuer/notes.csv"
     check = "attendance check-list {} --record election/record --roll voters.csv --letters issuer"

@@ -92,7 +92,7 @@ def test_browser_reproduces_vectors_of_audits_and_credentials(page: Page) -> Non
         name: json.loads((ROOT / "tests" / "vectors" / f"{name}.json").read_bytes())["accepted"]
         for name in ("elections", *names)
     }
-    found = page.evaluate(VECTORS, [files, (ROOT / "docs/spec/credentials.md").read_text(encoding="utf-8")])
+    found = page.evaluate(VECTORS, [files, (ROOT / "spec/credentials.md").read_text(encoding="utf-8")])
     assert found["computed"] == found["written"]
     for name in names:
         assert found[name] == [case["gives"] for case in files[name]]

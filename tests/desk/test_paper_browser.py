@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The worked example of docs/spec/paper.md, with an organiser, three trustees and two of the voters in Chromium.
+"""The worked example of spec/paper.md, with an organiser, three trustees and two of the voters in Chromium.
 
 The key is a toy one. The same election without paper gives the numbers of screens to compare with.
 """

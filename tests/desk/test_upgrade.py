@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The steps of docs/how-to/upgrade.md for each way of holding the key, from the alert at the site's start (RMT-15)."""
+"""The steps of docs/upgrade.md for each way of holding the key, from the alert at the site's start (RMT-15)."""
 
 from __future__ import annotations
 

@@ -22,9 +22,9 @@ def page(name: str) -> str:
     ("name", "of"),
     [
         ("limitations.md", "of"),
-        ("spec/circle.md", "of"),
-        ("how-to/trustee.md", "of"),
-        ("fr/detenteur.md", "sur"),
+        ("../spec/circle.md", "of"),
+        ("trustee-commands.md", "of"),
+        ("fr/commandes-du-detenteur.md", "sur"),
     ],
 )
 def test_docs_state_that_half_of_an_even_number_of_dkg_participants_can_recover_key(
@@ -39,13 +39,13 @@ def test_manual_lists_trusted_parties_and_primitives() -> None:
     parties = ("the recovery folder together with the backups", "committee's laptop", "dishonest dealer")
     primitives = ("Ed25519", "X25519", "SHAKE-256", "ChaCha20-Poly1305", "Argon2id", "HMAC-SHA-256")
     assert [one for one in parties if one not in page("limitations.md")] == []
-    assert [one for one in primitives if one not in page("explanation/security.md")] == []
+    assert [one for one in primitives if one not in page("../proofs/security.md")] == []
 
 
 @pytest.mark.parametrize(("kind", "file"), [(DealMessages, "sent.json"), (OpenedAttempt, "opened.json")])
 def test_specification_lists_every_field_of_dkg_files(kind, file: str) -> None:
     table = (
-        (DOCS / "spec/circle.md")
+        (DOCS.parent / "spec/circle.md")
         .read_text()
         .partition(f"| field of `ceremony/{file}`")[2]
         .partition("\n\n")[0]

@@ -31,7 +31,7 @@ from support.guide_blocks import DOCS, block
 from support.hosted import OPENS
 
 pytestmark = pytest.mark.e2e
-GUIDE = DOCS / "how-to" / "embed.md"
+GUIDE = DOCS / "embed.md"
 PAST_THE_GRACE = timedelta(minutes=21)
 EVERYBODY = ("1", "2", "3", "4", "5", "6")
 # What the three trustees are told. Each item stands for one notification to each of them.

@@ -95,7 +95,7 @@ def test_demonstration_takes_ballots_from_python_and_node(python, tmp_path, monk
     url, demo = f"http://127.0.0.1:{port}", python(CLUB / "demo.py", "--port", port, "--minutes", 600)
     wait_for_site(url, demo, said)
     election = re.search(r"Election id: (\w+)", said.read_text())[1]
-    page = DOCS / "how-to" / "own-screens.md"
+    page = DOCS / "front-end.md"
     *_, member, contest, choice = block(page, "cast_vote.py", "console").split()
     for announced, status, words in (
         ("0" * 64, 1, "VerificationError"),

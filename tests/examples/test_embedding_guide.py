@@ -44,7 +44,7 @@ from support.node import ROOT, node
 from support.sql_boards import address_on
 from support.waiting import wait_until
 
-GUIDE = DOCS / "how-to" / "embed.md"
+GUIDE = DOCS / "embed.md"
 URL = "http://localhost:8000/votes"
 CREATE = block(GUIDE, "real_draft(")
 TRUSTEES = re.search(r"policy=KeyPolicy.of\(.*\)", CREATE)[0]

@@ -11,7 +11,7 @@ import pytest
 from support.web_api import EXAMPLES
 
 ROOT = EXAMPLES.parent
-PAGES = sorted((ROOT / "docs" / "how-to").glob("*.md"))
+PAGES = sorted((ROOT / "docs").glob("*.md"))
 
 
 @pytest.mark.parametrize("page", PAGES, ids=lambda page: page.stem)

@@ -39,8 +39,8 @@ from support.public_api import python_reference
 from support.voter_client import Device
 from support.web_api import EXAMPLES
 
-SCREENS, STORAGE = DOCS / "how-to" / "own-screens.md", SOURCES / "storage" / "__init__.py"
-TUTORIAL = DOCS / "tutorial" / "python.md"
+SCREENS, STORAGE = DOCS / "front-end.md", SOURCES / "storage" / "__init__.py"
+TUTORIAL = DOCS / "python.md"
 DRAFT = toy_draft(Contest.of_lists("Council", {"Blue": ["First"], "Green": ["Second"]}, seats=1))
 
 

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The section "A board in your database" of docs/how-to/own-screens.md, from a folder to a verified record.
+"""The section "A board in your database" of docs/front-end.md, from a folder to a verified record.
 
 Two forked workers serve the site. The chair uses the saved page, and the clerk the commands.
 """
@@ -49,7 +49,7 @@ from support.sql_boards import address_on
 from support.waiting import DEADLINE, wait_until
 
 TRUSTEES = ("chair", "clerk", "observer")
-PAGE = DOCS / "how-to" / "own-screens.md"
+PAGE = DOCS / "front-end.md"
 DAY = 86400
 CLOSES = OPENS + 7 * DAY
 SIGN_IN = 'voter_of = lambda request: request.cookies.get("member", "")\n'

@@ -6,7 +6,7 @@ from __future__ import annotations
 from support.guide_blocks import DOCS, blocks
 from support.no_io import without_io
 
-TALLY = DOCS / "how-to" / "tally.md"
+TALLY = DOCS / "tally.md"
 
 
 def test_researchers_page_prints_what_it_shows(capsys, monkeypatch) -> None:

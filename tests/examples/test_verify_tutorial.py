@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Every block of docs/tutorial/verify.md runs as printed, and prints what the page shows."""
+"""Every block of docs/verify.md runs as printed, and prints what the page shows."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ from pathlib import Path
 import pytest
 
 ROOT = Path(__file__).parents[2]
-PAGE = (ROOT / "docs" / "tutorial" / "verify.md").read_text(encoding="utf-8")
+PAGE = (ROOT / "docs" / "verify.md").read_text(encoding="utf-8")
 BLOCKS = re.findall(r"(?s)```sh\n(.*?)```(?:(?:(?!```).)*```text\n(.*?)```)?", PAGE)
 """Each block of commands, with the output that the page shows for it."""
 SLOW = ("pip install", "tools/verify_record.py examples/record ")

@@ -51,7 +51,7 @@ def test_verification_steps_list_every_rule_that_the_second_verifier_applies() -
             f"{kind}-{n}" for kind, first, last in spans for n in range(int(first), int(last or first) + 1)
         }
 
-    page = (TESTS.parent / "docs/spec/verifying.md").read_text("utf-8").partition("\n## Which rule")[0]
+    page = (TESTS.parent / "spec/verifying.md").read_text("utf-8").partition("\n## Which rule")[0]
     applied = cited((TESTS.parent / "tools/verify_record.py").read_text("utf-8"))
     for_notes = {"LOT-8", "MAN-18", "PAP-5", "PAP-7", "QST-13", "REC-6", "SEA-20", "SEA-21", "SEA-22"}
     assert applied - cited(page) == for_notes | {

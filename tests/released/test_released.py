@@ -125,7 +125,7 @@ def test_what_release_44e14316_stored_still_works(parts: list[str], tmp_path: Pa
 
 
 def restore_by_the_recipe(backup: Path, votes: Path, name: str) -> str:
-    """Take the steps that docs/how-to/embed.md of 44e14316 gave."""
+    """Take the steps that docs/embed.md of 44e14316 gave."""
     votes.mkdir(mode=0o700, exist_ok=True)
     folder = shutil.copytree(backup / "vote", votes / "elections" / name)
     if (backup / "used-keys").exists():

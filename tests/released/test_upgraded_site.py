@@ -40,7 +40,7 @@ class UpgradedSite:
 
 @pytest.fixture
 def site(tmp_path: Path) -> Iterator[UpgradedSite]:
-    """Migrate as docs/how-to/upgrade.md says, and start the site two minutes after its last request."""
+    """Migrate as docs/upgrade.md says, and start the site two minutes after its last request."""
     known = json.loads((unpack(SIXTH / "site.tar.xz", tmp_path) / "known.json").read_text())
     with time_machine.travel(known["now"] + 120, tick=False), patch("os.sync"):
         assert "Before a real election" in evote_site(

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The SQL of docs/how-to/postgresql.md runs as printed on a default PostgreSQL server."""
+"""The SQL of docs/postgresql.md runs as printed on a default PostgreSQL server."""
 
 from __future__ import annotations
 
@@ -23,7 +23,7 @@ from support.concurrent_voting import (
 from support.postgres import Cluster, url_of
 from support.waiting import wait_until
 
-PAGE = Path(__file__).parents[2] / "docs" / "how-to" / "postgresql.md"
+PAGE = Path(__file__).parents[2] / "docs" / "postgresql.md"
 PASSWORD = "chosen here"
 TYPED = f"{PASSWORD}\n{PASSWORD}\n"
 

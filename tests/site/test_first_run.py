@@ -276,7 +276,7 @@ def test_password_refused_by_microsoft_is_answered_with_oauth(first_page: Tab, s
         535, b"5.7.139 Basic authentication is disabled"
     )
     said = errors(fill_in(first_page, mail_host="smtp.office365.com").press(SEND))
-    assert ("docs/how-to/providers.md" in said, "made for applications" in said) == (True, False)
+    assert ("docs/providers.md" in said, "made for applications" in said) == (True, False)
     oauth = {"EMAIL_HOST": "smtp.office365.com", "EMAIL_HOST_USER": TYPED["mail_user"]}
     with override_settings(**oauth, EMAIL_OAUTH_URL="https://login.example.org/token"):
         assert "refused the OAuth token" in errors(first_page.press(SEND))

@@ -142,7 +142,7 @@ def test_full_or_missing_spare_and_backup_disks_have_their_own_metrics(
 
 def test_every_metric_is_in_the_guide_and_has_an_alert_rule(backed_up: Mock) -> None:
     found = {sample.name: sample.value for sample in samples(measured())}
-    for file in ("docs/how-to/monitoring.md", "examples/monitoring/alerts.yml"):
+    for file in ("docs/monitoring.md", "examples/monitoring/alerts.yml"):
         assert found.keys() <= set(re.findall(r"evote_\w+", (ROOT / file).read_text(encoding="utf-8")))
 
 

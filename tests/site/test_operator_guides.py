@@ -45,7 +45,7 @@ Before a real election:
 
 
 def blocks(page: str, language: str) -> list[str]:
-    text = (ROOT / "docs" / "how-to" / f"{page}.md").read_text(encoding="utf-8")
+    text = (ROOT / "docs" / f"{page}.md").read_text(encoding="utf-8")
     return [textwrap.dedent(one) for one in re.findall(rf"(?s)```{language}\n(.+?) *```", text)]
 
 

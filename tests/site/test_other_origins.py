@@ -78,7 +78,7 @@ def test_under_lax_middleware_another_origin_can_only_link(browser: Browser, tmp
 
 
 def test_trustees_own_copy_connects_beside_the_hosts_middleware(browser: Browser, tmp_path: Path) -> None:
-    """As docs/how-to/embed.md says, only the application of the host's own routes has it."""
+    """As docs/embed.md says, only the application of the host's own routes has it."""
     host, own_routes = Starlette(), Starlette()
     own_routes.add_middleware(
         CORSMiddleware, allow_origins=["https://app.example.org"], allow_credentials=True

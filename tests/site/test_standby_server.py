@@ -148,7 +148,7 @@ def test_every_metric_is_in_the_guide_and_those_of_faults_have_alert_rules() -> 
     names = Watched().after(0).keys()
     guide, rules = (
         set(re.findall(r"evote_\w+", (ROOT / file).read_text(encoding="utf-8")))
-        for file in ("docs/how-to/monitoring.md", "examples/monitoring/alerts.yml")
+        for file in ("docs/monitoring.md", "examples/monitoring/alerts.yml")
     )
     assert names <= guide
     assert names - rules == {"evote_active", "evote_can_take_over", "evote_standby_lag_seconds"}

@@ -9,6 +9,9 @@ from pathlib import Path
 
 DOCS = Path(__file__).parents[2] / "docs"
 SOURCES = DOCS.parent / "src" / "evote"
+ALL_PAGES = sorted(
+    page for folder in ("docs", "spec", "proofs") for page in (DOCS.parent / folder).rglob("*.md")
+)
 
 
 def blocks(page: Path, language: str = "python") -> list[str]:

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Counts with a threshold, a bonus, Sainte-Laguë or a tie for the youngest: published results, and our own examples.
 
-docs/spec/seats.md links the sources of Hautefort, Montpellier and wahlrecht.de. The others are
+spec/seats.md links the sources of Hautefort, Montpellier and wahlrecht.de. The others are
 https://orgueil.wixsite.com/orgueil-election2016/exemplescrutin and, for Hamburg's student parliament, whose method is
 inferred from its result, https://paragraphenreiter.wordpress.com/2014/01/27/wahlergebnisse-stupa-und-as/.
 """

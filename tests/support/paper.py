@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The worked example of docs/spec/paper.md, as a hosted toy election."""
+"""The worked example of spec/paper.md, as a hosted toy election."""
 
 from __future__ import annotations
 

@@ -157,7 +157,7 @@ def test_regenerating_vectors_changes_no_file() -> None:
 
 def test_every_vector_file_has_documented_layout() -> None:
     readme = (FOLDER / "README.md").read_text(encoding="utf-8")
-    pages = "\n".join(page.read_text(encoding="utf-8") for page in (ROOT / "docs" / "spec").glob("*.md"))
+    pages = "\n".join(page.read_text(encoding="utf-8") for page in (ROOT / "spec").glob("*.md"))
     specified = set(re.findall(r"[A-Z]{2,3}-\d+", pages))
     listed = set(re.findall(r"^\| `([a-z0-9-]+)\.json`", readme, re.MULTILINE))
     assert FILES.keys() == {*ANSWERS, *DUTIES} == listed

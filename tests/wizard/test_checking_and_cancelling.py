@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Checks 9 and 10 of docs/spec/duties.md through commands and guided sessions; the vectors have their details."""
+"""Checks 9 and 10 of spec/duties.md through commands and guided sessions; the vectors have their details."""
 
 from __future__ import annotations
 

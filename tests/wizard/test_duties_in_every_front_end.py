@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Every check of docs/spec/duties.md, through every front end. Their details are tested on the vectors.
+"""Every check of spec/duties.md, through every front end. Their details are tested on the vectors.
 
 The default tier has each row through one front end, and `e2e` has the other pairs.
 """

@@ -29,7 +29,7 @@ def guide_script(folder: str) -> str:
 
 
 def test_french_script_differs_only_in_its_comments() -> None:
-    assert re.sub(r" +#.*", "", guide_script("fr")) == re.sub(r" +#.*", "", guide_script("how-to"))
+    assert re.sub(r" +#.*", "", guide_script("fr")) == re.sub(r" +#.*", "", guide_script("."))
 
 
 @pytest.mark.exhaustive
@@ -45,7 +45,7 @@ def test_first_election_script_runs_as_printed(tmp_path) -> None:
         "EVOTE_STATE_HOME": str(tmp_path / "state"),
     }
     run = subprocess.run(
-        ["bash", "-euo", "pipefail", "-c", guide_script("how-to")],
+        ["bash", "-euo", "pipefail", "-c", guide_script(".")],
         cwd=tmp_path,
         env=environment,
         capture_output=True,

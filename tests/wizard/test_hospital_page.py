@@ -42,7 +42,7 @@ from support.scripted_terminal import ScriptedTerminal
 from support.site_commands import environment, evote_site
 from support.waiting import wait_until
 
-ENGLISH, FRENCH = DOCS / "how-to" / "terminal.md", DOCS / "fr" / "terminal.md"
+ENGLISH, FRENCH = DOCS / "terminal.md", DOCS / "fr" / "terminal.md"
 EXAMPLES = DOCS.parent / "examples" / "hospital"
 # The page's dates are moved, so that the steps before the opening run on the real clock, as Django's does.
 DAYS = {"2027-06-08": date.today() + timedelta(20), "2027-06-15": date.today() + timedelta(27)}

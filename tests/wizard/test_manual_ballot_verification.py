@@ -11,7 +11,7 @@ from pathlib import Path
 import pytest
 
 ROOT = Path(__file__).parents[2]
-PAGE = ROOT / "docs" / "how-to" / "verifier.md"
+PAGE = ROOT / "spec" / "verifier.md"
 
 
 @pytest.fixture

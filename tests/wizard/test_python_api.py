@@ -44,7 +44,7 @@ CODES = {"a": "tilleul où dort Ésope", "b": "sept carafes à l'ombre", "c": "v
 @pytest.fixture
 def tutorial(tmp_path) -> Path:
     """The tutorial's program with toy keys, in a file."""
-    program = re.search(r"(?s)```python\n(.*?)```", (ROOT / "docs" / "tutorial" / "python.md").read_text())[1]
+    program = re.search(r"(?s)```python\n(.*?)```", (ROOT / "docs" / "python.md").read_text())[1]
     (file := tmp_path / "program.py").write_text(
         program.replace("Draft.make(", 'Draft.make(parameters="toy-512",')
     )

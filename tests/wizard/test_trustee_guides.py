@@ -23,14 +23,14 @@ from support.honest_server import set_up
 
 DOCS = Path(__file__).parents[2] / "docs"
 PAIRS = (
-    ("trustee", "detenteur"),
+    ("trustee-commands", "commandes-du-detenteur"),
     ("incident", "incident"),
     ("terminal", "terminal"),
     ("ballots", "bulletins"),
     ("archive", "archive"),
 )
 PAGES = (
-    *(DOCS / "how-to" / f"{english}.md" for english, _ in PAIRS),
+    *(DOCS / f"{english}.md" for english, _ in PAIRS),
     *(DOCS / "fr" / f"{french}.md" for _, french in PAIRS),
 )
 TRUSTEES = ("lefevre", "garnier", "moreau", "petit", "roux", "fontaine")
@@ -107,7 +107,7 @@ def test_english_and_french_guides_have_same_commands(english: str, french: str)
             for who, words in commands(page)
         ]
 
-    assert untranslated(DOCS / "how-to" / f"{english}.md") == untranslated(DOCS / "fr" / f"{french}.md")
+    assert untranslated(DOCS / f"{english}.md") == untranslated(DOCS / "fr" / f"{french}.md")
 
 
 def first_table(page: Path, heading: str) -> list[list[str]]:
@@ -137,8 +137,8 @@ FRENCH_EXPORT = """Matricule,Nom,Sexe,Catégorie,Contrat,Date d'entrée
 @pytest.mark.parametrize(
     ("folder", "council", "roll", "reason", "export"),
     [
-        ("how-to", "works-council.md", "roll.md", "Reason", ENGLISH_EXPORT),
-        ("fr", "cse.md", "liste-electorale.md", "Motif", FRENCH_EXPORT),
+        (".", "works-council.md", "files.md", "Reason", ENGLISH_EXPORT),
+        ("fr", "cse.md", "fichiers.md", "Motif", FRENCH_EXPORT),
     ],
     ids=["en", "fr"],
 )
@@ -226,7 +226,7 @@ class Table:
 @pytest.mark.e2e
 def test_trustee_guide_runs_as_printed_and_status_gives_the_other_commands(tmp_path, monkeypatch) -> None:
     table = Table(tmp_path, monkeypatch)
-    printed = list(commands(DOCS / "how-to" / "trustee.md"))
+    printed = list(commands(DOCS / "trustee-commands.md"))
     for who, words in typed_commands(WITH_STICKS):
         if words[:2] == ["tally", "start"]:
             table.vote()

@@ -14,7 +14,7 @@ import { shortCode } from "../src/reference.js";
 import { credentialVectors } from "./audit-vectors.js";
 import { SEALED, Service, Signer, refusal } from "./service.js";
 
-const PAGE = readFileSync(new URL("../../../docs/spec/credentials.md", import.meta.url), "utf8");
+const PAGE = readFileSync(new URL("../../../spec/credentials.md", import.meta.url), "utf8");
 const { origin } = SEALED.manifest;
 const [ISSUER, FORGER] = [await Signer.make("first.round/issuer"), await Signer.make("first.round/issuer")];
 const [CODE, SECOND_CODE] = ["DJJK-XMZX-XEQE", await shortCode(utf8("any"), utf8("thing"))];

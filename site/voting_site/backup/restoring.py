@@ -42,13 +42,13 @@ _OUTCOMES: Final = {
     "Failing that, the organiser submits it again, and any ballot is lost.",
     "read-only": "read-only: its log went on after this backup in a way that cannot be replayed, or a key is gone. "
     "If the recovery folder is missing or empty, find it and add --spare. Otherwise try a later backup. "
-    'Failing that, see "Count a copy of the record" in docs/how-to/backup.md, or vote again.',
+    'Failing that, see "Count a copy of the record" in docs/backup.md, or vote again.',
     "closed": "closed, with every ballot. The count goes on.",
     "closed-after-loss": "closed, without any ballots that were lost earlier. The count goes on.",
     "unconfirmed": "closed, but continuing could publish a second, different log. {doubt} Restore with --spare if "
     "you can. Otherwise ask the trustees and observers. If nobody has signed or decrypted since, and no copy of "
     "record/checkpoint has a higher number on its second line, add: --assume-latest {name}\n"
-    'See "A count without its spare folder" in docs/how-to/backup.md.',
+    'See "A count without its spare folder" in docs/backup.md.',
     "cancel-only": "can only be cancelled: the recovery folder is missing or outdated, or lacks its slot key. "
     "If you find that folder, restore this same file again with --spare.",
     "not-open": "not open yet. It opens as planned.",
@@ -138,7 +138,7 @@ class Restoration:
     def _verify_loss_is_accepted(self, losses: Iterable[str]) -> None:
         if not self.accept_loss and (found := [loss for loss in losses if loss]):
             advice = (
-                'Serve the old folder instead: see "If the folder survives" in docs/how-to/backup.md. Then erase any '
+                'Serve the old folder instead: see "If the folder survives" in docs/backup.md. Then erase any '
                 "unfinished restore, which holds secret keys. Only if the old folder cannot be served, repeat this "
                 "command with --accept-loss."
             )

@@ -34,12 +34,10 @@ def backup_problems() -> Iterator[str]:
 def backup_advice() -> Iterator[str]:
     """Yield warnings that do not fail the check."""
     if not settings.BACKUP_TO and SharedFolder.find(site_folder()):
-        yield translated(
-            "If the databases are lost, so are the votes. Set BACKUP_TO: see docs/how-to/standby.md."
-        )
+        yield translated("If the databases are lost, so are the votes. Set BACKUP_TO: see docs/standby.md.")
     elif not (settings.SPARE or settings.BACKUP_TO):
         yield translated(
-            "If this machine is lost, so are its votes. Set BACKUP_TO and SPARE: see docs/how-to/backup.md."
+            "If this machine is lost, so are its votes. Set BACKUP_TO and SPARE: see docs/backup.md."
         )
     yield from leftover_key_warnings()
     for name, folder in (("BACKUP_TO", settings.BACKUP_TO), ("SPARE", settings.SPARE)):

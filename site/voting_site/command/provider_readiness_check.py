@@ -68,6 +68,6 @@ def provider_advice() -> Iterator[str]:
         )
     if preset.needs_oauth and server.password and not settings.EMAIL_OAUTH_URL:
         yield translated(
-            "Microsoft 365 is withdrawing passwords for SMTP. Set EMAIL_OAUTH: docs/how-to/providers.md "
+            "Microsoft 365 is withdrawing passwords for SMTP. Set EMAIL_OAUTH: docs/providers.md "
             "describes it."
         )

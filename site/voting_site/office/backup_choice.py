@@ -27,7 +27,7 @@ def verify_backups_chosen() -> None:
         return
     text = _(
         "A real election cannot be submitted yet, since a lost disk would lose it. Ask whoever runs the server to set "
-        'BACKUP_TO = "/folder" and SPARE = "/another/folder" in settings.toml, as docs/how-to/backup.md describes, or '
+        'BACKUP_TO = "/folder" and SPARE = "/another/folder" in settings.toml, as docs/backup.md describes, or '
         'to accept that risk with BACKUPS = "none", and then to restart the site.'
     )
     if settings.SITE_SETTINGS_FILE:

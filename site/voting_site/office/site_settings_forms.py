@@ -40,7 +40,7 @@ _HOST_NAME: Final = RegexValidator(
 )
 _NEEDS_OAUTH: Final = _(
     "Microsoft 365 needs OAuth instead of a password. Ask whoever runs the server to set it up, as described under "
-    "“OAuth 2” in docs/how-to/providers.md."
+    "“OAuth 2” in docs/providers.md."
 )
 
 

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The servers and published limits of common mail providers. docs/how-to/providers.md gives the sources."""
+"""The servers and published limits of common mail providers. docs/providers.md gives the sources."""
 
 from __future__ import annotations
 

@@ -3,7 +3,7 @@
 
 Everything is recomputed from the record alone. A step that depends on a failed one is skipped.
 
-Read `_run_steps` beside the table "Steps" in docs/spec/verifying.md: the numbers in the comments are its rows.
+Read `_run_steps` beside the table "Steps" in spec/verifying.md: the numbers in the comments are its rows.
 A failed check raises; `step.finding` records the error in the report, and the audit goes on after that block.
 
 Spec: the catalogue of checks in checks.md

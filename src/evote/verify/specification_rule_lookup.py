@@ -22,7 +22,7 @@ _LINK = re.compile(r"\[([^][]+)\]\([^)]*\)")  # an interval such as [0, 1) start
 def _specification() -> list[tuple[str, str]]:
     """Return the name and text of the specification's pages, from the installed package or the source tree."""
     installed = files("evote") / "specification"
-    folder = installed if installed.is_dir() else Path(__file__).parents[3] / "docs" / "spec"
+    folder = installed if installed.is_dir() else Path(__file__).parents[3] / "spec"
     pages = folder.iterdir() if folder.is_dir() else ()
     return sorted((page.name, page.read_text("utf-8")) for page in pages if page.name.endswith(".md"))
 
@@ -42,7 +42,7 @@ def rule_text(rule: str) -> str:
     elif _IDENTIFIER.fullmatch(rule):
         for name, page in _specification():
             body, _, catalogue = page.partition("\n## Catalogue of checks")
-            passages += [f"docs/spec/{name}\n\n{part}" for part in _definitions(body, rule)]
+            passages += [f"spec/{name}\n\n{part}" for part in _definitions(body, rule)]
             catalogued += [f"Catalogue of checks\n\n{row}" for row in _rows(catalogue, rule)]
     if not passages and not catalogued:
         raise ParameterError("The specification has no rule {rule}; rule names look like SEL-4.", rule=rule)

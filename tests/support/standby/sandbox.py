@@ -24,7 +24,7 @@ from support.waiting import DEADLINE, wait_until
 
 T = TypeVar("T")
 EXAMPLES = Path(voting_site.__file__).parent / "deployment" / "standby"
-GUIDE = Path(__file__).parents[3] / "docs" / "how-to" / "standby.md"
+GUIDE = Path(__file__).parents[3] / "docs" / "standby.md"
 _REAPER = (sys.executable, "-I", str(Path(__file__).with_name("reaper.py")))
 
 

@@ -140,7 +140,7 @@ def test_weights_state_their_limit_and_name_who_holds_more_than_half(caplog):
     assert roll.entries[0].slots[0].weight == 600
 
 
-@pytest.mark.parametrize("page", ["limitations.md", "how-to/roll.md", "fr/liste-electorale.md"])
+@pytest.mark.parametrize("page", ["limitations.md", "files.md", "fr/fichiers.md"])
 def test_manual_states_the_limits_for_co_ownerships(page):
     text = (TABLES.parents[1] / "docs" / page).read_text(encoding="utf-8")
     assert all(f"article {number}" in " ".join(text.split()) for number in ("22", "25-1", "26"))

@@ -33,7 +33,7 @@ def is_explained(rule: str) -> bool:
     except ParameterError:
         return False
     sentence = re.fullmatch(rf"Catalogue of checks\n\n{rule} – [^a-z].*\.( – .*)?", text)
-    return text.startswith("docs/spec/") or sentence is not None
+    return text.startswith("spec/") or sentence is not None
 
 
 def test_interval_before_a_link_keeps_its_bracket() -> None:
@@ -86,7 +86,7 @@ def test_every_rule_id_in_source_has_specification_text() -> None:
 def test_rule_text_extracts_table_rows_paragraphs_and_sections() -> None:
     assert "(H^(z_i))² = (a_i · F_i^(e_i))² mod n²" in rule_text("SEL-4")
     assert "*Symbols.* c_k: the ciphertexts" in rule_text("SEL-4")
-    assert rule_text("BRD-13").startswith("docs/spec/board.md\n\n**BRD-13 Root.**")
+    assert rule_text("BRD-13").startswith("spec/board.md\n\n**BRD-13 Root.**")
     assert "MUST recompute every sum" in rule_text("SUM-3")
     assert "MOD-2 to MOD-8" in rule_text("MOD-5")
 

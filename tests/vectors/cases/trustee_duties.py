@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Vectors of a trustee's checks. Expected values are written from docs/spec/duties.md; no implementation computes them."""
+"""Vectors of a trustee's checks. Expected values are written from spec/duties.md; no implementation computes them."""
 
 from __future__ import annotations
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The trustee's numbered checks, on the vectors that Python runs too (docs/spec/duties.md).
+// The trustee's numbered checks, on the vectors that Python runs too (spec/duties.md).
 
 import assert from "node:assert/strict";
 import { test } from "node:test";

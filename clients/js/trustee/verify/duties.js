@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The numbered checks before a key share signs or decrypts (docs/spec/duties.md). Screens show a duty's needs, and supply what
+// The numbered checks before a key share signs or decrypts (spec/duties.md). Screens show a duty's needs, and supply what
 // the trustee answers; only `Duty.sign` and `Duty.decrypt` use the share for an act or a count.
 
 import { hex } from "../../src/bytes.js";

@@ -47,9 +47,7 @@ def shared_site(site: Path) -> SharedFolder | None:
 def require_shared_site(site: Path) -> SharedFolder:
     """Return a site's folder, which must be shared."""
     if not (shared := shared_site(site)):
-        raise ClickException(
-            translated("{site} is not a shared site: see docs/how-to/standby.md.", site=site)
-        )
+        raise ClickException(translated("{site} is not a shared site: see docs/standby.md.", site=site))
     return shared
 
 

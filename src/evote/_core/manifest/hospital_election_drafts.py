@@ -103,7 +103,7 @@ class KnownBody(NamedTuple):
     articles: Mapping[str, str]
 
 
-# A rule without an article is shown as unconfirmed. docs/how-to/hospital.md says where those come from.
+# A rule without an article is shown as unconfirmed. docs/hospital.md says where those come from.
 HOSPITAL_RULES: Final = {
     _CSPM: KnownBody(SeatRules(5, 2, ("most-votes", "lot")), {}),
     _CSN: KnownBody(SeatRules(6, 1, ("most-votes", "lot")), {"seats": "R6156-43", "names": "R6156-48"}),

@@ -167,7 +167,7 @@ def assign_blame(opened: OpenedAttempt) -> BlameVerdict:
         if opening := read_opening(transcript, j, opened.openings[j - 1]):
             openings[j] = opening
 
-    # The steps are those of "Blame" in docs/spec/circle.md. The first that applies decides.
+    # The steps are those of "Blame" in spec/circle.md. The first that applies decides.
     # 1. Whoever signed two bodies for one round is named. That needs no secret to be proved.
     views = [transcript.view, *(opening.view for opening in openings.values())]
     rounds, equivocators = _merge_views(transcript, views)

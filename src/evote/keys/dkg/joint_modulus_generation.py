@@ -72,7 +72,7 @@ def find_modulus(invitation: Invitation, shares: ReplicatedShares) -> Steps[Cand
     Candidates are multiplied and tested in batches, each of which takes two rounds.
 
     The result is not trusted until `certify_and_invert` has checked it. A wrong product can reveal a candidate's
-    factors, but no accepted key comes of that candidate: see step B in `docs/explanation/circle-secrecy.md`.
+    factors, but no accepted key comes of that candidate: see step B in `proofs/circle-secrecy.md`.
 
     Raises:
         ProtocolError: A message is malformed (DKG-1), or the search has reached its limit (DKG-8).
@@ -244,7 +244,7 @@ def certify_and_invert(
     psi = {subset: scale * share % n for subset, share in u.items()} | {PUBLIC: n << _PSI_OFFSET_BITS}
     chi = {subset: share * delta * n_inverse % mu for subset, share in psi.items()}
     # Only D - w is opened. A cheater who posts a wrong summand of this or of theta may still get the key accepted, but
-    # learns no secret by it: see step E in docs/explanation/circle-secrecy.md.
+    # learns no secret by it: see step E in proofs/circle-secrecy.md.
     summand = shares.product_summand(chi, phi, mu, b"D", c, {subset: -share for subset, share in w.items()})
     # Open bq + r, in which r hides q. It equals t pq + (aq + r), which is tn + m exactly if n and m were honest.
     zeta = {subset: (b * q[subset] + r[subset]) % mu for subset in shares.set_keys}

@@ -229,7 +229,7 @@ class _Session:
         sets = structure.tolerated_sets
         contributions = yield from self._exchange_contributions(secret)
         # Every holder contributes, so a key with only honest holders is uniform. The last holder to post can bias any
-        # other key, which the proof allows for: see "A choice of shares" in docs/explanation/circle-secrecy.md.
+        # other key, which the proof allows for: see "A choice of shares" in proofs/circle-secrecy.md.
         set_keys = {
             subset: framed_digest(
                 "evote/v1/circle-key",

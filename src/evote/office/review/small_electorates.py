@@ -13,7 +13,7 @@ from evote.phrases import Phrase
 
 FEW_RANKING_VOTERS = 20
 """With fewer voters than this, a pairwise table often reveals something of their rankings."""
-_MIN_VOTERS_PER_PUBLICATION = 30  # docs/explanation/security.md
+_MIN_VOTERS_PER_PUBLICATION = 30  # proofs/security.md
 
 
 def small_ranking_warnings(draft: Draft, voters: Callable[[], Iterable[RegisteredVoter]]) -> Iterator[Phrase]:

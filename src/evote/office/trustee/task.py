@@ -388,7 +388,7 @@ def verify_paper_counted(task: Task) -> None:
 
 
 def meet_need(task: Task, need: Need, lines: Iterable[Phrase] = ()) -> Task:
-    """Count a need as met. Outside this module, only the exceptions of docs/spec/duties.md may call it."""
+    """Count a need as met. Outside this module, only the exceptions of spec/duties.md may call it."""
     facts = facts_of(task)
     refusal = facts.memory.refusal if need == "voting-codes" else facts.known_refusal
     return updated(task, lines, replace(facts, met=facts.met | {need}, known_refusal=refusal))

@@ -29,7 +29,7 @@ def test_character_tables_match_across_implementations_and_specification() -> No
     assert (SECOND.HIDDEN, SECOND.SPACES) == (HIDDEN, SPACES)
     client = (ROOT / "clients" / "js" / "src" / "characters.js").read_text(encoding="utf-8")
     assert f'SPACES = "{SPACES}";' in client
-    encoding, board = ((ROOT / "docs" / "spec" / page).read_text() for page in ("encoding.md", "board.md"))
+    encoding, board = ((ROOT / "spec" / page).read_text() for page in ("encoding.md", "board.md"))
     assert (SECOND.JOINING, SECOND.EMOJI) == (JOINING, EMOJI)
     for table in (HIDDEN, JOINING, EMOJI):
         assert table in " ".join(encoding.split())

@@ -18,9 +18,7 @@ from records.selftest_archive import unpacked
 from support.simulator import CLOSES, World, small_world
 
 ROOT = Path(__file__).parents[4]
-SCHEMAS = {
-    path.stem: json.loads(path.read_bytes()) for path in (ROOT / "docs" / "spec" / "schemas").glob("*.json")
-}
+SCHEMAS = {path.stem: json.loads(path.read_bytes()) for path in (ROOT / "spec" / "schemas").glob("*.json")}
 VECTORS = ROOT / "tests" / "vectors"
 
 
@@ -128,5 +126,5 @@ def test_ballot_json_schema_rejects_malformed_ballots(world, change: dict[str, o
 
 
 def test_draft_example_in_specification_matches_json_schema() -> None:
-    page = (ROOT / "docs" / "spec" / "manifest.md").read_text(encoding="utf-8")
+    page = (ROOT / "spec" / "manifest.md").read_text(encoding="utf-8")
     assert validate(json.loads(page.partition("```json\n")[2].partition("```")[0])) == "draft"

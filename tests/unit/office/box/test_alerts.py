@@ -9,7 +9,7 @@ from pathlib import Path
 from evote.office.box.integrity_problem_types import Alert, AlertKind, IntegrityReport
 from evote.phrases import Phrase
 
-PAGE = Path(__file__).parents[4] / "docs" / "spec" / "server.md"
+PAGE = Path(__file__).parents[4] / "spec" / "server.md"
 
 
 def test_integrity_report_passes_only_without_alerts() -> None:

@@ -65,7 +65,7 @@ export async function certifyAndInvert(session, keys, { candidate, n }, delta, w
   const chiOf = (/** @type {bigint} */ psi) => (psi * delta * nInverse) % mu;
   const chi = shares.make((set) => chiOf(mod(scale * u[set], n)), chiOf(n << PSI_OFFSET_BITS));
   // Only D − w is opened. A cheater who posts a wrong summand of this or of θ may still get the key accepted, but
-  // learns no secret by it: see step E in docs/explanation/circle-secrecy.md.
+  // learns no secret by it: see step E in proofs/circle-secrecy.md.
   const summand = shares.productSummand(chi, phi, mu, "D", candidate, w.map((share) => -share));
   const zeta = shares.make((set) => (b * q[set] + r[set]) % mu);
   const [zetaSum, masked] = await open(session, shares, "second pieces", zeta, summand, mu);

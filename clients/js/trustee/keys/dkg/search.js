@@ -2,7 +2,7 @@
 // The joint search for n = pq, with p and q secret-shared (DKG-P4, DKG-P5, DKG-8; after Boneh and Franklin, 1997).
 //
 // The result is not trusted until `certifyAndInvert` has checked it. A wrong product can reveal a candidate's factors,
-// but no accepted key comes of that candidate: see step B in docs/explanation/circle-secrecy.md.
+// but no accepted key comes of that candidate: see step B in proofs/circle-secrecy.md.
 
 import { refusal } from "../errors.js";
 import { range, toBytes } from "../numbers.js";

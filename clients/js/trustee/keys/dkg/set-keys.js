@@ -23,7 +23,7 @@ export async function agreeOnSetKeys({ invitation, index, attempt, ownKey, encry
   const { participants, holders } = structure;
 
   // DKG-P2. Every holder contributes, so a key with only honest holders is uniform. The last holder to post can bias any
-  // other key, which the proof allows for: see "A choice of shares" in docs/explanation/circle-secrecy.md.
+  // other key, which the proof allows for: see "A choice of shares" in proofs/circle-secrecy.md.
   const source = new PseudorandomFunction(secret, "part");
   const own = holders.map((_, set) => toBytes(source.draw(set, 0, 256), 32));
   const plaintextFor = (/** @type {number} */ j) => concat(...structure.heldBy(index, j).map((set) => own[set]));
