@@ -67,6 +67,15 @@ def setup(options: str, typed: str = "", status: int = 0) -> Result:
     return result
 
 
+def test_toy_key_is_only_for_a_new_test_election() -> None:
+    assert "needs --test" in setup(f"{ANSWERED} --toy-key", status=2).output
+    setup(f"{ANSWERED} --test --toy-key")
+    setup(f"{ANSWERED} --test --toy-key")
+    assert Office("e").draft.sizes.toy
+    Office("e").revise(Office("e").draft.replace(parameters="evote-3072"))
+    assert "Choose a new folder" in setup("--test --toy-key", status=2).output
+
+
 def test_second_setup_says_what_each_file_changed() -> None:
     assert " added, " not in setup(ANSWERED).output
     Path("bureau.csv").write_text(BUREAU.replace("Six;Flo", "Sept;Gus"))

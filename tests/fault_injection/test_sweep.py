@@ -123,7 +123,9 @@ def test_fault_injection_scenario_covers_every_election_command() -> None:
     left = {name for name in names if not any(step.name.startswith(name) for step in STEPS)}
     # These wait for other machines.
     serving = {"witness serve", "ceremony relay", "ceremony join", "trustee", "host"}
-    assert left == {"bench", "demo", "selftest", "ceremony codes", *serving}
+    # These only string together steps that the scenario has, on test elections.
+    playing = {"demo", "simulate"}
+    assert left == {"bench", "selftest", "ceremony codes", *playing, *serving}
 
 
 INTERRUPTING = """

@@ -53,6 +53,7 @@ _SECTIONS: Final = {
     },
     Phrase("During the vote"): {
         "vote": ("voter", Phrase("Encrypt and cast a ballot.")),
+        "simulate": ("simulate", Phrase("Cast made-up ballots in a test election.")),
         "publish": ("operator_commands", Phrase("Publish the ballots that are due.")),
         "integrity": ("operator_commands", Phrase("Check that register, box and record agree.")),
         "amend": ("amend", Phrase("Change the closing time, the software or a service key.")),
@@ -100,7 +101,7 @@ _OF_TRUSTEES: Final = {
 _OF_PARTICIPANTS: Final = {"draw commit", "draw reveal", "draw accept"}
 """With `--secret` they count as a trustee's commands; without, as an organiser's."""
 _OF_SEALED_FOLDERS: Final = {
-    *("open", "vote", "publish", "integrity", "suspend", "resume", "close", "paper"),
+    *("open", "vote", "simulate", "publish", "integrity", "suspend", "resume", "close", "paper"),
     *("amend reference-key", "amend close-early", "amend software", "amend apply"),
     *("tally guided", "tally start", "attendance prove", "attendance print", "archive make"),
 }

@@ -53,6 +53,7 @@ class _Given:
     title: str | None
     template: str | None
     test: bool
+    toy_key: bool
     ballot_audit: bool | None
     accept_small: bool | None
     accept_rare_weights: bool
@@ -101,6 +102,9 @@ class _Given:
     help="By default, the hospital doctors' 24 contests. With civil-service, those that the candidates' table names.",
 )
 @click.option("--test", is_flag=True, help="Make a test election, for a rehearsal.")
+@click.option(
+    "--toy-key", is_flag=True, help="With --test: use a small key, which is quick and protects nothing."
+)
 @click.option("--ballot-audit/--no-ballot-audit", default=None, help="Offer voters a ballot audit.")
 @click.option(
     "--accept-small/--no-accept-small", default=None, help="Publish a result however few people vote."
@@ -135,6 +139,8 @@ def setup(directory: Path, **options: Any) -> None:
         )
     if given.host and given.no_host:
         raise usage_error("Give either --host or --no-host.")
+    if given.toy_key and not given.test:
+        raise usage_error("--toy-key needs --test, since such a key protects nothing.")
     is_new = not exists(directory / DRAFT_FILE)
     draft = _first_draft(given) if is_new else _revise(directory, given)
     if is_new and given.host:
@@ -208,6 +214,8 @@ def _first_draft(given: _Given) -> Draft:
     if template == drafts.OTHER_BODY and not given.title:
         raise usage_error("Give the election's name with --title.")
     draft = drafts.first_draft(template, given.opens, given.closes, given.title or "", is_test=given.test)
+    if given.toy_key:
+        draft = draft.replace(parameters="toy-512")
     verify_election(draft)  # before the files are read
     return draft
 
@@ -240,6 +248,8 @@ def _revise(directory: Path, given: _Given) -> Draft:
         raise usage_error(
             "This folder holds a test election. Add --test, or make the real one in another folder."
         )
+    if given.toy_key and not draft.sizes.toy:
+        raise usage_error("This folder was set up for a key of real size. Choose a new folder.")
     if given.template and (given.template == drafts.HOSPITAL) != drafts.is_hospital(draft):
         raise usage_error("This folder was made from another template. Choose a new folder.")
     if given.bureau and not drafts.has_civil_service_bureau(draft):

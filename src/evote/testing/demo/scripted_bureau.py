@@ -3,7 +3,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable
+from collections.abc import Callable, Mapping
 from pathlib import Path
 from secrets import SystemRandom
 from typing import Final, Protocol, TypeVar
@@ -38,47 +38,61 @@ def hold_ceremony(folder: Path) -> None:
     drill(folder)
 
 
-def deal(folder: Path) -> None:
-    """Generate and split an election's key; write the key share files and their activation codes to `shares/`."""
-    office, shares = Office.open(folder), folder / "shares"
-    codes = RandomCodes(office.draft)
-    office.deal_keys(codes, shares)
+def deal(folder: Path, codes: Mapping[str, str] | None = None) -> dict[str, Path]:
+    """Generate and split an election's key; write the key share files and their activation codes to `shares/`.
+
+    The codes are random, unless they are given. Both they and the returned share files go by trustee id.
+    """
+    office = Office.open(folder)
+    codes = codes or RandomCodes(office.draft)
+    files = office.deal_keys(codes, folder / "shares")
     lines = "".join(f"{trustee}\t{code}\n" for trustee, code in codes.items())
-    write_durably(shares / "codes.tsv", lines.encode(), mode=0o600)
+    write_durably(codes_file(folder), lines.encode(), mode=0o600)
+    return files
+
+
+def codes_file(folder: Path) -> Path:
+    """Return where the simulated trustees' codes are kept."""
+    return folder / "shares" / "codes.tsv"
 
 
 def drill(folder: Path, progress: Progress = no_progress) -> None:
     """Run the test decryption with all the simulated trustees of a demonstration."""
     keys = read_keys(folder)  # verified by the dealer, and again by `Office.drill`
-    trustees = (_open_share(folder, keys, trustee, code) for trustee, code in _read_codes(folder).items())
+    trustees = (_open_share(folder, keys, trustee, code) for trustee, code in read_codes(folder).items())
     Office.open(folder).drill(trustees, progress=progress)
 
 
-def _read_codes(folder: Path) -> dict[str, str]:
+def read_codes(folder: Path) -> dict[str, str]:
     """Read the codes that unlock the simulated trustees' key shares, by trustee id."""
-    return dict(line.split("\t") for line in (folder / "shares" / "codes.tsv").read_text().splitlines())
+    return dict(line.split("\t") for line in codes_file(folder).read_text().splitlines())
 
 
 def _open_share(folder: Path, keys: KeyRecord, trustee: str, code: str) -> Trustee:
     return Trustee.open(folder, folder / "shares" / f"{trustee}.share", code, keys=keys)
 
 
+def _present(keys: KeyRecord, codes: Mapping[str, str]) -> list[str]:
+    """Return who signs and decrypts: `QUORUM` if they form a quorum in this election, and otherwise everybody."""
+    return list(QUORUM if set(QUORUM) <= set(codes) and not keys.still_needed(QUORUM) else codes)
+
+
 def sign_proposal(
     office: Office[Path], name: str, progress: Progress = no_progress, *, letters: Path | None = None
 ) -> None:
-    """Have `QUORUM` check and sign a proposed act, as a committee does at one machine.
+    """Have a quorum check and sign a proposed act, as a committee does at one machine.
 
     They sign a paper count as if they had compared it with the sheets. `letters` holds the issuer's files, against
     which they check any voting codes before they sign the opening.
     """
     folder = office.folder
-    codes, keys = _read_codes(folder), read_keys(folder)
+    codes, keys = read_codes(folder), read_keys(folder)
     task = prepare_duty(folder, name, None, workers=office.workers, progress=progress)
     if paper_number(name):
         task = task.with_paper_sheets()
     if letters and "voting-codes" in task.needs:
         task = task.with_issuer_files(letters)
-    for trustee in QUORUM:
+    for trustee in _present(keys, codes):
         _open_share(folder, keys, trustee, codes[trustee]).perform(task)
 
 
@@ -89,7 +103,7 @@ def run_signed(
     *,
     letters: Path | None = None,
 ) -> _Result:
-    """Take a step such as `office.seal`. If it proposes an act, have `QUORUM` sign that, and take the step again."""
+    """Take a step such as `office.seal`. If it proposes an act, have a quorum sign that, and take the step again."""
     try:
         return step()
     except StateError as error:
@@ -101,7 +115,7 @@ def run_signed(
 
 
 def adopt_minutes(office: Office[Path], progress: Progress = no_progress) -> Outcome:
-    """Have `QUORUM` sign the minutes that `hold_tally` has proposed, and end the log."""
+    """Have a quorum sign the minutes that `hold_tally` has proposed, and end the log."""
     sign_proposal(office, MINUTES, progress)
     return office.count(progress=progress)
 
@@ -109,17 +123,16 @@ def adopt_minutes(office: Office[Path], progress: Progress = no_progress) -> Out
 def hold_tally(folder: Path, progress: Progress = no_progress, workers: int | None = None) -> Outcome:
     """Decrypt and count a closed demonstration election whose key was made by `hold_ceremony`.
 
-    The trustees listed in `QUORUM` decrypt if they form a quorum; otherwise all trustees do. If a tie needs lots, the
-    program draws them. If the committee signed the seal, the minutes are left for it to sign.
+    If a tie needs lots, the program draws them. If the committee signed the seal, the minutes are left for it to sign.
     """
     office = Office.open(folder, workers=workers)
     closing = office.start_count(progress=progress)
-    codes, keys, task = _read_codes(folder), closing.election.keys, make_task(folder, closing)
+    codes, keys, task = read_codes(folder), closing.election.keys, make_task(folder, closing)
     language = office.election.manifest.languages[0]
     if "voting-codes" in task.needs:
         reason = Phrase("This is a rehearsal, to which nobody brought the issuer's files.")
         task = task.with_decision(translate(language, reason), "voting-codes")
-    for trustee in QUORUM if set(QUORUM) <= set(codes) and not keys.still_needed(QUORUM) else codes:
+    for trustee in _present(keys, codes):
         _open_share(folder, keys, trustee, codes[trustee]).perform(task)
     remark = translate(language, Phrase("Drawn by the program, in a rehearsal."))
     while True:  # a tie among substitutes shows only once their full members are elected
@@ -171,13 +184,12 @@ def plan_answers(draft: Draft, voters: int, random: RandomSource) -> VotingPlan:
     ids = [str(FIRST_VOTER + number) for number in range(voters + voters // 4)]
     contested = [contest for contest in draft.contests if contest.has_candidates]
     choices = {
-        voter: {contest.id: _random_ballot(contest, random) for contest in contested}
-        for voter in ids[:voters]
+        voter: {contest.id: random_ballot(contest, random) for contest in contested} for voter in ids[:voters]
     }
     return VotingPlan(choices, dict.fromkeys(ids[voters:], tuple(contest.id for contest in draft.contests)))
 
 
-def _random_ballot(contest: AnyContest, random: RandomSource) -> str:
+def random_ballot(contest: AnyContest, random: RandomSource) -> str:
     """Return random answers to all of a contest's questions, as `Choice.from_text` reads them."""
     answers = " ".join(_random_answer(question, random) for question in contest.questions)
     return answers.partition("=")[2] if len(contest.questions) == 1 else answers

@@ -16,6 +16,7 @@ from evote._core.manifest.contests import AnyContest
 from evote._core.manifest.draft import Draft
 from evote._core.manifest.questions import Question
 from evote._core.manifest.sample_election_figures import VOTERS, Turnout, turnout_2024
+from evote._core.manifest.sealed_manifest import Manifest
 from evote.ballot import Choice, base_table, encrypt_ballot
 from evote.errors import StateError
 from evote.office.box.service import BallotBox
@@ -106,16 +107,21 @@ def _count_answers(question: Question, answers: Sequence[Answer]) -> QuestionCou
     return QuestionCount(blank, len(answers) - blank, tuple(votes[option] for option in question.ids), names)
 
 
+def verify_without_voting_codes(described: Draft | Manifest) -> None:
+    """Raise `StateError` if an election uses voting codes, which simulated voters do not have (ELG-2)."""
+    if described.issuer:
+        raise StateError(
+            "Made-up voters have no voting codes. Rehearse on a draft without an issuer.", check="ELG-2"
+        )
+
+
 def cast_all(folder: Path, plan: VotingPlan, engine: Engine, progress: Progress) -> list[str]:
     """Cast every simulated voter's ballot as their device would; return a sample of the ballot references.
 
     Raises:
         StateError: The election uses voting codes, which simulated voters do not have (ELG-2).
     """
-    if ElectionFolder(folder).election().manifest.issuer:
-        raise StateError(
-            "Made-up voters have no voting codes. Rehearse on a draft without an issuer.", check="ELG-2"
-        )
+    verify_without_voting_codes(ElectionFolder(folder).election().manifest)
     done, references = 0, []
     for ballots, reference in _cast_chunks(folder, plan, engine):
         done += ballots
