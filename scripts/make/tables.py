@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The manual's tables of what the code holds: the regimes, the review's findings and the stages.
+"""The manual's tables of what the code holds: the regimes and the review's findings.
 
 python scripts/make/tables.py    rewrite what stands between `<!-- table: NAME -->` and `<!-- end -->`
 
@@ -15,7 +15,6 @@ from inspect import getdoc
 from pathlib import Path
 
 from evote._core.manifest.regime import REGIMES, Regime
-from evote.office.lifecycle import PROJECTIONS, ElectionStage
 from evote.office.review.checks import CHECKS
 
 ROOT = Path(__file__).parents[2]
@@ -69,15 +68,7 @@ def findings() -> Iterator[list[str]]:
         yield [f"`{check.kind}`", f"`{check.step}`", "yes" if check.blocks else "", check.when]
 
 
-def stages() -> Iterator[list[str]]:
-    """Yield the headings, and a row for each stage of an election."""
-    meanings = attributes(ElectionStage)
-    yield ["`Office.stage`", "meaning", "`stage` in a server's status"]
-    for stage in ElectionStage:
-        yield [f"`{stage.name}`", meanings[stage.name], f"`{PROJECTIONS[stage].exchange}`"]
-
-
-TABLES = {"regimes": regimes, "regimes-fr": french_regimes, "stages": stages}
+TABLES = {"regimes": regimes, "regimes-fr": french_regimes}
 BUILT_TABLES = {"findings": findings}
 
 

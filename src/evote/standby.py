@@ -143,6 +143,20 @@ restrict_after_losses(second)
 - If `is_conflict` is true, do the same. From then on, neither take over nor call `replace_delivery_key`. Once
   the operator has accepted the loss, call `mirror.discard_newer()`.
 
+**Limits.**
+
+- A machine makes one change at a time, and moving a folder uploads it again. A large file therefore delays other
+  writes, such as a publication.
+- A committed change that the disk refuses stops every lock on that server, until the disk is repaired or the standby
+  takes over.
+- The shared folder must be one file system, with no mount inside it. A pooler must not share connections between
+  clients.
+- A loss of commits halts the open votes even if no ballot was cast meanwhile: a standby cannot know that.
+- The logged outage omits the time for which a failing server kept the lease. If a server dies before it has logged its
+  takeover, only the next one is logged.
+- Only the staff are told if the database has lost a vote altogether or has it as a draft, or if both disks are newer
+  than the database. In that last case the site is down until the operator acts.
+
 Spec: SRV
 """
 

@@ -187,6 +187,9 @@ class Board:
         A quorum must sign, **and `advance` must run, before the present closing time**. Otherwise the extension
         lapses. Ballots are taken meanwhile. The grace period keeps its length. `reason` is published.
 
+        The old end of grace stays a time of publication. A voter's program in Python must read the amendments again
+        before `check_receipt`, or it refuses the later deadline of an honest receipt.
+
         Raises:
             StateError: The vote is not open, its closing time has come (AMD-1), or a gap is unanswered.
             InvalidProposal: `closes` is not later than the present closing time (AMD-1).

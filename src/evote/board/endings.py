@@ -1,6 +1,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Ending a board's vote without a result: a cancellation, and the organiser's declaration that it is abandoned.
 
+A withdrawn or lapsed amendment gets no event (ACT-11). The minutes name whoever had signed it (RMT-24).
+
 Spec: BBD-16, CAN-2, CAN-4, CAN-5
 """
 

@@ -1,6 +1,9 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The grace period on a board: a voter who was there shortly before the closing time may still finish.
 
+The voter's row is named by a keyed hash of the voter and of `closes`, so an extension voids it. The last batch and the
+closing wait until `grace_ends`.
+
 Spec: BBD-14, BOX-8
 """
 

@@ -1,6 +1,9 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Trustees who reach a board by a link: their tokens, and their files, which come one at a time.
 
+A link gets every proposed act without its signatures, so that a colleague's signature changes no file. `signers` in the
+route `state` says who has signed.
+
 Spec: BBD-10, RMT-17, RMT-19
 """
 

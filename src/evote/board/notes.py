@@ -1,6 +1,9 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """What a board remembers beside its state: the organiser's choices, and what its status could not cheaply work out.
 
+Under `Elections`, a board takes over from its preparation the tokens, the stored share files, the choice of RMT-27, the
+hold and the organiser's remarks. The remarks of a trustee can be added to, and never changed.
+
 Spec: BBD-16
 """
 

@@ -1,6 +1,9 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """A key that the server holds: its only share is a private row, encrypted under a key from the board's secret.
 
+From the closing on, the server verifies under the lease. While it takes several steps in a row, it verifies the proof
+of a ballot with the same bytes only once.
+
 Spec: BBD-17, RMT-21
 """
 

@@ -25,6 +25,10 @@ The public table has `record/`, and under `acts/` the act that awaits signatures
     inbox/…            the decryption shares of a trustee who is still sending, and statements about key shares
     changes/…          how often a trustee's remarks have changed the proposed minutes
 
+A name is ASCII, and has at most 300 characters. A bundle of 256 ballots has 4.4 MB for ten lists, and an attachment up
+to 64 MiB. Attachments travel in the secret, until the commit that proposes the seal checks them against the manifest
+(REC-4) and writes them into the record.
+
 Spec: BBD-1, BBD-2
 """
 

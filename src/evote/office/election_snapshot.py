@@ -1,6 +1,9 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """A consistent copy of an election's files and rows, made while it takes ballots, and loading those rows again.
 
+Keys are recognised by their file names. One that somebody has renamed, or packed into an archive in the site's folder,
+is copied into the backup. Settings that were given in the environment are in no backup, unless they are paths.
+
 Spec: BAK-10, BAK-11, BAK-12, BAK-16
 """
 

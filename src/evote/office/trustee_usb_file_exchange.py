@@ -3,6 +3,9 @@
 
 The medium is hostile: nothing on it is trusted, followed or run, and it never causes the loss of valid data.
 
+A medium may be read-only. If it fails during reading, the files already imported are kept, and the command can be run
+again.
+
 Spec: EXC
 """
 

@@ -1,6 +1,9 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Building the web API's FastAPI application: routes, error handlers, request limits and response headers.
 
+The box is called only once a body is complete, so a slow client ties up no thread. Voters and look-ups in the log have
+separate, bounded thread pools, so look-ups never take threads from voters.
+
 Spec: WEB
 """
 

@@ -1,6 +1,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The trustees' web API and page: an ASGI application over an `Exchange` or a `Board`.
 
+A process serves four requests of one participant at a time; the others wait.
+
 Spec: RMT-13, RMT-14, RMT-17, RMT-27
 """
 

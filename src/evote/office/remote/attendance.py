@@ -1,6 +1,10 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The bureau's list for a remote trustee, who checks the voters' keys and signatures with it, or prints it.
 
+For each participant, an export is logged once before the opening, and once after the closing. The entry is published
+only with the next event, so that no file changes while other trustees verify. An export for paper sheets is logged once
+too, but published at once.
+
 Spec: RMT-17, ATT-7, ATT-11, PAP-2
 """
 

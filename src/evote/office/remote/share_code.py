@@ -5,6 +5,9 @@
 - `code` holds it in clear: in a spare folder, on a host that needs no key, and as releases up to 0.6.0 stored it.
 - `restored-code` holds it in clear, from a restore until a process with a key has seen it.
 
+Each pass of the scheduler opens the code, and raises an alert if it cannot; an open vote still takes ballots. If only
+an older key opens it, the pass adds a copy under the first key.
+
 Spec: RMT-28
 """
 

@@ -1,6 +1,10 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The status of a hosted election, for the organiser's pages and the trustees' polling: stage, duties and alerts.
 
+To reveal a lost code in time, each trustee has the duty `check` (KEY-10) in the last two days before the opening,
+unless the election was sealed within those days. While paper figures are awaited, each has the duty `print` until
+somebody has fetched the committee's list.
+
 Spec: RMT-15, RMT-17, BAK-20
 """
 

@@ -4,6 +4,10 @@
 Whether a step is due is read from the folder each time, and every step can be repeated. So a step that a crash
 interrupts is simply due again. A step, duty or alert that waits for a time must add it to `Steps.idle_until`.
 
+The closing is proposed at `closes` if no voter is still connected, and otherwise when the last has finished, or at
+`grace_ends`. A key meeting can be opened again until the vote opens; its key replaces the former, and a submitted draft
+is then sealed again. An amendment that comes too late (AMD-1, AMD-4) is withdrawn.
+
 Spec: RMT-15, RMT-16, RMT-18, RMT-21
 """
 

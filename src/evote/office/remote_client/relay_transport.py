@@ -1,6 +1,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The transport of key generation through an election's server.
 
+A client retries for as long as a failure of the network lasts, since the relay has no deadlines (RMT-4).
+
 Spec: DKG, RMT-17
 """
 

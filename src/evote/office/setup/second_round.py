@@ -1,6 +1,22 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Creating the second round of an election: a new election for the seats and questions that the first left open.
 
+A question with vacant seats, even for lack of candidates, gets that many seats, no quorum and no majority, and a voter
+marks at most as many options. Besides:
+
+- A threshold stays. A bonus (SEA-31) stays only if no seat was filled.
+- A question that awaits a run-off (SEA-25) keeps only its tied options, and its tie rule becomes `lot`.
+- A contest keeps its `quorum` (SEA-26).
+- Those who were elected are removed, and so are the drawings. Elected full members also leave the ballot of their
+  college's substitutes. The two contests stay paired if both are held again.
+- If a record of version 1 or 2 proclaimed somebody in both contests, the full seat counts (Cass. soc. 19 May 1988,
+  87-60.207). The substitute's seat goes to the next on that list, or is filled in the second round.
+- The lists keep their other candidates (Cass. soc. 23 January 2002, 00-60.387), and an import adds to them (MAN-16).
+- A further round is never offered, but is made on request.
+
+No lawyer has checked these rulings. The next key is best made at the end of the first count, while the committee is
+together.
+
 Spec: BOX-21
 """
 

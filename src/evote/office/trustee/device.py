@@ -38,6 +38,9 @@ class TrusteeDevice:
     It remembers what it has seen, signed and refused, and so decrypts only one box. Keep the same `memory` from the
     seal to the minutes.
 
+    To bundle a program with PyInstaller, pass `--copy-metadata gmpy2 --collect-data evote --hidden-import tzdata`.
+    Without the second option, French texts come out in English.
+
     Args:
         share: The trustee's key share, from `decrypt_share`; secret.
         memory: A folder or a `Storage` of this trustee's own. Only a test election can do without.

@@ -4,6 +4,9 @@
 A withdrawal is only the server's word: it may have kept a quorum's signatures, and shown the act to the voters.
 Refusing such a record would block honest votes, so the act is made public instead.
 
+An honest office or server writes the minutes' line itself for each signature that it holds on a withdrawn or lapsed
+act. That spares the committee a round of signatures, and no client relies on it.
+
 Spec: RMT-24
 """
 

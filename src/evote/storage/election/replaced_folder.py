@@ -4,6 +4,10 @@
 A restored copy of an election has the same backups, PostgreSQL schemas and trustees as the folder that it replaces.
 So whatever deletes or overwrites any of those asks here first.
 
+A site backs its other elections up into a new subfolder. A replaced election can still be backed up by hand, to rescue
+its ballots, but not into a folder that has or gets other backups. A restore without the recovery folder claims nothing,
+so under `Elections` a folder also erases nothing if another has backed the vote up since its own first backup.
+
 Spec: BAK-40
 """
 

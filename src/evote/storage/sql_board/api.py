@@ -99,6 +99,9 @@ class SqlBoard(Board):
     ) -> Self:
         """Make a new board, and open it. Call this once for an election, and never when a service starts.
 
+        To move an `SqlBoard`, stop its workers, and use the database's own dump and restore. After copying other
+        tables, delete them once the new board runs: with the secret, they link voters to ballots.
+
         Args:
             secret: From `Office.propose_secret` or `propose_seal`. Save its `to_secret_bytes()`.
             public, private: The two tables of a board that has begun, at any stage. They are checked against the

@@ -4,6 +4,9 @@
 A lease only saves work. If two processes believe that they hold it, `Tables.commit` discards the slower one's step.
 A lease's row has its expiry and its holder's random name, and `scheduled` the time of a scheduler's last whole pass.
 
+`advance` waits for a lease, and a request does not. In a real vote, web workers take none for three minutes after a
+scheduler's pass, so a job keeps the long steps away from the voters.
+
 Spec: BBD-13
 """
 

@@ -10,6 +10,10 @@ have the origin `vote NAME`, which no election can have, in four parts:
     public     the board's public table
     results    the minutes and tables, once the record has been verified
 
+Every request reads the vote's entry in the list, and every write reads it again under the vote's lock. So workers drop
+a vote that was replaced or erased. A process that opens a vote by an older site key adds a row for the first key. Older
+rows stay, so workers can be replaced one by one.
+
 Spec: BBD-20, BBD-21
 """
 

@@ -1,6 +1,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """How several processes run one `SqlBoard`: by the database's clock, and with one of them on each long step.
 
+Each step reads the time anew, so a worker that was frozen brings no old time with it.
+
 Spec: BBD-12, BBD-13
 """
 

@@ -1,6 +1,11 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Advancing a board when a request comes, and a real one every minute: a mounted application has no lifespan.
 
+If all workers may sleep or be recycled, a job must also call `advance` every minute, or there is a gap. An election
+that is not opened by its closing time never opens (ACT-2), and needs a new secret and empty tables. A ballot is dated
+when its last byte has come, before any queue. One that then waits over 30 seconds can miss its batch, and is late if
+there is no other.
+
 Spec: BBD-12, GAP-1
 """
 

@@ -1,6 +1,9 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The backups of `Elections`: each vote is a unit, with a subfolder of `backup_to`.
 
+The backups' key is not stretched, so a password or a pattern is refused. That test cannot recognise the hash of a
+password.
+
 Spec: BAK-31, BAK-34
 """
 

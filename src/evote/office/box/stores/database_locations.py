@@ -1,6 +1,9 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The locations of an election's two stores, and checks of the private folder that holds them by default.
 
+In PostgreSQL, an election uses the connection's default schema if its tables are already there, if its role cannot
+create a schema, or if no other election is there and it is not a vote of `Elections`.
+
 Spec: BOX-2, BOX-12
 """
 

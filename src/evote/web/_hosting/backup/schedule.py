@@ -1,6 +1,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """When a site or vote is backed up, and the deletion of the files that a backup replaces.
 
+A backup that runs in a process of its own is stopped after 30 minutes.
+
 Spec: BAK-32, BAK-34
 """
 

@@ -1,6 +1,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Storing the election of a commissioner's folder as a vote in a database.
 
+Run again, it replaces the vote that has the folder's mark until its seal is in force, and afterwards changes nothing.
+
 Spec: BBD-24, RMT-22
 """
 

@@ -1,6 +1,9 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """What a vote in a database has from its seal on, with or without its secret: its pages, and its results.
 
+A record that does not verify is the alert `record`, and a failure of the machine the alert `failure`. `record.tar` is
+streamed from the rows, and never stored.
+
 Spec: BBD-23
 """
 
