@@ -3,6 +3,12 @@
 
 Only the Merkle roots are published.
 
+Absence is not proved by two neighbours in a sorted list of those present, since a reader of one proof cannot see that
+the list is in order. Instead, each place of the sealed roll gets one answer. Verifiable random functions would spare
+only that roll, which is sealed anyway.
+
+The desk keeps the roll's salt when it adds an elector, so that withdrawing the addition restores the sealed roll.
+
 Spec: ATT
 """
 

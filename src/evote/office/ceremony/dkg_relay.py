@@ -1,6 +1,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """An HTTP relay for key generation: keeps one attempt's public messages in memory and serves them to anybody.
 
+At the end the relay stays until every participant has read the last messages, for a minute at most.
+
 Spec: DKG
 """
 

@@ -3,6 +3,9 @@
 
 A participant using their own machine works on a copy of the election folder and brings one file per step.
 
+This is Blum's coin flipping (1981), for several people and a permutation. A beacon, such as a lottery, would need no
+second step and no honest participant, but would rely on a third party that nobody in the room can observe.
+
 Spec: LOT-6, LOT-7
 """
 
