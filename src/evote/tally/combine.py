@@ -22,7 +22,10 @@ from evote._core.record.tally import DecryptionShare, Result, Sum
 from evote.errors import InvalidProof, ProtocolError, StateError, verify_type
 
 MAX_QUORUMS: Final = 1024
-"""How many quorums are tried for one sum. One forged share takes at most 201, under the largest key policy."""
+"""How many quorums are tried for one sum. One forged share takes at most 201, under the largest key policy.
+
+Under one group, the limit also suffices for two forged shares.
+"""
 
 
 def open_sums(
