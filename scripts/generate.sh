@@ -3,7 +3,7 @@
 # Writes the generated files anew. Steps run in this order, each after a change to what it names; by default, the first five.
 #   messages    a message, or its translation; stops if one lacks a translation
 #   client      the browser client, the checker, the trustee's page, a script of the voter's screens, or a package that they bundle; needs npm
-#   reference   a public name, a command, the first line that describes either, a regime or a stage
+#   reference   a regime or a stage, for the manual's tables
 #   formats     a published format: the schemas and the test vectors
 #   tutorial    a guided session
 #   minutes     the minutes, for the examples in the manual
@@ -36,7 +36,7 @@ if wanted client; then
     )
 fi
 if wanted reference; then
-    generate reference tables
+    generate tables
 fi
 if wanted formats; then
     generate schemas

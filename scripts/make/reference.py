@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The Python and command references, from docstrings and help.
 
-Run as a script, it writes the two indexes in docs/reference. Only the built manual has the full pages.
+They are not committed: `scripts/site/build.py` adds them to the manual.
 """
 
 from __future__ import annotations
@@ -26,7 +26,6 @@ from click.testing import CliRunner
 import evote
 from evote.cli import main
 
-FOLDER = Path(__file__).parents[2] / "docs" / "reference"
 MAIN_API = tomllib.loads(Path(__file__).with_name("main_api.toml").read_text(encoding="utf-8"))
 MODULES = ("evote.frontend.files",)
 """The public modules that do not stand at the top."""
@@ -36,12 +35,10 @@ LONGEST_VALUE = 300
 INTRODUCTION = """# Python reference
 
 Start from [the five packages](#the-five-packages).
-Most programs need only the {count} names of the [main API](#the-main-api);
-the [tutorial](../python.md) and the examples import no others.
-Then come [the other public names](#other-names-by-module), which the guides need.
+Most programs need only the {count} names of the [main API](#the-main-api).
+Then come [the other public names](#other-names-by-module),
+which guides such as [your own front end](../front-end.md) need.
 A name that is not on this page may change in any release; `evote.__version__` tells which one is installed."""
-FULL_ENTRIES = """`help()` describes each name. So does the manual that `./scripts/site.sh` builds,
-where this index links to the full entries."""
 TO_START_FROM = """## The five packages
 
 Together they hold a whole election. Each opens with a short example, which `help()` shows too."""
@@ -54,7 +51,6 @@ Ids such as BOX-7 are rules of the [specification](../../spec/README.md); an err
 COMMANDS = """# Commands
 
 `evote COMMAND --help` describes a command and its options. Add `--lang fr` to any command for French."""
-FULL_HELP = "In the manual that `./scripts/site.sh` builds, this page also has the help of every command."
 
 
 def _command_tree(command: click.Command, *path: str) -> Iterator[tuple[tuple[str, ...], click.Command]]:
@@ -85,19 +81,14 @@ def _listed_commands(*path: str) -> Iterator[tuple[str, tuple[str, ...], str]]:
                 yield heading, below, summary_below
 
 
-def commands_index(*, linked: bool) -> Iterator[str]:
+def commands_index() -> Iterator[str]:
     """Yield one line for each command, under the headings of `evote --help`."""
     yield COMMANDS
-    if not linked:
-        yield FULL_HELP
     for heading, commands in groupby(_listed_commands(), key=itemgetter(0)):
         yield f"## {heading}"
         rows = ["| command | what it does |", "|---|---|"]
         for _, path, summary in commands:
-            name = f"`evote {' '.join(path)}`"
-            if linked:
-                name = f"[{name}](#evote-{'-'.join(path)})"
-            rows.append(f"| {name} | {summary} |")
+            rows.append(f"| [`evote {' '.join(path)}`](#evote-{'-'.join(path)}) | {summary} |")
         yield "\n".join(rows)
 
 
@@ -132,22 +123,15 @@ def front_door() -> list[tuple[str, str]]:
     return [pair for listed in MAIN_API.values() for pair in _pairs(listed)]
 
 
-def python_index(*, linked: bool) -> Iterator[str]:
-    """Yield the five packages, the main API by task, and every other public name by module.
-
-    Both forms have the same headings, so that a link to one works on a forge and in the built manual.
-    """
+def python_index() -> Iterator[str]:
+    """Yield the five packages, the main API by task, and every other public name by module."""
     yield INTRODUCTION.format(count=len(front_door()))
-    if not linked:
-        yield FULL_ENTRIES
     yield TO_START_FROM
-    yield _five_packages(linked=linked)
+    yield _five_packages()
     yield "## The main API"
     for task, listed in MAIN_API.items():
         yield f"### {task}"
-        rows = (
-            f"| {_entry(*pair, linked=linked)} | `{pair[0]}` | {_summary(*pair)} |" for pair in _pairs(listed)
-        )
+        rows = (f"| {_link(*pair)} | `{pair[0]}` | {_summary(*pair)} |" for pair in _pairs(listed))
         yield "\n".join(["| name | import from | what it is for |", "|---|---|---|", *rows])
     yield CONVENTIONS
     yield "## Other names, by module"
@@ -159,35 +143,24 @@ def python_index(*, linked: bool) -> Iterator[str]:
             if _page_of(module, name) == module and _identity(module, name) not in listed
         ]
         if others:
-            yield from _listing(module, others, linked=linked)
+            yield from _listing(module, others)
 
 
-def _five_packages(*, linked: bool) -> str:
+def _five_packages() -> str:
     """Return the table of the five packages, each with the names of the main API that it exports."""
     rows = ["| package | what it does | start with |", "|---|---|---|"]
     for package in FIVE_PACKAGES:
-        names = ", ".join(_entry(*pair, linked=linked) for pair in front_door() if _page_of(*pair) == package)
+        names = ", ".join(_link(*pair) for pair in front_door() if _page_of(*pair) == package)
         summary = _paragraphs(import_module(package).__doc__)[0]
-        rows.append(f"| [`{package}`]({_address(package, linked=linked)}) | {summary} | {names} |")
+        rows.append(f"| [`{package}`](python/{package}.md) | {summary} | {names} |")
     return "\n".join(rows)
 
 
-def _listing(module: str, names: list[str], *, linked: bool) -> Iterator[str]:
-    more = f"[{'Full description' if linked else 'Source'}]({_address(module, linked=linked)})"
+def _listing(module: str, names: list[str]) -> Iterator[str]:
     yield f"### {module}"
-    yield f"{_paragraphs(import_module(module).__doc__)[0]} {more}."
-    rows = (f"| {_entry(module, name, linked=linked)} | {_summary(module, name)} |" for name in names)
+    yield f"{_paragraphs(import_module(module).__doc__)[0]} [Full description](python/{module}.md)."
+    rows = (f"| {_link(module, name)} | {_summary(module, name)} |" for name in names)
     yield "\n".join(["| name | what it is for |", "|---|---|", *rows])
-
-
-def _address(module: str, *, linked: bool) -> str:
-    """Return where the index leads for a module: to its page in the built manual, and else to its source."""
-    source = Path(import_module(module).__file__).relative_to(Path(evote.__file__).parent).as_posix()
-    return f"python/{module}.md" if linked else f"../../src/evote/{source}"
-
-
-def _entry(module: str, name: str, *, linked: bool) -> str:
-    return _link(module, name) if linked else f"`{name}`"
 
 
 def _link(module: str, name: str, folder: str = "python/") -> str:
@@ -379,31 +352,13 @@ def _prose(node: ast.AST) -> Iterator[str]:
 
 
 def _page(*parts: str) -> str:
-    return "\n\n".join(["<!-- generated by scripts/make/reference.py -->", *parts]) + "\n"
-
-
-def indexes() -> dict[str, str]:
-    """Return the text of the two committed pages, by file name."""
-    return {
-        "python.md": _page(*python_index(linked=False)),
-        "commands.md": _page(*commands_index(linked=False)),
-    }
+    return "\n\n".join(parts) + "\n"
 
 
 def full_pages() -> dict[str, str]:
     """Return the text of the built manual's pages, by file name."""
     return {
-        "python.md": _page(*python_index(linked=True)),
+        "python.md": _page(*python_index()),
         **{f"python/{module}.md": _page(*module_page(module, names)) for module, names in modules().items()},
-        "commands.md": _page(*commands_index(linked=True), *commands_help()),
+        "commands.md": _page(*commands_index(), *commands_help()),
     }
-
-
-def stale_pages() -> list[str]:
-    """Return the committed pages that differ from the code."""
-    return [page for page, text in indexes().items() if (FOLDER / page).read_text(encoding="utf-8") != text]
-
-
-if __name__ == "__main__":
-    for file, content in indexes().items():
-        (FOLDER / file).write_text(content, encoding="utf-8")

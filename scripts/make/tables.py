@@ -3,7 +3,7 @@
 
 python scripts/make/tables.py    rewrite what stands between `<!-- table: NAME -->` and `<!-- end -->`
 
-A table of `BUILT_TABLES` is not committed. The manual's build puts it in the place of `<!-- built: NAME -->`.
+The page of the review's findings is not committed: `scripts/site/build.py` adds it to the manual.
 """
 
 from __future__ import annotations
@@ -20,7 +20,14 @@ from evote.office.review.checks import CHECKS
 
 ROOT = Path(__file__).parents[2]
 BLOCK = re.compile(r"<!-- table: (?P<name>[\w-]+) -->\n.*?<!-- end -->", re.DOTALL)
-BUILT_MARK = re.compile(r"<!-- built: (?P<name>[\w-]+) -->")
+REVIEW = """# The review of a draft
+
+The review names the mistakes, and likely mistakes, in a draft and its roll (BOX-17). The desk, `evote seal --check`
+and `Office.review` show its findings, each with the step in which to correct it.
+
+A finding blocks only if the sealing or the submission refuses the same thing. The desk refuses a little more, such as
+a closing time that has passed in a test. An empty review does not mean that the election can be sealed: it leaves out
+the steps that are still to be taken, such as the roll, lots, voting codes and the key."""
 RULES = [field.name for field in fields(Regime) if field.name not in ("name", "advises_own_copy")]
 # Docstrings have no catalogue, so the French headings stand here. The answers come from `REGIMES`.
 FRENCH = {
@@ -78,7 +85,6 @@ def stages() -> Iterator[list[str]]:
 
 
 TABLES = {"regimes": regimes, "regimes-fr": french_regimes, "stages": stages}
-BUILT_TABLES = {"findings": findings}
 
 
 def markdown(rows: Iterator[list[str]]) -> str:
@@ -99,13 +105,9 @@ def pages(root: Path) -> list[Path]:
     return [*root.glob("docs/**/*.md"), *root.glob("spec/*.md")]
 
 
-def add_built_tables(root: Path) -> None:
-    """Write the tables that are not committed into a copy of the manual's pages."""
-    for page in pages(root):
-        text = page.read_text(encoding="utf-8")
-        built = BUILT_MARK.sub(lambda found: markdown(BUILT_TABLES[found["name"]]()), text)
-        if built != text:
-            page.write_text(built, encoding="utf-8")
+def review_page() -> str:
+    """Return the built manual's page of the review's findings."""
+    return f"{REVIEW}\n\n## Findings\n\n{markdown(findings())}\n"
 
 
 def main() -> None:

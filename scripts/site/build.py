@@ -21,7 +21,7 @@ from typing import Any
 from zipfile import ZIP_DEFLATED, ZipFile, ZipInfo
 
 import paper
-from checks import with_modules
+from checks import catalogue
 from links import faults
 
 ROOT = Path(__file__).resolve().parents[2]
@@ -51,14 +51,14 @@ def rewrite(page: Path, change: Callable[[str], str]) -> None:
 
 
 def add_generated_pages(copy: Path) -> None:
-    """Add what is not committed: the full reference, the modules of each check, and the built tables and lists."""
+    """Add what is not committed: the reference, the catalogue of rules, the review's page and the lists of files."""
     for name, text in generator("reference")["full_pages"]().items():
         page = copy / "docs" / "reference" / name
-        page.parent.mkdir(exist_ok=True)
+        page.parent.mkdir(parents=True, exist_ok=True)
         page.write_text(text, encoding="utf-8")
-    rewrite(copy / "spec" / "checks.md", with_modules)
+    (copy / "spec" / "checks.md").write_text(catalogue(), encoding="utf-8")
+    (copy / "spec" / "review.md").write_text(generator("tables")["review_page"](), encoding="utf-8")
     rewrite(copy / "proofs" / "README.md", generator("review")["with_lists"])
-    generator("tables")["add_built_tables"](copy)
 
 
 def with_pdf_link(page: str) -> str:

@@ -1,41 +1,60 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The column "where" of the catalogue of checks: the modules that have each identifier as a string literal."""
+"""The catalogue of rules, from the same lookup as `evote verify --explain`."""
 
 from __future__ import annotations
 
 import re
-from collections import defaultdict
-from pathlib import Path
+from collections.abc import Iterator
 
-PACKAGE = Path(__file__).parents[2] / "src" / "evote"
-HEADER = re.compile(r"^(\| check \|.*\|)\n(\|[-|]+)$", re.MULTILINE)
-ROW = re.compile(r"^\| (?P<rules>[A-Z]{3}-\d[^|]*) \| .* \| .* \|$", re.MULTILINE)
+from evote.phrases import ENGLISH
+from evote.verify.rules_in_sources import RuleInSources, rules_in_sources
+from evote.verify.specification_rule_lookup import family_summaries, passages
 
+INTRODUCTION = """# Catalogue of rules
 
-def modules_by_rule() -> defaultdict[str, set[str]]:
-    """Return the modules that name each rule."""
-    found = defaultdict(set)
-    for path in PACKAGE.rglob("*.py"):
-        module = ".".join(path.relative_to(PACKAGE).with_suffix("").parts).removesuffix(".__init__")
-        for rule in re.findall(r'"([A-Z]{3}-\d+)"', path.read_text(encoding="utf-8")):
-            found[rule].add(module)
-    return found
+An error or a finding names the rule that was broken, such as SEL-4. `evote verify --explain SEL-4` prints that rule.
+
+Each table lists the rules that the specification defines, with the modules that raise or handle them. A rule that only
+says how this implementation behaves has no section there. Its entry here gives its docstrings and its messages."""
 
 
-def rules_of(cell: str) -> list[str]:
-    """Return the rules in the first cell of a row, such as `DEC-3, DEC-4` or `MOD-2 to MOD-8`."""
-    if " to " not in cell:
-        return cell.split(", ")
-    first, last = map(int, re.findall(r"\d+", cell))
-    return [f"{cell[:3]}-{number}" for number in range(first, last + 1)]
+def catalogue() -> str:
+    """Return the page in Markdown."""
+    in_sources = rules_in_sources()
+    families = sorted({rule.partition("-")[0] for rule in in_sources})
+    parts = [part for family in families for part in _family(family, in_sources)]
+    return "\n\n".join([INTRODUCTION, *parts]) + "\n"
 
 
-def with_modules(page: str) -> str:
-    """Return the page with one more column in each table of checks."""
-    modules = modules_by_rule()
+def _family(family: str, in_sources: dict[str, RuleInSources]) -> Iterator[str]:
+    rows, entries = [], []
+    for rule, summary in family_summaries(family).items():
+        said = in_sources.get(rule, RuleInSources())
+        if passages(rule):
+            rows.append(f"| {rule} | {_plain(summary.replace('`', ''))} | {_modules(said)} |")
+        else:
+            entries += _entry(rule, said)
+    yield f"## {family}"
+    if rows:
+        yield "\n".join(["| rule | begins | where |", "|---|---|---|", *rows])
+    yield from entries
 
-    def filled(row: re.Match[str]) -> str:
-        names = sorted({f"`{module}`" for rule in rules_of(row["rules"]) for module in modules[rule]})
-        return f"{row[0]} {', '.join(names)} |"
 
-    return ROW.sub(filled, HEADER.sub(r"\1 where |\n\2---|", page))
+def _entry(rule: str, said: RuleInSources) -> Iterator[str]:
+    yield f"### {rule}"
+    for name, description in said.descriptions().items():
+        yield f"{description} (`{name}`)"
+    if said.messages:
+        yield "Its messages include:"
+        yield "\n".join(f"- {_plain(message.render(ENGLISH))}" for message in said.messages)
+    if said.modules:
+        yield f"Where: {_modules(said)}."
+
+
+def _modules(said: RuleInSources) -> str:
+    return ", ".join(f"`{module.removeprefix('evote.')}`" for module in sorted(said.modules))
+
+
+def _plain(text: str) -> str:
+    """Escape what Markdown would take for markup, except in code."""
+    return re.sub(r"(`[^`]*`)|(?<!\\)[<*_|[]", lambda found: found[1] or f"\\{found[0]}", text)

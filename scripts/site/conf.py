@@ -22,6 +22,7 @@ include_patterns = [
     "proofs/**.md",
     "tests/README.md",
     "tests/*/README.md",
+    "translations/README.md",
     "clients/*/README.md",
 ]
 exclude_patterns = [".*", "build", "dist", "site", "src"]

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Wherever a page or a docstring names a rule, such as `SEL-4`, the site leads to its definition.
 
-A rule without a section is defined by its row in the catalogue of checks.
+A rule without a section is defined by its entry in the catalogue of rules.
 """
 
 from __future__ import annotations
@@ -19,7 +19,7 @@ _KEPT: Final = (nodes.reference, nodes.literal, nodes.literal_block, nodes.title
 _definitions: Final[dict[str, str]] = {}
 """Rule -> page and anchor."""
 _catalogued: Final[dict[str, str]] = {}
-"""Rule -> page and anchor of its row in the catalogue."""
+"""Rule -> page and anchor of its entry in the catalogue."""
 
 
 def find_definitions(app: Sphinx, page: nodes.document) -> None:

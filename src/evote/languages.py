@@ -1,6 +1,16 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Translating the library's messages, and choosing the time zone in which it shows times.
 
+LNG-3: Errors, help, documents, and what commands print and ask are translated.
+
+LNG-4: No catalogue of a release lacks a translation, or holds one that is unused, is marked as fuzzy, or has other
+placeholders than the English.
+
+LNG-5: Numbers, times and punctuation follow the conventions of the reader's language, and a time names its zone.
+
+LNG-6: Anything that is typed, stored, signed or read by programs stays untranslated, such as commands, options, the
+keys of JSON, identifiers and the log of operations. So does what the election committee wrote itself.
+
 Spec: LNG
 """
 

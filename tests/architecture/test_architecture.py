@@ -6,7 +6,6 @@ from __future__ import annotations
 import ast
 import hashlib
 import re
-import runpy
 import subprocess
 import sys
 from graphlib import TopologicalSorter
@@ -99,40 +98,12 @@ def test_public_functions_have_docstrings() -> None:
                 assert is_overload or ast.get_docstring(node), f"{path}: {node.name}"
 
 
-def specification() -> tuple[str, str]:
-    """Return the catalogue of checks, and all the rest of the specification."""
-    pages = "\n".join(page.read_text(encoding="utf-8") for page in sorted((ROOT / "spec").glob("*.md")))
-    before, _, after = pages.partition("## Catalogue of checks")
-    tables, end, rest = after.partition("\n## ")
-    return tables, before + end + rest
-
-
-def catalogue() -> list[str]:
-    """Return every identifier of the catalogue of checks, as often as it stands there."""
-    found: list[str] = []
-    for cell in re.findall(r"^\| ([A-Z]{3}-\d[^|]*) \|", specification()[0], re.MULTILINE):
-        names = re.findall(r"[A-Z]{3}-\d+", cell)
-        if " to " in cell:
-            prefix, (first, last) = names[0][:4], (int(name[4:]) for name in names)
-            names = [f"{prefix}{number}" for number in range(first, last + 1)]
-        found += names
-    return found
-
-
-def test_check_catalogue_lists_exactly_the_rule_ids_in_sources() -> None:
-    raised: set[str] = set()
-    for path in SOURCES:
-        raised |= set(re.findall(r'"([A-Z]{3}-\d+)"', path.read_text(encoding="utf-8")))
-    assert len(raised) > 60
-    assert sorted(raised) == sorted(catalogue())
-
-
 def test_no_rule_is_defined_twice() -> None:
     """A rule of its own is a heading, or bold at the beginning of a paragraph.
 
-    `tests/unit/verify/test_rules.py` demands that each rule has a definition, or else a sentence in the catalogue.
+    `tests/unit/verify/test_rules.py` demands that each rule has a definition, or else is explained by the sources.
     """
-    rules = specification()[1]
+    rules = "\n".join(page.read_text(encoding="utf-8") for page in (ROOT / "spec").glob("*.md"))
     defined = re.findall(r"^(?:###? |\*\*)([A-Z]{3}-\d+)[ .]", rules, re.MULTILINE)
     assert len(defined) > 60
     assert sorted(defined) == sorted(set(defined))
@@ -215,9 +186,3 @@ finally:
     assert "ceremony" in run.stdout
     assert loaded - sys.stdlib_module_names == {"click", "evote"}
     assert not loaded & {"sqlite3", "ssl"}
-
-
-@pytest.mark.e2e
-def test_generated_reference_pages_are_up_to_date() -> None:
-    stale = runpy.run_path(str(ROOT / "scripts" / "make" / "reference.py"))["stale_pages"]()
-    assert stale == [], "run: python scripts/make/reference.py"

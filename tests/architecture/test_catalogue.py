@@ -1,30 +1,35 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The catalogue of checks points to the modules that make them."""
+"""The built catalogue has every rule that the sources name, and says where."""
 
 from __future__ import annotations
 
+import re
 import runpy
 from pathlib import Path
 
+import pytest
+
 ROOT = Path(__file__).parents[2]
-with_modules = runpy.run_path(str(ROOT / "scripts" / "site" / "checks.py"))["with_modules"]
+
+pytestmark = pytest.mark.e2e
 
 
-def test_built_catalogue_gives_the_modules_of_every_row() -> None:
-    page = with_modules((ROOT / "spec" / "checks.md").read_text(encoding="utf-8"))
-    checks = page.partition("\n## Identifiers that are not checks")[0]
-    rows = [line for line in checks.splitlines() if line.startswith("|")]
-    assert rows[:2] == ["| check | what | raises | where |", "|---|---|---|---|"]
-    for row in set(rows) - set(rows[:2]):
-        assert row.count(" | ") == 3, row
-        assert row.endswith("` |"), row
+@pytest.fixture(scope="module")
+def page() -> str:
+    return runpy.run_path(str(ROOT / "scripts" / "site" / "checks.py"))["catalogue"]()
 
 
-def test_range_of_rules_names_its_module_once() -> None:
-    row = "| MOD-2 to MOD-8 | the certificate | InvalidProof |"
-    assert with_modules(f"{row}\n") == f"{row} `_core.proofs.modulus_certificate` |\n"
+def test_catalogue_has_each_raised_rule_once(page: str) -> None:
+    code = "".join(path.read_text(encoding="utf-8") for path in (ROOT / "src").rglob("*.py"))
+    listed = re.findall(r"(?m)^(?:\||###) ([A-Z]{2,3}-\d+)", page)
+    assert len(listed) == len(set(listed))
+    assert set(re.findall(r'"([A-Z]{3}-\d+)"', code)) <= set(listed)
 
 
-def test_rule_that_no_error_names_gets_no_column_of_modules() -> None:
-    table = "| rule | what it demands |\n|---|---|\n| STO-1 | A sentence. |\n"
-    assert with_modules(table) == table
+def test_rule_with_a_section_gets_a_row_with_its_module(page: str) -> None:
+    assert re.search(r"(?m)^\| MOD-5 \| .* \| `_core.proofs.modulus_certificate` \|$", page)
+
+
+def test_rule_without_a_section_gets_its_messages_with_escaped_placeholders(page: str) -> None:
+    entry = page.partition("\n### BOX-16\n")[2].partition("\n#")[0]
+    assert "Reason: \\<reason>" in entry

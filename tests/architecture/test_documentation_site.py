@@ -19,9 +19,10 @@ from evote.office.review.checks import CHECKS
 ROOT = Path(__file__).parents[2]
 sys.path.insert(0, str(ROOT / "scripts" / "site"))
 
+import navigation  # noqa: E402
 from equations import to_mathml  # noqa: E402
 from links import faults  # noqa: E402
-from navigation import contents  # noqa: E402
+from navigation import BUILT, contents  # noqa: E402
 
 
 @pytest.fixture(scope="module")
@@ -64,25 +65,37 @@ def pages() -> dict[str, Path]:
 
 def test_indexes_put_every_page_into_the_navigation_once() -> None:
     listed = [page for lists in contents().values() for below in lists.values() for page in below]
-    assert sorted(["README", *listed]) == sorted(pages()), (
-        "Link it from docs/README.md or its folder's index."
-    )
+    assert sorted(["README", *listed]) == sorted([*pages(), *BUILT]), "Link it from docs/README.md."
 
 
-def test_navigation_opens_with_the_seven_paths() -> None:
-    top = contents()["README"]
-    assert list(top)[:8] == [
-        "Start",
-        "Integrator",
-        "Commissioner",
-        "Researcher",
-        "Author of a verifier",
-        "Organiser",
-        "Trustee",
-        "Operator",
+def test_navigation_follows_the_index_and_then_the_links_of_other_pages(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    files = {
+        "docs/README": "# Manual\n## Trustee\n| [a](trustee.md) | [b](fr/detenteur.md) |\n"
+        "## The project\n[c](../CONTRIBUTING.md)",
+        "docs/trustee": "[a](README.md)",
+        "docs/fr/detenteur": "# Détenteur",
+        "docs/orphan": "# Nothing leads here",
+        "CONTRIBUTING": "[a](docs/adr/README.md) [b](tests/README.md#cost)",
+        "docs/adr/README": "- [a](0001.md)",
+        "docs/adr/0001": "# A decision",
+        "tests/README": "[a](fuzz/README.md)",
+        "tests/fuzz/README": "# Fuzzing",
+    }
+    for name, text in files.items():
+        (tmp_path / name).parent.mkdir(parents=True, exist_ok=True)
+        (tmp_path / f"{name}.md").write_text(text, encoding="utf-8")
+    monkeypatch.setattr(navigation, "ROOT", tmp_path)
+    assert list(contents()["README"].items()) == [
+        ("Start", ["docs/README"]),
+        ("Trustee", ["docs/trustee"]),
+        ("The project", ["CONTRIBUTING"]),
+        ("Reference", list(BUILT)),
+        ("More", ["docs/adr/README", "tests/README", "tests/fuzz/README"]),
+        ("En français", ["docs/fr/detenteur"]),
     ]
-    assert top["Trustee"] == ["docs/trustee", "docs/lost-shares"]
-    assert "docs/fr/detenteur" in top["En français"]
+    assert contents()["docs/adr/README"] == {"": ["docs/adr/0001"]}
 
 
 def test_every_equation_of_the_manual_converts_to_mathml() -> None:
@@ -155,6 +168,7 @@ def test_documentation_site_builds_with_all_pages_and_no_dead_links(site: Path) 
     assert "<munder><mo>∏</mo><mi>b</mi></munder>" in read["spec/tally.html"]
     assert re.search(r'href="\.\./\.\./spec/\w+\.html#box-7', read["docs/reference/python.html"])
     assert re.search(r'href="\.\./\.\./spec/checks\.html#[a-z]{3}-\d', reference)  # a rule without a section
+    assert all(f'href="{page}.html"' in read["README.html"] for page in BUILT)
     assert "<!-- files:" not in read["proofs/README.html"]
     assert f">{CHECKS[0].kind}<" in read["spec/review.html"]
     assert 'href="../paper.pdf"' in read["proofs/paper.html"]

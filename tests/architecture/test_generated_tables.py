@@ -25,12 +25,8 @@ def test_each_generated_table_stands_once_and_is_up_to_date():
         assert found[0] == SCRIPT["block"](found["name"]), "run: ./scripts/generate.sh reference"
 
 
-def test_built_table_of_findings_has_a_row_for_each_check(tmp_path):
-    page = tmp_path / "spec" / "review.md"
-    page.parent.mkdir()
-    page.write_bytes((ROOT / "spec" / "review.md").read_bytes())
-    SCRIPT["add_built_tables"](tmp_path)
-    kinds = re.findall(r"(?m)^\| `([\w-]+)` \|", page.read_text(encoding="utf-8"))
+def test_built_table_of_findings_has_a_row_for_each_check():
+    kinds = re.findall(r"(?m)^\| `([\w-]+)` \|", SCRIPT["review_page"]())
     assert kinds == [check.kind for check in CHECKS]
 
 

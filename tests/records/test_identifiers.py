@@ -26,7 +26,7 @@ RULE = re.compile(r"[A-Z]{3}-\d+")
 
 @cache
 def catalogue() -> set[str]:
-    """Return every identifier that the code can name; the house's rules compare it with the specification's."""
+    """Return every identifier that the code can name."""
     sources = (TESTS.parent / "src" / "evote").rglob("*.py")
     return {name for path in sources for name in re.findall(r'"([A-Z]{3}-\d+)"', path.read_text("utf-8"))}
 

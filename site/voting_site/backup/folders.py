@@ -1,5 +1,9 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Reads the settings SPARE and BACKUP_TO."""
+"""Reads the settings SPARE and BACKUP_TO.
+
+SRV-34: A shared site refuses `SPARE`, and `ELECTIONS` or `DESK` outside its folder. If it has a settings page,
+`PAGES` must lie inside too.
+"""
 
 from __future__ import annotations
 

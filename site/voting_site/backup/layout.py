@@ -1,6 +1,12 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Which files belong to a site, and their names in a backup, which are relative to the restored site's folder.
 
+BAK-18: What lay outside the site's folder is restored under `external/`. A later release migrates a backup's database
+rows, and an earlier release refuses them.
+
+SRV-35: The backups of a shared site hold nothing of `.server/`. In a restore, either server's folder can serve as the
+recovery folder, unless its log is shorter than the backup's or it is still being served.
+
 Spec: BAK-12, BAK-18, SRV-35
 """
 

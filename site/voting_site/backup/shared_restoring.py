@@ -1,6 +1,9 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """What differs when a backup is restored as a shared site.
 
+SRV-31: `restore --postgresql` makes a new site key, holds the lease, and applies the restore table (BAK-4). Only then
+does it erase the subfolders of the recovery folder that it used.
+
 Spec: SRV-31
 """
 

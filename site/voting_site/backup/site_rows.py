@@ -1,6 +1,10 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The rows of the site's database as lines of JSON, each with a model, its fields and some of its rows.
 
+BAK-13: The site's database is copied at one instant, without sessions, sign-in codes, rate limits, organisers'
+emailed links and queued messages. After a restore, an invitation goes on, a reminder is stopped, and an announcement
+starts again.
+
 Spec: BAK-13, BAK-16, BAK-18
 """
 

@@ -3,6 +3,9 @@
 
 Each function adds the addresses that it has reached to `told`, and skips those that are there.
 
+SRV-27: A server that was away at a closing or a cancellation still holds secrets that were erased then. The operator
+and the committee are told to start that server or to destroy its disk.
+
 Spec: SRV-24, SRV-26, SRV-27, SRV-37
 """
 

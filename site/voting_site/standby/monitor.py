@@ -1,6 +1,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The supervisor's metrics, and the emails that it sends.
 
+SRV-28: `/readyz` needs a worker that answers, and a recent renewal of the lease. No metric counts changes or bytes.
+
 Spec: SRV-26, SRV-27, SRV-28, SRV-37
 """
 

@@ -3,6 +3,14 @@
 
 Safety does not depend on these decisions or on their timing: that is the fence's job.
 
+SRV-20: Every server starts as a standby, and tries to take the lease only if it has every secret, its disk can be
+written, and a worker is loaded. For one takeover, `--force` waives the conditions on the secrets and on the clock
+(SRV-12).
+
+SRV-23: A server kills its workers and releases the lease when it has lost the lease or a fence, a loss is reported,
+its takeover fails, or it is told to stop. It also does so if it keeps failing while a standby may be able to take
+over.
+
 Spec: SRV-20, SRV-21, SRV-22, SRV-23
 """
 

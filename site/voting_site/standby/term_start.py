@@ -1,6 +1,9 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """What workers do before a term, and what the first of them does when it begins.
 
+SRV-21: Before any worker serves, the server that gets the lease fences the databases, catches up, and acts on
+reported losses. Sessions and rate limits carry over, but places in the waiting room do not.
+
 Spec: SRV-21, SRV-24, SRV-38
 """
 

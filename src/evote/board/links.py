@@ -1,6 +1,10 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Trustees who reach a board by a link: their tokens, and their files, which come one at a time.
 
+BBD-10: A board serves trustees by the API of RMT-17. A trustee's token reads the public table, and posts only that
+trustee's files. In mode REAL, unless the organiser has chosen otherwise, the link shows only how to save and check
+the page (RMT-27).
+
 Spec: BBD-10, RMT-17, RMT-19
 """
 

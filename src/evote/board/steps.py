@@ -1,6 +1,9 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The steps of an election on a board, in their order. Each commits once or more, and can be interrupted anywhere.
 
+BBD-5: `advance` takes every step that is due. A step can be interrupted anywhere, and any number of processes can
+call it at once.
+
 Spec: BBD-5, BBD-17
 """
 

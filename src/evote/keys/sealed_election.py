@@ -1,6 +1,9 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """`SealedElection`: all that a voting service holds of an election, and its secret bytes.
 
+BBD-8: The service's secret is a canonical JSON document of the type `evote/service-secret`, whose signing keys, test
+decryption and roll must fit its seal. It holds no share of the election's key.
+
 Spec: BBD-8, WGT-4
 """
 

@@ -3,6 +3,9 @@
 
 Every step is safe to repeat after an interruption.
 
+BOX-14: An amendment takes effect as soon as it is in the record. While the amendments and the reference key do not
+match, the service accepts no ballots.
+
 Spec: BOX-14, ACT-7, AMD
 """
 

@@ -1,6 +1,10 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """What becomes of an election when a server reports that the shared databases have lost commits.
 
+SRV-38: Before a server serves in a new term, it halts each reported vote that took ballots and has no result. It
+makes the vote read-only instead if its log has lost entries or its waiting ballots have lost their key, or if a
+witness knows a longer log. A vote that has a result is not halted, since nothing can be amended any more.
+
 Spec: SRV-37, SRV-38
 """
 

@@ -1,6 +1,12 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """A consistent copy of an election's files and rows, made while it takes ballots, and loading those rows again.
 
+BAK-10: A snapshot shows an election at one instant. A ballot that is cast afterwards is left out, and so is its
+voter's mark.
+
+BAK-16: A restore overwrites no database. It fills an empty one, keeps one that has survived and agrees with the
+backup, and refuses any other.
+
 Spec: BAK-10, BAK-11, BAK-12, BAK-16
 """
 

@@ -4,6 +4,9 @@
 The agenda, a hosted election's status and the desk only project this stage. A new stage is a member of
 `ElectionStage`, a row of `PROJECTIONS` and a line of `stage_of`.
 
+BOX-18: The state of an election, what it waits for and its next command are determined by its folder alone, even
+after an interruption.
+
 Spec: BOX-18, RMT-17
 """
 

@@ -1,6 +1,9 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """What is left of the lost machine: an election's spare subfolders and old folders, and what they hold beyond a backup.
 
+BAK-30: A restore exits with status 1 if an election is `read-only` or `cancel-only`, is missing from the backup, or
+is a draft there although it was sealed since. The site is restored all the same.
+
 Spec: BAK-4, BAK-29, BAK-30
 """
 

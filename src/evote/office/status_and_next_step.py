@@ -1,6 +1,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The agenda: an election's stage as its next command, with the inputs that this still waits for.
 
+BAK-22: After a restore, `evote status` shows the restriction, the backup's time and the ballots kept.
+
 Spec: BOX-18, BAK-22
 """
 

@@ -1,6 +1,9 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Locks on files, which the operating system releases when a process dies, and the check for a POSIX system.
 
+ANS-8: The core, the commands that only read a record, and a trustee's commands on a copy of the election run on
+Windows. There, every other command answers "could not be checked" before it changes anything.
+
 Spec: STO-2, ANS-8
 """
 

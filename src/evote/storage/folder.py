@@ -1,6 +1,9 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Storage in a folder of the file system, safe against crashes and hostile files.
 
+STO-2: `FolderStorage` syncs what it writes, and opens only regular files. Its locks hold among the threads and
+processes of one machine.
+
 Spec: BRD-16, STO-2
 """
 

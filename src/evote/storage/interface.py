@@ -1,6 +1,9 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The interface through which the workflows reach an election's files.
 
+STO-1: A storage is a tree of named files, which it writes and moves atomically and durably. Its locks exclude every
+other user of the same files, and are released when their process ends.
+
 Spec: STO-1
 """
 

@@ -1,6 +1,9 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Storage in this process's memory, for tests, notebooks and records that arrive as bytes.
 
+STO-3: `MemoryStorage` keeps files, and by default the register and the box, for as long as the object lives. It is
+never for a real vote.
+
 Spec: STO-3
 """
 

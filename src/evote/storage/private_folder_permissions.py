@@ -1,6 +1,10 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Keeping an election's private folder closed to other users of the machine.
 
+ANS-5: Files that root writes into another user's election folder are given to that user. If others can read
+`private/`, a command that opens the box or counts restricts the permissions, and where the medium has none the
+integrity check raises an alert.
+
 Spec: ANS-5
 """
 

@@ -1,6 +1,9 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """A server's turn as the active one, and the refusal of a process that works outside it.
 
+SRV-14: On a server that is not active, a command refuses even to read an election, since a standby's files may be
+half updated.
+
 Spec: SRV-14
 """
 

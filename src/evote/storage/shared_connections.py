@@ -3,6 +3,12 @@
 
 This module needs psycopg, so others import it only when they connect.
 
+SRV-15: Every connection of a worker or command takes the advisory lock of its term, and closes unless the fence has
+its token. Both servers must use the same roles, and a pooler must not share connections between clients.
+
+SRV-16: On a shared database, a commit fails if its wait for the database's standby was cancelled, and a statement
+fails if it gets no answer in time. That commit may or may not have taken effect.
+
 Spec: SRV-15, SRV-16
 """
 

@@ -1,6 +1,9 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """A folder that two servers share through PostgreSQL, and what each server keeps to itself there.
 
+SRV-10: A folder is shared if it has `.server/shared.json`, which names four different databases and holds the site
+key. Nothing under `.server/` is mirrored or backed up.
+
 Spec: SRV-10, SRV-14, RCV-4
 """
 

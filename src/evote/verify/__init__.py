@@ -14,7 +14,7 @@
 >>> result = tally.open_sums(sums, [tally.decrypt_sums(sums, share, usage) for share in deal.shares.values()])
 >>> verify.verify_tally(sealed.election, box, result)  # raises `VerificationError` if the count is false
 
-Spec: the catalogue of checks in checks.md
+Spec: REC-6
 """
 
 from typing import TYPE_CHECKING

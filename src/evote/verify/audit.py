@@ -6,7 +6,7 @@ Everything is recomputed from the record alone. A step that depends on a failed 
 Read `_run_steps` beside the table "Steps" in spec/verifying.md: the numbers in the comments are its rows.
 A failed check raises; `step.finding` records the error in the report, and the audit goes on after that block.
 
-Spec: the catalogue of checks in checks.md
+Spec: REC-6
 """
 
 from __future__ import annotations
@@ -116,7 +116,7 @@ def audit_record(
         CouldNotCheck: The machine failed, the tar file is cut short, or the manifest has a later format; this says
             nothing about the record.
 
-    Spec: the catalogue of checks in checks.md
+    Spec: REC-6
     """
     expected = election_id(election)
     try:

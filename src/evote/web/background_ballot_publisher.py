@@ -1,6 +1,9 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Publishing due ballots in a background task of a web process.
 
+WEB-8: If asked to, the web application runs due publications in the background, at most 10 seconds after the sealed
+time, and retries one that fails.
+
 Spec: WEB-8, BOX-9, BOX-20
 """
 

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The specification's text of every rule that a finding can name."""
+"""The text of every rule that a finding can name, from the specification or else from the sources."""
 
 from __future__ import annotations
 
@@ -8,32 +8,60 @@ from pathlib import Path
 
 import pytest
 
-from evote.errors import ParameterError
-from evote.verify import specification_rule_lookup
-from evote.verify.specification_rule_lookup import rule_text
+from evote.errors import CouldNotCheck, ParameterError
+from evote.languages import translations
+from evote.verify import rules_in_sources, specification_rule_lookup
+from evote.verify.rules_in_sources import SITE
+from evote.verify.specification_rule_lookup import RULES_OF_THE_SITE, passages, rule_text
 
 SOURCES = Path(__file__).parents[3] / "src" / "evote"
 LAST_OF_FAMILY = {
-    "ACT": 12, "AMD": 5, "ANS": 8, "ARC": 6, "ATT": 12, "BAK": 42, "BAL": 4, "BBD": 12, "BOX": 23, "BRD": 18,
+    "ACT": 12, "AMD": 5, "ANS": 8, "ARC": 6, "ATT": 12, "BAK": 43, "BAL": 4, "BBD": 24, "BOX": 24, "BRD": 18,
     "CAN": 5, "CHK": 8, "CKP": 5, "DEC": 5, "DKG": 9, "DOC": 12, "DRL": 5, "ELG": 12, "ENC": 6, "END": 2,
-    "EVT": 3, "EXC": 5, "FS": 4, "KEY": 15, "LNG": 7, "LOT": 9, "MAN": 29, "MIN": 2, "MOD": 8, "OPN": 4,
-    "PAP": 7, "PAR": 4, "PRX": 4, "QST": 16, "RCV": 4, "REC": 9, "REF": 9, "RES": 5, "RMT": 27, "RNK": 9,
-    "SEA": 32, "SEL": 5, "SHR": 7, "SRV": 39, "STO": 3, "SUM": 3, "WEB": 9, "WGT": 8, "WIT": 9,
+    "EVT": 3, "EXC": 5, "FS": 4, "GAP": 5, "KEY": 16, "LNG": 7, "LOT": 9, "MAN": 30, "MIN": 2, "MOD": 8, "OPN": 4,
+    "PAP": 7, "PAR": 4, "PRX": 4, "QST": 16, "RCV": 4, "REC": 9, "REF": 9, "RES": 5, "RMT": 28, "RNK": 9,
+    "SEA": 32, "SEL": 5, "SHR": 7, "SRV": 39, "STO": 3, "SUM": 3, "WEB": 9, "WGT": 9, "WIT": 9,
 }  # fmt: skip
 """Each family runs from 1 to this number. Errors and reports that people have kept name these ids."""
 PUBLISHED = {
     f"{family}-{number}" for family, last in LAST_OF_FAMILY.items() for number in range(1, last + 1)
-} - {"SRV-29"}
+} - {"BBD-18", "BBD-19", "SRV-29"}
+
+
+MODULE = '''"""Boxes.
+
+ABC-1: A box is closed
+once.
+
+Spec: ABC-1 to ABC-3
+"""
+
+def close(box):
+    """Close a box.
+
+    Raises:
+        StateError: It is closed.
+
+    Spec: ABC-2
+    """
+    raise StateError("{box!r} is closed." if box else Phrase("A box is open.", "{number} are open.", 2), check="ABC-1")
+    raise StateError("{box}: {reason}.", box="not a message", check="ABC-1")
+    yield "ABC-10", Phrase("the box is empty")
+'''
+
+
+def install(monkeypatch: pytest.MonkeyPatch, packages: dict[str, dict[str, str]]) -> None:
+    """Pretend that only these packages have sources."""
+    for module in (rules_in_sources, specification_rule_lookup):
+        monkeypatch.setattr(module, "sources", lambda package: packages.get(package, {}))
 
 
 def is_explained(rule: str) -> bool:
-    """Say whether a rule has a passage on some page, or else a row of its own with a whole sentence."""
+    """Say whether a rule has a passage on some page, or else a docstring or a message."""
     try:
-        text = rule_text(rule)
+        return "\n\n" in rule_text(rule)
     except ParameterError:
         return False
-    sentence = re.fullmatch(rf"Catalogue of checks\n\n{rule} – [^a-z].*\.( – .*)?", text)
-    return text.startswith("spec/") or sentence is not None
 
 
 def test_interval_before_a_link_keeps_its_bracket() -> None:
@@ -53,34 +81,62 @@ def test_every_rule_id_that_code_cites_or_raises_is_explained() -> None:
     assert sorted(rule for rule in cited | raised if not is_explained(rule)) == []
 
 
-def test_rule_without_a_section_gives_its_row_of_the_catalogue(monkeypatch: pytest.MonkeyPatch) -> None:
-    page = """# Checks
-
-## Catalogue of checks
-
-| ABC-1 | A [box](server.md) is closed once. | StateError |
-| ABC-2 | hours | NotOpen |
-
-## Identifiers that are not checks
-
-| ABC-10 | A folder has one writer. |
-"""
-    monkeypatch.setattr(specification_rule_lookup, "_specification", lambda: [("checks.md", page)])
-    assert rule_text("ABC-1") == "Catalogue of checks\n\nABC-1 – A box is closed once. – StateError"
-    assert rule_text("ABC-10") == "Catalogue of checks\n\nABC-10 – A folder has one writer."
-    assert [number for number in range(1, 12) if is_explained(f"ABC-{number}")] == [1, 10]
+def test_every_rule_id_that_errors_name_is_listed_as_published() -> None:
+    """A mistyped id would explain itself by its own message."""
+    assert set(rules_in_sources.rules_in_sources()) - PUBLISHED == set()
 
 
-def test_every_rule_id_in_source_has_specification_text() -> None:
-    named = {
-        rule
-        for path in SOURCES.rglob("*.py")
-        for rule in re.findall(r'"([A-Z]{3}-\d+)"', path.read_text(encoding="utf-8"))
-    }
-    for rule in named:
-        text = rule_text(rule)
-        assert "Catalogue of checks" in text, rule
-        assert "](" not in text
+def test_rule_without_a_section_gives_its_statement_and_messages(monkeypatch: pytest.MonkeyPatch) -> None:
+    install(monkeypatch, {"evote": {"evote.boxes": MODULE}})
+    assert rule_text("ABC-1").split("\n\n")[1:] == [
+        "A box is closed once. (evote.boxes)",
+        "Its messages include:",
+        "- <box> is closed.\n- <number> are open.",
+    ]
+
+
+def test_rule_that_no_error_raises_gives_the_docstrings_that_cite_it(monkeypatch: pytest.MonkeyPatch) -> None:
+    install(monkeypatch, {"evote": {"evote.boxes": MODULE}})
+    assert rule_text("ABC-2").split("\n\n")[1:] == [
+        "Close a box. (evote.boxes.close)",
+        "Boxes. (evote.boxes)",
+    ]
+
+
+def test_family_without_sections_lists_its_rules_in_order(monkeypatch: pytest.MonkeyPatch) -> None:
+    install(monkeypatch, {"evote": {"evote.boxes": MODULE}})
+    assert rule_text("ABC").splitlines() == [
+        "ABC-1 – A box is closed once.",
+        "ABC-2 – Close a box.",
+        "ABC-3 – Boxes.",
+        "ABC-10 – the box is empty",
+    ]
+
+
+def test_messages_of_a_rule_are_translated() -> None:
+    english = "The election committee has suspended this contest. Reason: {reason}"
+    french = translations("fr").gettext(english)
+    assert french != english
+    assert french.format(reason="<reason>") in rule_text("BOX-16", "fr")
+
+
+def test_frozen_program_explains_sections_and_cannot_check_the_rest(monkeypatch: pytest.MonkeyPatch) -> None:
+    install(monkeypatch, {})
+    assert rule_text("SEL-4").startswith("spec/selection.md")
+    with pytest.raises(CouldNotCheck):
+        rule_text("BOX-16")
+
+
+def test_library_without_the_site_explains_all_but_the_rules_of_the_site(
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
+    assert rules_in_sources.sources(SITE)
+    install(monkeypatch, {"evote": rules_in_sources.sources("evote")})
+    in_library = rules_in_sources.rules_in_sources()
+    assert {rule for rule in PUBLISHED - in_library.keys() if not passages(rule)} == set(RULES_OF_THE_SITE)
+    assert "SRV-20 – a rule of the voting site" in rule_text("SRV")
+    with pytest.raises(CouldNotCheck):
+        rule_text("SRV-20")
 
 
 def test_rule_text_extracts_table_rows_paragraphs_and_sections() -> None:
@@ -88,11 +144,11 @@ def test_rule_text_extracts_table_rows_paragraphs_and_sections() -> None:
     assert "*Symbols.* c_k: the ciphertexts" in rule_text("SEL-4")
     assert rule_text("BRD-13").startswith("spec/board.md\n\n**BRD-13 Root.**")
     assert "MUST recompute every sum" in rule_text("SUM-3")
-    assert "MOD-2 to MOD-8" in rule_text("MOD-5")
+    assert "exactly 8 values" in rule_text("MOD-5")
 
 
 def test_specification_lookup_by_rule_prefix_lists_every_matching_rule() -> None:
-    assert re.findall(r"^SEL-\d", rule_text("SEL"), re.MULTILINE) == ["SEL-1", "SEL-2", "SEL-3", "SEL-4"]
+    assert re.findall(r"^SEL-\d", rule_text("SEL"), re.MULTILINE) == [f"SEL-{n}" for n in range(1, 6)]
 
 
 @pytest.mark.parametrize("rule", ["", "SUE", "SEL-99", "sel-4", "../x", "SEL-4.*"])

@@ -1,6 +1,9 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Makes the first server's folder: a new one, or one that a restore has unpacked.
 
+SRV-30: `serve --postgresql` and `restore --postgresql` need an empty folder outside any shared one, and four
+different, writable databases without tables.
+
 Spec: SRV-30, SRV-31
 """
 

@@ -1,6 +1,12 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The join file, which carries to a further server what the mirror does not.
 
+SRV-32: A join file holds the site key, the databases' connection strings, the site's secret, the backup key, the
+settings and any OpenID client certificate with its key. It holds no delivery key and no key of an election.
+
+SRV-33: Joining refuses unknown fields and file names, a file that other users can access, and a folder that is
+neither empty nor of this site.
+
 Spec: SRV-32, SRV-33
 """
 

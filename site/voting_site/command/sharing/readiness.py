@@ -1,6 +1,10 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """What `evote-site check` says about the servers of a shared site, on either of them.
 
+SRV-36: On either server, `check` fails if a database is unreachable or unsuitable, no server is active, no standby
+could take over, the software differs, the clock is wrong, a file differs from the database, or an absent server holds
+an erased key.
+
 Spec: SRV-36
 """
 

@@ -1,6 +1,9 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The organiser's choices for a vote that was restored from a backup.
 
+BAK-21: After a restore, the desk offers only what BAK-6 allows, and emails organisers and trustees once for each
+restriction.
+
 Spec: BAK-21
 """
 

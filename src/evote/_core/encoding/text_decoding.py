@@ -1,6 +1,9 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Decoding hand-edited text files of unknown encoding, and normalising names for comparison.
 
+ANS-6: Text that people write is read as UTF-8, UTF-16, UTF-32 or Windows-1252. Any other encoding is a guess. For a
+table, a person confirms it or names another. Where nobody can, as for codes, keys and settings, the file is refused.
+
 Spec: ANS-6
 """
 

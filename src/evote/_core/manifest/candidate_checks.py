@@ -1,6 +1,11 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Checks for mistakes in a draft's candidates. They guard the sealing; verifiers of a record do not apply them.
 
+MAN-16: Lists may be imported from a table until the vote is opened, and a bad line prevents the whole import. Sealing
+refuses missing candidates, a template's invented ones in mode REAL, a candidate named like a yes, a no or an
+abstention, an age rank that looks like a date, and a first round's list with more names than seats where names can be
+struck out. No verifier applies this rule.
+
 Spec: MAN-16
 """
 

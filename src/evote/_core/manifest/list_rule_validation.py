@@ -1,6 +1,9 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Where a threshold, a bonus, Sainte-Laguë and a tie for the youngest can be used.
 
+MAN-29: Sealing refuses a threshold, a bonus, Sainte-Laguë and a tie for the youngest under the regimes
+`fr-works-council` and `fr-civil-service`.
+
 Spec: MAN-28, MAN-29, QST-16
 """
 

@@ -1,6 +1,10 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Checking and describing an election's voting options and regime.
 
+MAN-20: Sealing refuses `checking_minutes` if the server holds the key, since no trustee could stop the count. It
+refuses `early_closing` and `sign_in` for a works council or the civil service, whose rules fix the hours and require
+that voters be authenticated.
+
 Spec: MAN-20, MAN-21, MAN-23
 """
 

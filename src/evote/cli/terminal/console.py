@@ -1,5 +1,9 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Terminal output: translated lines, JSON, digests, times, progress bars and spinners."""
+"""Terminal output: translated lines, JSON, digests, times, progress bars and spinners.
+
+LNG-7: On a terminal, no meaning is conveyed by colour, position or movement alone. Progress is shown only on a
+terminal, on standard error, and `NO_COLOR` and `TERM=dumb` are honoured.
+"""
 
 from __future__ import annotations
 

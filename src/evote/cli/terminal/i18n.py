@@ -4,6 +4,9 @@
 `evote --help` loads this module, so it imports nothing heavy. Only the command line binds click's own messages to our
 catalogues; a program that imports the library keeps its own language.
 
+LNG-2: Commands use the language of `--lang`, or else of the first of `LANGUAGE`, `LC_ALL`, `LC_MESSAGES` and `LANG`
+that is set, or else English (on Windows, that of the regional format).
+
 Spec: LNG-2, LNG-3
 """
 

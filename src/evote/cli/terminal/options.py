@@ -1,7 +1,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Arguments and options that many commands share, and checks of path arguments.
 
-A mistyped path exits with status 2 (usage), never with 1 (invalid).
+ANS-7: A mistyped path or id, or a call out of order, is the caller's mistake and no verdict. In a command whose exit
+status 1 is a verdict, a mistyped path gives status 2.
 
 Spec: ANS-7
 """

@@ -19,7 +19,7 @@ from typing import Any, Final, TypeVar, cast
 import click
 
 from evote.cli.terminal.console import console, progress_bar, say, say_json
-from evote.cli.terminal.i18n import Misuse, Refusal, escape_controls, translated, usage_error
+from evote.cli.terminal.i18n import Misuse, Refusal, escape_controls, language_in_use, translated, usage_error
 from evote.cli.terminal.options import (
     FILE_OR_FOLDER_PATH,
     json_option,
@@ -71,8 +71,8 @@ _SHOWN_DIGITS = 24
     "--explain",
     "rule",
     metavar="CHECK",
-    help="Print what the specification says about a check (e.g. SEL-4) or a family (e.g. SEL), and what the "
-    "check compares in RECORD.",
+    help="Explain a rule that an error names (e.g. SEL-4), and show what it compares in RECORD; or list a "
+    "family of rules (e.g. SEL).",
 )
 @json_option
 def verify(
@@ -144,7 +144,7 @@ def _parse_election_id(expected: str | None) -> bytes:
 
 
 def explain(rule: str, record: Location | None, until: Stage, workers: int | None, *, as_json: bool) -> int:
-    """Print a rule of the specification and, given a record, the values that the rule compares in it.
+    """Print a rule and, given a record, the values that the rule compares in it.
 
     Return the exit status of `evote verify`.
 
@@ -154,7 +154,7 @@ def explain(rule: str, record: Location | None, until: Stage, workers: int | Non
     """
     rule = rule.upper()
     try:
-        text, values, report = rule_text(rule), [], Report(until)
+        text, values, report = rule_text(rule, "en" if as_json else language_in_use()), [], Report(until)
     except ParameterError as error:
         raise Misuse(error) from None
     if record is not None:

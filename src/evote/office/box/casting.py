@@ -1,6 +1,9 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Casting a ballot: check it, store mark and ballot together, then sign the receipt.
 
+BOX-16: A suspended contest takes no ballot. One that is already in the box still gets its receipt, and other contests
+continue.
+
 Spec: BOX-6, BOX-7, BOX-8, BAL
 """
 

@@ -1,6 +1,9 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The service's signing keys for the log, references and the register.
 
+BOX-5: The service's three Ed25519 keys are kept in `private/` with mode 0600, and must be those that the seal and its
+amendments name.
+
 Spec: BOX-5
 """
 

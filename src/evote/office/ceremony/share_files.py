@@ -1,6 +1,10 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Reading and writing a trustee's share file, changing its activation code, and destroying it, safely against crashes.
 
+KEY-11: A trustee may encrypt their share file under another activation code at any time, without the election's
+folder. The medium must be writable, and the new file replaces the old one only after it has been read back and opened
+with the new code.
+
 Spec: KEY-11, KEY-12
 """
 

@@ -1,6 +1,9 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The minutes of one contest: turnout, the result of each question, and incidents.
 
+DOC-5: The minutes of a contest give its hours, its voters, its blank, void and valid votes, the votes of each list or
+option, how each seat or question was decided, any ties and lots, and its incidents.
+
 Spec: DOC-5
 """
 

@@ -1,6 +1,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The part of the minutes on incidents and changes, for the whole election or for one contest.
 
+BAK-24: The minutes list the amendment that lifts a halt (BAK-7) among the incidents, with its reason.
+
 Spec: DOC-5
 """
 

@@ -1,6 +1,10 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Assembling the minutes: a summary, a chapter per contest, the operations, the proof annex, and validity stamps.
 
+DOC-6: The minutes give the committee, the key policy, who else could have got the key, the acts, the trustees who
+decrypted, and every event of the log of operations. Their annex says how to verify the record, and what a complete
+verification found before the printing.
+
 Spec: DOC-4, DOC-6
 """
 

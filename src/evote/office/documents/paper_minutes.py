@@ -1,6 +1,9 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The parts of the minutes on paper voting. Each function yields nothing for an election without it.
 
+DOC-12: With paper voting, every figure of a document is the total of both channels unless it is labelled otherwise.
+No document calls such a result simply verified: each says that only the electronic count can be proved.
+
 Spec: DOC-12
 """
 

@@ -1,6 +1,10 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The sheets of a paper vote: instructions, the attendance list to sign, and a count sheet for each contest.
 
+DOC-11: The sheets of a paper vote are made from the committee's list, once that has been checked against the closing,
+and every page bears the closing's digest. Each elector appears exactly once, sorted by last name, first name and
+number, ignoring case, accents and apostrophes.
+
 Spec: PAP-2, DOC-11
 """
 

@@ -1,6 +1,9 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Producing the minutes and results files from a record, and rendering documents as self-contained HTML.
 
+DOC-3: An HTML document is one self-contained file without scripts, and no text from a record is ever treated as
+markup. PDF and PNG need the extra `documents`, and a font for every name.
+
 Spec: DOC-3
 """
 

@@ -1,6 +1,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Translating a document into plain data, shared by the HTML and PDF layouts so that they agree.
 
+DOC-1: A document is made from a record and the report of its verification, and adds no information to them.
+
 Spec: DOC-1
 """
 

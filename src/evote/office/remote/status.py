@@ -1,6 +1,9 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The status of a hosted election, for the organiser's pages and the trustees' polling: stage, duties and alerts.
 
+BAK-20: An election's status has an alert while a restore restricts the vote (BAK-6), and trustees are asked to sign
+only what can take effect.
+
 Spec: RMT-15, RMT-17, BAK-20
 """
 

@@ -1,6 +1,9 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The checks before sealing, all of which are reported instead of stopping at the first failure.
 
+BOX-17: Before sealing, the checklist checks each part of the set-up separately, and reports each finding. It changes
+nothing, and the sealing checks all of it again.
+
 Spec: BOX-17
 """
 

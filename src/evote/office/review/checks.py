@@ -105,7 +105,7 @@ class ReviewFinding:
 class Check:
     """One check of the review. It blocks only if the sealing or the submission refuses what it finds.
 
-    `when` says what it finds, for the table that the manual's build adds to spec/review.md.
+    `when` says what it finds, for the table of findings in the built manual.
     """
 
     kind: str

@@ -1,6 +1,9 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The table of each body's seats, substitutes, length of lists and tie rule, with their sources.
 
+MAN-25: Before an election of the civil service or of the doctors' bodies is sealed, every front end shows each body's
+rules, with their article or the word "unconfirmed".
+
 Spec: MAN-25
 """
 

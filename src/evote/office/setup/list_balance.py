@@ -1,6 +1,9 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The balance and alternation of women and men on a works council list (code du travail, L2314-30).
 
+MAN-19: A list must reflect the share of women and men among the electors, and alternate the sexes until one runs out.
+The check answers right, wrong or could not be checked, and no answer prevents the sealing.
+
 Spec: MAN-19
 """
 

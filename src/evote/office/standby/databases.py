@@ -1,6 +1,10 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """What a supervisor and its web framework need of the four databases.
 
+SRV-26: Voting continues if a database has lost its standby, and if there is no standby server. Both are reported by
+email, but a database without a standby only if this server has seen it with one, and a missing standby server only
+during a vote.
+
 Spec: SRV-15, SRV-26
 """
 

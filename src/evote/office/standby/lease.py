@@ -4,6 +4,14 @@
 Safety rests on the fence, and on no clock. Every connection takes the advisory lock of its term, and then reads the
 fence's token. So an old one either held its lock before the fence was written and is terminated, or sees the new token.
 
+SRV-11: A server takes an expired lease in one statement, which increments the term and sets a new token. Renewing and
+releasing need that token.
+
+SRV-13: In each database, the lease's new holder writes its term to the fence, terminates the connections of earlier
+terms, and waits until the database's standby has every earlier commit.
+
+SRV-12: Unless forced, a server does not take the lease while its clock is two seconds or more off the database's.
+
 Spec: SRV-11, SRV-12, SRV-13
 """
 

@@ -1,6 +1,12 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Noticing that the shared databases have lost commits, and reporting that to the server that can act on it.
 
+SRV-25: A server knows that commits are lost if the database lacks its disk's version or its last heartbeat, or if a
+box has fewer ballots than the server has counted.
+
+SRV-37: A server that knows of lost commits reports the elections concerned, and names no voter and no ballot. The
+active server ends its term when it reads a new report.
+
 Spec: SRV-25, SRV-37, SRV-38
 """
 

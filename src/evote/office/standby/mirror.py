@@ -1,6 +1,15 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """What each server does to keep its copy of a shared folder: catch up, replace its delivery key, and report.
 
+SRV-7: To replace its delivery key, a server saves a new one, publishes it, catches up, and only then overwrites the
+old one.
+
+SRV-8: A server overwrites and removes a secret's file that no longer matches its row. If it cannot decrypt the new
+row, it is incomplete until the active server writes that secret again.
+
+SRV-9: Each server reports its software, its disk's version, the secrets that it lacks, and whether it can take over.
+One that has not caught up with an erasure counts as still holding that secret.
+
 Spec: SRV-4, SRV-5, SRV-7, SRV-8, SRV-9
 """
 

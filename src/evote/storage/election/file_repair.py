@@ -1,6 +1,10 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Detecting and repairing damage to the office's own record files, by comparing them with its signed log.
 
+ANS-4: Nothing is built on a damaged file of the office's own record: it is rebuilt only from bytes whose digest the
+log has signed, or else the step refuses and names the file, so that a good copy can be put back. A file that was
+replaced because it was altered is kept in `private/evidence`, and raises an alert for as long as it is there.
+
 Spec: ANS-4
 """
 

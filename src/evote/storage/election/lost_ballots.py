@@ -3,6 +3,9 @@
 
 A restore resets the spare's ballot counter, so the figure is noted both in the restored folder and in the spare.
 
+BAK-41: A restore's figure of lost ballots omits those that were cast after the counter was last written. It is not
+signed, and is no part of the record.
+
 Spec: BAK-41
 """
 

@@ -4,6 +4,10 @@
 The private copy is authoritative, and is published whenever the log accepts events. Every step is safe to repeat after
 a crash.
 
+EVT-3: The service's private journal of operations is authoritative and append-only. A journal with a gap or a broken
+chain is refused until it is repaired, and so is a log whose events are not a prefix of the journal, since this means
+that a backup was restored.
+
 Spec: EVT
 """
 

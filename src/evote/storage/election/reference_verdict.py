@@ -1,6 +1,9 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The verdict on a ballot reference, and the sentences that tell it to the voter.
 
+BAK-28: If a receipt's key was replaced as `lost` and its ballot is not found, the verdict of REF-4 stands, followed
+by the advice to sign in and vote again.
+
 Spec: REF-4, REF-7, CKP-1
 """
 

@@ -4,6 +4,9 @@
 The subfolder has a random name, and its path is in `private/spare`. It is away while its file `evote-spare` is not
 visible. Its `restore-id` names the restore that has claimed it, and so outdates the election's other folders.
 
+BAK-1: While an election's subfolder of the spare folder is away, the vote goes on and the integrity check raises
+`spare-away`. If it is present and a write to it fails, the operation fails before anything is signed.
+
 Spec: BAK-1, BAK-2
 """
 

@@ -1,6 +1,15 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Bringing a server's disk up to the database's version.
 
+SRV-4: A server applies newer rows only once the database's standby has them. A process that finds an unfinished write
+catches up before it gets a lock, and a write from a disk that is behind fails.
+
+SRV-5: If the database does not know the disk's version, catching up raises `MirrorConflict` and changes nothing. A
+database takes the upload of one folder only.
+
+SRV-39: A server whose disk is newer than the database changes no mirrored file and takes no lease, because its folder
+may still save the vote. With `--force`, it reports the loss and erases what differs from the database.
+
 Spec: SRV-4, SRV-5, SRV-8, SRV-39
 """
 

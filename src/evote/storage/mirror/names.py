@@ -1,6 +1,9 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Which files of a shared folder are mirrored, and which of those are secrets.
 
+SRV-1: Every change that the library makes in a shared folder is mirrored, except to links, locks, temporary files,
+SQLite files, backups and each server's own settings.
+
 Spec: SRV-1, SRV-6
 """
 

@@ -4,6 +4,9 @@
 Parts and results are plain data. A part includes every ballot's digest, so the caller trusts the worker's arithmetic
 but not the source of the bytes.
 
+REC-9: The ballots of a log may be verified in parts, by any number of processes. A worker is trusted for its
+arithmetic and not for what it reads, and duplicates are detected across all parts.
+
 Spec: BAL, SEL-5, SUM-1
 """
 

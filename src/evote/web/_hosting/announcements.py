@@ -3,6 +3,9 @@
 
 Commands and other processes change a vote too, so everything here is derived from its folder.
 
+BAK-27: Each amendment that lifts a halt causes one mailing to every voter with an email address or a phone, whether
+or not they are marked as having voted. The organiser must tell those whom only a letter reaches.
+
 Spec: BAK-27, CAN-1, CAN-5, SRV-38
 """
 

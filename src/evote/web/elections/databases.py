@@ -1,6 +1,9 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Keeps the votes of `Elections` in step with its argument `databases`: a new password, or a new server.
 
+BAK-38: A vote takes new passwords for its databases once they work. It changes to other databases only if those are
+its own, are undamaged, and hold all its marks and ballots.
+
 Spec: BAK-38
 """
 

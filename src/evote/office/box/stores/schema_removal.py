@@ -1,6 +1,9 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Dropping the PostgreSQL schemas of an election that is deleted or purged.
 
+SRV-19: An election's shared schemas are dropped before it is deleted, and when its voters' data is purged.
+PostgreSQL's write-ahead log and its own backups keep the rows until they expire.
+
 Spec: BOX-2, SRV-19
 """
 

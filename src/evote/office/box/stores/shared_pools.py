@@ -3,6 +3,9 @@
 
 A connection belongs to no election: every statement names its schema, so nothing is set or reset between two uses.
 
+SRV-18: All elections of a process share its connections: at most `EVOTE_CONNECTIONS` (4) to `box`, as many to
+`register`, and as many again to hold advisory locks.
+
 Spec: BOX-2, SRV-18
 """
 

@@ -3,6 +3,9 @@
 
 Each call makes a new connection, and so also tests the password.
 
+BAK-37: A restored vote keeps the tables that have survived, if they agree with the backup. Any others need
+`accept_loss`, and then move to a schema `evote_set_aside_…`.
+
 Spec: BAK-37
 """
 

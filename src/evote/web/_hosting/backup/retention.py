@@ -1,6 +1,9 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Which backups stay. A damaged box is copied like any other, so the newest files may all be useless.
 
+BAK-33: The schedule keeps at most four of its files. They include the newest, and the newest complete one after which
+an integrity check has found each open vote undamaged.
+
 Spec: BAK-33
 """
 

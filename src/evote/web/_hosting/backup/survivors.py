@@ -1,6 +1,10 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """What is left of an election outside its backups: the outcome that it allows, and what a restore would lose of it.
 
+BAK-29: Without `--accept-loss`, a restore is refused if an election that has not ended has more ballots in its old
+box than in the restored one, or if the old folder has a sealed election that would not continue or that the backup
+lacks.
+
 Spec: BAK-4, BAK-29
 """
 

@@ -1,6 +1,13 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """What voters are told about a vote that was restored from a backup, or whose database has lost data.
 
+BAK-25: While a vote is halted, cancel-only or read-only, its pages say that it is interrupted and that ballots may be
+lost. The exception is a vote without paper voting that had closed before its backup was made. No ballot is offered,
+and no invitation or reminder is mailed.
+
+BAK-26: Once a halt is lifted, the pages ask voters to sign in, and to vote again if they are not shown as having
+voted. A voter without a mark is never told that they did not vote.
+
 Spec: BAK-25, BAK-26, SRV-38
 """
 

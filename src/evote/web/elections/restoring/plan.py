@@ -1,6 +1,9 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Decides how to restore a vote, and what that would lose. It changes only temporary copies.
 
+BAK-36: `Elections.restore` tries a backup before it uses it. Without `accept_loss`, it refuses if the vote is still
+there or could not continue, and a refusal changes nothing.
+
 Spec: BAK-36, BAK-37
 """
 
