@@ -1,6 +1,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The trustees' web API and page: an ASGI application over an `Exchange` or a `Board`.
 
+A process serves four requests of one participant at a time; the others wait.
+
 RMT-2: The trustee's page computes in workers, uses fixed windows for secret exponents, and makes no number above 2^20
 bits. It warns if the device would be slow to make a key.
 
