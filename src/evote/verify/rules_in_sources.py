@@ -99,10 +99,15 @@ def rules_in_sources(prefix: str = "") -> dict[str, RuleInSources]:
             found[rule].messages.extend(one for one in templates if one not in found[rule].messages)
         for name, docstring in docstrings:
             for rule in rules_named(" ".join(_CITATION.findall(docstring))):
-                found[rule].citations[name] = " ".join(_END_OF_PROSE.split(docstring)[0].split())
+                found[rule].citations[name] = _unwrapped(_END_OF_PROSE.split(docstring)[0])
             for rule, statement in _STATEMENT.findall(docstring):
-                found[rule].statements[name] = " ".join(statement.split())
+                found[rule].statements[name] = _unwrapped(statement)
     return {rule: said for rule, said in found.items() if rule.startswith(prefix)}
+
+
+def _unwrapped(prose: str) -> str:
+    """Put each paragraph, and each item of a list, on one line."""
+    return re.sub(r"(?<!\n)\n(?!\n|- ) *", " ", prose.strip())
 
 
 @cache
