@@ -191,6 +191,7 @@ def test_sources_check_file_existence_only_through_one_module() -> None:
     """`pathlib` answers False when the machine fails."""
     exempt = (
         "storage/folder.py",
+        "verify/rules_in_sources.py",  # reads only the installed sources
         "verify/specification_rule_lookup.py",  # reads only the package's own pages
         "web/_hosting/file_watch.py",  # decides only how soon a job runs again
     )
