@@ -11,6 +11,7 @@ import click
 import pytest
 
 from evote.cli import main
+from evote.verify.specification_rule_lookup import rule_text
 
 ROOT = Path(__file__).parents[2]
 COMPLIANCE = ROOT / "docs" / "compliance"
@@ -55,10 +56,10 @@ def test_tests_cited_in_compliance_pages_exist_in_linked_files(page: Path) -> No
 
 
 @every_page
-def test_rules_cited_in_compliance_pages_are_defined_on_linked_pages(page: Path) -> None:
+def test_rules_cited_in_compliance_pages_exist_and_are_defined_where_their_links_lead(page: Path) -> None:
     text = page.read_text(encoding="utf-8")
     named = [(name, target) for name, target, _ in links(page) if re.fullmatch(r"[A-Z]{3}-\d+", name)]
-    assert len(named) == len(re.findall(r"\b(?!SHA|UTF)[A-Z]{3}-\d+", text))
+    assert all(map(rule_text, set(re.findall(r"\b(?!SHA|UTF)[A-Z]{3}-\d+", text))))
     for name, target in named:
         definition = rf"^(?:#+ |\*\*|\| ){name}\b"
         assert re.search(definition, target.read_text(encoding="utf-8"), re.MULTILINE), (name, target)
