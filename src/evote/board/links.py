@@ -4,6 +4,10 @@
 A link gets every proposed act without its signatures, so that a colleague's signature changes no file. `signers` in the
 route `state` says who has signed.
 
+BBD-10: A board serves trustees by the API of RMT-17. A trustee's token reads the public table, and posts only that
+trustee's files. In mode REAL, unless the organiser has chosen otherwise, the link shows only how to save and check
+the page (RMT-27).
+
 Spec: BBD-10, RMT-17, RMT-19
 """
 

@@ -4,6 +4,12 @@
 Keys are recognised by their file names. One that somebody has renamed, or packed into an archive in the site's folder,
 is copied into the backup. Settings that were given in the environment are in no backup, unless they are paths.
 
+BAK-10: A snapshot shows an election at one instant. A ballot that is cast afterwards is left out, and so is its
+voter's mark.
+
+BAK-16: A restore overwrites no database. It fills an empty one, keeps one that has survived and agrees with the
+backup, and refuses any other.
+
 Spec: BAK-10, BAK-11, BAK-12, BAK-16
 """
 

@@ -5,6 +5,9 @@ To reveal a lost code in time, each trustee has the duty `check` (KEY-10) in the
 unless the election was sealed within those days. While paper figures are awaited, each has the duty `print` until
 somebody has fetched the committee's list.
 
+BAK-20: An election's status has an alert while a restore restricts the vote (BAK-6), and trustees are asked to sign
+only what can take effect.
+
 Spec: RMT-15, RMT-17, BAK-20
 """
 
