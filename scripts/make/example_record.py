@@ -4,7 +4,7 @@
     python scripts/make/example_record.py        hold it anew, into examples/record
 
 Keys and nonces are fresh, so every run gives another election id and another digest of the minutes.
-docs/verify.md names both, and docs/tally.md gives the counts. Needs the extra `dev`.
+docs/verify.md names both, and tests/examples/test_tally_page.py the counts. Needs the extra `dev`.
 """
 
 from __future__ import annotations

@@ -14,7 +14,7 @@ pytestmark = pytest.mark.e2e
 
 ROOT = Path(__file__).parents[2]
 SOURCES = ("site/voting_site", "src/evote", "clients/js/trustee/page")
-OFFLINE_CHECK = ("verify-in-browser.md", "fr/verifier-un-resultat.md")
+OFFLINE_CHECK = ("verify.md", "fr/verifier-un-resultat.md")
 OF_COMMANDS = ("terminal.md", "fr/terminal.md")  # these need quote nothing
 
 
@@ -49,6 +49,8 @@ PAGES = {*COMMISSIONER, *guides("Organiser"), *guides("Trustee"), *OFFLINE_CHECK
 def test_guide_quotes_only_labels_that_the_product_has(page: str) -> None:
     quotation = r"«(.*?)»" if page.startswith("fr/") else r'"(.*?)"'
     prose = re.sub(r"(?s)```.*?```|`[^`\n]*`", "", (ROOT / "docs" / page).read_text(encoding="utf-8"))
+    if page == "verify.md":  # its other sections quote commands' output
+        prose = prose.partition("## In a browser")[2]
     labels = re.findall(quotation, one_line(prose))
     assert labels or page in OF_COMMANDS
     assert [label for label in labels if label.strip() not in product_text()] == []

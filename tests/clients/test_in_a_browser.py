@@ -22,7 +22,7 @@ from support.waiting import DEADLINE
 from support.web_api import current_plan, make_app, serve
 
 pytestmark = pytest.mark.e2e
-GUIDE = CLIENT.parents[1] / "docs" / "javascript.md"
+GUIDE = CLIENT.parents[1] / "docs" / "front-end.md"
 PAGE = """<!doctype html><title>Vote</title>
 <script type="importmap" nonce="once">{"imports": {"@evote/client": "/client/index.js"}}</script>"""
 CHECK = """async ([id, reference]) => {

@@ -1,34 +1,24 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The blocks of the integrator's pages run as printed: own screens, storages and the Python tutorial.
+"""The blocks of the integrator's pages run as printed: own screens, storages and the examples in Python.
 
-The embedding guide runs in `test_embedding_guide.py`, the blocks on a board in `test_own_front_end.py`, and the first program of the Python tutorial in `wizard`.
+The embedding guide runs in `test_embedding_guide.py`, the blocks on a board in `test_own_front_end.py`, and examples/in_a_folder.py in `wizard`.
 """
 
 from __future__ import annotations
 
-import ast
-import asyncio
 import os
-import re
 import runpy
 import subprocess
 import sys
 from collections.abc import Callable
 from pathlib import Path
-from types import SimpleNamespace
-from unittest.mock import AsyncMock
 
 import httpx
 import pytest
 from fastapi import FastAPI
 
 from evote import (
-    BallotBox,
-    Choice,
     Office,
-    StateError,
-    encrypt_ballot,
-    verify_record,
 )
 from evote.manifest import Contest, toy_draft
 from evote.storage import MemoryStorage
@@ -40,7 +30,6 @@ from support.voter_client import Device
 from support.web_api import EXAMPLES
 
 SCREENS, STORAGE = DOCS / "front-end.md", SOURCES / "storage" / "__init__.py"
-TUTORIAL = DOCS / "python.md"
 DRAFT = toy_draft(Contest.of_lists("Council", {"Blue": ["First"], "Green": ["Second"]}, seats=1))
 
 
@@ -55,7 +44,7 @@ def toy_vote(tmp_path, monkeypatch, capsys) -> str:
 
 def test_pages_have_no_python_block_without_a_test() -> None:
     """A new block needs a test in this file."""
-    assert [len(blocks(page)) for page in (SCREENS, STORAGE, TUTORIAL)] == [7, 1, 5]
+    assert [len(blocks(page)) for page in (SCREENS, STORAGE)] == [7, 1]
 
 
 @pytest.fixture
@@ -97,19 +86,6 @@ def test_guide_mounts_box_from_folder_or_office() -> None:
             assert box.check_reference(receipt.reference).waiting == "found"
 
 
-@pytest.mark.e2e
-@pytest.mark.usefixtures("toy_vote")
-def test_guide_casts_from_a_coroutine() -> None:
-    code = compile(block(SCREENS, "cast_async"), SCREENS.name, "exec", ast.PyCF_ALLOW_TOP_LEVEL_AWAIT)
-    with BallotBox.open("election") as box:
-        ballot = encrypt_ballot(box.public, box.slot("1001", "council"), Choice.list("blue"))
-        request = SimpleNamespace(body=AsyncMock(return_value=ballot.to_bytes()))
-        names = {"box": box, "voter": "1001", "request": request}
-        asyncio.run(eval(code, names))
-        ballot.check_receipt(names["receipt"])
-        assert box.turnout() == {"council": 1}
-
-
 def test_guide_invites_remote_trustees(tmp_path, monkeypatch) -> None:
     monkeypatch.chdir(tmp_path)
     Office.create("election", DRAFT).import_roll({"voter_id": n, "name": "Voter"} for n in range(12))
@@ -136,73 +112,26 @@ def test_lock_is_documented_with_its_signature_and_excludes_as_documented(tmp_pa
 
 @pytest.mark.e2e
 @pytest.mark.usefixtures("toy_vote")
-def test_tutorial_casts_a_ballot_in_the_toy_vote(capsys) -> None:
-    exec(block(TUTORIAL, "check_integrity"), {})
+def test_guide_casts_a_ballot_in_the_toy_vote(capsys) -> None:
+    exec(block(SCREENS, "check_integrity"), {})
     assert capsys.readouterr().out.splitlines()[1:] == ["pending", "()"]
 
 
 @pytest.mark.exhaustive
 @pytest.mark.usefixtures("fresh_clone")
-def test_tutorial_installs_and_runs_with_a_real_key(home, shell) -> None:
-    (install,) = re.findall(r"`(pip install [^`]*documents[^`]*)`", TUTORIAL.read_text(encoding="utf-8"))
-    shell(install)
-    (home / "program.py").write_text(blocks(TUTORIAL)[0] + 'office.write_minutes("minutes.pdf")\n')
+def test_example_installs_and_runs_with_a_real_key(home, shell) -> None:
+    shell("pip install '.[documents]'")
+    program = (EXAMPLES / "in_a_folder.py").read_text()
+    (home / "program.py").write_text(program + 'office.write_minutes("minutes.pdf")\n')
     assert shell("python program.py") == "together 8 ('First', 'Second')\nrenewal 4 ('Third',)\n"
     assert (home / "minutes.pdf").read_bytes().startswith(b"%PDF")
 
 
-def first_program(until: str) -> str:
-    """Return the start of the tutorial's first program, with a toy key."""
-    program = blocks(TUTORIAL)[0].replace("Draft.make(", 'Draft.make(parameters="toy-512",')
-    return program[: program.index(until)]
-
-
 @pytest.mark.e2e
-def test_tutorial_counts_a_motion(tmp_path, monkeypatch, capsys) -> None:
+def test_example_signs_every_act_and_counts_a_motion(tmp_path, monkeypatch, capsys) -> None:
     monkeypatch.chdir(tmp_path)
-    program = first_program("for result in").replace('Contest.of_lists("Council", lists, seats=3)', "meeting")
-    program = re.sub(r" +choice = .*\n", "", program).replace('"council"', '"meeting"')
-    start = "from evote import Choice\n" + block(TUTORIAL, "of_motion")
-    end = blocks(TUTORIAL)[0].partition("result.elected)\n")[2]
-    assert "write_minutes" in end
-    exec(start + program + block(TUTORIAL, "motion_result") + end, {})
-    assert capsys.readouterr().out == "True 12 0 8\n"
-
-
-@pytest.mark.e2e
-def test_tutorial_loop_performs_every_duty_of_a_signed_election(tmp_path, monkeypatch) -> None:
-    monkeypatch.chdir(tmp_path)
-    names = {"usb_folder": "usb", "receipts": []}
-    exec(first_program("holders =").replace('"election", draft)', '"election", draft, signed=True)'), names)
-    office, files, loop = names["office"], names["files"], block(TUTORIAL, "usb_folder")
-
-    def visit_trustees() -> None:
-        while (agenda := office.agenda()).who == "trustees":
-            for trustee, file in files.items():
-                office.export("usb")
-                names.update(share_file=file, code=names["codes"][trustee], received=[])
-                exec(loop, names)
-            assert office.agenda() != agenda
-
-    def sign(step) -> None:
-        with pytest.raises(StateError) as unsigned:
-            step()
-        assert unsigned.value.check == "ACT-8"
-        visit_trustees()
-        step()
-
-    visit_trustees()
-    office.drill()
-    sign(office.seal)
-    sign(office.open_vote)
-    with BallotBox.open("election") as box:
-        for voter in map(str, range(12)):
-            ballot = encrypt_ballot(box.public, box.slot(voter, "council"), Choice.list("together"))
-            names["receipts"].append(box.cast(voter, ballot.to_bytes()))
-    sign(office.close_vote)
-    office.start_count()
-    visit_trustees()
-    assert office.count().unsigned
-    visit_trustees()
-    assert not office.count().unsigned
-    verify_record(office.record)
+    names = runpy.run_path(str(EXAMPLES / "signed_meeting.py"))
+    assert capsys.readouterr().out.endswith("Adopted: True, by 12 to 0; 8 needed\n")
+    assert names["outcome"].unsigned
+    assert not names["office"].count().unsigned
+    assert len(set(names["fingerprints"].values())) == 1

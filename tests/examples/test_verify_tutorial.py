@@ -57,7 +57,7 @@ def test_verify_tutorial_runs_as_printed_in_a_fresh_clone(tmp_path: Path) -> Non
 def test_verify_tutorial_program_prints_that_the_record_is_verified(
     monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
 ) -> None:
-    (program,) = re.findall(r"(?s)```python\n(.*?)```", PAGE)
+    program, _ = re.findall(r"(?s)```python\n(.*?)```", PAGE)  # the other runs in test_tally_page.py
     monkeypatch.chdir(ROOT)
     exec(program, {})
     assert capsys.readouterr().out == "True\n"

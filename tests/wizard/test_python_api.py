@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A whole election from Python: the tutorial as printed, and one whose acts are signed on other machines."""
+"""A whole election from Python: examples/in_a_folder.py, and one whose acts are signed on other machines."""
 
 from __future__ import annotations
 
@@ -44,7 +44,7 @@ CODES = {"a": "tilleul où dort Ésope", "b": "sept carafes à l'ombre", "c": "v
 @pytest.fixture
 def tutorial(tmp_path) -> Path:
     """The tutorial's program with toy keys, in a file."""
-    program = re.search(r"(?s)```python\n(.*?)```", (ROOT / "docs" / "python.md").read_text())[1]
+    program = (ROOT / "examples" / "in_a_folder.py").read_text()
     (file := tmp_path / "program.py").write_text(
         program.replace("Draft.make(", 'Draft.make(parameters="toy-512",')
     )

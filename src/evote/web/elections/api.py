@@ -291,6 +291,14 @@ class Elections:
             accept_loss: Restore even if the vote's folder is still there, its tables in PostgreSQL are damaged, or
                 it cannot continue. That folder and those tables are set aside, and `check` names them.
 
+        Returns:
+            - `halted`: it was open. Voters whose ballots are lost can vote again after `continue_vote`, so extend it
+              first if they need time. Repeat any decision that had not taken effect.
+            - `not-open`, `open`, `closed` or `ended`: nothing is left to do.
+            - `draft`: repeat any change since the backup, and call `Vote.submit`.
+            - `cancel-only` or `read-only`, only with `accept_loss`: the spare folder is lost, or the backup is too
+              old. Hold a new vote, or restore again with `file` if they turn up.
+
         Raises:
             StateError: It needs `accept_loss`, no backup can be used, or a newer one is better. Nothing was changed.
             CouldNotCheck: The spare folder, a disk or a database cannot be reached.
