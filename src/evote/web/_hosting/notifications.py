@@ -65,9 +65,9 @@ class Notification:
         vote: The vote's name.
         kind: For the organiser, `result`, `tie`, or the kind of an `Alert`. For trustees, `link` (add a link
             from `Vote.issue_token` to the text), `removed`, or the step of a `RemoteDuty`. For voters, `loss`,
-            `cancelled`, `abandoned`, `proxy-recorded`, `proxy-revoked`, or `proof-of-voting`: one voter has asked for
-            it by email. Send its text unchanged, since a signed note is in it, and keep no record of it, since it
-            shows who has voted and when. If that voter has no address, return without raising.
+            `early-closing`, `cancelled`, `abandoned`, `proxy-recorded`, `proxy-revoked`, or `proof-of-voting`: one
+            voter has asked for it by email. Send its text unchanged, since a signed note is in it, and keep no record
+            of it, since it shows who has voted and when. If that voter has no address, return without raising.
             Later releases may add kinds.
         audience: Whom it is for.
         recipients: The ids of those trustees or voters, as in the key policy or on the roll; empty for the organiser.
