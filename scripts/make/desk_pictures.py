@@ -29,7 +29,7 @@ if TYPE_CHECKING:
 
 ROOT = Path(__file__).parents[2]
 PICTURES = ROOT / "docs" / "pictures" / "desk"
-GUIDE = "set-up simple kind ballots electors bureau review key-meeting voting minutes"
+GUIDE = "set-up simple review minutes"
 WIDEST, HIGHEST = 960, 1100
 NARROW = 390
 _BOARD = {"candidates": "Ada Roy\nBo Duc\nCy Lys", "seats": "2"}

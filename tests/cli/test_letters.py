@@ -27,6 +27,7 @@ from evote.office.readers.roll.reading import read_roll
 from evote.storage import read_files
 from evote.storage.credentials.files import VoterKeys, read_notes
 from evote.storage.folder import FolderStorage
+from support.guide_blocks import blocks
 from support.honest_server import set_up
 from support.simulator import contest, draft
 from support.spreadsheets import TABLES
@@ -381,13 +382,13 @@ def test_derived_keys_survive_an_interruption_encrypted(monkeypatch: pytest.Monk
 
 
 def commands_of(guide: str) -> list[str]:
-    return "".join(re.findall(r"```sh\n(.*?)```", (DOCS / guide).read_text("utf-8"), re.DOTALL)).splitlines()
+    return "".join(blocks(DOCS / guide, "sh")).splitlines()
 
 
 def test_french_guide_has_the_same_commands() -> None:
     english, french = (
         [re.sub('".*?"', "", line) for line in commands_of(guide)]
-        for guide in ("credentials.md", "fr/codes-de-vote.md")
+        for guide in ("options.md", "fr/options.md")
     )
     assert english == french
 
@@ -397,7 +398,7 @@ def test_guide_leads_from_the_letters_to_the_check_of_the_signatures() -> None:
     set_up(Path("election"), plan)
     write("mandates.csv", "Giver,Proxy holder\n1001,1002\n")
     letters, output = {}, ""
-    make, print_letters, destroy, proxy, replace = commands_of("credentials.md")
+    make, print_letters, destroy, proxy, replace, _checker = commands_of("options.md")
     # The guide has the issuer's commands; `evote letters --help` describes the others.
     accept = "letters accept election issuer/notes.csv"
     check = "attendance check-list {} --record election/record --roll voters.csv --letters issuer"

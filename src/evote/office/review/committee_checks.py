@@ -43,7 +43,8 @@ def no_witnesses(set_up: SetUp) -> Iterator[Phrase]:
     if draft.mode == "REAL" and regime_of(draft).advises_witnesses and not draft.witnesses:
         yield Phrase(
             "Witnesses are advised for a civil service election, and it has none. They cosign the public log, to "
-            "expose a server that shows different ballot boxes to different people. See the guide “Be a witness”"
+            "expose a server that shows different ballot boxes to different people. "
+            "See “Be a witness” in docs/options.md"
         )
 
 
