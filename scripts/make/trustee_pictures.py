@@ -22,7 +22,7 @@ if TYPE_CHECKING:
     from playwright.sync_api import Page
 
 ROOT = Path(__file__).parents[2]
-GUIDE = ("make-key", "written", "compare", "sign-minutes")
+GUIDE = ("make-key", "compare")
 """The buttons before which the guide's pictures are taken."""
 
 

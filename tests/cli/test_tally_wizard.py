@@ -164,7 +164,7 @@ def test_tally_wizard_warns_once_when_no_quorum_is_left(start, at, tmp_path) -> 
         person.choose(f"{name} (")
         person.see(said)
     person.see("No lawful quorum is left")
-    person.see("docs/lost-shares.md")
+    person.see("docs/trustee.md")
     person.see("1 more of the president and the secretary: nobody is left")
     person.choose("Later")
     assert person.end() == 1

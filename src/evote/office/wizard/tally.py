@@ -319,7 +319,7 @@ class TallySession:
             tell(
                 "No lawful quorum is left: as it stands, nobody can open the box. Do not end anything now. Look for "
                 "every copy of every share and code first; a share that is found can still be used here. Further "
-                "steps are in the manual that comes with the sources, in docs/lost-shares.md."
+                "steps are in the manual that comes with the sources, in docs/trustee.md."
             )
 
     def _decrypt_here(self, trustee: TrusteeRecord) -> None:
