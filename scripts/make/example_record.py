@@ -13,6 +13,7 @@ import random
 import shutil
 import tempfile
 import time
+from collections.abc import Callable, Collection
 from pathlib import Path
 
 import time_machine
@@ -37,12 +38,15 @@ VOTERS = 12  # enough for the minimum of ten ballots; each further ballot slows 
 SEED = 1  # gives no tie, so the record needs no lots
 
 
-def main() -> None:
-    """Hold the election and keep its record. The clock is moved, so that the vote keeps its sealed hours."""
+def hold_election(record: Path, contests: Collection[str], ceremony: Callable[[Path], None]) -> None:
+    """Hold these contests and keep their record. The clock is moved, so that the vote keeps its sealed hours.
+
+    `ceremony` gets the election's folder, makes the key there, and runs the test decryption.
+    """
     opens = (int(time.time()) // HOUR - 2) * HOUR
     draft = demonstration_with_hospital_rules(opens, "evote-3072", LISTS)
     chosen = tuple(
-        contest.replace(lists=contest.lists[:LISTS]) for contest in draft.contests if contest.id in CONTESTS
+        contest.replace(lists=contest.lists[:LISTS]) for contest in draft.contests if contest.id in contests
     )
     units = tuple(unit for contest in chosen for unit in draft.units_of(contest.id))
     draft = draft.replace(contests=chosen, counting=draft.counting.replace(units=units))
@@ -50,7 +54,7 @@ def main() -> None:
         election = Path(folder) / "election"
         office = Office.create(election, draft, signed=True)
         plan = plan_answers(draft, VOTERS, random.Random(SEED))  # noqa: S311 - choices of synthetic voters
-        hold_ceremony(election)
+        ceremony(election)
         office.import_roll(plan.roll())
         run_signed(office, office.seal)
         clock.move_to(opens)
@@ -61,9 +65,9 @@ def main() -> None:
         hold_tally(election)
         adopt_minutes(office)
         verify_record(office.record)
-        shutil.rmtree(RECORD, ignore_errors=True)
-        shutil.copytree(election / "record", RECORD)
+        shutil.rmtree(record, ignore_errors=True)
+        shutil.copytree(election / "record", record)
 
 
 if __name__ == "__main__":
-    main()
+    hold_election(RECORD, CONTESTS, hold_ceremony)

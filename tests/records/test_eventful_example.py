@@ -17,6 +17,7 @@ from support.simulator import load_json, save_json
 
 RECORD = Path(__file__).parents[2] / "examples" / "record-eventful"
 CIRCLE = RECORD.with_name("record-circle")
+JOINT = RECORD.with_name("record-joint")
 PLAIN = RECORD.with_name("record")
 
 
@@ -28,7 +29,7 @@ def test_both_verifiers_accept_example_records_with_amendments_and_with_dkg(reco
     assert SECOND.Verifier(SECOND.Record(str(record)), "end", b"").verify()
 
 
-@pytest.mark.parametrize("record", [PLAIN, RECORD, CIRCLE], ids=lambda record: record.name)
+@pytest.mark.parametrize("record", [PLAIN, RECORD, CIRCLE, JOINT], ids=lambda record: record.name)
 def test_example_record_has_signed_acts_and_no_exposed_key(record: Path) -> None:
     election = RecordFolder(record).election()
     assert exposed_key_notice(election.keys, election.manifest, "finished") is None
@@ -42,6 +43,18 @@ def test_plain_example_record_has_a_real_key_and_the_doctors_rules() -> None:
     for contest in manifest.contests:
         rules = HOSPITAL_RULES[contest.body].rules
         assert (contest.seats, contest.substitutes_per_seat, contest.tie_rule) == rules
+
+
+def test_joint_example_record_has_a_real_key_that_six_trustees_vouch_for() -> None:
+    election = RecordFolder(JOINT).election()
+    assert (election.manifest.parameters, election.keys.ceremony) == ("evote-3072", "distributed")
+    assert len(load_json(JOINT / "circle.json")["participants"]) == 6
+
+
+@pytest.mark.e2e
+def test_joint_example_record_verifies() -> None:
+    report = audit_record(JOINT)
+    assert report.verified, report.failures
 
 
 def test_dkg_example_record_has_trustees_observer_and_absentees() -> None:
