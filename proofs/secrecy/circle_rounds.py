@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Steps D and E of the circle's proof: the honest messages for the planted candidate, from n and without K_T.
 
-Single letters are those of `proofs/circle-secrecy.md`.
+Letters are the specification's, as in the library. The table "Notation" in `proofs/circle-secrecy.md` translates them.
 """
 
 from __future__ import annotations

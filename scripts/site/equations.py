@@ -6,8 +6,8 @@ it is. Letters are variables, longer words are text or functions. `_` and `^` bi
 power also what stands in parentheses. A spaced slash is a fraction, four spaces separate statements, and several lines
 are aligned at their first relation.
 
-The paper writes a small part of TeX between dollar signs, which code hosts typeset too. For it, this module is also an
-extension of Sphinx.
+The paper and its companion write a small part of TeX between dollar signs, which code hosts typeset too. For them, this
+module is also an extension of Sphinx.
 """
 
 from __future__ import annotations
@@ -23,7 +23,8 @@ if TYPE_CHECKING:
     from sphinx.writers.html5 import HTML5Translator
 
 PAPER: Final = "proofs/paper"
-"""The one page on which a dollar sign begins a formula."""
+TEX_PAGES: Final = (PAPER, "proofs/circle-secrecy")
+"""The only pages on which a dollar sign begins a formula."""
 
 _SUPERSCRIPTS: Final = dict(zip("⁰¹²³⁴⁵⁶⁷⁸⁹ⁿ", "0123456789n", strict=True))
 _SUBSCRIPTS: Final = dict(zip("₀₁₂₃₄₅₆₇₈₉ₖ", "0123456789k", strict=True))
@@ -163,11 +164,13 @@ def to_mathml(source: str) -> str:
     return f'<math display="block">{body}</math>'
 
 
-_TEX_TOKEN: Final = re.compile(r"\\(?:text|mathrm)\{[^{}]*\}|\\[A-Za-z]+|\d+|\S")
+_TEX_TOKEN: Final = re.compile(r"\\(?:text|mathrm|mathcal)\{[^{}]*\}|\\[A-Za-z]+|\d+|\S")
 _LETTER_NAMES: Final = (
-    "alpha beta gamma delta varepsilon eta lambda mu nu xi pi rho tau varphi chi psi omega ell"
+    "alpha beta gamma delta varepsilon zeta eta theta kappa lambda "
+    "mu nu xi pi rho sigma tau varphi chi psi omega ell"
 )
-_GREEK: Final = dict(zip(_LETTER_NAMES.split(), "αβγδεηλμνξπρτφχψωℓ", strict=True))
+_GREEK: Final = dict(zip(_LETTER_NAMES.split(), "αβγδεζηθκλμνξπρστφχψωℓ", strict=True))
+_CAPITALS: Final = {"Gamma": "Γ", "Delta": "Δ", "Theta": "Θ", "Lambda": "Λ", "Psi": "Ψ", "Omega": "Ω"}
 _RELATIONS: Final = {"=": "=", "<": "&lt;", ">": "&gt;", r"\le": "≤", r"\ge": "≥", r"\ne": "≠", r"\in": "∈"}
 _SIGNS: Final = {"+": "+", "-": "−", r"\pm": "±"}
 _BRACKETS: Final = {"(": "(", ")": ")", "[": "[", "]": "]", r"\lfloor": "⌊", r"\rfloor": "⌋"}
@@ -176,9 +179,9 @@ _TEX_SYMBOLS: Final = {
     **{f"\\{name}": f"<mi>{letter}</mi>" for name, letter in _GREEK.items()},
     **{name: f"<mo>{sign}</mo>" for name, sign in (_RELATIONS | _SIGNS).items()},
     **{name: f'<mo stretchy="false">{bracket}</mo>' for name, bracket in _BRACKETS.items()},
-    r"\Delta": '<mi mathvariant="normal">Δ</mi>',
-    r"\Lambda": '<mi mathvariant="normal">Λ</mi>',
-    r"\Omega": '<mi mathvariant="normal">Ω</mi>',
+    **{f"\\{name}": f'<mi mathvariant="normal">{letter}</mi>' for name, letter in _CAPITALS.items()},
+    r"\mathcal{A}": "<mi>𝒜</mi>",
+    r"\mathcal{C}": "<mi>𝒞</mi>",
     r"\lvert": _OPERATORS["|"],
     r"\rvert": _OPERATORS["|"],
     r"\sum": "<mo>∑</mo>",
@@ -193,6 +196,7 @@ _TEX_SYMBOLS: Final = {
     "/": _OPERATORS["/"],
     ",": "<mo>,</mo>",
     ";": "<mo>;</mo>",
+    "!": '<mo form="postfix" lspace="0">!</mo>',
     ".": "<mtext>.</mtext>",
 }
 
@@ -260,7 +264,7 @@ class _Tex:
 
     def plain(self, symbol: str) -> str:
         command, _, word = symbol.removesuffix("}").partition("{")
-        if word:
+        if word and command != r"\mathcal":
             name = "mtext" if command == r"\text" else "mi"
             word = escape(word).replace(" ", "\u00a0")  # MathML drops other spaces around words
             return f"<{name}>{word}</{name}>"
@@ -285,8 +289,8 @@ def tex_to_mathml(source: str, *, block: bool = False) -> str:
 
 
 def _enable_dollars(_app: Sphinx, page: str, source: list[str]) -> None:
-    """Let the paper alone have formulas, so that other pages can name prices and shell variables."""
-    if page == PAPER:
+    """Let only the proofs have formulas, so that other pages can name prices and shell variables."""
+    if page in TEX_PAGES:
         source[0] = f"---\nmyst:\n  enable_extensions: [dollarmath]\n---\n{source[0]}"
 
 

@@ -30,6 +30,7 @@ _STYLE: Final = """
 #show heading: set block(above: 1.6em, below: 0.9em)
 #show link: set text(fill: rgb("#1a3f7a"))
 #show raw.where(block: true): set text(size: 7pt)
+#show raw.where(block: false): box // a file's path stays on one line
 #set list(spacing: 0.8em)
 #set enum(spacing: 0.8em)
 #set table(align: left, inset: (x: 5pt, y: 4.5pt))

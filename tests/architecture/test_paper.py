@@ -18,6 +18,7 @@ import paper  # noqa: E402
 from equations import PAPER, tex_to_mathml  # noqa: E402
 
 TEXT = paper.SOURCE.read_text(encoding="utf-8")
+COMPANION = paper.SOURCE.with_name("circle-secrecy.md").read_text(encoding="utf-8")
 
 
 def contents_of(text: str, *types: str) -> list[str]:
@@ -29,13 +30,22 @@ def letters_of(text: str) -> set[str]:
     return set(re.findall(r"<mi[^>]*>(\w)</mi>", drawn))
 
 
-def test_prose_of_the_paper_has_no_raw_formula() -> None:
-    assert [text for text in contents_of(TEXT, "text") if re.search(r"[_^$\\]", text)] == []
+def section(text: str, heading: str) -> str:
+    return text.partition(f"\n## {heading}\n")[2].partition("\n## ")[0]
+
+
+@pytest.mark.parametrize("page", [TEXT, COMPANION], ids=["paper", "companion"])
+def test_prose_of_the_paper_has_no_raw_formula(page: str) -> None:
+    assert [text for text in contents_of(page, "text") if re.search(r"[_^$\\]", text)] == []
 
 
 def test_every_letter_of_the_paper_is_in_its_notation() -> None:
-    notation = TEXT.partition("\n## Terms and notation\n")[2].partition("\n## ")[0]
-    assert letters_of(TEXT) - letters_of(notation) == {"O"}  # as in O(n)
+    assert letters_of(TEXT) - letters_of(section(TEXT, "Terms and notation")) == {"O"}  # as in O(n)
+
+
+def test_companion_has_the_papers_letters_and_those_of_its_own_table() -> None:
+    symbols = " ".join(re.findall(r"(?m)^\| ([^|]+)", section(COMPANION, "Notation")))
+    assert letters_of(COMPANION) <= letters_of(section(TEXT, "Terms and notation")) | letters_of(symbols)
 
 
 def test_tex_is_converted_to_mathml() -> None:
@@ -45,7 +55,7 @@ def test_tex_is_converted_to_mathml() -> None:
     )
 
 
-@pytest.mark.parametrize("wrong", ["a^", "a^{b", "a}", "2^256", "a^b^c", r"a \oplus b"])
+@pytest.mark.parametrize("wrong", ["a^", "a^{b", "a}", "2^256", "a^b^c", r"a \oplus b", r"\mathcal{Z}"])
 def test_malformed_tex_is_refused(wrong: str) -> None:
     with pytest.raises(ValueError, match="equation"):
         tex_to_mathml(wrong)
