@@ -1,7 +1,14 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Run the count checker on a counted record, and compare its figures with the published ones.
 
-It checks no log, signature, key certificate, turnout, minutes, paper vote or seat: run `evote verify` too.
+It compares `counts` in results/, and the blanks, votes, strike-outs or tables in seats/. With paper votes, the
+electronic figures of the minutes take the place of seats/.
+
+It checks no log, signature, key certificate, turnout, minutes, paper vote or seat, no figure that is derived from
+those above, and not whether a contest had to be withheld: run `evote verify` too.
+
+Exit status 0 means that the ballots give the figures of every contest that is not withheld, and 1 that the record is
+refused. 2 means that it was not checked: a program or a file is missing or malformed, or no count is published.
 """
 
 from __future__ import annotations
