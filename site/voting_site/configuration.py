@@ -71,7 +71,7 @@ class Configuration:
         """Return a setting that has no default; raise SettingError if it is missing."""
         if value := self.text(name):
             return value
-        guide = "providers" if name.startswith(("EMAIL_", "BOUNCE_", "TEXT_")) else "voting-site"
+        guide = "providers" if name.startswith(("EMAIL_", "BOUNCE_", "TEXT_")) else "server"
         raise SettingError(
             translated("The setting {name} is missing: docs/{guide}.md describes it.", name=name, guide=guide)
         )

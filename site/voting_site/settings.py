@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Django's settings, derived from the organiser's configuration (see docs/voting-site.md)."""
+"""Django's settings, derived from the organiser's configuration (see deployment/settings.toml)."""
 
 from __future__ import annotations
 

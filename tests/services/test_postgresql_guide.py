@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The SQL of docs/postgresql.md runs as printed on a default PostgreSQL server."""
+"""The SQL of docs/standby.md runs as printed on a default PostgreSQL server."""
 
 from __future__ import annotations
 
@@ -23,7 +23,7 @@ from support.concurrent_voting import (
 from support.postgres import Cluster, url_of
 from support.waiting import wait_until
 
-PAGE = Path(__file__).parents[2] / "docs" / "postgresql.md"
+PAGE = Path(__file__).parents[2] / "docs" / "standby.md"
 PASSWORD = "chosen here"
 TYPED = f"{PASSWORD}\n{PASSWORD}\n"
 
@@ -56,7 +56,7 @@ def run(url, statement, **values):
 
 def test_postgresql_guide_contains_expected_sql_blocks() -> None:
     assert list(printed()) == [
-        "databases", "settings", "accounts", "replication", "wait for the standby", "take over", "check",
+        "databases", "settings", "accounts", "replication", "wait for the standby", "take over",
     ]  # fmt: skip
 
 
@@ -108,6 +108,7 @@ def test_postgresql_guide_failover_keeps_committed_rows(server, servers) -> None
     run(box, "INSERT INTO mine VALUES (7)")
     server.kill()
     standby.psql(printed()["take over"])
-    assert standby.psql(printed()["check"]).split("\n") == ["f", "on", "", ""]
+    state = "SELECT pg_is_in_recovery();\nSHOW synchronous_commit;\nSHOW synchronous_standby_names;"
+    assert standby.psql(state).split("\n") == ["f", "on", "", ""]
     run(box, "INSERT INTO mine VALUES (8)")
     assert run(box, "SELECT n FROM mine ORDER BY n") == [(7,), (8,)]

@@ -30,7 +30,7 @@ def revoke(cluster: Cluster, function: str, database: str) -> None:
 
 
 def test_probe_recommends_every_setting_of_the_guide() -> None:
-    guide = block(DOCS / "postgresql.md", "wal_recycle", "sql")
+    guide = block(DOCS / "standby.md", "wal_recycle", "sql")
     demanded = dict(re.findall(r"ALTER SYSTEM SET (\w+) = '?([\w-]+)", guide))
     assert len(demanded) == 11
     assert demanded == {name: _SETTINGS[name].allowed[0] for name in demanded}

@@ -493,7 +493,7 @@ def test_site_demo_tally_option_without_folder_is_a_usage_error() -> None:
     assert "--count needs the folder" in evote_site("demo", "--count", status=2)
 
 
-@pytest.mark.parametrize("page", ["terminal.md", "fr/terminal.md", "monitoring.md"])
+@pytest.mark.parametrize("page", ["terminal.md", "fr/terminal.md", "server.md"])
 def test_lines_of_a_guide_can_be_added_to_the_settings(site: Path, page: str) -> None:
     written, added = (site / "settings.toml").read_text(encoding="utf-8"), blocks(DOCS / page, "toml")[0]
     for text in (written + added, added + written):

@@ -140,10 +140,10 @@ def test_full_or_missing_spare_and_backup_disks_have_their_own_metrics(
     assert faults() == {"spare_unavailable"}
 
 
-def test_every_metric_is_in_the_guide_and_has_an_alert_rule(backed_up: Mock) -> None:
+def test_every_metric_has_an_alert_rule(backed_up: Mock) -> None:
     found = {sample.name: sample.value for sample in samples(measured())}
-    for file in ("docs/monitoring.md", "examples/monitoring/alerts.yml"):
-        assert found.keys() <= set(re.findall(r"evote_\w+", (ROOT / file).read_text(encoding="utf-8")))
+    rules = (ROOT / "examples/monitoring/alerts.yml").read_text(encoding="utf-8")
+    assert found.keys() <= set(re.findall(r"expr: .*(evote_\w+)", rules))
 
 
 def test_readiness_needs_a_recent_report_and_every_added_condition() -> None:

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Sign-in in Chromium against a real OpenID provider, set up as docs/openid.md says."""
+"""Sign-in in Chromium against a real OpenID provider, set up as docs/providers.md says."""
 
 from __future__ import annotations
 

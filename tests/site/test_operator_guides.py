@@ -34,6 +34,7 @@ from support.scripted_terminal import ScriptedTerminal
 from support.site_commands import environment, evote_site, requests_answered_by
 from support.site_stages import NOW, stage
 from support.waiting import DEADLINE
+from voting_site.configuration import NAMES
 from voting_site.providers.settings import SITE_BACKEND
 
 ROOT = Path(__file__).parents[2]
@@ -41,6 +42,12 @@ AFTER_SETUP = """4 accounts.
 The site is set up in site. Start it with: evote-site serve site
 Before a real election:
 - Replace the text in square brackets in legal-notice.en.md and legal-notice.fr.md, in the folder pages.
+"""
+VOTERS = """voter_id,name,contests,email,phone
+1001,Ada Martin,comite,ada@example.org,+33600000001
+1002,Bo Durand,comite,bo@example.org,+33600000002
+1003,Cy Leroy,comite,cy@example.org,+33600000003
+1004,Di Morel,comite,di@example.org,+33600000004
 """
 
 
@@ -95,6 +102,16 @@ def site_with_open_vote(home: Path, tmp_path_factory: pytest.TempPathFactory) ->
         yield
 
 
+def test_settings_file_of_a_new_site_lists_every_setting_once(home: Path) -> None:
+    """The manual has no list of its own."""
+    evote_site("setup", "site", "--desk", "--host", "vote.example.org", "--organiser", "X")
+    text = (home / "site" / "settings.toml").read_text(encoding="utf-8")
+    uncommented = re.sub(r"(?m)^# (?=[A-Z_]+ = )", "", text)
+    assert sorted(tomllib.loads(uncommented)) == sorted(NAMES)
+    (home / "site" / "settings.toml").write_text(uncommented, encoding="utf-8")
+    assert "Set BACKUP_TO" in evote_site("check", "site", status=1)
+
+
 def test_server_guide_trial_prints_set_up_address() -> None:
     ((_, *arguments),) = commands("server", "./scripts/server.sh")
     assert arguments != ["site"]  # which in a clone holds the sources
@@ -111,7 +128,7 @@ def test_server_guide_creates_site_its_officers_and_the_files_to_install(home: P
     assert "The committee has no account" not in checked
     assert "a lost voter ID" in checked
     copied = [Path(words[1]).relative_to("/srv/evote") for words in commands("server", "cp")]
-    assert [(home / path).is_file() for path in copied] == [True] * 4
+    assert [(home / path).is_file() for path in copied] == [True] * 3
 
 
 @pytest.mark.exhaustive
@@ -164,7 +181,7 @@ def test_server_guide_trial_installs_and_serves_set_up_page(home: Path) -> None:
 @pytest.mark.e2e
 def test_providers_guide_settings_send_both_test_messages(home: Path) -> None:
     evote_site("setup", "site", "--desk", "--host", "vote.example.org", "--organiser", "X")
-    file, (settings,) = home / "site" / "settings.toml", blocks("providers", "toml")
+    file, settings = home / "site" / "settings.toml", blocks("providers", "toml")[0]
     replaced = "|".join(tomllib.loads(settings))
     file.write_text(re.sub(rf"(?m)^({replaced}) = .*", "", file.read_text()) + settings)
     hosts = []
@@ -203,12 +220,12 @@ def hold_ceremony(home: Path, words: list[str]) -> None:
 @pytest.mark.exhaustive
 def test_guides_serve_an_election_in_postgresql(home: Path, servers, monkeypatch) -> None:
     server = servers.new("bare", bare=True)
-    server.psql("".join(blocks("postgresql", "sql")[:3]), "PASSWORD\n" * 6)
-    passwords = blocks("postgresql", "text")[0]
+    server.psql("".join(blocks("standby", "sql")[:3]), "PASSWORD\n" * 6)
+    passwords = blocks("standby", "text")[0]
     setup, make_officer, *_ = commands("terminal", "evote-site")
     mail_merge = ["evote-site", "mail-merge", "site", "letters.csv"]
     steps = [
-        *commands("postgresql", "evote"),
+        *commands("standby", "evote"),
         [*setup, "--postgresql", "accounts"],
         make_officer,
         mail_merge,
@@ -217,9 +234,9 @@ def test_guides_serve_an_election_in_postgresql(home: Path, servers, monkeypatch
     ]
     files = {
         ".pgpass": passwords,
-        ".pg_service.conf": blocks("postgresql", "ini")[0],
-        "voters.csv": blocks("postgresql", "csv")[0],
-        "personnel.csv": blocks("postgresql", "csv")[0],
+        ".pg_service.conf": blocks("standby", "ini")[0],
+        "voters.csv": VOTERS,
+        "personnel.csv": VOTERS,
     }
     for name, text in files.items():
         (home / name).write_text(text)

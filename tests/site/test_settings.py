@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Parsing and validation of the organiser's settings (docs/voting-site.md)."""
+"""Parsing and validation of the organiser's settings (deployment/settings.toml)."""
 
 from __future__ import annotations
 

@@ -143,14 +143,12 @@ def lose_data(folder: Path, outcome: str) -> None:
 
 
 @pytest.mark.usefixtures("votes")
-def test_every_metric_is_in_the_guide_and_those_of_faults_have_alert_rules() -> None:
+def test_every_metric_has_an_alert_rule_or_a_comment_beside_the_rules() -> None:
     """SRV-28"""
     names = Watched().after(0).keys()
-    guide, rules = (
-        set(re.findall(r"evote_\w+", (ROOT / file).read_text(encoding="utf-8")))
-        for file in ("docs/monitoring.md", "examples/monitoring/alerts.yml")
-    )
-    assert names <= guide
+    text = (ROOT / "examples/monitoring/alerts.yml").read_text(encoding="utf-8")
+    rules = set(re.findall(r"expr: .*(evote_\w+)", text))
+    assert names <= set(re.findall(r"evote_\w+", text))
     assert names - rules == {"evote_active", "evote_can_take_over", "evote_standby_lag_seconds"}
 
 

@@ -110,7 +110,7 @@ def openid_settings(config: Configuration) -> dict[str, Any]:
     issuer = config.text("OPENID", profile.issuer)
     if chosen and not issuer:
         raise SettingError(
-            translated("The profile {chosen} needs the setting OPENID: see docs/openid.md.", chosen=chosen)
+            translated("The profile {chosen} needs the setting OPENID: see docs/providers.md.", chosen=chosen)
         )
     issuer_in_use = "" if config.switch("KIOSK") else issuer  # a provider would remember the last voter
     certificate = _client_certificate(config) if issuer_in_use else None
@@ -140,7 +140,7 @@ def _client_certificate(config: Configuration) -> ClientCertificate | None:
             translated(
                 "The setting {name} is missing: docs/{guide}.md describes it.",
                 name="OPENID_CERTIFICATE",
-                guide="openid",
+                guide="providers",
             )
         )
     return None

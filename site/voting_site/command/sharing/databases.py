@@ -80,7 +80,7 @@ def verify_requirements(databases: Mapping[str, str]) -> None:
         listed = "".join(f"\n- {sentence}" for sentence in problems)
         raise ClickException(
             translated(
-                "Correct this, then repeat the command (see docs/postgresql.md):{listed}",
+                "Correct this, then repeat the command (see docs/standby.md):{listed}",
                 listed=listed,
             )
         )
