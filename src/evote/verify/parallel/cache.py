@@ -8,10 +8,6 @@ A certificate covers the manifest, keys and test decryption, which the election 
 ballots up to its size. Acts, events, files and everything newer are still verified. Results from a cluster are never
 stored, since its workers are trusted for their arithmetic.
 
-REC-7: A tool may rely on a verification that the same user ran earlier with the same software, which it keeps in an
-authenticated verification cache. If the cache holds a root that the log did not have, a trustee's tool refuses to
-sign or decrypt until that entry is removed by hand.
-
 Spec: REC-7
 """
 
