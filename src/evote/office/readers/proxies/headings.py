@@ -22,8 +22,9 @@ _HOLDER: Final = (
     f"|((a )?donne )?{_MANDATE}( donnee?| confiee?| given)? (a|to)|represente( ?e)? par|represented by"
     "|donnee? a|given to"
 )
+_MANDATES: Final = f"({_MANDATE}s?|proxies)"
 _RECEIVED: Final = (
-    f"({_MANDATE}s? )?(recue?s? de|received from)|{_MANDATE}s? for|(mandataire|representant) de|represents"
+    f"({_MANDATES} )?(recue?s? de|received from)|{_MANDATES} for|(mandataire|representant) de|represents"
 )
 _MEMBER: Final = "(adherent|membre|electeur|associe|coproprietaire|societaire)( ?e)?s?|member|voter"
 _NAME: Final = "(nom( (et )?prenom)?|(last )?name)"
