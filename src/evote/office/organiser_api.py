@@ -300,6 +300,11 @@ class Office(Generic[LocationT_co]):
 
         Dictionaries escape the checks made on spreadsheets, and their errors name the voter. An id is a text, an
         integer or a UUID, and its letter case counts. The name is optional, and is cleaned but never refused.
+        It is cut at 200 characters. An id is refused if it is empty, repeated, longer than 100 characters or a float,
+        or has a hidden character. One such as " 42" is tidied, with a notice, unless two ids would then be equal.
+        `contests` may be a list, and `None` is an empty cell.
+
+        Warnings hold names, so a log only counts them. `review` and `evote.notices.collect_notices` give them.
 
         With `keep_salt` the roll salt stays (ATT-1), so a change to a sealed roll can be undone without a new seal.
         `keys` is as in `import_keys`; without it, voters keep any keys and notes that they have.
@@ -396,6 +401,9 @@ class Office(Generic[LocationT_co]):
         professions: ProfessionFiles | LocationLike | Mapping[str, bytes] | None = None,
     ) -> ImportedLists:
         """Import candidate lists from a table, making the contests that it gives seats and the draft lacks (MAN-16).
+
+        A question that the import leaves open (BOX-24) is kept in the election's folder, and not in its `Draft`. So
+        import the candidates of a vote of `Elections` in its `prepare`, with `vote.office.import_lists`.
 
         Args:
             namesakes: Called for a repeated name; returns whether these are two different people.

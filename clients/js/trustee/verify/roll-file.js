@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Reading the roll file that the bureau keeps (BOX-1, tables.md), in CSV only, to compare it with the sealed roll.
+// Reading the roll file that the bureau keeps (BOX-1, docs/files.md), in CSV only, to compare it with the sealed roll.
 
 import { readCsv } from "./csv.js";
 import { Unchecked } from "./outcomes.js";

@@ -165,7 +165,22 @@ class Contest(Part):
         """Make a contest from the names of lists and candidates; «List A» gets the id `list-a`.
 
         Seats go by the highest average, ties by votes and then by lot; seats that a list cannot fill stay vacant.
-        The candidates have no `age_rank`, without which a tie rule by age cannot be sealed.
+        `replace` sets other rules. For a list that needs more than 5%, and not just 5%, the threshold is
+        `evote.manifest.Threshold.more_than(Fraction(5, 100))`.
+
+        The candidates have no `age_rank`, without which a tie rule by age cannot be sealed. It counts from 1 for the
+        oldest, and is given with the lists:
+
+            from fractions import Fraction
+
+            from evote import Contest
+            from evote.manifest import CandidateList
+
+            contest = Contest.of_lists("Council", {"Blue": ["Ada"], "Green": ["Di"]}, seats=3)
+            contest = contest.replace(threshold=Fraction(5, 100), bonus_seats=1)
+            blue = CandidateList.make(id="blue", name="Blue", candidates=[{"name": "Ada", "age_rank": 2}])
+            green = CandidateList.make(id="green", name="Green", candidates=[{"name": "Di", "age_rank": 1}])
+            contest = contest.replace(lists=[blue, green], tie_rule=["most-votes", "youngest-candidate"])
         """
         from evote._core.manifest import form_values
 

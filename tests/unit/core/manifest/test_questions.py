@@ -237,7 +237,7 @@ def test_question_id_too_long_for_tar_path_is_rejected() -> None:
         verify_election(draft([contest(question([0, 0], "q" * 45), id="c" * 50)]))
 
 
-@pytest.mark.parametrize("page", ["terminal.md", "fr/terminal.md"])
+@pytest.mark.parametrize("page", ["ballots.md", "fr/bulletins.md"])
 def test_motion_example_in_ballot_guide_is_valid(page: str) -> None:
     text = (Path(__file__).parents[4] / "docs" / page).read_text(encoding="utf-8")
     pasted = Question.from_edited_text(text.partition("```json")[2].partition("```")[0].encode())
