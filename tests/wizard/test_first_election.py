@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The script of the terminal guide, typed by hand: every command a process of its own, real keys of 2048 bits."""
+"""The script `examples/election.sh`: every command a process of its own, real keys of 2048 bits."""
 
 from __future__ import annotations
 
@@ -12,28 +12,21 @@ from pathlib import Path
 
 import pytest
 
-DOCS = Path(__file__).parents[2] / "docs"
+SCRIPT = Path(__file__).parents[2] / "examples" / "election.sh"
 
 
-def guide_script(folder: str) -> str:
-    """Return the guide's script; the manifest is edited where its comment says so."""
-    page = (DOCS / folder / "terminal.md").read_text(encoding="utf-8")
-    found = re.search(r"<!-- session -->\n```sh\n(.*?)```", page, re.DOTALL)
-    assert found is not None
+def script_with_smaller_key() -> str:
+    """Return the script; the manifest is edited where its comment says so."""
     edit = "\nsed -i.old s/evote-3072/evote-2048/ election/manifest.json"
     script, edits = re.subn(
-        r"(?m)(^evote new election .*$)", lambda line: line.group(1) + edit, found.group(1)
+        r"(?m)^evote new election .*$", lambda line: line[0] + edit, SCRIPT.read_text(encoding="utf-8")
     )
     assert edits == 1
     return script
 
 
-def test_french_script_differs_only_in_its_comments() -> None:
-    assert re.sub(r" +#.*", "", guide_script("fr")) == re.sub(r" +#.*", "", guide_script("."))
-
-
 @pytest.mark.exhaustive
-@pytest.mark.skipif(shutil.which("bash") is None, reason="the session is typed into a POSIX shell")
+@pytest.mark.skipif(shutil.which("bash") is None, reason="the script needs a POSIX shell")
 def test_first_election_script_runs_as_printed(tmp_path) -> None:
     (tmp_path / "bin").mkdir()
     command = tmp_path / "bin" / "evote"
@@ -45,7 +38,7 @@ def test_first_election_script_runs_as_printed(tmp_path) -> None:
         "EVOTE_STATE_HOME": str(tmp_path / "state"),
     }
     run = subprocess.run(
-        ["bash", "-euo", "pipefail", "-c", guide_script(".")],
+        ["bash", "-euo", "pipefail", "-c", script_with_smaller_key()],
         cwd=tmp_path,
         env=environment,
         capture_output=True,

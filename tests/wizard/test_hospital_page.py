@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The terminal guide's twelve commands, as printed: from the example files to published minutes, in mode REAL at 3072 bits.
+"""The terminal guide's commands, as printed: from the example files to published minutes, in mode REAL at 3072 bits.
 
 The dealer's primes are known and the activation codes are cheap to stretch. The site is a real server.
 Its commands and pages are read in French, and an English word in them fails the test.
@@ -63,12 +63,12 @@ def commands_of(page: Path) -> list[list[str]]:
     return list(map(shlex.split, lines))
 
 
-def test_both_languages_give_the_same_twelve_commands() -> None:
+def test_both_languages_give_the_same_commands() -> None:
     def without_values(page: Path) -> list[list[str]]:
         return [[*words[:3], *filter(re.compile("--").match, words)] for words in commands_of(page)]
 
     assert without_values(FRENCH) == without_values(ENGLISH)
-    assert len(commands_of(ENGLISH)) == 12
+    assert len(commands_of(ENGLISH)) == 15
 
 
 class Commissioner:
@@ -107,7 +107,7 @@ class Commissioner:
 
 
 def complete_site(mail_port: str) -> None:
-    """Edit the legal texts and the settings, as step 3 says."""
+    """Edit the legal texts and the settings, as the page says."""
     for page in Path("site/pages").iterdir():
         page.write_text(re.sub(r"\[[^]]*\](?!\()", "Filled in", page.read_text()))
     settings = Path("site/settings.toml")
@@ -192,16 +192,18 @@ def test_page_leads_from_example_files_to_published_minutes(commissioner, tmp_pa
             commissioner.move_to(office.election.timetable.grace_ends)
             with commissioner.evote("tally") as terminal:
                 bureau.sit(terminal)
+            for command, written in (("minutes", "minutes/minutes-fr.pdf"), ("attendance", "attendance.pdf")):
+                with commissioner.evote(command) as terminal:
+                    commissioner.answer(terminal)
+                assert Path(written).read_bytes().startswith(b"%PDF")
             commissioner.site("publish-results")
+            commissioner.site("announce")
             results = site.get("/results/").raise_for_status().text
             minutes = re.search(r'href="([^"]*minutes-fr\.pdf)"', results)
             assert "Liste Chêne (3)" in results
             assert not english_on_page(results)
             assert site.get(minutes[1]).content.startswith(b"%PDF")
 
-    with commissioner.evote("tally") as terminal:
-        bureau.sit(terminal, DESTROY_SHARES)
-    assert not list(tmp_path.glob("sticks/*/*.share"))
     with commissioner.evote("archive") as terminal:
         dialogue = [("Name of person 1:", "Ada"), ("Name of person 2:", "Bo")]
         for code in ("walnut harbour fiddle crayon", "amber tunnel violin parsley"):
@@ -209,6 +211,9 @@ def test_page_leads_from_example_files_to_published_minutes(commissioner, tmp_pa
         commissioner.answer(terminal, *dialogue)
     with tarfile.open("archive.tar") as archive:
         assert any(name.endswith("record/minutes.json") for name in archive.getnames())
+    with commissioner.evote("tally") as terminal:
+        bureau.sit(terminal, DESTROY_SHARES)
+    assert not list(tmp_path.glob("sticks/*/*.share"))
 
     record = evote.RecordFolder(office.record)
     seats = record.read(paths.seats_path("cspm-3"), SeatsRecord)

@@ -152,8 +152,6 @@ def test_preparation_commands_import_the_tables_of_the_organisers_guides(
     Path("staff.csv").write_text(export, encoding="utf-8")
     Path("proxies.csv").write_text("Giver,Proxy holder\n1,2\n")
     for _, words in commands(DOCS / folder / "terminal.md"):
-        if words[0] == "withdraw":
-            break
         succeed(*words)
     for name, expected in (("roll.csv", ["Ada", "Bo", "Cy"]), ("excluded.csv", ["Di", "Ed"])):
         assert re.findall(r"\b(?:Ada|Bo|Cy|Di|Ed)\b", Path(name).read_text(encoding="utf-8")) == expected

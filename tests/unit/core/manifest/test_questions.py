@@ -6,7 +6,6 @@ from __future__ import annotations
 import json
 import tarfile
 from collections import Counter
-from pathlib import Path
 
 import pytest
 
@@ -22,7 +21,6 @@ from evote.manifest import (
     CountsRule,
     Draft,
     MostVotesRule,
-    Question,
     ReservedSeats,
     Section,
     Threshold,
@@ -235,13 +233,6 @@ def test_question_id_too_long_for_tar_path_is_rejected() -> None:
     tarfile.TarInfo(f"record/lots/{'n' * 95}.json").tobuf(tarfile.USTAR_FORMAT)
     with refused(ParameterError, "QST-1"):
         verify_election(draft([contest(question([0, 0], "q" * 45), id="c" * 50)]))
-
-
-@pytest.mark.parametrize("page", ["terminal.md", "fr/terminal.md"])
-def test_motion_example_in_ballot_guide_is_valid(page: str) -> None:
-    text = (Path(__file__).parents[4] / "docs" / page).read_text(encoding="utf-8")
-    pasted = Question.from_edited_text(text.partition("```json")[2].partition("```")[0].encode())
-    verify_election(draft([contest(pasted)]))
 
 
 def test_with_question_replaces_question_of_same_id() -> None:
