@@ -12,6 +12,7 @@ from pathlib import Path
 import pytest
 import time_machine
 
+from evote import BallotBox, Office
 from evote._core.manifest.roll_commitment import roll_digest
 from evote.storage import folder as folder_storage
 from evote.storage.election.manifest_draft_file import read_draft
@@ -97,6 +98,18 @@ def test_early_closing_requires_confirmation_at_terminal(at, terminal) -> None:
         person.answer("Close the vote for good? (yes/no)", answer)
         assert person.end() == status
         assert (folder / "record" / "close.json").exists() == (answer == "yes")
+
+
+@pytest.mark.usefixtures("toy_key_in_real_mode")
+@pytest.mark.parametrize("command", ["close", "tally"])
+def test_closing_within_the_grace_period_requires_confirmation(at, terminal, command: str) -> None:
+    folder = at("real")
+    with time_machine.travel(Office(folder).election.timetable.closes + 60):
+        person = terminal(folder, command, ".")
+        person.answer("Closing now turns them away. Close the vote for good? (yes/no)", "no")
+        person.end()
+        with BallotBox.open(folder) as box:
+            assert box.phase == "grace"
 
 
 @pytest.mark.resilience

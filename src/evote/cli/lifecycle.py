@@ -41,8 +41,9 @@ from evote.office.review.small_electorates import FEW_RANKING_VOTERS
 from evote.office.setup.election_folder_creation import create_from_rehearsal
 from evote.office.setup.hosting import verify_stays_in_folder
 from evote.office.setup.second_round import create_second_round
+from evote.office.wizard.closing_question import agrees_to_close
 from evote.office.wizard.draft_display import show_body_rules, show_consequences
-from evote.office.wizard.prompts import confirm, show_lines
+from evote.office.wizard.prompts import show_lines
 from evote.office.wizard.sealing import show_check_list, show_review
 from evote.phrases import Phrase
 from evote.storage.election.acts_awaiting_signatures import CLOSE, OPEN, SEAL, ActsFolder
@@ -265,9 +266,7 @@ def close(directory: Path, actor: str, *, signed: bool) -> None:
         box = BallotBox.open(directory)
     with box:
         public = box.public
-        early = public.manifest.mode == "TEST" and time.time() < public.timetable.closes
-        ask = box.phase == Phase.OPEN and early and sys.stdin.isatty()
-        if ask and not confirm("It is not yet closing time (mode TEST). Close the vote for good?"):
+        if sys.stdin.isatty() and not agrees_to_close(Office(directory)):
             raise click.Abort
         awaits_paper = bool(public.manifest.paper) and not Office(directory).paper_status().latest
         with showing_unsigned_act(directory, CLOSE):

@@ -6,7 +6,6 @@ Progress is read from the folder alone, so the session resumes after any interru
 
 from __future__ import annotations
 
-import time
 from collections.abc import Sequence
 from dataclasses import dataclass, field
 from functools import partial
@@ -26,6 +25,7 @@ from evote.office.organiser_api import Office
 from evote.office.status_and_next_step import Agenda
 from evote.office.trustee.task import Task
 from evote.office.trustee.task_building import make_task
+from evote.office.wizard.closing_question import agrees_to_close
 from evote.office.wizard.duty_dialogue import CHECK_RECEIPTS, check_receipts
 from evote.office.wizard.open_shares import close_shares, keeping_shares_open
 from evote.office.wizard.paper_steps import PaperSteps
@@ -144,10 +144,7 @@ class TallySession:
 
     def _close_step(self, *, done: bool) -> GuidedStep:
         def close() -> None:
-            early = self.election.manifest.mode == "TEST" and time.time() < self.election.timetable.closes
-            if early and not confirm(
-                "This test election has not reached its closing time. Close the vote for good?"
-            ):
+            if not agrees_to_close(self.office):
                 raise QuitSession
             if self.election.manifest.paper:
                 self._propose_closing()
