@@ -22,11 +22,13 @@ class Machine:
         kept: The receipts whose ballots the data holds, by voter.
         lost: Those of ballots that a restore has dropped.
         doubt: "outage" or "restore", while one of over 15 minutes awaits an answer.
+        was_counted: Whether a restore has undone a result.
     """
 
     def __init__(self, vote, random: Random) -> None:
         self.vote, self.random, self.now = vote, random, vote.opens
         self.kept, self.lost, self.doubt, self.saved = {}, [], "", None
+        self.was_counted = False
         self.state = vote.tick(self.now)
 
     def tick(self) -> None:
@@ -35,6 +37,11 @@ class Machine:
         if self.doubt:
             assert not [name for name in self.vote.record() if name.startswith(("close", "results"))]
         assert all(self.vote.look_up(one, self.now) != "missing" for one in self.kept.values())
+
+    @property
+    def refuses_second_count(self) -> bool:
+        """Two results would reveal the votes in which they differ. A folder's server remembers that elsewhere (RMT-11)."""
+        return self.was_counted and self.state == "closing"
 
     def wait(self) -> None:
         self.now += self.random.randrange(1, 15) * MINUTE
@@ -65,6 +72,7 @@ class Machine:
 
     def restore(self) -> None:
         if self.saved and self.now > self.saved[0] + 16 * MINUTE:
+            self.was_counted |= self.state == "ended"
             self.vote.restore()
             self.lost += [one for voter, one in self.kept.items() if self.saved[1].get(voter) != one]
             self.kept, self.doubt = dict(self.saved[1]), "restore"
@@ -97,9 +105,16 @@ def test_no_result_hides_a_loss_and_every_vote_can_end(kind, seed, tmp_path) -> 
         if machine.state != "ended" or step == "restore":  # even the result may be rolled back
             getattr(machine, step)()
             machine.tick()
+        if machine.refuses_second_count:
+            break
     machine.answer()
-    assert run(vote, machine.now, max(machine.now, vote.closes + 10 * MINUTE)) == "ended"
-    verify_record(vote.record())
-    assert all(vote.look_up(one, machine.now) == "found" for one in machine.kept.values())
-    assert LOSS in remarks_of(vote) or not machine.lost
+    machine.state = run(vote, machine.now, max(machine.now, vote.closes + 10 * MINUTE))
+    if machine.refuses_second_count:
+        assert not [name for name in vote.record() if name.startswith("results")]
+        assert [alert.check for alert in vote.vote.status().alerts] == ["RMT-11"]
+    else:
+        assert machine.state == "ended"
+        verify_record(vote.record())
+        assert all(vote.look_up(one, machine.now) == "found" for one in machine.kept.values())
+        assert LOSS in remarks_of(vote) or not machine.lost
     vote.stop()
