@@ -11,6 +11,7 @@ from unittest.mock import patch
 import pytest
 
 from evote import BallotBox, Office
+from evote.storage.election.hosting_note import HostingNote, write_hosting_note
 from evote.storage.election.manifest_draft_file import write_draft
 from support import bureau_at_terminal
 from support.bureau_at_terminal import KEEP_SHARES, BureauAtTerminal
@@ -48,6 +49,34 @@ def test_interrupted_run_is_finished_by_the_next(draft) -> None:
         assert run("simulate", draft).exit_code
     assert "plum-walnut-1" in succeed("simulate", draft, "--voters", 1)
     assert marks(draft) == 1
+
+
+def test_elector_whom_an_interruption_left_connected_votes_in_the_next_run(draft) -> None:
+    with patch.object(BallotBox, "cast", side_effect=KeyboardInterrupt):
+        assert run("simulate", draft).exit_code
+    succeed("simulate", draft, "--voters", 10)
+    assert marks(draft) == 10
+
+
+def test_holder_of_a_proxy_casts_the_givers_ballot(draft) -> None:
+    Office(draft).allow_proxies(1)
+    Office(draft).add_proxy("1", "2")
+    succeed("simulate", draft, "--voters", 10)
+    assert marks(draft) == 10
+
+
+def test_folder_without_a_roll_gets_no_key(tmp_path) -> None:
+    succeed("new", folder := tmp_path / "e", "--template", "small")
+    Office(folder).revise(Office(folder).draft.replace(parameters="toy-512"))
+    assert "There is no roll yet" in run("simulate", folder).output
+    assert "key" not in Office(folder).agenda().done
+
+
+def test_folder_that_is_meant_for_a_database_gets_no_key(draft) -> None:
+    """`evote host` would take that key, and the trustees would make none."""
+    write_hosting_note(draft, HostingNote.make(url="http://localhost:8000/votes/e"))
+    assert "--no-host" in run("simulate", draft).output
+    assert "key" not in Office(draft).agenda().done
 
 
 def test_vote_that_people_opened_gets_only_ballots(at) -> None:

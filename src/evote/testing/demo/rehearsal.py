@@ -11,6 +11,8 @@ from evote.errors import StateError
 from evote.office.box.service import BallotBox
 from evote.office.ceremony.share_locations import remember_share_locations
 from evote.office.organiser_api import Office
+from evote.office.review.checklist import KEY_CHECKS
+from evote.office.setup.hosting import verify_stays_in_folder
 from evote.storage.election.record_folder import ElectionFolder
 from evote.storage.election.unsealed_key_record_reader import read_keys
 from evote.storage.files import is_file
@@ -27,7 +29,9 @@ def open_unless_begun(folder: Path) -> dict[str, str]:
         The activation codes by trustee id if the program has made the key, now or earlier; otherwise none.
 
     Raises:
-        StateError: It is a real election, it has voting codes, or people have made its key and not opened it.
+        StateError: It is a real election, has voting codes or is meant for a database; or people have made its key
+            and not opened it.
+        EvoteError: The set-up cannot be sealed.
     """
     office = Office(folder, signed=True)
     # The draft can still be edited after the sealing, but the seal alone says what the election is.
@@ -38,10 +42,10 @@ def open_unless_begun(folder: Path) -> dict[str, str]:
 
     done = office.agenda().done
     if "key" not in done:
+        _verify_lacks_only_a_key(office)
         files = scripted_bureau.deal(folder, _codes_for_practice(office.draft))
-        remember_share_locations(
-            folder, read_keys(folder), files
-        )  # the tally then calls each trustee in turn
+        # The tally then calls each trustee in turn.
+        remember_share_locations(folder, read_keys(folder), files)
     elif not is_file(scripted_bureau.codes_file(folder)):
         if "opening" not in done:
             raise StateError(
@@ -58,6 +62,14 @@ def open_unless_begun(folder: Path) -> dict[str, str]:
     return scripted_bureau.read_codes(folder)
 
 
+def _verify_lacks_only_a_key(office: Office[Path]) -> None:
+    """Raise what the sealing would, so that a refusal leaves behind no key whose codes everybody knows."""
+    verify_stays_in_folder(office.folder)
+    for item in office.check_list():
+        if item.failure and item.name not in KEY_CHECKS:
+            raise item.failure
+
+
 def _codes_for_practice(draft: Draft) -> dict[str, str]:
     """Return codes that are quick to type and are no secret, since one person plays the whole committee."""
     return {member.id: f"plum-walnut-{number}" for number, (_, member) in enumerate(draft.policy.members, 1)}
@@ -72,7 +84,7 @@ def plan_votes(folder: Path, voters: int | None, random: scripted_bureau.RandomS
         wanted = voters or min(_USUAL_MOST_VOTERS, len(electors) - len(electors) // 5)
         while electors and len(waiting) < wanted:
             elector = electors.pop(random.randrange(len(electors)))
-            if contests := [one for one, status in box.status(elector).items() if status == "not voted"]:
+            if contests := [one for one, status in box.status(elector).items() if status != "voted"]:
                 waiting[elector] = contests
     return VotingPlan(
         {

@@ -163,12 +163,14 @@ def _cast_ballots(box: BallotBox, voters: Sequence[VoterChoices]) -> tuple[int, 
     election, ballots, reference = box.public, 0, ""
     powers = base_table(election.key)
     for voter, chosen in voters:
+        given = [proxy for proxy in box.proxies(voter) if proxy.giver == voter]
         for contest, choice in chosen.items():
-            slot = box.slot(voter=voter, contest=contest)
+            holder = next((proxy.holder for proxy in given if proxy.covers(contest)), None)
+            slot = box.slot(voter=voter, contest=contest, holder=holder)
             ballot = encrypt_ballot(
                 election, slot, Choice.from_text(choice, election.plan(contest).contest), powers=powers
             )
-            receipt = box.cast(voter=voter, ballot=ballot.to_bytes())
+            receipt = box.cast(voter=voter, ballot=ballot.to_bytes(), holder=holder)
             ballot.check_receipt(receipt)
             ballots, reference = ballots + 1, str(receipt.reference)
     return ballots, reference
