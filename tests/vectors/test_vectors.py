@@ -22,7 +22,6 @@ from evote._core.record.roll_hashing import commitments_of, hash_units
 from evote._core.record.sealed_election_data import verify_digests
 from evote.encoding import decode_base64url
 from evote.errors import EvoteError
-from evote.verify.specification_rule_lookup import rule_text
 from support import second_verifier
 from vectors.library_outputs import ANSWERS, ELECTIONS, PublicElection, read_election
 
@@ -158,6 +157,8 @@ def test_regenerating_vectors_changes_no_file() -> None:
 
 def test_every_vector_file_has_documented_layout() -> None:
     readme = (FOLDER / "README.md").read_text(encoding="utf-8")
+    pages = "\n".join(page.read_text(encoding="utf-8") for page in (ROOT / "spec").glob("*.md"))
+    specified = set(re.findall(r"[A-Z]{2,3}-\d+", pages))
     listed = set(re.findall(r"^\| `([a-z0-9-]+)\.json`", readme, re.MULTILINE))
     assert FILES.keys() == {*ANSWERS, *DUTIES} == listed
     for name, file in FILES.items():
@@ -174,4 +175,4 @@ def test_every_vector_file_has_documented_layout() -> None:
         fields = ["from", "change", "at", "value", "check"]
         assert all(list(case) == [field for field in fields if field in case] for case in file["rejected"])
         assert {case["check"] for case in file["rejected"]} <= set(file["rules"]), name
-        assert all(map(rule_text, file["rules"])), name
+        assert set(file["rules"]) <= specified, name

@@ -5,9 +5,6 @@ The strength estimate needs no dictionary: every run of letters is treated as on
 with a year and up to three symbols, are refused in any language, but a well-known phrase is accepted. The check applies
 only to a new code, and never to one that is entered to open a share.
 
-KEY-13: A new activation code has at least 15 characters, and is not easy to guess. The rule is weaker for codes that
-a script supplies in mode TEST.
-
 Spec: KEY-13
 """
 

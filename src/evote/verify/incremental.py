@@ -1,10 +1,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Incremental verification of a record against an older copy.
 
-REC-8: A newer copy of a record may be verified against an older one: its log has the older one's root at the older
-one's size, and everything new is valid. If the older copy is damaged, or extends the newer one, the answer is "could
-not be checked".
-
 Spec: REC-8
 """
 

@@ -6,9 +6,6 @@ A process serves four requests of one participant at a time; the others wait.
 RMT-2: The trustee's page computes in workers, uses fixed windows for secret exponents, and makes no number above 2^20
 bits. It warns if the device would be slow to make a key.
 
-RMT-12: The trustee's page verifies every ballot, however slow the device. It reuses saved progress only for the same
-ballots, and only if that is authenticated under a key that derives from the trustee's opened share.
-
 Spec: RMT-13, RMT-14, RMT-17, RMT-27
 """
 

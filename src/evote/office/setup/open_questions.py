@@ -3,6 +3,9 @@
 
 They may hold names, so they are stored in `private/`, where the purge finds them, and are never logged.
 
+BOX-24: An import that cannot tell what a column or an encoding is records a question, which only an argument of that
+import answers. Nothing is sealed or submitted while one is open.
+
 Spec: BOX-24
 """
 

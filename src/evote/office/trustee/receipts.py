@@ -1,9 +1,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Looking for the ballots of voters' receipts in the box that a trustee is about to decrypt.
 
-BAK-23: If a receipt's ballot is missing, a trustee's tool says whether a restore explains the loss. CKP-3 still stops
-the decryption, since a server could stage a restore to drop ballots.
-
 Spec: CKP-2, BAK-23
 """
 

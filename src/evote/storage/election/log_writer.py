@@ -5,10 +5,6 @@ Safety depends on the order: tiles and bundles, then the state (compare and set)
 checkpoint, then the removal of partial tiles that the checkpoint no longer needs. A root is signed only after the state
 that holds it is durable, so that no size is ever signed with two roots.
 
-BRD-18: Before it signs anything, the log's writer checks that no older backup was restored. It refuses if the
-published checkpoint or a witness knows a greater size than its state, if the tiles do not give the roots of both
-checkpoint and state, or if there is a checkpoint but no state.
-
 Spec: BRD-16, BRD-17, BRD-18
 """
 

@@ -1,10 +1,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The log writer's durable state and its lock, both kept outside the published record.
 
-BRD-17: A log has one writer. A second writer is refused, and so is a state that someone else changed, even while a
-board is copied; a folder that was handed over to another machine appends nothing, records no operation and stores no
-ballot.
-
 Spec: BRD-16, BRD-17
 """
 

@@ -1,9 +1,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """A copy of an election folder: where it comes from, and what makes it unsafe to write to, or to export from.
 
-RCV-3: A tool refuses to write to a copy of an election folder, or to export from it, if the copy has a link at its
-top, or anything but plain files and folders where the tool works.
-
 Spec: RCV-3, RCV-4
 """
 

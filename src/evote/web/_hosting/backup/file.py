@@ -1,9 +1,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The backup file: a line with its format, then `encrypted_frames` whose header is a salt, a key check and a checksum.
 
-BAK-14: A backup is encrypted and authenticated under a random 256-bit backup key. A wrong key, a damaged or shortened
-file, and a name that leads out of the folder are refused.
-
 BAK-15: A backup file appears whole or not at all, and never replaces a file that is not a backup. An incomplete file
 never replaces a complete backup.
 
