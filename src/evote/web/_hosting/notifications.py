@@ -60,6 +60,19 @@ _ACTS: Final = {
 class Notification:
     """Something that `Elections` asks your site to pass on. It holds no token and no secret.
 
+    A condition is told once while it lasts, and at most once an hour if it comes back. A `gap` is told again each day.
+    A notification for voters goes to the whole roll, so that it does not show who has voted, except for proxies and
+    proofs. An extension is not announced. The kinds that need explaining are:
+
+    - `tie`: lots must be drawn, also when a drawing has led to another tie.
+    - `link`: a key meeting is open, and a trustee has no token. One that you have revoked is not asked for again.
+    - `removed`: the submitted draft no longer names this trustee.
+    - `destroy`: the file is closed, and there is no hold, so this trustee should destroy their share.
+    - `loss`: the vote continues after a restore, or after a gap in which data was put back.
+    - `proxy-recorded`, `proxy-revoked`: from the sealing to the end of voting, a proxy differs from what was
+      announced. The giver and the holder each get their own.
+    - `proof-of-voting`: at most hourly for each voter and contest. It holds no reference and no tracking code.
+
     Attributes:
         id: The same if it is repeated, which happens only after an exception, a crash or a restore.
         vote: The vote's name.

@@ -62,6 +62,19 @@ class Elections:
     No callback is awaited: one that returns a coroutine has failed. Under `run`, a `notify` that blocks delays the
     notifications of that vote only.
 
+    These paths below `url/NAME/` are kept from release to release; any other, the markup and the styles may change:
+
+    - the page itself, for members on the roll: the hours, their own and proxy ballots, and then a link to the result;
+    - `v1/`: the web API, in which nobody counts as a member of the election committee (WEB-5);
+    - `r` and `proof/`, for anybody: the page that checks a receipt;
+    - `results/` and `published/`, for anybody: the result, the minutes and the record, once that has verified;
+    - `trustee/`, for holders of a token: the trustees' page and API.
+
+    Any election that is put into a folder's subfolder `elections` is served, such as a second round or a restored one.
+
+    The cookies `evote_language` and `text` hold the language and the text size. `evote_visit` is random, and expires
+    ten minutes after a member's last page. Signing out of your site erases none of them.
+
     Args:
         folder: Where the votes are kept. Give a database's address, such as `postgresql://user:password@host/name`,
             `mariadb://…` or `sqlite:////srv/votes.db`, with the options of `SqlBoard`. Or give a folder on one

@@ -3,7 +3,9 @@
 
 This stands in for the host's sessions, which are unknown here. It says who came when, so it lies outside the vote's
 folder and its backups. It is one file that is overwritten in place: a replaced file would leave its blocks behind,
-and a file for each member would leave their order.
+and a file for each member would leave their order. A file system that copies on write may keep old blocks all the
+same, and a host should leave `visits` out of its own backups. The scheduler erases a visit when it ends, and the whole
+note when the vote has ended or its folder is gone.
 
 Spec: BOX-8
 """

@@ -164,7 +164,8 @@ class Vote(Exchange):
 
         Raises:
             ParameterError: A value is refused, and the error's `argument` names it.
-            StateError: The vote has opened, a decision awaits the trustees, or a proxy no longer fits.
+            StateError: The vote has opened, it has voting codes, a decision awaits the trustees, or a proxy no
+                longer fits.
         """
         if not self._is_staged:
             raise needs_folder_error("change")
@@ -302,6 +303,7 @@ class Vote(Exchange):
         """Erase the roll and who has voted; in a folder, also from the backups and from what a restore has set aside.
 
         The result and the public record stay. Trustees are asked to destroy their shares. It is safe to repeat.
+        It knows nothing of your own copies, of the databases' logs, or of databases that `switch_databases` has left.
 
         Args:
             by: Who has decided it, which is recorded.
