@@ -125,7 +125,8 @@ def _definitions(page: str, rule: str) -> Iterator[str]:
     if _prefix(rule) not in page:
         return
     section = re.search(rf"\n##+ {rule} .*?(?=\n##|\Z)", page, re.DOTALL)
-    paragraph = re.search(rf"\n\*\*{rule}[ .].*?(?=\n\n|\Z)", page, re.DOTALL)
+    # A paragraph that ends in a colon continues with the list or table that it announces.
+    paragraph = re.search(rf"\n\*\*{rule}[ .].*?(?=(?<!:)\n\n|\Z)", page, re.DOTALL)
     for found in filter(None, (section, paragraph)):
         yield found[0].strip()
     symbols = re.search(rf"\n\| {rule} \|(?:.+\n)+\n(\*Symbols\.\* (?:.+\n)+)", page)

@@ -68,6 +68,10 @@ def test_interval_before_a_link_keeps_its_bracket() -> None:
     assert "uniform in [0, 2^128)" in rule_text("SEL-5")
 
 
+def test_rule_that_announces_steps_is_explained_with_them() -> None:
+    assert "\n3. If nobody gave way" in rule_text("SEA-23")
+
+
 def test_every_published_rule_id_is_still_explained() -> None:
     assert sorted(rule for rule in PUBLISHED if not is_explained(rule)) == []
 
