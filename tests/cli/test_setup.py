@@ -69,7 +69,7 @@ def setup(options: str, typed: str = "", status: int = 0) -> Result:
 
 def test_toy_key_is_only_for_a_new_test_election() -> None:
     assert "needs --test" in setup(f"{ANSWERED} --toy-key", status=2).output
-    setup(f"{ANSWERED} --test --toy-key")
+    assert setup(f"{ANSWERED} --test --toy-key").stdout.endswith("evote simulate e\n")
     setup(f"{ANSWERED} --test --toy-key")
     assert Office("e").draft.sizes.toy
     Office("e").revise(Office("e").draft.replace(parameters="evote-3072"))

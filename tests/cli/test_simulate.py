@@ -97,5 +97,7 @@ def test_readmes_rehearsal_ends_verified(terminal, tmp_path, monkeypatch) -> Non
     committee = BureauAtTerminal(tmp_path / "sticks", list(codes))
     committee.sit(person := terminal(here, *tally), KEEP_SHARES)
     assert "\nVERIFIED\n" in person.text
+    assert "VERIFIED" in person.text.rpartition("Done: ")[2]  # the report may have scrolled away
+    assert 'press Enter and choose "Nobody else signs"' in " ".join(person.text.split())
     assert "Lots decide between" in person.text
     assert committee.prompts.total() < 30  # one person must get through it in a few minutes

@@ -126,7 +126,7 @@ def test_tally_wizard_reaches_verified_result_despite_mistakes_and_kill(start, a
     person.see("overwritten and removed")
     person.choose("Keep the remaining shares")
     person.see("Shares not yet destroyed: Anne Lefèvre (president), Paul Garnier (secretary)")
-    person.see("Done: the count is finished and verified.")
+    person.see("Done: the count is finished, and its record is VERIFIED.")
     assert person.end() == 0
     assert audit_record(folder / "record").verified
     assert "heat." in (minutes := (folder / "record" / "minutes.json").read_text())

@@ -174,7 +174,7 @@ def _count(story: Story, bureau: Bureau) -> None:
     office.until(
         "This act was changed in another window after it was read out. Nobody signs what they have not heard."
     )
-    office.until("Done: the count is finished and verified.")
+    office.until("Done: the count is finished, and its record is VERIFIED.")
     office.window.close()
     later = bureau.sit("tally", FOLDER).until("The share of {name} has been overwritten and removed.")
     with _choosing(bureau, "Keep the remaining shares for now"):

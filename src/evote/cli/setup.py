@@ -186,6 +186,8 @@ def setup(directory: Path, **options: Any) -> None:
     if ElectionFolder(directory).is_sealed:
         say("The election was sealed before: any change needs a new seal.")
     say("Next: evote ceremony {directory}", directory=directory)
+    if given.toy_key:
+        say("Or, to rehearse only the tally ceremony: evote simulate {directory}", directory=directory)
     advise_hosting_without_key(directory)
 
 

@@ -22,6 +22,7 @@ from evote.office.wizard.prompts import MenuEntry, choose_entry, tell
 from evote.office.wizard.runner import QUIT_ENTRY, run_with_retry
 from evote.office.wizard.share_operations import announce_second_duty, read_out_act, sign_acts
 from evote.office.wizard.share_prompt import ConcurrentChange, SharePrompt
+from evote.office.wizard.ui import current_ui
 from evote.phrases import Phrase
 from evote.storage.election.acts_awaiting_signatures import MINUTES, ActsFolder
 
@@ -169,6 +170,8 @@ def _signature_round(
             "A quorum has signed. The other trustees may sign too; the minutes name those who have not signed "
             "electronically."
         )
+        if current_ui().is_terminal:
+            tell('To stop there, press Enter and choose "Nobody else signs".')
     nobody_else: MenuEntry = (Phrase("Nobody else signs"), lambda: None)
     while left := list(others()):
         verify_unchanged()

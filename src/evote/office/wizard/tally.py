@@ -119,7 +119,7 @@ class TallySession:
         if self.election.manifest.paper:
             tell("Done: the count is finished and verified, except for the paper ballots.")
         else:
-            tell("Done: the count is finished and verified.")
+            tell("Done: the count is finished, and its record is VERIFIED.")
         self.counted.show_late_remarks()
 
     def plan(self, agenda: Agenda) -> SessionPlan:
