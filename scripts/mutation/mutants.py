@@ -2,7 +2,7 @@
 """Leaves out every check and every hashed item of the verifier, one at a time, and shows that a test turns red.
 
     python scripts/mutation/mutants.py                     # all; some minutes
-    python scripts/mutation/mutants.py --write             # and update the counts in docs/measurements.md
+    python scripts/mutation/mutants.py --write             # and update the counts in tests/README.md
     python scripts/mutation/mutants.py --hashed            # transcripts alone, against the vectors; a minute
     python scripts/mutation/mutants.py --only open_note tests/unit/core/crypto   # some mutants, against some tests
 
@@ -36,7 +36,7 @@ from hypothesis import settings
 from leaving_out import Finder, Mutant, Question
 
 ROOT = Path(__file__).parents[2]
-PAGE = ROOT / "docs" / "measurements.md"
+PAGE = ROOT / "tests" / "README.md"
 SURVIVORS = Path(__file__).with_name("survivors.toml")
 PACKAGES = (
     "verify", "_core.protocol", "_core.proofs", "_core.record", "_core.manifest", "storage.election",

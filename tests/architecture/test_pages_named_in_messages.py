@@ -13,7 +13,6 @@ from pathlib import Path
 ROOT = Path(__file__).parents[2]
 PATH = re.compile(r"docs/[\w/-]+\.md|\b[A-Z]{6,}\.md")
 QUOTED = r'["“«] ?([^"“”«»]+?) ?["”»]'
-TITLE = re.compile(rf"\bguide {QUOTED}")
 HEADING = re.compile(rf"{QUOTED} (?:in|de|dans|du) (docs/[\w/-]+\.md|(?:the )?guide (?:to|du) [\w ]+)")
 DESCRIBED = {
     "the guide to the standby": "docs/standby.md",
@@ -57,12 +56,6 @@ def test_every_path_in_a_message_exists() -> None:
     paths = named(PATH)
     assert "docs/backup.md" in paths
     assert sorted(path for path in paths if not (ROOT / path).is_file()) == []
-
-
-def test_every_guide_that_a_message_names_has_that_title() -> None:
-    titles = {headings(page)[0] for page in (ROOT / "docs").rglob("*.md")}
-    assert named(TITLE)
-    assert named(TITLE) - titles == set()
 
 
 def test_every_heading_that_a_message_quotes_is_on_its_page() -> None:

@@ -110,9 +110,8 @@ def outside_front_door(source: str) -> set[str]:
 def test_tutorials_readme_and_examples_use_only_the_front_door() -> None:
     sources = {path: path.read_text(encoding="utf-8") for path in (ROOT / "examples").rglob("*.py")}
     for page in (ROOT / "README.md", ROOT / "docs" / "verify.md"):
-        text = page.read_text(encoding="utf-8").partition("### Try the tally alone")[
-            0
-        ]  # uses building blocks
+        # That section shows the building blocks behind the front door.
+        text = page.read_text(encoding="utf-8").partition("### Try the tally alone")[0]
         blocks = re.findall(r"(?s)```python\n(.*?)```", text)
         sources[page] = "\n".join(map(dedent, blocks))
     found = {path.name: outside_front_door(source) for path, source in sources.items()}

@@ -49,7 +49,7 @@ def simulate(directory: Path, voters: int | None) -> None:
         )
     )
     if codes:
-        say("The program has held the key ceremony. To play the trustees, type these activation codes:")
+        say("The program has held the key ceremony. Note these activation codes, to play the trustees:")
         for _, member in Office(directory).election.manifest.policy.members:
             say("    {name}: {code}", name=member.name, code=codes[member.id])
     say("Next: evote tally {directory}", directory=directory)

@@ -393,7 +393,8 @@ class Elections:
 
         That is: opening key meetings, sealing, opening, publishing ballots, closing, counting, writing the result
         files, and calling `notify` and `on_change`. A failure is logged to `evote.web`, told to the organiser, and
-        tried again by the next call.
+        tried again by the next call. Web workers take none of these steps. Unlike `run`, this cannot report a job that
+        hangs, and puts no time limit on an integrity check.
         """
         self._votes.tick()
 
