@@ -129,4 +129,5 @@ def test_readmes_rehearsal_ends_verified(terminal, tmp_path, monkeypatch) -> Non
     assert "VERIFIED" in person.text.rpartition("Done: ")[2]  # the report may have scrolled away
     assert 'press Enter and choose "Nobody else signs"' in " ".join(person.text.split())
     assert "Lots decide between" in person.text
+    assert "Read aloud earlier" not in " ".join(person.text.split())  # its ties were announced together
     assert committee.prompts.total() < 30  # one person must get through it in a few minutes

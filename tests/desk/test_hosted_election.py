@@ -256,9 +256,13 @@ def test_laptop_brings_key_then_trustees_sign_amendments_and_tie_is_recorded(
     site.look().fill({"lot-0-0": "Ensemble", "lot-0-1": "Avenir", "correct-lots-reason": "Inversé"})
     desk.press("Correct the draw")
     site.tick()
+    bureau.sign_all("anne", "paul")
+    assert "Correct a draw" not in site.look().text
     bureau.sign_all()
     assert "Bo Duc" in text_of(site.look().page.find(id="results"))
-    assert desk.office.drawing(desk.office.draft.contests[0].id).drawn().order == ("ensemble", "avenir")
+    corrected = desk.office.drawing(desk.office.draft.contests[0].id).drawn()
+    assert corrected.order == ("ensemble", "avenir")
+    assert corrected.remark.startswith("Corrected to Ensemble, Avenir; entered before: Avenir, Ensemble")
 
 
 @pytest.mark.e2e

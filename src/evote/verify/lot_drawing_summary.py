@@ -54,6 +54,13 @@ def describe_drawings(drawings: Sequence[Drawing], election: Election | None = N
         )
 
 
+def _describe_announcement(digest: bytes, drawings: Sequence[Drawing]) -> Phrase:
+    """Give what was read aloud for one drawing. A record does not say whether several were announced together."""
+    if sum(drawing.method == "commit-reveal" for drawing in drawings) > 1:
+        return Phrase("If it was announced alone, this was read aloud: {digest}", digest=_grouped_hex(digest))
+    return Phrase("Read aloud earlier: {digest}", digest=_grouped_hex(digest))
+
+
 def _title(drawing: Drawing, election: Election | None) -> str:
     return drawing_title(election, drawing.subject) if election else drawing.subject.contest
 
@@ -82,20 +89,19 @@ def _describe_drawing(
         names = ", ".join(person.name for person in attempt.participants)
         if unrevealed := ", ".join(person.name for person in attempt.participants if not person.revealed):
             yield Phrase(
-                "A drawing for {what} from the secrets of {names} is void, as {silent} did not reveal. Read "
-                "aloud earlier: {digest}",
+                "A drawing for {what} from the secrets of {names} is void, as {silent} did not reveal. {heard}",
                 what=what,
                 names=names,
                 silent=unrevealed,
-                digest=_grouped_hex(digest),
+                heard=_describe_announcement(digest, drawings),
             )
         else:
             yield Phrase(
-                "Lots for {what} were drawn from the secrets of {names}: {order}. Read aloud earlier: {digest}",
+                "Lots for {what} were drawn from the secrets of {names}: {order}. {heard}",
                 what=what,
                 names=names,
                 order=order,
-                digest=_grouped_hex(digest),
+                heard=_describe_announcement(digest, drawings),
             )
     if is_copied_drawing(drawing) and (source := _source_of(drawing, drawings)):
         yield Phrase(

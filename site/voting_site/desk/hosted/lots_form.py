@@ -20,6 +20,7 @@ from evote._core.manifest.model import Election
 from evote.errors import StateError
 from evote.languages import translate
 from evote.office.count.provisional_results import read_provisional_results
+from evote.office.count.remarks_for_minutes import Remarks
 from evote.office.setup.candidate_list_editing import apply_drawing, drawing_tables
 from evote.web._hosting.screens.page_locale import language
 from evote.web._hosting.slip_names import slip_names
@@ -115,6 +116,8 @@ def correctable(desk_election: DeskElection) -> list[Draw]:
         orders = (drawing for question in election.questions.values() for drawing in question.drawing)
         subjects = [drawing.subject for drawing in orders if drawing.method == "by-hand"]
         return [Draw(election, subjects)] if subjects else []
+    if Remarks(desk_election.folder).are_final():
+        return []
     ties: list[Drawing] = []
     for name in election.questions:
         with suppress(StateError):  # it has no tie

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Why a list with too few candidates has fewer seats than its votes would give.
 
-Spec: DOC-5, DOC-9, SEA-7, SEA-29
+Spec: DOC-5, SEA-7, SEA-29
 """
 
 from __future__ import annotations

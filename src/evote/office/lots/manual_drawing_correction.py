@@ -18,8 +18,10 @@ from evote.office.lots.in_progress_drawing_files import DrawingFiles
 from evote.office.setup.candidate_list_editing import apply_drawing, verify_lists_editable
 from evote.phrases import Phrase
 from evote.storage.election.acts_awaiting_signatures import MINUTES, ActsFolder
+from evote.storage.election.manifest_draft_file import read_draft
+from evote.storage.election.record_folder import ElectionFolder
 from evote.storage.file_location_type import Location
-from evote.verify.lot_drawing_summary import is_copied_drawing
+from evote.verify.lot_drawing_summary import is_copied_drawing, list_names
 
 _MAX_REMARK: Final = 1000
 
@@ -51,8 +53,8 @@ def correct_drawing(
         if before.order != tuple(order):
             sentence = Phrase(
                 "Corrected to {now}; entered before: {order} ({reason}).",
-                now=", ".join(order),
-                order=", ".join(before.order),
+                now=_by_name(directory, subject, order),
+                order=_by_name(directory, subject, before.order),
                 reason=reason,
             )
             note = _truncate(translate(language, sentence))
@@ -67,10 +69,20 @@ def correct_drawing(
     return made
 
 
+def _by_name(directory: Location, subject: DrawingSubject, order: Sequence[str]) -> str:
+    """Return an order with the names that readers of the minutes know. An unknown id is refused afterwards."""
+    is_draft = subject.purpose == "lists"
+    election = read_draft(directory) if is_draft else ElectionFolder(directory).election().manifest
+    names = list_names(election, subject)
+    return ", ".join(names.get(one, one) for one in order)
+
+
 def _withdraw_minutes(directory: Location, actor: str, reason: str) -> None:
-    """Withdraw the proposed minutes, if any; raise `StateError` if they are already adopted (ACT-8)."""
+    """Withdraw the proposed minutes, if any; raise `StateError` if a quorum has signed them (ACT-8)."""
     if Remarks(directory).are_final():
-        raise StateError("The minutes are adopted; their lots can no longer be corrected.", check="ACT-8")
+        raise StateError(
+            "A quorum has signed the minutes, so their lots can no longer be corrected.", check="ACT-8"
+        )
     if ActsFolder(directory).has(MINUTES):
         withdraw_act(directory, MINUTES, actor=actor, reason=reason)
 
