@@ -63,6 +63,11 @@ disciplines, all blank votes, the split of the last 591 votes of college 2, the 
 CSPM college 3, of the CSN and of the CD. The candidates' names are invented, and so are the voters.""")
 
 
+def seeded_generator(seed: int | None) -> random.Random:
+    """Return a generator for made-up choices. Tests keep `random` to this module, away from keys and nonces."""
+    return random.Random(seed)  # noqa: S311
+
+
 @contextmanager
 def _timed_section(title: LiteralString | Phrase, **values: object) -> Iterator[None]:
     """Print a section title before the block, and the seconds that it took afterwards."""
@@ -125,7 +130,7 @@ def demo(
     if directory is not None and exists(directory / DRAFT_FILE):
         raise StateError("{directory} already holds an election; choose a new folder.", directory=directory)
     opens = int(time.time()) - 60
-    source = random.Random(seed)  # noqa: S311 - synthetic choices, never keys or nonces
+    source = seeded_generator(seed)
     if replay:
         draft = replay_2024(opens, parameters)
         plan = plan_2024(draft, voters, source.shuffle)

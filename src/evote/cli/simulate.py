@@ -3,11 +3,11 @@
 
 from __future__ import annotations
 
-import random
 from pathlib import Path
 
 import click
 
+from evote.cli.demo import seeded_generator
 from evote.cli.terminal.console import progress_bar, say, spinner
 from evote.cli.terminal.options import folder_argument
 from evote.office.organiser_api import Office
@@ -36,7 +36,7 @@ def simulate(directory: Path, voters: int | None) -> None:
     with spinner("Checking the set-up"):
         codes = open_unless_begun(directory)
     # One seed, so that the same files give the same result in every rehearsal.
-    plan = plan_votes(directory, voters, random.Random(0))  # noqa: S311 - made-up choices, never keys or nonces
+    plan = plan_votes(directory, voters, seeded_generator(0))
     with local_engine(None) as engine, progress_bar("Voting") as bar:
         cast_all(directory, plan, engine, bar)
     ballots = Phrase("{number:,} made-up ballot", "{number:,} made-up ballots", plan.ballots)
