@@ -63,11 +63,13 @@ def add_notes(report: Report, state: AuditState) -> None:
     _note_exposed_key(report, state)
     if any(act is not None and act.early for act in (opening, closing)):
         report.note("The vote was opened or closed before the sealed time (mode TEST).")
-    acts = (election.seal, opening, closing, state.minutes, election.cancellation)
+    acts = (election.seal, opening, closing, state.minutes, *election.amendments, *state.paper)
     if any(act is not None and not act.signatures for act in acts):
         report.note("Acts of this test election are not signed by the committee (mode TEST).")
     if closing is not None and closing.time > election.timetable.grace_ends:
-        report.note("The vote was closed after the grace period; no ballot was accepted after it ended.")
+        report.note(
+            "The vote was closed after the grace period. The record cannot prove when its ballots arrived."
+        )
     if manifest.issuer is not None:
         report.note(
             "Voters sign their attendance with a voting code. These signatures are not in the record: only the "
