@@ -116,6 +116,18 @@ def test_pending_extension_of_a_board_survives_a_leap(tmp_path, as_if_real) -> N
     assert (vote.tick(vote.opens + MINUTE), vote.closes) == ("voters", closes)
 
 
+def test_pending_extension_of_a_board_lapses_once_an_outage_across_the_closing_is_answered(
+    tmp_path,
+    as_if_real,  # noqa: F811
+) -> None:
+    vote = BoardVote(tmp_path)
+    closes = vote.closes
+    vote.election.board.extend_vote(closes + 9 * HOUR, vote.opens, reason="A power cut.")
+    assert vote.tick(closes + HOUR) == "gap"
+    vote.answer(closes + HOUR, restored=False)
+    assert (run(vote, closes + HOUR, closes + HOUR + 10 * MINUTE), vote.closes) == ("ended", closes)
+
+
 def test_organiser_is_told_at_once_and_daily_and_voters_of_a_loss(folder) -> None:
     for hours in (4, 5, 20, 29):
         folder.tick(OPENS + hours * HOUR)

@@ -27,6 +27,7 @@ RULES_OF_THE_SITE: Final = rules_named(
 """The rules that only the voting site's sources describe. The library is often installed without them."""
 _SUMMARY_WIDTH: Final = 100
 _LINK = re.compile(r"\[([^][]+)\]\([^)]*\)")  # an interval such as [0, 1) starts none
+_SYMBOLS: Final = re.compile(r"^\*Symbols \(([^)]+)\)\.\* .+(?:\n.+)*", re.MULTILINE)
 
 
 @lru_cache
@@ -41,7 +42,8 @@ def _specification() -> list[tuple[str, str]]:
 def rule_text(rule: str, language: str = "en") -> str:
     """Return the specification's text for a rule such as `SEL-4`, or one line for each rule of a family such as `SEL`.
 
-    A rule without a section gives what its docstrings say, in English, and its messages in `language`.
+    A rule is followed by the symbols that it uses. One without a section gives what its docstrings say, in English,
+    and its messages in `language`.
 
     Raises:
         ParameterError: There is no such rule.
@@ -50,10 +52,13 @@ def rule_text(rule: str, language: str = "en") -> str:
     Spec: REC-6
     """
     if re.fullmatch("[A-Z]{2,3}", rule) and (summaries := family_summaries(rule, language)):
-        return "\n".join(f"{name} – {summary}" for name, summary in summaries.items())
+        lines = "\n".join(f"{name} – {summary}" for name, summary in summaries.items())
+        return _with_language_notice(lines, language)
     if RULE.fullmatch(rule):
         if found := passages(rule):
-            return "\n\n".join(f"spec/{page}\n\n{text}" for page, text in found)
+            parts = [f"spec/{page}\n\n{text}" for page, text in found]
+            parts += [one for one in _symbols(rule) if not any(one in text for _, text in found)]
+            return _with_language_notice("\n\n".join(parts), language)
         if said := rules_in_sources(_prefix(rule)).get(rule):
             return "\n\n".join(_text_from_sources(rule, said, language))
         _verify_sources_installed(rule)
@@ -83,6 +88,22 @@ def family_summaries(family: str, language: str = "en") -> dict[str, str]:
         elif rule in RULES_OF_THE_SITE:
             summaries[rule] = translate(language, Phrase("a rule of the voting site"))
     return {rule: shorten(text, _SUMMARY_WIDTH, placeholder=" …") for rule, text in summaries.items()}
+
+
+def _with_language_notice(text: str, language: str) -> str:
+    """Tell a reader who asked for another language why a text is in English."""
+    if language == "en":
+        return text
+    notice = translate(language, Phrase("Rules are described in English only."))
+    return f"{notice}\n\n{text}"
+
+
+def _symbols(rule: str) -> Iterator[str]:
+    """Yield each paragraph that begins like `*Symbols (SEL-1 to SEL-5).*` and names a rule, from whichever page."""
+    for _, page in _specification():
+        for paragraph in _SYMBOLS.finditer(page):
+            if rule in rules_named(paragraph[1]):
+                yield _LINK.sub(r"\1", paragraph[0])
 
 
 def _prefix(rule: str) -> str:
@@ -129,9 +150,7 @@ def _definitions(page: str, rule: str) -> Iterator[str]:
     paragraph = re.search(rf"\n\*\*{rule}[ .].*?(?=(?<!:)\n\n|\Z)", page, re.DOTALL)
     for found in filter(None, (section, paragraph)):
         yield found[0].strip()
-    symbols = re.search(rf"\n\| {rule} \|(?:.+\n)+\n(\*Symbols\.\* (?:.+\n)+)", page)
-    for row in _rows(page, rule):
-        yield f"{row}\n\n{symbols[1]}".rstrip() if symbols else row
+    yield from _rows(page, rule)
 
 
 def _rows(text: str, rule: str) -> Iterator[str]:

@@ -145,10 +145,45 @@ def test_library_without_the_site_explains_all_but_the_rules_of_the_site(
 
 def test_rule_text_extracts_table_rows_paragraphs_and_sections() -> None:
     assert "(H^(z_i))² = (a_i · F_i^(e_i))² mod n²" in rule_text("SEL-4")
-    assert "*Symbols.* c_k: the ciphertexts" in rule_text("SEL-4")
+    assert "*Symbols (SEL-1 to SEL-5).* c_k: the ciphertexts" in rule_text("SEL-4")
     assert rule_text("BRD-13").startswith("spec/board.md\n\n**BRD-13 Root.**")
     assert "MUST recompute every sum" in rule_text("SUM-3")
     assert "exactly 8 values" in rule_text("MOD-5")
+
+
+@pytest.mark.parametrize(
+    ("rule", "definition"),
+    [
+        ("MOD-5", "σ_i, s_j: the certificate's"),
+        ("OPN-2", "C_u: the sum of the ballots"),
+        ("DRL-5", "R_k: its published n-th root"),
+        ("KEY-6", "A_{g,k}: "),
+        ("SEA-2", "E is the sum of all V_i"),
+        ("SEA-29", "K_i candidates"),
+        ("ATT-3", "H(domain, items)"),
+    ],
+)
+def test_rule_is_explained_with_its_symbols_once(rule: str, definition: str) -> None:
+    assert rule_text(rule).count(definition) == 1
+
+
+def test_every_rule_with_a_greek_letter_or_a_subscript_has_symbols() -> None:
+    def lacks_symbols(rule: str) -> bool:
+        prose = re.sub(r"(?<!`)`[^`\n]+`", "", " ".join(text for _, text in passages(rule)))
+        return bool(re.search(r"[α-ωΔΛ]|\b[A-Za-z]_", prose)) and "*Symbols (" not in rule_text(rule)
+
+    assert sorted(filter(lacks_symbols, PUBLISHED)) == ["REF-5"]  # which defines its own
+
+
+def test_rule_without_symbols_is_explained_without_those_of_its_neighbours() -> None:
+    assert "*Symbols" not in rule_text("KEY-13")
+
+
+@pytest.mark.parametrize("rule", ["MOD-5", "MOD"])
+def test_explanation_in_french_says_first_that_rules_are_in_english(rule: str) -> None:
+    english = "Rules are described in English only."
+    assert rule_text(rule, "fr").startswith(translations("fr").gettext(english) + "\n\n")
+    assert english not in rule_text(rule)
 
 
 def test_specification_lookup_by_rule_prefix_lists_every_matching_rule() -> None:

@@ -69,6 +69,15 @@ def test_cast_retry_returns_same_receipt_and_second_ballot_is_rejected(box) -> N
         box.publish()
 
 
+def test_ballot_that_is_sent_again_after_the_closing_gets_no_receipt(box) -> None:
+    ballot = box.encrypt("ada-lovelace", "board").to_bytes()
+    box.cast("ada-lovelace", ballot)
+    box.now = box.last
+    box.close()
+    with refused(AlreadyVoted, "BOX-7"):
+        box.cast("ada-lovelace", ballot)
+
+
 def test_sending_a_ballot_again_does_not_tell_whose_it_is(box) -> None:
     ballot = box.encrypt("ada-lovelace", "board").to_bytes()
     receipt = box.cast("ada-lovelace", ballot)
