@@ -111,6 +111,20 @@ def test_session_outlasts_a_slow_archive(desk: Desk) -> None:
         assert "Write down the archive codes" in desk.fill(KEEPERS).press("Make the archive").text
 
 
+def test_session_outlasts_a_slow_attendance_list(desk: Desk) -> None:
+    from django.contrib.sessions.models import Session
+
+    def outlast_the_idle_timeout(*_arguments: object, **_options: object) -> bytes:
+        Session.objects.filter(expire_date__lt=timezone.now() + timedelta(minutes=20)).delete()
+        return b"%PDF"
+
+    with patch("evote.Office.attendance_list", outlast_the_idle_timeout):
+        desk.step().press("Download the attendance list, to print and sign")
+    assert desk.response.content == b"%PDF"
+    assert desk.go("elections/club/").path.endswith("/club/")
+    assert not Session.objects.filter(expire_date__gt=timezone.now() + timedelta(minutes=20)).exists()
+
+
 def test_archive_can_be_given_up_only_after_it_has_failed(desk: Desk) -> None:
     with patch("evote.office.archive.writer.export_attendance", side_effect=StorageError("No register.")):
         assert "No register" in desk.fill(KEEPERS).press("Make the archive").alert

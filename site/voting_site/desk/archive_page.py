@@ -24,7 +24,6 @@ from voting_site.desk.archive import (
     may_be_archived,
     read_blocks,
 )
-from voting_site.desk.backend import backend
 from voting_site.desk.rendering import DISPLAYED_ERRORS, election_view, get_or_post, render_page
 from voting_site.desk.status import ElectionStatus
 from voting_site.form_validation import FormError, as_form_error, collect_errors, parse_name
@@ -43,7 +42,6 @@ def archive_page(request: HttpRequest, status: ElectionStatus) -> HttpResponse:
     if request.method == "POST":
         try:
             codes = {name: random_code() for name in _keepers(request)}
-            backend().stay_signed_in(request)
             made = make_archive(desk_election, codes, actor="organiser")
             context["codes"] = codes
         except DISPLAYED_ERRORS as error:

@@ -55,9 +55,6 @@ class DeskBackend(ABC):
         """Show a notice on the next page, if there is a session to carry it; return whether there is."""
         return False
 
-    def stay_signed_in(self, request: HttpRequest) -> None:  # noqa: B027 - a laptop has no sessions
-        """Keep the session from ending during a request that may outlast its idle timeout."""
-
     def vote_of(self, folder: Path) -> Vote | None:
         """Return the vote under which this machine's site serves an election, if it does."""
         return None

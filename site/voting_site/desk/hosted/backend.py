@@ -77,12 +77,6 @@ class HostedBackend(DeskBackend):
         request.session["site_notice"] = f"{request.session.get('site_notice', '')} {notice}".strip()
         return True
 
-    def stay_signed_in(self, request: HttpRequest) -> None:
-        """Allow as long as for an upload."""
-        from voting_site.desk.hosted.upload_handlers import postpone_session_expiry  # needs the database
-
-        postpone_session_expiry(request)
-
     def verify_ready(self) -> None:
         """Require backups, and emails that are sent."""
         from voting_site.desk.hosted.host_readiness import verify_site_ready  # needs the database
