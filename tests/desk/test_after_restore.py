@@ -87,6 +87,17 @@ def test_read_only_vote_can_only_be_held_again_and_have_its_file_closed(sealed: 
     assert "later backup" not in desk.text
 
 
+def test_closing_a_read_only_file_warns_that_the_attendance_list_cannot_be_saved(
+    sealed: Site, tmp_path: Path
+) -> None:
+    restore = backed_up(sealed.return_at(OPENS).office.folder, tmp_path)
+    shutil.rmtree(tmp_path / "spare")
+    assert restore() == "read-only"
+    text = sealed.return_at(CLOSES + 100 * 24 * HOUR).follow("Close the file").text
+    assert "Download the attendance list" not in text
+    assert "neither an archive nor the attendance list" in text
+
+
 @pytest.mark.e2e
 def test_restored_draft_is_submitted_again(site: Site, tmp_path: Path) -> None:
     assert backed_up(prepare_meeting(site.desk).press(SUBMIT).office.folder, tmp_path)() == "draft"

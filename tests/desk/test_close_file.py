@@ -46,6 +46,7 @@ def test_trustees_are_asked_and_shown_and_a_hold_keeps_everything(
     folder = copy_folder(hosted.folder, tmp_path / "elections" / "club")
     with hosting(tmp_path, hosted.clock.now) as running:
         from voting_site.desk.election_folders import DeskElection
+        from voting_site.outbox.models import Message
         from voting_site.votes import put_online
 
         first, second = (person.id for person in hosted.exchange.status().participants[:2])
@@ -68,6 +69,9 @@ def test_trustees_are_asked_and_shown_and_a_hold_keeps_everything(
         assert desk.press("Remind them by email").text.count("Has declared their share destroyed") == 1
         send_due()
         assert ["".join(mails_to(to)).count("destroy your key share") for to in emails.values()] == [1, 2]
+        without_address = desk.step("close/").text.count("may not have been sent")
+        Message.objects.all().delete()  # as in a restore
+        assert desk.step("close/").text.count("may not have been sent") == without_address + 1
         assert "no copy of any share" in desk.press("Erase the server’s copies").text
 
 

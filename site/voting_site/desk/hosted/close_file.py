@@ -94,6 +94,8 @@ def closing_progress(request: HttpRequest, status: ElectionStatus) -> HttpRespon
 def _offers_attendance(status: ElectionStatus, closure: FileClosure) -> bool:
     """Without minutes no other page has the list. Not earlier, or cancelling would be a way to see who has voted."""
     desk_election = status.desk_election
+    if status.progress.restriction == "read-only":  # an export must be logged (ATT-11)
+        return False
     is_due = desk_election.was_opened and time.time() >= closure.closable_at
     return is_due and not (desk_election.is_purged or is_published(desk_election.folder))
 
