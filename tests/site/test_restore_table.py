@@ -22,6 +22,10 @@ from evote import verify_record
 from evote.errors import StateError
 from evote.frontend.files import load_snapshot, snapshot_election, write_durably
 from evote.manifest import KeyPolicy
+from evote.office import Exchange
+from evote.office.remote.host_key import HostKey
+from evote.office.remote.share_code import ShareCode
+from evote.office.remote.stored_state import server_key_folder
 from evote.office.restore_sources import count_old_ballots
 from evote.office.spare import attach_spare
 from evote.storage import read_files
@@ -147,9 +151,22 @@ def test_server_held_key_comes_only_from_the_spare(outcome, tmp_path) -> None:
         shutil.rmtree(machine.spare)
         machine.refuses("create it empty")
         machine.spare.mkdir()
-    assert any(machine.restore(outcome).folder.glob("private/exchange/server-key/*code*")) == (
-        outcome == "halted"
-    )
+    code = ShareCode(server_key_folder(machine.restore(outcome).folder))
+    assert bool(code.find(HostKey.of())) == bool(code.names()) == (outcome == "halted")
+    assert code.in_clear() is None
+
+
+def test_restore_without_the_host_key_leaves_the_code_for_the_served_site(monkeypatch, tmp_path) -> None:
+    hosted = HostedElection.create(tmp_path / "made", hosted_draft(KeyPolicy.server_held("The server")))
+    machine = Machine(tmp_path, hosted.run_until("voting")).back_up()
+    with monkeypatch.context() as shell:
+        shell.delenv("EVOTE_KEY")
+        restored = machine.restore("halted", predicted=False)
+    code = ShareCode(server_key_folder(restored.folder))
+    assert code.in_clear()
+    Exchange(restored.folder, clock=restored.clock, key=HostKey.of()).advance()
+    assert code.find(HostKey.of())
+    assert code.in_clear() is None
 
 
 @pytest.mark.sample("closing")
