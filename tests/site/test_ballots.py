@@ -223,6 +223,18 @@ def test_kiosk_sign_out_page_lists_only_contests_not_voted_then_returns_home(
     assert anna.post("/sign-out/", page_voter=token).url.path == "/"  # «back» sends the form again
 
 
+def test_kiosk_explains_an_idle_sign_out_once_and_lists_no_ballots(
+    start_site: Callable[..., LocalSite],
+) -> None:
+    anna = signed_in(start_site("voted", KIOSK="1"), ANNA).visit("/scrutins/")
+    token = anna.page.select_one("[name=page_voter]")["value"]
+    explained = anna.post("/sign-out/", page_voter=token, idle="").text
+    assert "the session ended after a while without activity" in explained
+    assert "at-sign-out" not in explained
+    assert not anna.is_signed_in()
+    assert anna.post("/sign-out/", idle="").url.path == "/"  # that page's own timer
+
+
 @pytest.mark.e2e
 def test_french_voter_pages_use_plain_voter_vocabulary(site: LocalSite) -> None:
     lina = signed_in(site, LINA).visit("/scrutins/?lang=fr")

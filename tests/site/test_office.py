@@ -242,12 +242,32 @@ def test_kiosk_browser_keeps_no_voter_data_after_sign_out(kiosk: LocalSite, brow
         page.clock.fast_forward(65_000)
         expect(person.find("Sign out")).to_be_visible()
         page.clock.fast_forward(60_000)
-        expect(start).to_be_visible()
+        person.reads("For your safety, the session ended after a while without activity.")
+        page.wait_for_load_state()
+        page.clock.fast_forward(130_000)
+        expect(page).to_have_url(f"{kiosk.url}/")
         person.visit("/sign-in/")
         assert page.locator(".passkey").count() == 0
         person.write("Voter ID", "half typed")
         page.clock.fast_forward(130_000)
         expect(page).to_have_url(f"{kiosk.url}/")
+
+
+@pytest.mark.e2e
+def test_kiosk_asks_about_the_receipt_before_the_next_ballot(kiosk: LocalSite, browser: Browser) -> None:
+    with browser.new_context(locale="en-GB") as context:
+        anna = Person(context, kiosk, "anna", "en")
+        anna.sign_in()
+        anna.click("Vote")
+        anna.choose("blank")
+        reference, first = anna.confirm(), anna.page.url
+        anna.page.get_by_role("link", name="Go to the next ballot").click()
+        anna.reads("Have you printed or photographed your receipt?")
+        assert anna.page.url == first
+        anna.click("Yes, continue")
+        expect(anna.page.locator("#choice")).to_be_visible()
+        assert anna.page.url != first
+        assert reference not in anna.page.content()
 
 
 @pytest.mark.exhaustive

@@ -69,6 +69,15 @@ def test_results_page_shows_turnout_and_seats_after_tally(start_site: Callable[.
     assert "Participation 100,0 %" in visitor.follow("Français").text
 
 
+def test_each_seat_shows_the_letter_of_its_list(start_site: Callable[..., LocalSite]) -> None:
+    page = Stranger(start_site("counted")).visit("/results/").page
+    chart = page.find("svg", attrs={"aria-label": "5 seats. Cèdre – Saule (5)"})
+    rows = chart.find_next("ol", class_="outcome").select("li")
+    letters = {row.select_one(".rank + *").text: row.select_one(".rank").text for row in rows}
+    assert "".join(letters.values()) == "ABCDE"
+    assert [label.text for label in chart.select("text")][:5] == [letters["Cèdre – Saule"]] * 5
+
+
 def test_publish_results_rejects_record_that_fails_verification(start_site: Callable[..., LocalSite]) -> None:
     site = start_site("counted")
     statement = min((site.election / "record" / "professions").iterdir())
@@ -95,6 +104,20 @@ def test_minutes_and_record_can_be_downloaded_and_record_verifies(
     assert audit_record(tmp_path / "record").verified
     (checker,) = re.findall(r'href="([^"]+trustee\.html)"', http.get("/results/").text)
     assert http.get(checker).content == read_trustee_page()
+
+
+def test_unknown_tracking_code_names_the_contact_only_after_the_closing(
+    start_site: Callable[..., LocalSite],
+) -> None:
+    site = start_site("voted")
+
+    def answer() -> str:
+        page = Stranger(site).visit("/proof/").response.text
+        return page.partition('<section data-for="nothing"')[2].partition("</section>")[0]
+
+    assert "contact" not in answer()
+    close(site.folder)
+    assert 'keep the receipt and contact the help desk (<a class="phone" href="tel:0800000000">' in answer()
 
 
 def test_offline_check_page_embeds_log_only_after_closing(

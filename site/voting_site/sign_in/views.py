@@ -276,7 +276,9 @@ def _sign_out(request: HttpRequest) -> HttpResponse:
             sign_out_everywhere(request.user)
             request_backup(by_voter=True)
     logout(request)
-    after = "home" if settings.KIOSK else signed_out_url(reason)
+    # A kiosk's timer also runs on the pages of nobody, where there is nothing to explain.
+    is_voter_idle = reason == "idle" and "page_voter" in request.POST
+    after = "home" if settings.KIOSK and not is_voter_idle else signed_out_url(reason)
     state = provider_state(reason.ljust(32, "_"))  # ProConnect wants 32 characters
     response = redirect_off_site(request, f"{logout_url}&state={state}") if logout_url else redirect(after)
     response["Clear-Site-Data"] = '"cache", "cookies", "storage"' if settings.KIOSK else '"cache"'
