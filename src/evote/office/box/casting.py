@@ -74,7 +74,7 @@ def cast_ballot(
     verify_not_cancelled(context.election)
     verify_unrestricted(context.directory, failure=NotOpen)
     verify_casts_not_stopped(context.private)
-    # 2. Eligibility. 3. One ballot each: a ballot sent again gets its receipt, at any time.
+    # 2. Eligibility. 3. One ballot each: a ballot sent again gets its receipt, until the vote is closed.
     verify_may_act(context, voter, ballot.contest, holder)
     right = _settled_entitlement(context, voter, ballot.contest)
     verify_has_candidates(context.manifest, ballot.contest)
