@@ -13,6 +13,7 @@ from evote._core.manifest.timetable import Timetable
 from evote._core.protocol.casting_rules import floor_to_minute
 from evote._core.protocol.gaps import Gap, TimeNote, applies_to, first_note, nothing_to_continue_error
 from evote.board.context import Context
+from evote.board.running import ARRIVAL_SECONDS
 from evote.board.tables import Rows, State, damaged_row
 from evote.errors import EncodingError
 
@@ -72,6 +73,10 @@ def note_pass(board: Context, now: int) -> None:
         if hours is None:
             return
         look_for_last_marks(board, state, now)
+        # Ballots may still be in a queue. A restore to a note that is past the voting would lose them unseen.
+        may_be_queued = hours.grace_ends <= now < hours.grace_ends + ARRIVAL_SECONDS
+        if may_be_queued and not present_gap(board, state, now):
+            now = hours.grace_ends - 1
         note = _read_note(board)
         if note:
             moved: TimeNote | None = note.after_pass(hours, now)

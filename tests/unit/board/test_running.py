@@ -18,6 +18,7 @@ from evote.board.steps import Pass, run_pass
 from evote.storage.sql_board import leases
 from evote.storage.sql_board.database import Database
 from support.board_election import OPENS, BoardElection, make_draft
+from support.embedded_database import dump, load
 from support.forgery import refused
 from support.gaps import as_if_real  # noqa: F401 - a fixture
 from support.waiting import wait_until
@@ -82,6 +83,17 @@ def test_ballot_that_came_in_time_is_taken_for_30_seconds(vote, server, time_mac
     with refused(NotOpen, "BOX-8"):
         vote.cast("voter-c", now=WEEK - 3600)
     assert vote.finish(server.now)["council"]["blue"] == 2
+
+
+def test_restore_to_the_last_ballots_queue_is_a_gap(vote, server, time_machine) -> None:
+    time_machine.move_to(WEEK, tick=False)
+    server.now = CLOSES + 5
+    assert vote.board.advance(WEEK) == "voters"
+    backup = dump(vote.url)
+    vote.cast("voter-b", now=WEEK - 10)
+    load(vote.url, backup)
+    server.now += WEEK
+    assert SqlBoard(vote.secret, vote.url).advance(WEEK) == "gap"
 
 
 def test_worker_leaves_a_step_to_its_holder_until_the_lease_expires(vote, server) -> None:
