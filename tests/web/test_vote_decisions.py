@@ -204,6 +204,18 @@ def test_proxies_take_exact_ids_until_the_opening(host) -> None:
     assert vote.proxies() == {}
 
 
+def test_revoking_by_a_wrong_id_says_what_is_wrong(host) -> None:
+    vote = host.create()
+    vote.allow_proxies(1)
+    vote.add_proxy("1", "2")
+    assert argument_at_fault(vote.revoke_proxy, "01") == "giver"
+    with pytest.raises(ParameterError, match="Nobody on the roll"):
+        vote.revoke_proxy("Ada Roy")
+    with pytest.raises(ParameterError, match="not its holder"):
+        vote.revoke_proxy("2")
+    assert vote.proxies() == {"1": "2"}
+
+
 def test_refusal_of_a_late_proxy_limit_names_a_way_that_works(host) -> None:
     vote = host.votes.create("agm", hosted_draft(SERVER), voters=MEMBERS)
     host.at(START)

@@ -26,11 +26,29 @@ def allow_proxies(office: Office[Location], limit: int) -> None:
 
 def add_proxy(office: Office[Location], giver: str, holder: str) -> Proxy:
     """Register a proxy by exact ids. `Office` would take an unknown id for another member's name or number."""
+    _verify_on_roll(office, giver=giver, holder=holder)
+    return office.add_proxy(giver, holder)
+
+
+def revoke_proxy(office: Office[Location], giver: str) -> None:
+    """Revoke a proxy. `Office` would say of a mistyped id, and of the holder's, only that it has given none."""
+    proxies = office.proxies()
+    if giver not in proxies:
+        _verify_on_roll(office, giver=giver)
+        if giver in proxies.values():
+            raise ParameterError(
+                "Name the member who has given the proxy, and not its holder.",
+                check="PRX-3",
+                argument="giver",
+            )
+    office.revoke_proxy(giver)
+
+
+def _verify_on_roll(office: Office[Location], **ids: str) -> None:
     with BoxContext.open(office.folder) as context:
-        roll = {voter.id for voter in context.voters_among((giver, holder))}
-    for argument, voter in (("giver", giver), ("holder", holder)):
+        roll = {voter.id for voter in context.voters_among(tuple(ids.values()))}
+    for argument, voter in ids.items():
         if voter not in roll:
             raise ParameterError(
                 "Nobody on the roll has the id {voter!r}.", voter=voter, check="PRX-2", argument=argument
             )
-    return office.add_proxy(giver, holder)

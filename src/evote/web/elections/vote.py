@@ -235,12 +235,23 @@ class Vote(Exchange):
         proxies.allow_proxies(self.office, limit)
 
     def add_proxy(self, giver: str | int | UUID, holder: str | int | UUID) -> Proxy:
-        """Let `holder` vote for `giver`. Both are ids on the roll. Raises `StateError` once the vote has opened."""
+        """Let `holder` vote for `giver`. Both are ids on the roll. Raises `StateError` once the vote has opened.
+
+        Each call checks and rewrites all proxies, so give hundreds to `office.import_proxies` at once.
+        """
         return proxies.add_proxy(self.office, str(giver), str(holder))
 
     def revoke_proxy(self, giver: str | int | UUID) -> None:
-        """Give a member back the ballots that their holder has not cast; possible until the vote closes."""
-        self.office.revoke_proxy(str(giver))
+        """Revoke the proxy that `giver` has given, so that they vote themselves.
+
+        A ballot that the holder has already cast for them still counts, and cannot be cast again. Once the vote has
+        opened, they can give no other proxy.
+
+        Raises:
+            ParameterError: `giver` is not on the roll, or has no proxy to revoke.
+            StateError: The vote is closed, or has voting codes.
+        """
+        proxies.revoke_proxy(self.office, str(giver))
 
     def proxies(self) -> dict[str, str]:
         """Return the proxies in force: the holder's id, by the giver's, both as text."""
