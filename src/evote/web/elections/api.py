@@ -80,7 +80,8 @@ class Elections:
             `mariadb://…` or `sqlite:////srv/votes.db`, with the options of `SqlBoard`. Or give a folder on one
             machine's lasting disk, which proxies, voting codes, paper votes, witnesses, an early closing, `Vote.change`
             and `Vote.second_round` need.
-        url: The public address at which it is mounted, such as `https://club.example.org/votes`.
+        url: The public address at which it is mounted, such as `https://club.example.org/votes`. A real vote needs
+            `https`, except on localhost. Give every process the same, since receipts and links are made from it.
         sign_in: Where a visitor who is not signed in is sent. `{next}` stands for the path to come back to.
         home: The address of the link back to your site.
         site_name: Your site's name, as plain text, at the top of every page; by default the host name of `url`.
@@ -216,6 +217,8 @@ class Elections:
         Args:
             name: 1 to 64 small letters, digits, hyphens and underscores, beginning with a letter or digit.
             draft: As from `real_draft`. Unless the server holds the key, it needs three to nine trustees (DKG-1).
+                An `Office.draft` does not bring the questions that its imports have left open: answer those of
+                `Office.review` first, or import the candidates in `prepare`.
             voters: Names by id, or rows with `voter_id`, `name`, and perhaps `weight` and `contests`. An id is what
                 `authenticate` returns. Nobody can be added once the vote is open. In a folder, a vote without
                 `voters` stays a draft until `Vote.change` gives it some.
@@ -225,7 +228,7 @@ class Elections:
 
         Raises:
             ParameterError: A value is refused. The error's `argument` names it, and is `closes` for a past closing.
-            StateError: The name is taken, or the vote lacks `key` or backups.
+            StateError: The name is taken, or the vote lacks `key`, backups or an `https` address.
             CouldNotCheck: The disk or a database has failed.
         """
         votes = (
@@ -395,6 +398,9 @@ class Elections:
         files, and calling `notify` and `on_change`. A failure is logged to `evote.web`, told to the organiser, and
         tried again by the next call. Web workers take none of these steps. Unlike `run`, this cannot report a job that
         hangs, and puts no time limit on an integrity check.
+
+        Call it every minute, even if the previous call has not ended. Otherwise a step of over 15 minutes, such as a
+        large count, gives each real vote that is open the alert `gap`.
         """
         self._votes.tick()
 

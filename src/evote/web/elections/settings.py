@@ -41,7 +41,12 @@ class Settings(SiteSettings):
         if self.spare:
             verify_spare_apart(self.spare, self.backup_to, [self.folder], SETTING_NAMES)
 
-    def verify_backups_chosen(self) -> None:
+    def verify_ready(self) -> None:
+        """Raise `StateError` unless the host is fit for a new real vote."""
+        self.verify_https()
+        self._verify_backups_chosen()
+
+    def _verify_backups_chosen(self) -> None:
         """Raise `StateError` unless the host has backups or a standby, or does without them on purpose (BAK-43)."""
         if not self.backups or self.is_trial or SharedFolder.find(self.folder):
             return
@@ -85,7 +90,7 @@ class Settings(SiteSettings):
             "zone": self.zone.key,
             "used_keys": self.folder / "used-keys",
             "key": self.key,
-            "verify_host": self.verify_backups_chosen,
+            "verify_host": self.verify_ready,
             "before_closing": lambda box: connect_voters(box, self.visits(name).at_closing(box)),
             "may_open": partial(may_open, self.folder_of(name)),
             "may_close": partial(may_close, self.folder_of(name)),

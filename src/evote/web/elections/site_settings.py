@@ -14,7 +14,7 @@ from zoneinfo import ZoneInfo
 from evote._core.encoding.allowed_characters import is_visible, is_visible_title
 from evote._core.manifest.draft import Draft
 from evote._internal.clock import Clock
-from evote.errors import ParameterError
+from evote.errors import ParameterError, StateError
 from evote.notices import notice
 from evote.office.remote.host_key import HostKey
 from evote.office.remote.status import ExchangeStatus
@@ -68,6 +68,16 @@ class SiteSettings:
     def language(self) -> str:
         """The language of notifications and of `check`."""
         return next(iter(self.languages))
+
+    def verify_https(self) -> None:
+        """Raise `StateError` if a real vote would be served without TLS (REF-8)."""
+        if not (self.is_trial or self.url.startswith("https://")):
+            raise StateError(
+                "Browsers encrypt ballots only over TLS, so a real vote cannot be held at {url}. Use https://.",
+                url=self.url,
+                argument="url",
+                check="REF-8",
+            )
 
 
 def verify_backups_argument(backups: object, *, has_backup_to: bool = False) -> None:

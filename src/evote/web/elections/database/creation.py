@@ -69,7 +69,7 @@ def new_rows(votes: DatabaseVotes, name: str, draft: Draft, stage: str, source: 
         )
     votes.scheduler.heartbeat.verify_scheduler_has_key()
     if draft.mode == "REAL":
-        votes.verify_backups_chosen()
+        votes.verify_ready()
     database = Database(votes.address, create=True)
     if draft.mode == "REAL":
         database.verify_durable()

@@ -63,7 +63,7 @@ class PreparedVote(Vote):
             clock=settings.clock,
             zone=settings.zone.key,
             key=HostKey((rows.key,)),
-            verify_host=votes.verify_backups_chosen,
+            verify_host=votes.verify_ready,
         )
 
     def _verify_exists(self) -> None:

@@ -96,7 +96,12 @@ class DatabaseVotes(Votes):
         database = None if self._is_sqlite else self._connect()
         return (database and database.now()) or system_clock()
 
-    def verify_backups_chosen(self) -> None:
+    def verify_ready(self) -> None:
+        """Raise `StateError` unless the host is fit for a new real vote."""
+        self.settings.verify_https()
+        self._verify_backups_chosen()
+
+    def _verify_backups_chosen(self) -> None:
         """Raise `StateError` if a real vote would lie in a file that nobody was asked to back up (BAK-43)."""
         if self._is_sqlite and self.settings.backups and not self.settings.is_trial:
             raise StateError(

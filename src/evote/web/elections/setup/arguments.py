@@ -32,6 +32,7 @@ _ARGUMENT_BY_RULE: Final = {
     "PRX-2": "voters",
     "MAN-14": "prepare",
     "BAK-43": "backups",
+    "REF-8": "url",
     "WGT-9": "voters",
 }
 
