@@ -187,6 +187,25 @@ def test_list_that_looks_sorted_by_name_is_doubted_unless_it_has_positions(headi
     assert any("alphabetical order" in sentence for sentence in noticed.sentences) == is_doubted
 
 
+@pytest.mark.parametrize(
+    ("people", "is_doubted"),
+    [
+        ("Eve Adam,Dan Blum,Cy Évin,Bo Fay,Zoé Le Roy,Ada Roy", True),
+        ("Eve Adam,Dan Blum,Cy Évin,Anne Marie Fay,Bo Gal,Ada Roy", True),
+        ("Eve Adam,Jean-Luc Blum,Cy de Vries,Bo Fay,Zoé Gal,Ada Roy", True),
+        ("Eve Adam,Dan Blum,Cy Évin,Bo Fay,Ada Roy", False),  # one of two such lists is so once in 60
+        ("Eve Adam,Dan Blum,Cy Roy,Bo Fay,Zoé Gal,Ada Évin", False),
+    ],
+)
+def test_one_sorted_list_among_others_is_named_even_if_its_names_are_in_one_cell(people, is_doubted):
+    text = "Liste;Nom\nNord;Pia Tur\nNord;Max Ito\nNord;Uma Sen\n"
+    text += "".join(f"Sud;{person}\n" for person in people.split(","))
+    with collect_notices() as noticed:
+        read_candidates(TableReader(text.encode()), [LISTS], Faults("{reason}", "", ""))
+    found = [sentence for sentence in noticed.sentences if "alphabetical order" in sentence]
+    assert [("Sud" in sentence, "Nord" in sentence) for sentence in found] == [(True, False)] * is_doubted
+
+
 def test_two_spellings_of_one_list_are_both_shown_once():
     with pytest.raises(ParameterError) as refusal:
         read("Liste;Candidat\nChêne;Ada Roy\nChène;Bo Li\n", LISTS)

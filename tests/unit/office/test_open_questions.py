@@ -4,6 +4,7 @@
 from __future__ import annotations
 
 import random
+import re
 from pathlib import Path
 
 import pytest
@@ -85,16 +86,55 @@ def test_large_numbers_are_asked_about_under_a_heading_that_hints_at_weights() -
     assert asked("1200|3400|2100|3300", "Tantièmes") == {"weight": (1,)}
 
 
+@pytest.mark.parametrize("heading", ["Shares", "Number of shares", "Número de acciones", "Głosy", "票数"])
 @pytest.mark.parametrize(
     "cells",
     [
-        "75011|69002|01000|1000",
-        "75011|0|0|69002",
-        "1998|2004|2021|",
+        "1200|3400|2100|3300",
+        "12000|25000|0|40000",
+        "2000|2000|1950|2050",
+        "1 500|2 500 000|40 000",
+        "1|2|3|4",
+        range(1000, 2500, 10),
+    ],
+)
+def test_weights_like_postcodes_years_or_line_numbers_are_asked_about(heading: str, cells) -> None:
+    assert asked(cells, heading) == {"weight": (1,)}
+
+
+@pytest.mark.parametrize(
+    ("heading", "cells"),
+    [
+        ("Postcode", "75011|69002|01000|1000"),
+        ("Code postal", "75011|0|0|69002"),
+        ("Business Postal Code", "75011|69002"),
+        ("Member since", "1998|2004|2021|"),
+        ("Année d’entrée", "1998|2004|2021|"),
+        ("Code UF", "4410|4410|5120"),
+        ("Salaire", "2400|3100|1850"),
+        ("N°", "1|2|3|4"),
+    ],
+)
+def test_heading_tells_postcodes_years_and_line_numbers_from_weights(heading: str, cells: str) -> None:
+    assert asked(cells, heading) == {}
+
+
+def test_first_column_that_counts_a_few_lines_meets_no_question() -> None:
+    with collect_notices():
+        assert not read_roll(b"Autre;name\n1;Ada Roy\n2;Bo Duc\n3;Cy Lys\n", DRAFT, numbering=True).questions
+
+
+@pytest.mark.parametrize("cells", ["48213|10977|33020", "2001|2002|2003"])
+def test_ids_like_postcodes_or_years_are_asked_about(cells: str) -> None:
+    assert asked(cells, "Mitglied", ids=False)["voter_id"] == (1,)
+
+
+@pytest.mark.parametrize(
+    "cells",
+    [
         "0612345678|06 98 76 54 32|+33 6 11 22 33 44|612345678",
         "01/02/2020|3.4.2021|2020-01-05|",
         "12 rue Haute|3 place du Marché|7 Mill Lane|",
-        "1|2|3|4",
         [*range(1, 8), *range(9, 14)],
         "1|1|1|1",
         "1||1|",
@@ -202,6 +242,17 @@ def test_places_are_asked_about_under_any_heading(heading: str) -> None:
     with collect_notices():
         (question,) = read_lists(PLACED.replace(b"List position", heading.encode()), DRAFT).open_questions
     assert question.columns == {"position": (1,)}
+
+
+@pytest.mark.parametrize(
+    ("places", "is_asked"),
+    [("C A B B A", True), ("III I II ii i", True), ("A B C A B", False), ("B A B A B", False), ("H F H F H", False)],
+)  # fmt: skip
+def test_places_in_letters_are_asked_about_unless_they_follow_the_lines(places: str, is_asked: bool) -> None:
+    table = re.sub(r"\d", "{}", PLACED.decode()).format(*places.split()).replace("List position", "Platz")
+    with collect_notices():
+        questions = read_lists(table.encode(), DRAFT).open_questions
+    assert [question.columns for question in questions] == [{"position": (1,)}] * is_asked
 
 
 def test_question_on_candidates_outlasts_a_new_id_of_their_contest(tmp_path: Path) -> None:

@@ -10,17 +10,18 @@ import re
 from collections import defaultdict
 from collections.abc import Iterator, Mapping, Sequence
 from contextlib import suppress
-from math import factorial, prod
+from math import comb, factorial, prod
+from string import ascii_uppercase
 from typing import Final
 
 from evote._core.encoding.text_decoding import plain_words, strip_invisible_marks
 from evote.notices import notice
 from evote.office.readers.candidates.cells import Row, candidate_name, list_label, parse_rank
 from evote.office.readers.candidates.targets import CandidateTarget
-from evote.phrases import Phrase
+from evote.phrases import Joined, Phrase
 from evote.storage.tables.cell_shapes import cell_at
 from evote.storage.tables.header import Header
-from evote.storage.tables.line_report import LineReason
+from evote.storage.tables.line_report import LineReason, quoted
 from evote.storage.tables.people.number_columns import NumberColumns
 from evote.storage.tables.people.reader import PeopleReader
 from evote.storage.tables.people.unread_values import UnreadColumns
@@ -30,6 +31,14 @@ from evote.storage.tables.row_errors import BadLine
 _Cells = Mapping[int, Sequence[str]]
 _Placed = Mapping[CandidateTarget, Sequence[Row]]
 _ORDERS_BEYOND_CHANCE: Final = 100
+_SORT_KEYS: Final = 4
+_LISTS_NAMED: Final = 10
+_ROMAN_UNITS: Final = ("", "I", "II", "III", "IV", "V", "VI", "VII", "VIII", "IX")
+_ROMAN_TENS: Final = ("", "X", "XX", "XXX", "XL", "L", "LX", "LXX", "LXXX", "XC")
+_NUMERALS: Final = (
+    tuple(ascii_uppercase),
+    tuple(tens + units for tens in _ROMAN_TENS for units in _ROMAN_UNITS)[1:],
+)
 _DECISIVE_HEADING: Final = re.compile(
     r"\b(office|post|poste|role|fonction|function|mandat|amt|funktion|posten|stands? for|standing for|running for"
     r"|binomes?|pairs?|duo|tandem|paar|ticket|team|equipe|colistier|running mate|tete de liste|lead candidate"
@@ -64,17 +73,33 @@ def ask_about_order(reader: TableReader, cells: _Cells, placed: _Placed) -> None
         )
         # Places may be given in words, as «deuxième», or for the head of a list alone.
         has_places = any(_are_positions(_ranks(own)) for own in _cells_of(cells, place, lists))
+        has_places = has_places or _reorders_by_letters(_cells_of(cells, place, lists))
         if not follows_lines and (has_places or column.has_varying_numbers()):
             suspected.append(place)
     numbers.ask(reader, {"position": suspected})
     has_order = (
         suspected or "position" in (*header.positions, *header.doubts) or reader.is_answered("position")
     )
-    if not has_order and _is_sorted_by_name(placed, lists):
+    if not has_order and (labels := _lists_sorted_by_name(placed, lists)):
+        shown = [quoted([label]) for label in labels[:_LISTS_NAMED]]
+        if len(labels) > _LISTS_NAMED:
+            shown.append("…")
         notice(
-            "The table gives each list in alphabetical order, and a list’s order decides who is elected. If the "
-            "table was sorted, add a column “position” with each candidate’s place on their list."
+            "The table gives these lists in alphabetical order: {lists}. A list’s order decides who is elected. If "
+            "the table was sorted, add a column “position” with each candidate’s place on their list.",
+            lists=Joined(", ", shown),
         )
+
+
+def _reorders_by_letters(columns: Sequence[Sequence[str]]) -> bool:
+    """Tell whether letters or Roman numerals give each list's places, and in another order than the lines."""
+    marks = [[cell.upper().rstrip(".)") for cell in own] for own in columns if any(own)]
+    for numerals in _NUMERALS:
+        if all(set(own) <= set(numerals) for own in marks):
+            ranks = [[numerals.index(mark) + 1 for mark in own] for own in marks]
+            if all(map(_are_positions, ranks)):
+                return any(own != sorted(own) for own in ranks)
+    return False
 
 
 def _numbers_lines(cells: _Cells, place: int, groups: Sequence[Sequence[int]]) -> bool:
@@ -91,16 +116,36 @@ def _cells_of(cells: _Cells, place: int, groups: Sequence[Sequence[int]]) -> lis
     return [[cell_at(cells[line], place) for line in lines] for lines in groups]
 
 
-def _is_sorted_by_name(placed: _Placed, lists: Sequence[Sequence[int]]) -> bool:
-    """Tell whether all lists are in the order of their last or first names, and too long for that to be chance."""
-    if prod(factorial(min(len(lines), 10)) for lines in lists) < _ORDERS_BEYOND_CHANCE:
-        return False
+def _lists_sorted_by_name(placed: _Placed, lists: Sequence[Sequence[int]]) -> list[str]:
+    """Return the lists that are in the order of their last or first names, if that is unlikely to be chance."""
     rows = {line: row for own in placed.values() for line, row in own}
-    for column in ("candidate", "first_name"):
-        names = [[plain_words(rows[line][column]) for line in lines] for lines in lists]
-        if all(each == sorted(each) and (len(each) == 1 or each[0] != each[-1]) for each in names):
-            return True
-    return False
+    keys = {line: _sort_keys(rows[line]) for lines in lists for line in lines}
+    several = [lines for lines in lists if len(lines) > 1]
+    for part in range(_SORT_KEYS):
+        found = [lines for lines in several if _ascends([keys[line][part] for line in lines])]
+        # The more lists there are, the likelier it is that some are sorted by chance.
+        least = _ORDERS_BEYOND_CHANCE * comb(len(several), len(found))
+        if prod(map(_orders, found)) < least:
+            found = [lines for lines in found if _orders(lines) >= _ORDERS_BEYOND_CHANCE * len(several)]
+        if found:
+            return list(dict.fromkeys(list_label(rows[lines[0]], has_lists=True) for lines in found))
+    return []
+
+
+def _sort_keys(row: Row) -> list[list[str]]:
+    """Return each part of a name by which it may have been sorted. In one cell, the last name may come second."""
+    words = row["candidate"].split()
+    parts = (row["candidate"], row["first_name"], " ".join(words[1:]), " ".join(words[-1:]))
+    return [plain_words(part) for part in parts]
+
+
+def _ascends(names: list[list[str]]) -> bool:
+    """Tell whether names are sorted. Many equal ones, such as absent first names, would be so by chance."""
+    return names == sorted(names) and 2 * len(set(map(tuple, names))) > len(names)
+
+
+def _orders(lines: Sequence[int]) -> int:
+    return factorial(min(len(lines), 10))
 
 
 def doubt_unread_values(reader: TableReader, people: PeopleReader, cells: _Cells, placed: _Placed) -> None:

@@ -37,8 +37,6 @@ _NUMBER: Final = re.compile(
 )
 """A number, also as in «n° 2», «2e», «12 voix» or «125/1000»."""
 _ID: Final = re.compile(r"[^\W\d_]{0,4}[-/]?\d+(-?[^\W\d_]\d*)?")
-_YEAR: Final = re.compile(r"(19|20)\d\d")
-_POSTCODE: Final = re.compile(r"\d{4,5}")
 _NO_NUMBER: Final = frozenset({"", "-", "--", "–", "—", "/", "?", "n/a", "N/A", "#N/A", "null", "NULL"})
 _QUESTIONS: Final = {
     "weight": Phrase("Does one of them give each elector’s number of votes?"),
@@ -74,8 +72,8 @@ class NumberColumn:
                 filled[text] += times
         return filled
 
-    def has_varying_numbers(self, *, only_small: bool = True) -> bool:
-        """Tell whether most cells are numbers, which set people apart. Large ones may stand among the small."""
+    def has_varying_numbers(self, *, below: float = _SMALL) -> bool:
+        """Tell whether most cells are numbers, which set people apart. One in eight must be `below` a limit."""
         filled, numbers = self._filled(), Counter[float]()
         for cell, times in filled.items():
             if (number := number_in(cell)) is not None:
@@ -85,8 +83,8 @@ class NumberColumn:
         # An empty cell may stand for the one vote that most people have.
         varies = len({*numbers, *[1.0] * (numbers.total() < self.counts.total())}) > 1
         del numbers[0]  # exports write it for an unknown year or postcode
-        small = sum(times for number, times in numbers.items() if number < _SMALL)
-        return varies and (8 * small >= numbers.total() or not only_small)
+        small = sum(times for number, times in numbers.items() if number < below)
+        return varies and 8 * small >= numbers.total()
 
     def _sequence(self) -> list[float]:
         """Return the first numbers in their order; none, unless nearly every line has one."""
@@ -101,36 +99,29 @@ class NumberColumn:
             return False
         return len(numbers) >= _BEYOND_CHANCE or not 2 + left_out < numbers[0] < _BEYOND_CHANCE**2
 
-    def labels_lines(self, left_out: int) -> bool:
-        """Tell whether the numbers count the lines, also of each group or before a sorting, or are all different."""
+    def counts_many_lines(self, left_out: int) -> bool:
+        """Tell whether the numbers count too many lines for chance, also in each group or before a sorting."""
         numbers = self._sequence()
         if len(numbers) < _BEYOND_CHANCE:
-            return self.counts_lines(left_out)
+            return False
         breaks = [after for before, after in pairwise(numbers) if after != before + 1]
         counts_groups = set(breaks) <= {1} and len(numbers) >= _LINES_PER_GROUP * (len(breaks) + 1)
+        return counts_groups or _are_dense(numbers, left_out)
+
+    def labels_lines(self, left_out: int) -> bool:
+        """Tell whether the numbers count the lines, however few, or are many and all different."""
+        numbers = self._sequence()
         are_many_and_distinct = len(set(numbers)) == len(numbers) >= _BEYOND_CHANCE**2
-        return counts_groups or are_many_and_distinct or _are_dense(numbers, left_out)
+        return self.counts_lines(left_out) or self.counts_many_lines(left_out) or are_many_and_distinct
 
-    def may_be_ids(self, left_out: int, *, is_hinted: bool) -> bool:
-        """Tell whether nearly everybody has a number of their own, which is no year, postcode, phone or line number.
-
-        With `is_hinted`, the heading speaks of a number, which outweighs a likeness to years or postcodes.
-        """
+    def may_be_ids(self, left_out: int) -> bool:
+        """Tell whether nearly everybody has a number of their own, which is no phone or line number."""
         filled = self._filled()
         ids = [cell for cell in filled if _ID.fullmatch(cell[:60]) and shape_of(cell) is not Shape.PHONE]
         if len(ids) < 2 or 10 * len(ids) < 9 * filled.total() or 2 * len(ids) <= self.counts.total():
             return False
         numbers = self._sequence()
-        is_line_number = self.labels_lines(left_out) and _are_dense(numbers, left_out) and min(numbers) <= 2
-        looks_harmless = all(map(_YEAR.fullmatch, ids)) or _are_like_postcodes(ids)
-        return not is_line_number and (is_hinted or not looks_harmless)
-
-
-def _are_like_postcodes(cells: Sequence[str]) -> bool:
-    """Tell whether short numbers are scattered, unlike ids that are issued in turn. Many people's postcodes repeat."""
-    if len(cells) >= _BEYOND_CHANCE**2 or not all(map(_POSTCODE.fullmatch, cells)):
-        return False
-    return max(map(int, cells)) >= 1.5 * min(map(int, cells)) + _SMALL
+        return not (self.labels_lines(left_out) and _are_dense(numbers, left_out) and min(numbers) <= 2)
 
 
 def _are_dense(numbers: Sequence[float], left_out: int) -> bool:

@@ -11,14 +11,15 @@ from collections import Counter
 from collections.abc import Collection, Iterable, Iterator, Sequence
 from dataclasses import dataclass, field
 from itertools import islice, zip_longest
+from math import inf
 from typing import Final
 
 from evote.notices import notice
 from evote.phrases import Joined, Phrase
 from evote.storage.tables.common_columns import VOTER_ID
-from evote.storage.tables.header import column_letter, heading_words
+from evote.storage.tables.header import Header, column_letter, heading_words
 from evote.storage.tables.line_report import quoted
-from evote.storage.tables.people.number_columns import NumberColumns
+from evote.storage.tables.people.number_columns import NumberColumn, NumberColumns
 from evote.storage.tables.reading import TableReader
 from evote.storage.tables.skipped_values import value_key
 
@@ -41,6 +42,15 @@ _PERSONAL_HEADING: Final = re.compile(
     r"|geburts\w+|geschlecht|anrede"
 )
 """Such a column says who somebody is or how to reach them, or is confidential."""
+_LABEL_HEADING: Final = re.compile(
+    r"\b(postal|post ?code|zip|plz|postleitzahl|npa|fax|line|ligne|row|zeile"
+    r"|year|annee|jahr|date|since|depuis|season|saison)\b"
+)
+"""Such a column's numbers are postcodes, years or the like. Their cells alone do not tell them from weights or ids."""
+_QUANTITY_HEADING: Final = re.compile(
+    r"\b((number|num|no) of|shares?|actions|acciones|acoes|azioni|votos|voti)\b"
+)
+_PHONE_NUMBERS_FROM: Final = 10**7
 _FORM_OF_ADDRESS: Final = re.compile(
     r"((m|mme|mlle|monsieur|madame|mrs?|ms|mx|miss|sir|herr|frau|dr|docteur|pr|prof|professeur)\b\W*)*"
 )
@@ -204,23 +214,35 @@ def ask_about_roll_numbers(reader: TableReader, numbers: NumberColumns) -> None:
     """Ask about a roll's unread columns that may be its weights or, if it has no ids, its ids (BOX-24)."""
     header, left_out = reader.header, len(reader.lines.left_out)
     weights = [
-        place
-        for place, column in numbers.columns.items()
-        if column.has_varying_numbers(only_small=place not in header.doubts.get("weight", ()))
-        and not column.labels_lines(left_out)
+        place for place, column in numbers.columns.items() if _may_be_weights(column, header, place, left_out)
     ]
-    # Only its heading tells a few neighbours' postcodes from their ids.
     ids = [
         place
         for place, column in numbers.columns.items()
         if "voter_id" not in header.positions
-        and not _PERSONAL_HEADING.fullmatch(heading_words(header.headings[place]))
-        and column.may_be_ids(left_out, is_hinted=_hints_at_ids(header.headings[place]))
+        and not _rules_out_ids(heading_words(header.headings[place]))
+        and column.may_be_ids(left_out)
     ]
     numbers.ask(reader, {"weight": weights, "voter_id": ids})
 
 
-def _hints_at_ids(heading: str) -> bool:
+def _may_be_weights(column: NumberColumn, header: Header, place: int, left_out: int) -> bool:
+    """Judge a column's numbers. Those that resemble postcodes, years or ids pass only under a heading that says so."""
+    words = heading_words(header.headings[place])
+    if place in header.doubts.get("weight", ()) or _QUANTITY_HEADING.search(words):
+        return column.has_varying_numbers(below=inf) and not column.counts_many_lines(left_out)
+    if _rules_out_ids(words) or _hints_at_ids(words) or re.search(VOTER_ID.possible, words):
+        return column.has_varying_numbers() and not column.labels_lines(left_out)
+    # A few people may have 1, 2 and 3 votes, but a table does not begin with them.
+    counts_lines = column.counts_many_lines(left_out) or (place == 0 and column.counts_lines(left_out))
+    return column.has_varying_numbers(below=_PHONE_NUMBERS_FROM) and not counts_lines
+
+
+def _rules_out_ids(words: str) -> bool:
+    is_label = bool(_LABEL_HEADING.search(words)) and not _hints_at_ids(words)
+    return is_label or bool(_PERSONAL_HEADING.fullmatch(words))
+
+
+def _hints_at_ids(words: str) -> bool:
     """Tell whether one of a heading's words would by itself be read as the ids."""
-    words = heading_words(heading).split()
-    return any(re.fullmatch(pattern, word) for pattern in VOTER_ID.similar for word in words)
+    return any(re.fullmatch(pattern, word) for pattern in VOTER_ID.similar for word in words.split())
