@@ -130,6 +130,8 @@ def test_minutes_of_invalid_record_are_marked_not_verified(record, tmp_path) -> 
     result = run("--lang", "en", "minutes", record, "--out", tmp_path / "out", "--html")
     assert result.exit_code == 1
     assert "NOT fully verified" in result.stderr
+    advised = run(*result.stderr.partition("run: evote ")[2].split(), "--workers", 1)
+    assert (advised.exit_code, "MIN-1" in advised.output) == (1, True)
     html = (tmp_path / "out" / "minutes-en.html").read_text()
     assert "NOT VERIFIED" in html.split("</title>")[0]
     assert "MIN-1" in html

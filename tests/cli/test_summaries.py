@@ -156,6 +156,8 @@ def test_archiving_invalid_record_exits_with_1(at, tmp_path) -> None:
     (folder / "record" / "stray.json").write_text("{}")
     made = run("archive", folder, "--out", tmp_path / "bundle", "--codes", codes, "--workers", 1)
     assert (made.exit_code, "NOT fully verified" in made.stdout) == (1, True), made.output
+    advised = run(*made.stdout.partition("run: evote ")[2].split(), "--workers", 1)
+    assert (advised.exit_code, "stray.json" in advised.output) == (1, True)
 
 
 @pytest.mark.parametrize(("answer", "order"), [("no", ["a", "b", "c"]), ("yes", ["c", "a", "b"])])

@@ -99,7 +99,10 @@ def make(
     )
     say("Next: evote archive verify {path}", path=out)
     if not verified:
-        say("The record is NOT fully verified; run: evote verify")
+        say(
+            "The record is NOT fully verified; run: evote verify {record}",
+            record=ElectionFolder(directory).record.path,
+        )
         raise SystemExit(1)
 
 

@@ -80,9 +80,13 @@ def _verify_and_read(
         raise Misuse(error) from error
 
 
-def _exit_if_unverified(reading: RecordContents) -> None:
+def _exit_if_unverified(reading: RecordContents, folder: Path) -> None:
     if not reading.report.verified:
-        click.echo(translated("The record is NOT fully verified; run: evote verify"), err=True)
+        record = folder if folder.is_file() else find_record(folder)
+        click.echo(
+            translated("The record is NOT fully verified; run: evote verify {record}", record=str(record)),
+            err=True,
+        )
         raise SystemExit(1)
 
 
@@ -107,9 +111,9 @@ def minutes(
 ) -> None:
     """Verify a record and produce its minutes to read, print and sign: by default HTML and PDF.
 
-    In all languages of the election, or the one set by --lang. Works on any copy of a record. Anything but the signed
-    minutes of a real election says so on every page. Exit status 1 if the record is not verified: the documents are
-    still produced and say so, but replace no earlier ones.
+    In all languages of the election, or the one set by --lang. Works on any copy of a counted record. Anything but the
+    signed minutes of a real election says so on every page. Exit status 1 if the record is not verified: minutes that
+    can be read are still produced and say so, but replace no earlier ones.
 
     Example: evote minutes election --out minutes
     """
@@ -124,7 +128,7 @@ def minutes(
         documents = {as_unverified(Path(name)).name: document for name, document in documents.items()}
         say("The earlier minutes in {folder} are kept.", folder=str(out))
     _write_documents(documents, forms, out)
-    _exit_if_unverified(reading)
+    _exit_if_unverified(reading, folder)
 
 
 def _compose_by_language(
@@ -194,7 +198,7 @@ def council_sheets(
     name = "cerfa-2" if is_second_round(reading.election.manifest) else "cerfa-1"
     name += "" if reading.report.verified else ".unverified"
     _write_documents({name: compose(sheets_printout(directory, reading), wording)}, forms, out)
-    _exit_if_unverified(reading)
+    _exit_if_unverified(reading, directory)
 
 
 @click.command()
@@ -232,4 +236,4 @@ def results(folder: Path, form: str, out: Path | None, workers: int | None, *, e
             out = out.with_name(as_unverified(out).name)
         write_durably(out, data)
         say("Wrote {path}", path=str(out))
-    _exit_if_unverified(reading)
+    _exit_if_unverified(reading, folder)

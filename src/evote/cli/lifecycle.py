@@ -295,8 +295,9 @@ def close(directory: Path, actor: str, *, signed: bool) -> None:
             say("Next: evote tally start {directory}", directory=directory)
         else:
             say(
-                "The trustees' tools are waiting for the witnesses. Next: run evote close again, or import "
-                "the cosignatures:"
+                "The trustees' tools are waiting for the witnesses. Next: run evote close {directory} again, or "
+                "import the cosignatures:",
+                directory=directory,
             )
             say("  evote board cosign {directory} FILE", directory=directory)
 

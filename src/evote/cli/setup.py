@@ -241,7 +241,7 @@ def _revise(directory: Path, given: _Given) -> Draft:
     if given.closes and ElectionFolder(directory).record.has(paths.OPEN):
         raise Refusal(
             "The vote has been opened, so its set-up can no longer change. The committee can postpone the closing "
-            "with: evote amend hours {directory}",
+            'with: evote amend hours {directory} --closes HOUR --reason "why"',
             directory=directory,
         )
     if given.test and draft.mode != "TEST":

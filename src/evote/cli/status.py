@@ -219,7 +219,7 @@ def _show_folder(directory: Path, *, as_json: bool) -> None:
                     Phrase("evote ceremony deal {directory} --out SHARES --again", directory=directory)
                 )
         remind_of_handover(left)
-        _say_agenda(agenda, state)
+        _say_agenda(agenda, state, directory)
         advise_hosting_without_key(directory)
 
 
@@ -264,16 +264,18 @@ def _say_state(state: dict[str, Any], agenda: Agenda) -> None:
             _say_row(_LABELS[name], format_time(value) if isinstance(value, int) else value)
 
 
-def _say_agenda(agenda: Agenda, state: dict[str, Any]) -> None:
+def _say_agenda(agenda: Agenda, state: dict[str, Any], directory: Path) -> None:
     for wait in agenda.waits:
         tell("Still missing: {what}", what=wait.text)
     if agenda.step == "continue_vote":
         tell("Officers must repeat the corrections and revocations made since the backup.")
         tell(
-            "If voters need more time to vote again, first run: evote amend hours"
+            "If voters need more time to vote again, first run: evote amend hours {directory} --closes HOUR "
+            '--reason "why"'
             if time.time() < state["closes"]
             else "The closing time has passed, so nobody can vote again. Continue only to count the ballots that were "
-            "kept; otherwise run: evote cancel"
+            'kept; otherwise run: evote cancel {directory} --reason "why"',
+            directory=directory,
         )
     voting = agenda.step == "vote"
     tell("At the closing ({time}):", time=format_time(state["closes"])) if voting else tell("Next:")

@@ -323,7 +323,10 @@ class Office(Generic[LocationT_co]):
         )
 
     def import_keys(self, keys: VoterKeys | None) -> None:
-        """Require voting codes, given the issuer's `keys.csv` with every voter's key; None requires none (ELG-4)."""
+        """Require voting codes, given the issuer's `keys.csv` with every voter's key; None requires none (ELG-4).
+
+        That file names nobody, so keys go by id alone. Give the issuer a roll that has the ids of `voters`.
+        """
         import_keys(self.folder, keys, self.actor, self.clock)
 
     def accept_notes(self, data: bytes) -> AcceptedNotes:

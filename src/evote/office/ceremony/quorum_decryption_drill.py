@@ -177,13 +177,13 @@ def complete_drill(
     progress = read_drill_progress(directory, keys)
     if progress.without_contribution:
         raise StateError(
-            "The drill lacks the contribution of {names}; each must run: evote ceremony check",
+            "The drill lacks the contribution of {names}; each must run: evote ceremony check DIR --share FILE",
             names=names_at(keys, progress.without_contribution),
             check="DRL-1",
         )
     if progress.without_shares:
         raise StateError(
-            "The drill lacks the shares of {names}; each must run: evote ceremony check",
+            "The drill lacks the shares of {names}; each must run: evote ceremony check DIR --share FILE",
             names=names_at(keys, progress.without_shares),
             check="DRL-3",
         )

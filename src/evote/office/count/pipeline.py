@@ -117,7 +117,7 @@ def start_tally(
     except UnwritableLog as unwritable:
         raise StateError(
             "The sums cannot be published: {reason} The count can do without: have trustees run 'evote "
-            "tally decrypt', then run 'evote tally finish'.",
+            "tally decrypt DIR --share FILE', then run 'evote tally finish DIR'.",
             reason=unwritable.reason,
             check=unwritable.reason.check,
         ) from None

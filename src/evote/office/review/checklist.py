@@ -198,7 +198,7 @@ def _check_drill(context: BoxContext, draft: Draft) -> Phrase:
     if not substitutes:
         return opens
     return Phrase(
-        "{opens}; not with the share files of {names}, to be checked separately: evote ceremony check",
+        "{opens}; not with the share files of {names}, to be checked separately: evote ceremony check DIR --share FILE",
         opens=opens,
         names=", ".join(substitutes),
     )

@@ -269,7 +269,7 @@ def create_from_rehearsal(directory: Location, rehearsal: Location) -> Draft:
     rehearsed = read_draft(rehearsal)
     if rehearsed.mode != "TEST":
         raise StateError(
-            "{folder} is a real election, not a rehearsal; create a new folder with: evote new",
+            "{folder} is a real election, not a rehearsal; create a new folder with: evote new DIR",
             folder=printable(rehearsal),
             check="BOX-19",
         )

@@ -37,7 +37,8 @@ def _registering(context: BoxContext, actor: str, named: Collection[str] = ()) -
         draft = read_draft(context.directory)
         if draft.issuer:
             raise StateError(
-                "With voting codes, the issuer signs each proxy: evote letters proxy", check="ELG-12"
+                "With voting codes, the issuer signs each proxy: evote letters proxy FILE --record RECORD --out FOLDER",
+                check="ELG-12",
             )
         if not (limit := draft.proxy_limit):
             raise StateError("This election allows no proxies; first set their limit.", check="PRX-1")
