@@ -47,7 +47,12 @@ CASES = {
         FOUR[:3], "line 5: Maëlle Aubert, as on line 2", "--skip-line 5", (lines(),)
     ),
     "roll-name-surname.csv": Case(FOUR[:3]),
-    "roll-german.csv": Case(["Jördis Müller", "Tilo Müller", "Änne Weiß"]),
+    "roll-german.csv": Case(
+        ["Jördis Müller", "Tilo Müller", "Änne Weiß"],
+        "voter_id=A",
+        "--column voter_id=A",
+        (("Save the answers", {"answer-columns": "voter_id=0"}),),
+    ),
     "roll-full-and-first-name.csv": Case(FOUR[:2]),
     "roll-vote-weight.csv": Case(
         FOUR[:3],

@@ -132,7 +132,7 @@ def _lists_sorted_by_name(placed: _Placed, lists: Sequence[Sequence[int]]) -> li
     return []
 
 
-def _sort_keys(row: Row) -> list[list[str]]:
+def _sort_keys(row: Mapping[str, str]) -> list[list[str]]:
     """Return each part of a name by which it may have been sorted. In one cell, the last name may come second."""
     words = row["candidate"].split()
     parts = (row["candidate"], row["first_name"], " ".join(words[1:]), " ".join(words[-1:]))
