@@ -103,7 +103,7 @@ def finish_drill(
     except InvalidProof as error:
         faulty = [(g, member) for g, member in keys.positions if f"{g}.{member}" == error.subject]
         raise FaultyTrustee(
-            "A drill share from {names} is invalid; {names} must rerun: evote ceremony check",
+            "A drill share from {names} is invalid; {names} must rerun: evote ceremony check DIR --share FILE",
             names=names_at(keys, faulty),
             check=error.check,
             subject=error.subject,

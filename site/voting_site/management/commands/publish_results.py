@@ -32,7 +32,12 @@ class Command(VoteCommand):
                 with showing_progress(translated("Verifying the record")):
                     is_verified = publish(served.folder)
                 if not is_verified:
-                    raise CommandError(translated("The record is not verified. See: evote verify"))
+                    raise CommandError(
+                        translated(
+                            "The record is not verified. See: evote verify {record}",
+                            record=str(served.folder / "record"),
+                        )
+                    )
                 # Standard output holds only the path, for scripts.
                 self.stderr.write(
                     translated("The record is verified. The site offers the files in:"), style_func=str

@@ -364,7 +364,8 @@ def read_record(path: Location, report: Report) -> RecordContents:
         if folder.has(paths.END):  # the count is finished, so the file has been lost
             raise_first_finding(report)
         raise StateError(
-            "There are no minutes for {contest} yet; they are produced when the count is finished: evote tally finish",
+            "There are no minutes for {contest} yet; they are produced when the count is finished: "
+            "evote tally finish DIR",
             contest=missing[0],
             check="DOC-4",
         )

@@ -104,7 +104,7 @@ def verify_cosigned(record: RecordFolder, manifest: Manifest) -> None:
     found = count_cosignatures(record, manifest, paths.CLOSING_CHECKPOINT)
     if not found.complete:
         raise VerificationError(
-            "{found}. Run evote close again, or import the cosignatures: evote board cosign.",
+            "{found}. Run evote close DIR again, or import the cosignatures: evote board cosign DIR FILE",
             found=found,
             check="ACT-6",
             subject=paths.CLOSING_CHECKPOINT,
