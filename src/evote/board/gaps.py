@@ -61,6 +61,12 @@ def present_gap(board: Context, state: State, now: int) -> Gap | None:
     return note.gap(hours, now)
 
 
+def _time_to_note(hours: Timetable, now: int) -> int:
+    """Stay within the voting while ballots may be in a queue. A restore to a later note would lose them unseen."""
+    may_be_queued = hours.grace_ends <= now < hours.grace_ends + ARRIVAL_SECONDS
+    return hours.grace_ends - 1 if may_be_queued else now
+
+
 def note_pass(board: Context, now: int) -> None:
     """Compare the note with the clock, and move it unless there is a gap."""
     if not applies_to(board.secret.election.manifest):
@@ -73,11 +79,9 @@ def note_pass(board: Context, now: int) -> None:
         if hours is None:
             return
         look_for_last_marks(board, state, now)
-        # Ballots may still be in a queue. A restore to a note that is past the voting would lose them unseen.
-        may_be_queued = hours.grace_ends <= now < hours.grace_ends + ARRIVAL_SECONDS
-        if may_be_queued and not present_gap(board, state, now):
-            now = hours.grace_ends - 1
         note = _read_note(board)
+        if not (note and note.gap(hours, now)):
+            now = _time_to_note(hours, now)
         if note:
             moved: TimeNote | None = note.after_pass(hours, now)
         else:
@@ -129,10 +133,12 @@ def answer_gap(board: Context, now: int, *, reason: str, restored: bool | None) 
     """Record the organiser's answer, so that the vote goes on."""
     with board.tables.locked() as state:
         note = _read_note(board)
+        hours = _hours_at_stake(board, state)
         gap = present_gap(board, state, now)
-        if note is None or gap is None:
+        if note is None or hours is None or gap is None:
             raise nothing_to_continue_error()
-        board.tables.write(private=note_row(note.answered(gap, now, reason=reason, restored=restored)))
+        answered = note.answered(gap, _time_to_note(hours, now), reason=reason, restored=restored)
+        board.tables.write(private=note_row(answered))
 
 
 def answer_lines(board: Context, language: str = "") -> list[str]:

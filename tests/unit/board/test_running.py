@@ -96,6 +96,27 @@ def test_restore_to_the_last_ballots_queue_is_a_gap(vote, server, time_machine) 
     assert SqlBoard(vote.secret, vote.url).advance(WEEK) == "gap"
 
 
+def test_restore_to_an_answer_during_the_last_ballots_queue_is_a_gap(server, as_if_real, tmp_path) -> None:
+    vote, url = BoardElection(make_draft()), f"sqlite:///{tmp_path}/votes.db"
+    vote.board = SqlBoard.create(vote.secret, url)
+    assert vote.ask_trustees(OPENS) == "voters"
+    server.now = vote.secret.election.timetable.grace_ends + 5
+    assert vote.board.advance(OPENS) == "gap"
+    vote.board.continue_vote(OPENS, reason="A power cut.", restored=False)
+    server.now += WEEK  # as after a restore to this moment
+    assert SqlBoard(vote.secret, url).advance(OPENS) == "gap"
+
+
+@pytest.mark.parametrize("interval", [60, 14 * 60])
+@pytest.mark.parametrize("late", [0, 29, 30])
+def test_slow_scheduler_and_slow_trustees_meet_no_gap_at_the_closing(vote, server, late, interval) -> None:
+    for server.now in (CLOSES - 30, CLOSES + late):  # the oldest note that a pass leaves as it is
+        assert vote.board.advance(OPENS) != "gap"
+    for wait in (interval, WEEK):
+        server.now += wait
+        assert vote.board.advance(OPENS) == "trustees"
+
+
 def test_worker_leaves_a_step_to_its_holder_until_the_lease_expires(vote, server) -> None:
     with frozen_holder(vote, server) as is_held:
         assert is_held
