@@ -125,6 +125,20 @@ def test_session_outlasts_a_slow_attendance_list(desk: Desk) -> None:
     assert not Session.objects.filter(expire_date__gt=timezone.now() + timedelta(minutes=20)).exists()
 
 
+def test_failed_form_leaves_the_usual_idle_timeout(desk: Desk, caplog) -> None:
+    from django.contrib.sessions.models import Session
+
+    desk.step()
+    with (
+        patch("evote.Office.attendance_list", side_effect=RuntimeError),
+        pytest.raises(AssertionError, match="The site could not answer"),  # the client refuses status 500
+    ):
+        desk.press("Download the attendance list, to print and sign")
+    caplog.clear()
+    assert Session.objects.filter(expire_date__gt=timezone.now()).exists()
+    assert not Session.objects.filter(expire_date__gt=timezone.now() + timedelta(minutes=20)).exists()
+
+
 def test_archive_can_be_given_up_only_after_it_has_failed(desk: Desk) -> None:
     with patch("evote.office.archive.writer.export_attendance", side_effect=StorageError("No register.")):
         assert "No register" in desk.fill(KEEPERS).press("Make the archive").alert

@@ -3,6 +3,7 @@
 
 from __future__ import annotations
 
+from contextlib import nullcontext
 from http import HTTPStatus
 
 from django.conf import settings
@@ -24,7 +25,7 @@ from voting_site.desk.hosted import (
 from voting_site.desk.hosted.close_file import close_file_page, closing_progress
 from voting_site.desk.hosted.invitation_page import invitation_page
 from voting_site.desk.hosted.organisers_page import organisers_page
-from voting_site.desk.hosted.upload_handlers import organiser_upload_handlers, postpone_session_expiry
+from voting_site.desk.hosted.upload_handlers import keeping_session, organiser_upload_handlers
 from voting_site.desk.rendering import View, get_or_post
 from voting_site.desk.urls import COMMON_ROUTES
 from voting_site.office.officer_sign_in import officer_required
@@ -41,9 +42,9 @@ def _for_organisers(view: View) -> View:
         if not settings.DESK:
             raise Http404
         request.upload_handlers = organiser_upload_handlers(request)
-        if request.method == "POST":  # with a large roll, an archive or a list to print takes minutes
-            postpone_session_expiry(request)
-        response = csrf_protect(view)(request, **kwargs)
+        # With a large roll, an archive or a list to print takes minutes.
+        with keeping_session(request) if request.method == "POST" else nullcontext():
+            response = csrf_protect(view)(request, **kwargs)
         # A button that was pressed after the session had ended comes back from the sign-in as a GET.
         if response.status_code == HTTPStatus.METHOD_NOT_ALLOWED and request.method == "GET":
             return redirect("desk:election", kwargs["name"])
