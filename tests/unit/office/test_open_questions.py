@@ -113,10 +113,22 @@ def test_weights_like_postcodes_years_or_line_numbers_are_asked_about(heading: s
         ("Code UF", "4410|4410|5120"),
         ("Salaire", "2400|3100|1850"),
         ("N°", "1|2|3|4"),
+        *[(heading, "75011|69002|69002") for heading in ("PostalCode", "ZipCode", "C.P.", "CP domicile")],
+        *[(heading, "1998|2004|2021") for heading in ("HireYear", "Joined", "Embauche", "Né(e) en")],
+        *[(heading, "36526|41002|44927") for heading in ("DateEntree", "DOB", "Née le")],
+        *[(heading, "2400|3100|1850") for heading in ("AnnualSalary", "Brut mensuel", "Base pay", "Wage")],
+        *[(heading, "4410|4410|5120") for heading in ("UF", "Centre de coût", "Department", "ManagerID")],
     ],
 )
 def test_heading_tells_postcodes_years_and_line_numbers_from_weights(heading: str, cells: str) -> None:
     assert asked(cells, heading) == {}
+
+
+@pytest.mark.parametrize(
+    "heading", ["SharesAtRecordDate", "Gross area", "Produit brut", "Population INSEE", "Service charge"]
+)
+def test_heading_that_only_resembles_a_harmless_one_hides_no_weights(heading: str) -> None:
+    assert asked("1200|3400|2100|3300", heading) == {"weight": (1,)}
 
 
 def test_first_column_that_counts_a_few_lines_meets_no_question() -> None:
@@ -124,9 +136,10 @@ def test_first_column_that_counts_a_few_lines_meets_no_question() -> None:
         assert not read_roll(b"Autre;name\n1;Ada Roy\n2;Bo Duc\n3;Cy Lys\n", DRAFT, numbering=True).questions
 
 
+@pytest.mark.parametrize("heading", ["Mitglied", "PayNo", "EmployeeID"])
 @pytest.mark.parametrize("cells", ["48213|10977|33020", "2001|2002|2003"])
-def test_ids_like_postcodes_or_years_are_asked_about(cells: str) -> None:
-    assert asked(cells, "Mitglied", ids=False)["voter_id"] == (1,)
+def test_ids_like_postcodes_or_years_are_asked_about(cells: str, heading: str) -> None:
+    assert asked(cells, heading, ids=False)["voter_id"] == (1,)
 
 
 @pytest.mark.parametrize(

@@ -43,10 +43,13 @@ _PERSONAL_HEADING: Final = re.compile(
 )
 """Such a column says who somebody is or how to reach them, or is confidential."""
 _LABEL_HEADING: Final = re.compile(
-    r"\b(postal|post ?code|zip|plz|postleitzahl|npa|fax|line|ligne|row|zeile"
-    r"|year|annee|jahr|date|since|depuis|season|saison)\b"
+    r"\b(postal|post ?code|zip|c ?p|plz|postleitzahl|npa|fax|line|ligne|row|zeile"
+    r"|year|annee|jahr|date|since|depuis|season|saison|dob|born|joined|hired|embauche|ne ?e? (en|le)"
+    r"|pay(?! (id|no|num|ref|code))|wages?|gehalt|traitement|brut (mensuel|annuel)|net a payer)\b"
+    "|^(uf|service|department|dept|site|etablissement|cost cent(er|re)|centre de couts?)$"
 )
 """Such a column's numbers are postcodes, years or the like. Their cells alone do not tell them from weights or ids."""
+_CAPITAL_IN_WORD: Final = re.compile("(?<=[a-z])(?=[A-Z])")
 _QUANTITY_HEADING: Final = re.compile(
     r"\b((number|num|no) of|shares?|actions|acciones|acoes|azioni|votos|voti)\b"
 )
@@ -220,7 +223,7 @@ def ask_about_roll_numbers(reader: TableReader, numbers: NumberColumns) -> None:
         place
         for place, column in numbers.columns.items()
         if "voter_id" not in header.positions
-        and not _rules_out_ids(heading_words(header.headings[place]))
+        and not _rules_out_ids(_words_apart(header.headings[place]))
         and column.may_be_ids(left_out)
     ]
     numbers.ask(reader, {"weight": weights, "voter_id": ids})
@@ -228,7 +231,7 @@ def ask_about_roll_numbers(reader: TableReader, numbers: NumberColumns) -> None:
 
 def _may_be_weights(column: NumberColumn, header: Header, place: int, left_out: int) -> bool:
     """Judge a column's numbers. Those that resemble postcodes, years or ids pass only under a heading that says so."""
-    words = heading_words(header.headings[place])
+    words = _words_apart(header.headings[place])
     if place in header.doubts.get("weight", ()) or _QUANTITY_HEADING.search(words):
         return column.has_varying_numbers(below=inf) and not column.counts_many_lines(left_out)
     if _rules_out_ids(words) or _hints_at_ids(words) or re.search(VOTER_ID.possible, words):
@@ -236,6 +239,11 @@ def _may_be_weights(column: NumberColumn, header: Header, place: int, left_out: 
     # A few people may have 1, 2 and 3 votes, but a table does not begin with them.
     counts_lines = column.counts_many_lines(left_out) or (place == 0 and column.counts_lines(left_out))
     return column.has_varying_numbers(below=_PHONE_NUMBERS_FROM) and not counts_lines
+
+
+def _words_apart(heading: str) -> str:
+    """Return a heading's words, also those of «PostalCode»."""
+    return heading_words(_CAPITAL_IN_WORD.sub(" ", heading))
 
 
 def _rules_out_ids(words: str) -> bool:
