@@ -123,6 +123,16 @@ def test_real_vote_on_sqlite_needs_no_backups(site) -> None:
     assert len(tokens(succeed("host", site.path, URL, "--no-backups"))) == 3
 
 
+def test_real_vote_over_plain_http_is_refused_except_on_localhost(site) -> None:
+    Office(site.folder()).revise(site.real_draft())
+    before = contents(site.path)
+    assert "[REF-8]" in refused("host", site.path, "http://club.example.org/votes/agm", "--no-backups")
+    assert "address of the vote" in refused("host", site.path, "HTTP://club.example.org/votes/agm")
+    assert contents(site.path) == before
+    assert not site.file.exists()
+    assert succeed("host", site.path, "http://127.0.0.1:8000/votes/agm", "--no-backups").count("#") == 3
+
+
 def test_key_that_opens_no_other_vote_is_remarked_on(at, site, monkeypatch) -> None:
     assert "opens no other" not in run("host", site.folder(), f"{SITE}/first").stderr
     monkeypatch.setenv("EVOTE_KEY", secrets.token_hex(32))

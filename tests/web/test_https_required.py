@@ -33,9 +33,10 @@ def test_real_vote_over_plain_http_is_refused(site_at: Site) -> None:
     assert (refusal.value.check, refusal.value.argument, list(votes)) == ("REF-8", "url", [])
 
 
-def test_trials_need_no_https(site_at: Site) -> None:
+@pytest.mark.parametrize("host", ["localhost", "127.0.0.1"])
+def test_trials_need_no_https(site_at: Site, host: str) -> None:
     site_at(PLAIN).create("trial", choir_draft().replace(mode="TEST"), voters=SINGERS)
-    site_at("http://localhost:8000/v").create("tour", choir_draft(), voters=SINGERS)
+    site_at(f"http://{host}:8000/v").create("tour", choir_draft(), voters=SINGERS)
     assert list(site_at(PLAIN)) == ["tour", "trial"]
 
 
@@ -44,3 +45,11 @@ def test_vote_that_exists_goes_on_over_plain_http(site_at: Site) -> None:
     votes = site_at(PLAIN)
     votes.tick()
     assert "failure" not in [alert.kind for alert in votes["tour"].status().alerts]
+
+
+def test_change_makes_no_trial_real_over_plain_http(tmp_path: Path) -> None:
+    votes = Elections(tmp_path, url=PLAIN, sign_in="/in", key=OLD_KEY, backups=False, clock=lambda: START)
+    vote = votes.create("tour", choir_draft().replace(mode="TEST"), voters=SINGERS)
+    with pytest.raises(StateError) as refusal:
+        vote.change(draft=choir_draft(), reason="It is real now.")
+    assert (refusal.value.check, vote.office.draft.mode) == ("REF-8", "TEST")
