@@ -6,6 +6,7 @@ from __future__ import annotations
 import errno
 import os
 import re
+import secrets
 import shutil
 import sqlite3
 import subprocess
@@ -167,6 +168,19 @@ def test_restore_without_the_host_key_leaves_the_code_for_the_served_site(monkey
     Exchange(restored.folder, clock=restored.clock, key=HostKey.of()).advance()
     assert code.find(HostKey.of())
     assert code.in_clear() is None
+
+
+def test_restore_under_another_host_key_needs_both_keys_once(monkeypatch, tmp_path) -> None:
+    hosted = HostedElection.create(tmp_path / "made", hosted_draft(KeyPolicy.server_held("The server")))
+    machine, other = Machine(tmp_path, hosted.run_until("voting")).back_up(), secrets.token_hex(32)
+    with monkeypatch.context() as shell:
+        shell.setenv("EVOTE_KEY", other)
+        restored = machine.restore("halted", predicted=False)
+    code, old = ShareCode(server_key_folder(restored.folder)), HostKey.of()
+    assert code.find(old) is None
+    both = HostKey.of(f"{old.to_secret_text()},{other}")
+    Exchange(restored.folder, clock=restored.clock, key=both).advance()
+    assert code.find(old)
 
 
 @pytest.mark.sample("closing")
