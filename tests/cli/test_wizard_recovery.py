@@ -88,7 +88,7 @@ def test_tie_drawn_by_hand_can_be_publicly_corrected_until_quorum_signs(terminal
     assert remarks(tied) == ["A complaint."]
     sign(tied, *QUORUM)
     assert "no longer be corrected" in run(*by_hand, "a,c", "--correct", "too late").stderr
-    assert "entered before: a, c (misread)" in " ".join(succeed("tally", "finish", tied).split())
+    assert "entered before: List a, List c (misread)" in " ".join(succeed("tally", "finish", tied).split())
     outcome = json.loads((tied / "record" / "minutes" / "one.json").read_text())["outcome"]
     assert [one["list"] for one in outcome["lists"] if one["seats"]] == ["c"]
 

@@ -419,7 +419,7 @@ def test_reference_lookup_during_publication_never_gives_wrong_verdict(site_of) 
 def test_authentication_hook_returning_integer_gives_500_with_hint(site_of) -> None:
     site = site_of(authenticate=lambda _: 7, bureau=lambda _: 7)
     answer = site.device("ada").get("/voter")
-    assert (answer.status_code, "str(user.id)" in answer.json()["message"]) == (500, True)
+    assert (answer.status_code, "id on the roll as text" in answer.json()["message"]) == (500, True)
     assert refusal(site.bureau().get("/turnout")) == (403, "BureauOnly", "WEB-5")
 
 

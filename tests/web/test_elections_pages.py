@@ -121,7 +121,7 @@ def test_label_for_an_audit_is_the_voters_name_and_never_their_id(host: Host, me
 
 def test_id_that_is_not_text_is_the_hosts_error(host: Host) -> None:
     app = host.votes.wsgi(host_site, authenticate=lambda _: 1)
-    with pytest.raises(TypeError, match=r"authenticate returned int.*str\(user.id or ''\)"):
+    with pytest.raises(TypeError, match=r"authenticate returned int.*id on the roll as text"):
         httpx.Client(transport=httpx.WSGITransport(app)).get(f"{URL}/agm/")
 
 

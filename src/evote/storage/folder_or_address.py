@@ -13,13 +13,17 @@ from typing import Final
 
 from evote.errors import ParameterError
 
-# `Path` leaves one slash of the two. A scheme of one letter is a drive.
-_SCHEME: Final = re.compile(r"\s*[a-z][a-z0-9+._:-]+:[/\\]", re.IGNORECASE)
+# `Path` leaves one slash of the two. A scheme of one letter is a drive. Some env files keep a value's quotes.
+_SCHEME: Final = re.compile(r"""[\s"']*[a-z][a-z0-9+._:-]+:[/\\]""", re.IGNORECASE)
+_KEYWORDS: Final = re.compile(r"""(^|[\s"';])(host|dbname|password)\s*=""", re.IGNORECASE)
 
 
 def is_address(where: object) -> bool:
-    """Tell whether a text or a path begins with a scheme, such as `postgresql://`. Ask before making it absolute."""
-    return isinstance(where, str | os.PathLike) and bool(_SCHEME.match(os.fsdecode(where)))
+    """Tell whether a text or a path reads like `postgresql://…` or `host=…`. Ask before making it absolute."""
+    if not isinstance(where, str | os.PathLike):
+        return False
+    text = os.fsdecode(where)
+    return bool(_SCHEME.match(text) or _KEYWORDS.search(text))
 
 
 def checked_path(where: str | os.PathLike[str]) -> Path:

@@ -176,7 +176,9 @@ class Service:
             if inspect.isawaitable(found):
                 found = await found
         if found and not isinstance(found, str):  # no coercion: 401 or True would become a voter
-            sentence = f"A sign-in hook returned {type(found).__name__}; return the id as text: str(user.id)."
+            sentence = (
+                f"A sign-in hook returned {type(found).__name__}; return the voter's id on the roll as text."
+            )
             log_for_operator(sentence)
             raise ServiceFailed(sentence) if refusal is NotSignedIn else refusal
         if not isinstance(found, str) or not found:

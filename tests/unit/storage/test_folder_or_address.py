@@ -4,6 +4,7 @@
 from __future__ import annotations
 
 from pathlib import Path
+from secrets import token_hex
 
 import pytest
 from click.testing import CliRunner
@@ -49,6 +50,14 @@ def test_address_is_refused_as_a_folder(call: str, kind: type) -> None:
         CALLS[call](kind(ADDRESS))
     assert "hunter2" not in repr(caught.value) + str(caught.value)
     assert not list(Path().glob("postgresql*"))
+
+
+@pytest.mark.parametrize("text", [f'"{ADDRESS}"', f"'{ADDRESS}'", "host=db dbname=votes password=hunter2"])
+def test_malformed_address_is_refused_and_becomes_no_folder(text: str) -> None:
+    with pytest.raises(ParameterError, match="postgresql://") as caught:
+        Elections(text, **SITE, key=token_hex(32)).create("agm", make_draft(), voters={"1": "Ann"})
+    assert "hunter2" not in repr(caught.value) + str(caught.value)
+    assert not list(Path().iterdir())
 
 
 @pytest.mark.parametrize("command", ["setup", "demo", "status", "verify", "ceremony"])

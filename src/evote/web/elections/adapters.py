@@ -37,7 +37,7 @@ def _voter_id(answer: object) -> str:
         return ""
     if not isinstance(answer, str):
         raise TypeError(
-            f"authenticate returned {type(answer).__name__}; return the id as text: str(user.id or '')."
+            f"authenticate returned {type(answer).__name__}; return the voter's id on the roll as text, or None."
         )
     return answer
 
