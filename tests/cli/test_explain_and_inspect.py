@@ -11,6 +11,8 @@ from pathlib import Path
 import pytest
 
 from evote._core.proofs import ballot_validity
+from evote._core.record import paths
+from evote._core.record.tally import Sum
 from support.simulator import LAWFUL, World, small_world
 
 from .conftest import run, succeed
@@ -97,3 +99,34 @@ def test_verify_explain_separates_requested_rule_from_other_failures(world, tmp_
     assert (own.exit_code, other.exit_code) == (1, 1)
     assert (f"FAILED {failed}" in own.stdout, "No violation" in own.stdout) == (True, False)
     assert failed in other.stdout.partition("The record fails other checks:")[2]
+
+
+@pytest.mark.parametrize(
+    ("damaged", "until", "others"), [("keys.json", "end", ["ACT-1"]), ("", "sealed", []), ("", "end", [])]
+)
+def test_verify_explain_clears_a_rule_only_in_a_wholly_verified_record(
+    world, tmp_path, damaged, until, others
+) -> None:
+    record = shutil.copytree(world.record.path, tmp_path / "record")
+    if damaged:
+        (record / damaged).write_bytes((record / damaged).read_bytes().replace(b"Roux", b"Doux"))
+    is_checked = not damaged and until == "end"
+    arguments = ("verify", record, "--explain", "SUM-3", "--until", until)
+    done = run(*arguments)
+    assert done.exit_code == bool(damaged)
+    assert ("No violation" in done.stdout) == is_checked
+    assert ("may not have been checked" in done.stdout) != is_checked
+    data = json.loads(run(*arguments, "--json").stdout)
+    assert (data["checked"], data["failures"], data["other_failures"]) == (is_checked, [], others)
+
+
+def test_verify_explain_never_shows_different_values_alike(world, tmp_path) -> None:
+    record = shutil.copytree(world.record.path, tmp_path / "record")
+    total = world.record.read(paths.sum_path("one-all"), Sum)
+    altered = bytearray(total.ciphertext)
+    altered[len(altered) // 2] ^= 1
+    (record / paths.sum_path("one-all")).write_bytes(total.replace(ciphertext=bytes(altered)).to_bytes())
+    said = "".join(run("verify", record, "--explain", "SUM-3").stdout.split())
+    assert total.ciphertext.hex() in said
+    assert altered.hex() in said
+    assert "bits)" in said  # the sums that agree stay short

@@ -379,7 +379,23 @@ def _audit_drill(report: Report, state: AuditState) -> None:
             raise VerificationError("The seal names another drill.", check="ACT-1", subject=paths.DRILL)
         # DRL, DEC. A certificate covers the sealed drill, as it does the keys.
         if state.certificate is None:
-            verify_drill(election.keys, drill, trusting=state.options.trusting)
+            _verify_drill_file(state, drill)
+
+
+def _verify_drill_file(state: AuditState, drill: Drill) -> None:
+    """Verify the test decryption, naming its file; the core names only positions, such as "1.2"."""
+    try:
+        verify_drill(state.election.keys, drill, trusting=state.options.trusting)
+    except VerificationError as error:
+        if not error.subject:
+            raise
+        raise VerificationError(
+            "Test decryption, key share {positions}: {detail}",
+            positions=", ".join(error.subject.split()),
+            detail=error.phrase,
+            check=error.check,
+            subject=paths.DRILL,
+        ) from None
 
 
 def _audit_log(report: Report, state: AuditState, progress: Progress) -> bool:
@@ -443,6 +459,8 @@ def _audit_acts(report: Report, state: AuditState) -> None:
 
         # ACT-7, AMD: the amendments come first, since they set the hours of the other acts.
         state.election = audit_amendments(state.amended, state.entries, step)
+        if not state.has_hours:
+            step.is_checked = False
 
         # ACT-2: the opening.
         if Kind.OPEN in state.kinds():
@@ -474,8 +492,9 @@ def _audit_opening(report: Report, state: AuditState, step: Step) -> None:
     """Verify `open.json`, but for the bureau's signatures."""
     with step.finding(paths.OPEN):
         state.opening = state.folder.read(paths.OPEN, Opening)
-        # AMD-4: a later extension does not validate a late opening.
-        verify_opening_act(state.election_before(Kind.OPEN), state.opening, signed=False)
+        if state.has_hours:
+            # AMD-4: a later extension does not validate a late opening.
+            verify_opening_act(state.election_before(Kind.OPEN), state.opening, signed=False)
         report.stage = "open"
 
 
@@ -483,9 +502,10 @@ def _audit_closing(report: Report, state: AuditState, point: ClosingPoint, step:
     """Verify `close.json`, but for the bureau's signatures, and the closing checkpoint."""
     with step.finding(paths.CLOSE):
         state.closing = state.folder.read(paths.CLOSE, Closing)
-        verify_closing_act(
-            state.election, state.opening, state.closing, state.ballots, state.tallies, signed=False
-        )
+        if state.has_hours:
+            verify_closing_act(
+                state.election, state.opening, state.closing, state.ballots, state.tallies, signed=False
+            )
     audit_closing_checkpoint(state.folder, state.election, point, report, step)
     report.stage = "closed"
 
@@ -523,23 +543,27 @@ def audit_count(report: Report, state: AuditState) -> None:
     election = state.election
 
     # 10. The sums follow from the ballots. Later steps use the recomputed sums, never the published ones (SUM-3).
+    # Sums that lack ballots would make honest files look false, so nothing is compared with them.
     sums: dict[str, Sum] = {}
     with report.step("The sums match the ballots and the sealed plan", "SUM") as step:
         with step.finding("sums", "SUM-1"):
             sums = expected_sums(election, state.point, state.tallies)
         has_sums = state.ballots is not None and not step.failures
         step.is_checked = has_sums
-        audit_sums(folder, sums, step)
+        if has_sums:
+            audit_sums(folder, sums, step)
 
     # 11. The decryption shares are valid and come from a quorum.
     with report.step("Every decryption share is valid", "SHR DEC") as step:
         step.is_checked = has_sums
-        trustees = audit_shares(folder, election, sums, step)
+        trustees = audit_shares(folder, election, sums, step) if has_sums else ()
+    # The minutes name the trustees who decrypted, and list the amendments.
+    has_course = bool(step) and not state.refused_amendments
 
     # 12. The results open the sums and give the counts.
     with report.step("Every opening is valid and gives its counts", "RES OPN") as step:
         step.is_checked = has_sums
-        counts = audit_results(folder, election, sums, step)
+        counts = audit_results(folder, election, sums, step) if has_sums else []
     has_counts = bool(step)
 
     # 13. The seats and minutes follow from the counts, to which the last paper act is added (PAP-6).
@@ -548,8 +572,10 @@ def audit_count(report: Report, state: AuditState) -> None:
     elif election.manifest.paper and report.failures:  # no totals without a valid act
         return
     with report.step("Seats and minutes follow from the counts", "SEA MIN") as step:
-        step.is_checked = has_counts
-        course = MinutesContext(state.opening, state.closing, state.point, trustees, state.paper, counts)
+        step.is_checked = has_counts and has_course
+        course = None
+        if has_course:
+            course = MinutesContext(state.opening, state.closing, state.point, trustees, state.paper, counts)
         state.outcomes, state.ties = audit_outcomes(folder, election, counts, course, step)
 
 

@@ -56,6 +56,9 @@ def audit_events(report: Report, state: AuditState) -> None:
                 verify_not_withdrawn(name, act, state.withdrawn_before(kind, act.digest()))
 
         # CAN-5: a declaration of abandonment is valid. It stands unless the trustees went on to cancel or count.
+        if abandonments and not state.has_hours:
+            step.is_checked = False
+            abandonments = []
         for event in abandonments:
             with step.finding(paths.event_path(event.number)):
                 verify_abandonment(state, event)

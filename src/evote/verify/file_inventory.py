@@ -127,7 +127,9 @@ def verify_entries(
         if named:
             with step.finding(kind.value):
                 raise BoardInconsistency(
-                    "A log entry '{kind}' names a missing file.", kind=kind.value, check="REC-3"
+                    "A log entry '{kind}' names a file that is missing or altered.",
+                    kind=kind.value,
+                    check="REC-3",
                 )
 
 

@@ -11,6 +11,7 @@ from dataclasses import dataclass, field, replace
 from evote._core.manifest.lot_drawing_model import Drawing
 from evote._core.protocol.encrypted_unit_totals import Tallies
 from evote._core.protocol.sum_verification import ClosingPoint
+from evote._core.record.amendments import Amendment
 from evote._core.record.checkpoint import Checkpoint
 from evote._core.record.log_entry import Kind
 from evote._core.record.paper import PaperAct
@@ -78,6 +79,16 @@ class AuditState:
     minutes: MinutesAct | None = None
     destroyed: tuple[str, ...] = ()
     withdrawn: tuple[str, ...] = ()
+
+    @property
+    def refused_amendments(self) -> tuple[Amendment, ...]:
+        """The amendments that step 7 left out: the first invalid one, and those that build on it."""
+        return self.amended.amendments[len(self.election.amendments) :]
+
+    @property
+    def has_hours(self) -> bool:
+        """Whether the voting hours are established, so that the time of an act can be judged (REC-6)."""
+        return all(act.change.what != "hours" for act in self.refused_amendments)
 
     def verify_one_history(self) -> None:
         """Raise BoardInconsistency if this user has verified a conflicting history of the log (BRD-15).

@@ -26,7 +26,7 @@ from evote.verify.report import Report
 
 def audit_paper(report: Report, state: AuditState) -> None:
     """Verify every paper act, and set `state.paper` if all are valid; this completes step 7 of verifying.md."""
-    if not state.election.manifest.paper or state.closing is None:
+    if not state.election.manifest.paper or state.closing is None or not state.has_hours:
         return
     logged = state.digests(Kind.PAPER)
     acts = []
@@ -65,7 +65,7 @@ def audit_unlogged_paper(report: Report, state: AuditState) -> None:
     """Verify the next paper act, if a count beside the record has one, and add it to `state.paper` (RES-5)."""
     number = len(state.paper) + 1
     path = paths.paper_path(number)
-    if not state.election.manifest.paper or state.closing is None:
+    if not state.election.manifest.paper or state.closing is None or not state.has_hours:
         return
     if state.paper and not state.folder.has(path):  # the first act is required, and a correction is not
         return
@@ -77,6 +77,8 @@ def audit_unlogged_paper(report: Report, state: AuditState) -> None:
         verify_paper_act(state.election, state.closing, act, number)
         verify_not_withdrawn(paper_name(number), act, state.withdrawn)
         state.paper = (*state.paper, act)
+    if step.failures:  # the seats must not be judged by the figures that this act would have corrected
+        state.paper = ()
 
 
 def add_paper_verdict(report: Report, state: AuditState, *, counted: bool = False) -> None:

@@ -88,6 +88,8 @@ def audit_results(
 ) -> list[ContestCount]:
     """Verify the proof of every decrypted sum, and return the vote counts of each contest.
 
+    A contest with a missing or refused result is left out, since its counts would lack those votes.
+
     Spec: RES-1, RES-2, RES-4
     """
     # RES-1, RES-2: each sum has a result, which opens it.
@@ -100,10 +102,14 @@ def audit_results(
             results[unit] = result
 
     # OPN-4: for questions (version 2), it is checked last, over all sums of a group.
+    refused = {total.contest for unit, total in sums.items() if unit not in results}
     for group in opened_group_sums(election, sums, results):
         if group.version > 1:
+            earlier_findings = len(step.failures)
             with step.finding(paths.result_path(group.unit)):
                 verify_counters(election, group, results)
+            if len(step.failures) > earlier_findings:
+                refused.add(group.contest)
 
     # RES-1: there is no other result.
     expected = {paths.result_path(unit) for unit in sums}
@@ -112,7 +118,8 @@ def audit_results(
             raise TallyMismatch("The result is for a sum that is not to be opened.", check="RES-1")
 
     # RES-4: a contest's counts are the totals of its groups.
-    return count_contests(election, sums, results)
+    counts = count_contests(election, sums, results)
+    return [counted for counted in counts if counted.contest.id not in refused]
 
 
 def read_ties(folder: RecordFolder, contest: AnyContest) -> dict[str, Drawing]:
@@ -125,10 +132,12 @@ def audit_outcomes(
     folder: RecordFolder,
     election: PublicElection,
     counts: Sequence[ContestCount],
-    course: MinutesContext,
+    course: MinutesContext | None,
     step: Step,
 ) -> tuple[dict[str, AnyOutcome], tuple[Drawing, ...]]:
     """Recompute seats and minutes and compare them with the record; return the outcomes and tie-breaking lots.
+
+    Without `course`, the minutes are only read.
 
     Spec: SEA-9, SEA-12, MIN-1
     """
@@ -151,8 +160,9 @@ def audit_outcomes(
         # MIN-1: the minutes follow from the derived seats, never from the published ones.
         with step.finding(paths.minutes_path(contest.id)):
             minutes = folder.read(paths.minutes_path(contest.id), minutes_kind(contest))
-            # If no seats could be derived, the finding above stands.
-            if seats is not None and minutes != derive_minutes(election, contest, course, seats):
+            if seats is None or course is None:  # an earlier finding stands
+                continue
+            if minutes != derive_minutes(election, contest, course, seats):
                 raise TallyMismatch("The minutes do not match the record.", check="MIN-1")
 
     # The digest that was read aloud for several drawings has them in the order of the contests (LOT-8).

@@ -313,3 +313,11 @@ def test_link_in_place_of_a_tile_is_a_finding_even_in_the_offices_record(tmp_pat
     world = small_world(tmp_path / "office", votes={"one-all": ["a"]})
     (world.record.path / "tile/0/000.p/99").symlink_to(world.record.path / paths.SEAL)
     assert {one.check for one in audit_record(world.record.path, until="open").failures} == {"BRD-14"}
+
+
+def test_false_share_of_the_test_decryption_is_reported_with_its_file(finished, monkeypatch) -> None:
+    error = VerificationError("False.", check="DEC-3", subject="1.2")
+    monkeypatch.setattr("evote.verify.audit.verify_drill", Mock(side_effect=error))
+    (finding,) = audit_record(finished.record.path).failures
+    assert (finding.check, finding.subject) == ("DEC-3", paths.DRILL)
+    assert "1.2" in finding.detail

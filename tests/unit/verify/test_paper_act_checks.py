@@ -55,6 +55,15 @@ def test_unlogged_act_that_was_withdrawn_is_rejected(world) -> None:
     assert unlogged_checks(world, act) == ["ACT-11"]
 
 
+def test_refused_unlogged_correction_leaves_no_figures_to_judge_the_seats_by(world) -> None:
+    enter(world)
+    report, state = run_audit(world.record.path, "closed", VerifyOptions(), no_progress)
+    assert state.paper
+    world.write(paths.paper_path(2), b"{}")
+    audit_unlogged_paper(report, state)
+    assert (report.verified, state.paper) == (False, ())
+
+
 def test_paper_vote_may_open_and_close_at_the_same_time(world) -> None:
     assert unlogged_checks(world, paper_act(world, opened=STATION_AND_POST.ends)) == []
 

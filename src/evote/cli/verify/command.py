@@ -8,7 +8,8 @@ from __future__ import annotations
 
 import logging
 import warnings
-from collections.abc import Callable, Iterator
+from collections import defaultdict
+from collections.abc import Callable, Iterator, Sequence
 from concurrent.futures import Future
 from contextlib import contextmanager, suppress
 from functools import partial
@@ -37,7 +38,7 @@ from evote.verify.audit import run_audit
 from evote.verify.incremental import audit_since
 from evote.verify.report import STAGES, Report, Stage
 from evote.verify.specification_rule_lookup import rule_text
-from evote.verify.worked_equation_examples import equation_values
+from evote.verify.worked_equation_examples import NamedValue, equation_values
 
 ELECTION_ID_BYTES = 32
 _SHOWN_DIGITS = 24
@@ -71,8 +72,8 @@ _SHOWN_DIGITS = 24
     "--explain",
     "rule",
     metavar="CHECK",
-    help="Explain a rule that an error names (e.g. SEL-4), and show what it compares in RECORD; or list a "
-    "family of rules (e.g. SEL).",
+    help="Explain a rule that an error names (e.g. SEL-4), with its failures in RECORD and, for some "
+    "rules, the values compared; or list a family of rules (e.g. SEL).",
 )
 @json_option
 def verify(
@@ -144,7 +145,7 @@ def _parse_election_id(expected: str | None) -> bytes:
 
 
 def explain(rule: str, record: Location | None, until: Stage, workers: int | None, *, as_json: bool) -> int:
-    """Print a rule and, given a record, the values that the rule compares in it.
+    """Print a rule and, given a record, its failures there and any values that it compares.
 
     Return the exit status of `evote verify`.
 
@@ -165,26 +166,54 @@ def explain(rule: str, record: Location | None, until: Stage, workers: int | Non
     wrong = [
         finding for finding in report.failures if rule in (finding.check, finding.check.partition("-")[0])
     ]
+    others = sorted({finding.check for finding in report.failures if finding not in wrong})
+    # REC-6: any failure can keep a rule from being checked, and so can an earlier stage.
+    is_checked = report.verified and until == "end"
     if as_json:
         shown = [{"name": name, "value": _as_hex(value)} for name, value in values]
         failures = [{"subject": finding.subject, "detail": finding.detail} for finding in wrong]
-        say_json({"rule": rule, "text": text, "values": shown, "failures": failures})
+        say_json(
+            {
+                "rule": rule,
+                "text": text,
+                "values": shown,
+                "failures": failures,
+                "checked": is_checked,
+                "other_failures": others,
+            }
+        )
         return int(record is not None and not report.verified)
     console.print(text, markup=False)
     if record is not None:
         say()
         say("In this record:" if values else "This check has no values of its own to show in this record.")
-        for name, value in values:
-            console.print(f"  {name} = {_abbreviated(value)}", markup=False)
+        for line in _value_lines(values):
+            console.print(line, markup=False)
         for finding in wrong:
             print_finding(finding)
-        if not wrong:
+        if is_checked:
             say("No violation of {rule} was found.", rule=rule)
+        elif not wrong:
+            say("{rule} may not have been checked everywhere in this record.", rule=rule)
+        if report.verified and not is_checked:
+            say("The record is verified only up to the stage '{stage}'.", stage=until)
         for sentence in report.paper if report.verified else ():
             say(sentence)
-        if others := {finding.check for finding in report.failures if finding not in wrong}:
-            say("The record fails other checks: {checks}.", checks=", ".join(sorted(others)))
+        if others:
+            say("The record fails other checks: {checks}.", checks=", ".join(others))
     return int(record is not None and not report.verified)
+
+
+def _value_lines(values: Sequence[NamedValue]) -> Iterator[str]:
+    """Yield a line for each value, abbreviated unless it would then look like a different one."""
+    meanings: defaultdict[str, set[object]] = defaultdict(set)
+    for _, value in values:
+        meanings[_abbreviated(value)].add(_as_hex(value))
+    for name, value in values:
+        shown = _abbreviated(value)
+        if len(meanings[shown]) > 1:
+            shown = escape_controls(str(_as_hex(value)))
+        yield f"  {name} = {shown}"
 
 
 def _as_hex(value: object) -> object:
