@@ -143,6 +143,25 @@ def test_slip_in_one_list_does_not_hide_the_order_of_another(cells: str) -> None
     assert read(cells)[0].questions[0].columns == {"position": (2,)}
 
 
+def read_with_ranks(ranks: str, cells: str, **choices) -> TableReader:
+    rows = map(";".join, zip(PEOPLE, ranks.split("|"), cells.split("|"), strict=True))
+    return read_table("\n".join(["Liste;Nom;Rang;Autre", *rows]), **choices)[0]
+
+
+@pytest.mark.parametrize("cells", ["1|69|75|13|69|1", "1|2|3|14|5|26", "2|1|3|1|3|2"])
+def test_other_numbers_meet_no_question_beside_a_column_that_gives_every_place(cells: str) -> None:
+    assert not read_with_ranks("2|1|3|1|3|2", cells).questions
+
+
+@pytest.mark.parametrize("ranks", ["1|2|3|4|5|6", "1|2|3|1|2|3"])
+def test_question_on_rival_places_names_the_column_that_was_read_and_offers_it_first(ranks: str) -> None:
+    (question,) = read_with_ranks(ranks, "3|1|2|2|1|3").questions
+    assert question.columns == {"position": (2, 3)}
+    assert "[C] Rang was read as position" in str(question.text)
+    assert "evote setup the option --column position=C" in str(question.how)
+    assert not read_with_ranks(ranks, "3|1|2|2|1|3", choices={"position": "C"}).questions
+
+
 def test_older_malayalam_spelling_gets_the_equal_letter() -> None:
     assert read_table("Liste;Nom\nAlpha;രാമന്\u200d നായര്\u200d\nBeta;Bo Duc")[1][0] == "രാമൻ നായർ"
     assert name_key("രാമൻ നായർ") == name_key("രാമന് നായര്")  # as the roll has it

@@ -66,15 +66,19 @@ def ask_about_order(reader: TableReader, cells: _Cells, placed: _Placed) -> None
     numbers = NumberColumns(header)
     numbers.add(list(cells.values()))
     contests = [[line for line, _row in rows] for rows in placed.values()]
+    read = _places_on_all_lists(cells, header.positions.get("position"), lists)
     suspected = []
     for place, column in numbers.columns.items():
+        # Beside a column that gives every place, only one that does so in another order is a rival.
+        is_lettered = _reorders_by_letters(_cells_of(cells, place, lists))
+        if read and not is_lettered and _places_on_all_lists(cells, place, lists) in ([], read):
+            continue
         follows_lines = column.counts_lines(len(reader.lines.left_out)) or any(
             _numbers_lines(cells, place, groups) for groups in (lists, contests)
         )
         # Places may be given in words, as «deuxième», or for the head of a list alone.
         has_places = any(_are_positions(_ranks(own)) for own in _cells_of(cells, place, lists))
-        has_places = has_places or _reorders_by_letters(_cells_of(cells, place, lists))
-        if not follows_lines and (has_places or column.has_varying_numbers()):
+        if not follows_lines and (has_places or is_lettered or column.has_varying_numbers()):
             suspected.append(place)
     numbers.ask(reader, {"position": suspected})
     has_order = (
@@ -89,6 +93,14 @@ def ask_about_order(reader: TableReader, cells: _Cells, placed: _Placed) -> None
             "the table was sorted, add a column “position” with each candidate’s place on their list.",
             lists=Joined(", ", shown),
         )
+
+
+def _places_on_all_lists(cells: _Cells, place: int | None, lists: Sequence[Sequence[int]]) -> list[list[int]]:
+    """Return the places that a column gives on each list; nothing, unless it gives them on all."""
+    if place is None:
+        return []
+    ranks = [_ranks(own) for own in _cells_of(cells, place, lists)]
+    return ranks if all(map(_are_positions, ranks)) else []
 
 
 def _reorders_by_letters(columns: Sequence[Sequence[str]]) -> bool:

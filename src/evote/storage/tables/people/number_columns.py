@@ -15,6 +15,7 @@ from typing import Final
 
 from evote.phrases import Joined, Phrase
 from evote.storage.tables.cell_shapes import Shape, shape_of
+from evote.storage.tables.column_names import documented_name
 from evote.storage.tables.header import Header, column_letter
 from evote.storage.tables.line_report import quoted
 from evote.storage.tables.open_questions import OpenQuestion
@@ -180,24 +181,39 @@ class NumberColumns:
             "These columns hold numbers, and were not read: {columns}.",
             columns=Joined(", ", (self._describe(reader.header, place) for place in places)),
         )
-        text = Joined(" ", [fact, *(_QUESTIONS[name] for name in open_names)])
+        sentences = [fact, *(_QUESTIONS[name] for name in open_names)]
+        for name, others in open_names.items():
+            if (read := reader.header.positions.get(name)) is not None:
+                open_names[name] = (read, *others)  # the first answer is the one that is advised
+                sentences.append(
+                    Phrase(
+                        "{found} was read as {column}; if that is right, keep it.",
+                        found=_label(reader.header, read),
+                        column=documented_name(reader.columns, name),
+                    )
+                )
+        text = Joined(" ", sentences)
         reader.questions.append(OpenQuestion("columns", text, _how_to_answer(open_names), open_names))
 
     def _describe(self, header: Header, place: int) -> Phrase:
         examples = [cell.strip() for cell in self.columns[place].counts if cell.strip()][:_EXAMPLES]
         return Phrase(
             "{column} ({examples})",
-            column=f"[{column_letter(place)}] {header.headings[place]}".strip(),
+            column=_label(header, place),
             examples=Joined(", ", (quoted([cell]) for cell in examples)),
         )
+
+
+def _label(header: Header, place: int) -> str:
+    return f"[{column_letter(place)}] {header.headings[place]}".strip()
 
 
 def _how_to_answer(columns: Mapping[str, Sequence[int]]) -> Phrase:
     letters = {name: column_letter(places[0]) for name, places in columns.items()}
     return Phrase(
-        "Before the sealing, import the table again with the answer: give {command} the option {options}, or "
-        "--ignore-other-columns for none of them. In Python, pass an evote.office.TableReader with {choices} or "
-        "ignore_other_columns=True; in dictionaries, name the key {names} or leave it out.",
+        "Before the sealing, import the table again with the answer: give {command} or evote setup the option "
+        "{options}, or --ignore-other-columns for none of them. In Python, pass an evote.office.TableReader with "
+        "{choices} or ignore_other_columns=True; in dictionaries, name the key {names} or leave it out.",
         command="evote lists import" if "position" in columns else "evote roll import",
         options=" / ".join(f"--column {name}={letter}" for name, letter in letters.items()),
         choices=" / ".join(f'choices={{"{name}": "{letter}"}}' for name, letter in letters.items()),
