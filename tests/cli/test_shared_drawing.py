@@ -104,6 +104,18 @@ def test_shared_list_order_drawing_resumes_after_pause(folder: Path) -> None:
     assert_one_order(folder)
 
 
+def test_mistyped_secret_is_asked_for_again_at_once(folder: Path) -> None:
+    assert "[LOT-3]" in hold(folder, *SECRETS[:-2], "mistyped", "x", "y")
+    assert_one_order(folder)
+
+
+def test_forgotten_secret_leads_to_the_menu_that_can_void_the_attempt(folder: Path) -> None:
+    with pytest.raises(QuitSession):
+        hold(folder, *SECRETS[:-2], "a", "b", "c", "Somebody will not reveal", "no", "Later")
+    hold(folder, "Anne reveals", "mistyped", "x", "Samir reveals", "y")
+    assert_one_order(folder)
+
+
 def test_copying_drawn_list_order_leaves_out_contest_with_own_drawing_in_progress(folder: Path) -> None:
     (words := folder / "words").write_text("")
     for name in ("Anne", "Samir"):

@@ -7,18 +7,32 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 from functools import partial
 from pathlib import Path
+from typing import Final
 
 from evote._core.manifest.lot_drawing_model import Drawing, announcements_digest, tidy_name
 from evote._core.manifest.model import Election
+from evote.errors import ParameterError
 from evote.office.lots.commit_reveal import DrawingTable
 from evote.office.lots.same_order_across_contests import copy_drawn_order, drawings_to_hold
 from evote.office.setup.candidate_list_editing import apply_drawing
 from evote.office.wizard.manual_lots import ask_names, election_of, enter_manual_draw, titles_of
-from evote.office.wizard.prompts import MenuEntry, ask, confirm, offer, show_fingerprint, tell, tell_each
+from evote.office.wizard.prompts import (
+    MenuEntry,
+    ask,
+    confirm,
+    offer,
+    show_failure,
+    show_fingerprint,
+    tell,
+    tell_each,
+)
 from evote.office.wizard.runner import QUIT_ENTRY
 from evote.office.wizard.ui import current_ui
 from evote.phrases import Phrase
 from evote.verify.lot_drawing_summary import drawing_title, list_names
+
+_TRIES: Final = 3
+"""After so many, the menu returns, so that somebody who has forgotten their words can void the attempt."""
 
 
 def run_drawings(directory: Path, tables: Sequence[DrawingTable], others: Sequence[MenuEntry] = ()) -> None:
@@ -123,7 +137,8 @@ def _commit_and_reveal_in_turn(tables: Sequence[DrawingTable]) -> None:
     if len(names) > 1:
         _announce(tables)
         for name in names:
-            _reveal_secret(tables, name)
+            if not _reveal_secret(tables, name):
+                return
         _offer_reveals(tables, ())
 
 
@@ -166,11 +181,21 @@ def _offer_reveals(
     )
 
 
-def _reveal_secret(tables: Sequence[DrawingTable], name: str) -> None:
-    words = current_ui().ask_hidden(Phrase("Secret words of {name} (hidden):", name=name))
-    for table in tables:
-        table.reveal(name, tidy_name(words))
-    tell("{name} has revealed their secret.", name=name)
+def _reveal_secret(tables: Sequence[DrawingTable], name: str) -> bool:
+    """Ask for a participant's secret words, and again if they are mistyped; return whether they were revealed."""
+    for _ in range(_TRIES):
+        words = current_ui().ask_hidden(Phrase("Secret words of {name} (hidden):", name=name))
+        try:
+            for table in tables:
+                table.reveal(name, tidy_name(words))
+        except ParameterError as error:
+            if error.check != "LOT-3":
+                raise
+            show_failure(error)
+        else:
+            tell("{name} has revealed their secret.", name=name)
+            return True
+    return False
 
 
 def _void_attempt(tables: Sequence[DrawingTable], names: str) -> None:
