@@ -70,8 +70,13 @@ class _Given:
 @click.option("--roll", type=FILE_PATH, help="The personnel export.")
 @click.option("--candidates", type=FILE_PATH, help="The table of candidates.")
 @click.option("--bureau", type=FILE_PATH, help="The committee's table, with the columns name and role.")
-@click.option("--opens", type=TimeParameter(), help="When the vote opens, as in '2027-06-08 09:00+02:00'.")
-@click.option("--closes", type=TimeParameter(), help="When it closes.")
+@click.option(
+    "--opens",
+    type=TimeParameter(),
+    metavar="HOUR",
+    help="When the vote opens, as in '2027-06-08 09:00+02:00'.",
+)
+@click.option("--closes", type=TimeParameter(), metavar="HOUR", help="When it closes.")
 @click.option("--title", help="The election's name.")
 @click.option(
     "--professions",

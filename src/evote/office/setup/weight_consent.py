@@ -94,8 +94,8 @@ def unaccepted_weights(
         if weights and not weights <= _accepted(directory):
             yield Phrase(
                 "In “{title}”, so few electors share some weights that the result can show their votes, even if "
-                "everybody votes. Change the weights, or tell the voters and accept that: call accept_rare_weights() "
-                "on the office, or on the vote in prepare, or run evote setup with --accept-rare-weights",
+                "everybody votes. Change the weights, or tell the voters and accept that: run evote setup with "
+                "--accept-rare-weights. In Python, call accept_rare_weights() on the office, or on the vote in prepare",
                 title=contest_name(draft, contest),
             )
 
