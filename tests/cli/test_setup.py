@@ -428,6 +428,13 @@ def test_encoding_of_one_table_is_not_forced_on_another() -> None:
     assert "different encodings" in setup(f"{ANSWERED} --encoding cp1250", status=1).output
 
 
+def test_wrong_guess_is_corrected_beside_a_table_that_the_option_leaves_as_it_is() -> None:
+    Path("bureau.csv").write_text(BUREAU.replace("Ada", "Vìra"), encoding="cp1252")
+    Path("lists.csv").write_text(LISTS.replace("Faure;Gil", "Lefèvre;Hélène"), encoding="cp1252")
+    assert "--encoding cp1252" in " ".join(setup(ANSWERED, status=1).output.split())
+    assert "Vìra" in setup(f"{ANSWERED} --encoding cp1252").output
+
+
 def test_setup_of_an_open_vote_names_the_command_that_postpones_the_closing() -> None:
     setup(ANSWERED)
     with patch.object(type(ElectionFolder(Path("e")).record), "has", lambda _, path: path == paths.OPEN):

@@ -10,7 +10,6 @@ from typing import Any, Final, NamedTuple, Self
 from django.utils.translation import gettext as _
 
 from evote.office.readers.swapped_tables import swap_hint
-from evote.storage.tables.encoding_question import spellings
 from evote.storage.tables.header import column_letter
 from evote.storage.tables.line_report import LineReason, LineReport, NotedLine
 from evote.storage.tables.reading import TableReader
@@ -114,7 +113,7 @@ class TablePreview:
             reader.lines.people,
             header.added_places,
             unread_values=reader.lines.unread_values,
-            spellings=spellings(reader.encoding_question) if reader.encoding_question else {},
+            spellings=dict(reader.encoding_question.spellings) if reader.encoding_question else {},
             questions=open_questions.as_stored(reader.questions),
         )
 

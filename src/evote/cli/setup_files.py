@@ -121,8 +121,13 @@ class SetUpFiles:
 
     def _verify_one_code_page(self, data: bytes) -> None:
         """One option names the encoding of all tables, so the answer for one could change the names in another."""
-        with suppress(UnicodeDecodeError):  # a workbook, or a fault that the reading reports
-            self._code_pages |= {decode(data).encoding}.intersection(CODE_PAGES)
+        try:
+            detected, named = decode(data), decode(data, self.encoding)
+        except (UnicodeDecodeError, LookupError):  # a workbook, or a fault that the reading reports
+            return
+        if named == detected:  # it would be read so without the option, and without a question
+            return
+        self._code_pages |= {detected.encoding}.intersection(CODE_PAGES)
         if len(self._code_pages) > 1:
             raise ParameterError(
                 "These tables seem to have different encodings, and --encoding names only one. In the spreadsheet, "

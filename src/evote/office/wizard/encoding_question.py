@@ -6,7 +6,6 @@ from __future__ import annotations
 from evote.errors import ParameterError
 from evote.office.wizard.prompts import choose, tell
 from evote.phrases import Phrase
-from evote.storage.tables.encoding_question import spellings
 from evote.storage.tables.reading import TableReader
 
 
@@ -14,7 +13,7 @@ def ask_about_encoding(reader: TableReader) -> bool:
     """Ask in which encoding the accents are right; return whether there is an answer to try."""
     if not (question := reader.encoding_question):
         return False
-    readings = spellings(question)
+    readings = question.spellings
     tell("The file does not say how its accents are encoded.")
     entries = [Phrase("{name}", name=f"{text} ({encoding})") for encoding, text in readings.items()]
     chosen = choose("Which spelling is right?", [*entries, Phrase("None of them")])

@@ -7,19 +7,21 @@ Spec: ANS-6, BOX-24
 from __future__ import annotations
 
 import re
-from collections.abc import Collection, Iterable
+from collections.abc import Collection, Iterable, Sequence
 from contextlib import suppress
 from itertools import islice
 from typing import Final
 
 from evote._core.encoding.text_decoding import CODE_PAGES, Decoded, decode
 from evote.notices import notice, plain_notice
-from evote.phrases import Phrase, printable
+from evote.phrases import Joined, Phrase, printable
 from evote.storage.tables.formats.sheet import Unreadable
 from evote.storage.tables.open_questions import OpenQuestion
 
 _FRENCH_SIGNS: Final = frozenset("àâäçéèêëîïôöùûüÿœ«»“”‘’–—…°€")
 _ASCII: Final = bytes(range(128))
+_WORD_END: Final = re.compile(r"[^\w\x80-\U0010ffff]")
+"""Only ASCII ends a word, since a wrong reading turns letters into signs."""
 _NAMES_SHOWN: Final = 3
 _MAX_LENGTH: Final = 60
 _MAX_SAMPLES: Final = 1000
@@ -66,7 +68,7 @@ def _read_as_windows_1252(accents: str) -> Phrase:
 
 
 def question_on_guess(
-    encoding: str, rows: Iterable[list[str]], name_places: Collection[int], above: Iterable[str]
+    guess: Decoded, rows: Iterable[list[str]], name_places: Collection[int], above: Iterable[str]
 ) -> OpenQuestion:
     """Ask whether a guessed encoding is right, by three names with accents, or else by other cells.
 
@@ -81,32 +83,57 @@ def question_on_guess(
                 _add_sample(others, cell)
     for line in above:
         _add_sample(others, line)
-    samples = _most_telling(names or others)
+    spellings = _spellings(guess, _most_telling(names or others))
+    options = (
+        Phrase("--encoding {encoding} for “{samples}”", encoding=encoding, samples=samples)
+        for encoding, samples in spellings.items()
+    )
     return OpenQuestion(
         "encoding",
         Phrase(
             "The file does not say how its accents are encoded. Read as {encoding}, it has “{samples}”. Is that "
             "spelt correctly?",
-            encoding=encoding,
-            samples=_shown(samples),
+            encoding=guess.encoding,
+            samples=spellings[guess.encoding],
         ),
         Phrase(
-            'If so, import it again with --encoding {encoding}, or in Python with TableReader(encoding="{encoding}"). '
-            "If not, name another encoding there, or save the file as 'CSV UTF-8'.",
-            encoding=encoding,
+            "Save the file as 'CSV UTF-8', or import it again with the option that gives the right spelling: "
+            "{options}. In Python, use TableReader(encoding=…).",
+            options=Joined("; ", options),
         ),
-        values=(encoding, *samples),
+        values=(guess.encoding,),
+        spellings=spellings,
     )
 
 
-def spellings(question: OpenQuestion) -> dict[str, str]:
-    """Return the question's names as each code page reads them, the guess first. People know names, not encodings."""
-    guess, *samples = question.values
-    found = {}
-    for encoding in (guess, *CODE_PAGES):
+def _spellings(guess: Decoded, samples: Sequence[str]) -> dict[str, str]:
+    """Return the samples in each different reading of the whole file, the guess first.
+
+    People know names, not encodings. Where the samples do not tell two readings apart, a word that does is added.
+    """
+
+    def reread(text: str, encoding: str) -> str:
+        return text.encode(guess.encoding).decode(encoding)
+
+    def shown(texts: Sequence[str]) -> dict[str, str]:
+        return {page: _shown(reread(text, page) for text in texts) for page in readings.values()}
+
+    signs = "".join(sorted(sign for sign in set(guess.text) if not sign.isascii()))
+    readings = {signs: guess.encoding}
+    for encoding in CODE_PAGES:
         with suppress(UnicodeError):
-            found[encoding] = _shown(sample.encode(guess).decode(encoding) for sample in samples)
-    return found
+            readings.setdefault(reread(signs, encoding), encoding)
+    for sign in signs:
+        more = [*samples, _word_with(sign, guess.text)]
+        if len(set(shown(more).values())) > len(set(shown(samples).values())):
+            samples = more
+    return shown(samples)
+
+
+def _word_with(sign: str, text: str) -> str:
+    place, reach = text.index(sign), _MAX_LENGTH // 2
+    before, after = text[max(0, place - reach) : place], text[place + 1 : place + reach]
+    return _WORD_END.split(before)[-1] + sign + _WORD_END.split(after)[0]
 
 
 def _shown(samples: Iterable[str]) -> str:

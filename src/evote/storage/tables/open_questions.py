@@ -23,9 +23,10 @@ class OpenQuestion:
     Attributes:
         kind: What is asked about.
         text: The question, in whole sentences that name no argument or option. It may hold people's names.
-        how: The sentence that names the argument, and the command's option, for each answer.
+        how: The sentence that names the argument, and the command's option, for each answer. It may hold names too.
         columns: For "columns": a name for `TableReader.choices` -> the indices at which that column may be.
-        values: For "encoding", the guess, and then the names shown. For "bonus", the contests that lack one.
+        values: For "encoding", the guess. For "bonus", the contests that lack one.
+        spellings: For "encoding": some names, as each encoding that gives another text reads them. It is not stored.
 
     Spec: BOX-24
     """
@@ -35,6 +36,7 @@ class OpenQuestion:
     how: Phrase
     columns: Mapping[str, tuple[int, ...]] = field(default_factory=dict)
     values: tuple[str, ...] = ()
+    spellings: Mapping[str, str] = field(default_factory=dict)
 
     def describe(self) -> Phrase:
         """Return the question, and how to answer it."""

@@ -170,7 +170,8 @@ class TableReader:
     def _read_text(
         self, find: Callable[[Rows], Header], faults: Faults, *, may_be_list: bool
     ) -> tuple[Header, Sheet]:
-        text, encoding, is_guess = decode_table(self.data, self.encoding)
+        decoded = decode_table(self.data, self.encoding)
+        text, encoding, is_guess = decoded
         if is_guess:
             # The question needs all the rows, and is asked even if the import stops at the header.
             with collect_notices(alone=True):
@@ -179,7 +180,7 @@ class TableReader:
             places = {header.positions[name] for name in named if name in header.positions}
             rows = (cells for _line, cells in sheet.rows)
             above = text.split("\n", header.line)[:-1]
-            self.questions.append(question_on_guess(encoding, rows, places, above))
+            self.questions.append(question_on_guess(decoded, rows, places, above))
         elif encoding == "cp1252" and not self.encoding:
             note_windows_1252(text)
         return read_csv(text, find, faults, may_be_list=may_be_list)

@@ -4,6 +4,7 @@
 from __future__ import annotations
 
 import io
+import re
 import subprocess
 import sys
 from unittest.mock import Mock
@@ -16,7 +17,7 @@ from openpyxl.cell.rich_text import CellRichText, TextBlock
 from openpyxl.cell.text import InlineFont
 
 from evote import Office
-from evote._core.encoding.text_decoding import decode, decode_text_file
+from evote._core.encoding.text_decoding import Decoded, decode, decode_text_file
 from evote._core.manifest.templates import QUESTION_TEMPLATES, small_list_election
 from evote.cli import main
 from evote.errors import ParameterError
@@ -27,6 +28,7 @@ from evote.office.readers.roll.eligibility_rules import EligibilityRules
 from evote.office.wizard.roll_reading import read_roll_asking
 from evote.office.wizard.ui import WizardUI, using_ui
 from evote.storage.tables.cell_text_cleaning import clean_name, clean_title
+from evote.storage.tables.encoding_question import question_on_guess
 from evote.storage.tables.formats.detection import read_workbook
 from evote.storage.tables.formats.sheet import Struck
 from evote.storage.tables.formats.xls import _has_struck_text
@@ -79,6 +81,34 @@ def test_guided_session_offers_the_spellings(office, tmp_path, monkeypatch):
     with using_ui(ui):
         prepared = read_roll_asking(office, file)
     assert ([voter.name for voter in prepared.roll.entries], prepared.questions) == (NAMES, ())
+
+
+def test_encodings_that_give_the_same_text_are_one_choice_and_a_script_is_shown_each():
+    table = (
+        "Nom;Prénom;Fonction;Syndicat;Code postal;Année\nLECŒUR;Agnès;Présidente;;1000;2027\n"
+        "PETIT;Noël;Secrétaire;;69003;2027\nROUX;Inès;Déléguée;CGT;1100;2027\nVIDAL;Marc;Suppléant;CGT;1100;2027\n"
+        "BRUN;Léa;Déléguée;CFDT;38200;2027\nNOËL;Paul;Délégué;Sud Santé;69003;2027\nÉTIENNE;Sara;Déléguée;;69003;2027\n"
+    )
+    with pytest.raises(ParameterError) as refused:
+        read_bureau(table.encode("cp1252"))
+    options = dict(re.findall(r"--encoding (\S+) for “(.*?)”", str(refused.value)))
+    assert "LECŚUR Agnčs" in options["cp1250"]
+    assert "LECŒUR Agnès" in options["cp1252"]
+    assert "cp1254" not in options
+
+
+def test_encodings_that_differ_outside_the_names_are_shown_with_a_word_in_which_they_differ():
+    rows = [["Zoé", "Şile"], ["Léa", "Paris"], ["Noé", "Lyon"]]
+    question = question_on_guess(Decoded(str(rows), "cp1254", is_guess=True), rows, [0], [])
+    assert question.spellings["cp1254"] == "Zoé, Léa, Noé, Şile"
+    assert question.spellings["cp1252"] == "Zoé, Léa, Noé, Þile"
+    assert len(set(question.spellings.values())) == len(question.spellings)
+
+
+def test_encoding_that_cannot_read_the_whole_file_is_not_offered():
+    rows = [["Věra", "Ťapkov"]]
+    question = question_on_guess(Decoded(str(rows), "cp1250", is_guess=True), rows, [0], [])
+    assert "cp1252" not in question.spellings
 
 
 def test_guess_in_a_table_of_candidates_is_asked_about(office):
