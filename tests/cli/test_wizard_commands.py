@@ -129,7 +129,7 @@ def test_tally_wizard_breaks_tie_by_commit_reveal_drawing(terminal, tied: Path) 
         ("moreau", "Philippe Moreau"),
         ("petit", "Claire Petit"),
     ):
-        come(person, tied, trustee, name)
+        come(person, tied, trustee, name, is_first=trustee == "garnier")
         person.see("Signed by")
     person.choose("Nobody else signs")
     person.see("VERIFIED")
