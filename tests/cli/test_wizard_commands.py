@@ -121,8 +121,6 @@ def test_tally_wizard_breaks_tie_by_commit_reveal_drawing(terminal, tied: Path) 
     person.choose("Anne Lefèvre reveals")
     person.answer_hidden("(hidden):", "not the words")
     person.see("[LOT-3]")
-    person.choose("Try again")
-    person.choose("Anne Lefèvre reveals")
     person.answer_hidden("(hidden):", "words of Anne Lefèvre")
     person.see("The order drawn by lot for ")
     person.answer("enter in the minutes? (yes/no)", "no")
@@ -131,7 +129,7 @@ def test_tally_wizard_breaks_tie_by_commit_reveal_drawing(terminal, tied: Path) 
         ("moreau", "Philippe Moreau"),
         ("petit", "Claire Petit"),
     ):
-        come(person, tied, trustee, name)
+        come(person, tied, trustee, name, is_first=trustee == "garnier")
         person.see("Signed by")
     person.choose("Nobody else signs")
     person.see("VERIFIED")
