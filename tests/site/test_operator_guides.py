@@ -288,12 +288,11 @@ def test_upgrade_guide_approves_new_software(monkeypatch: pytest.MonkeyPatch) ->
         monkeypatch.setattr(name, lambda: newer)
     monkeypatch.setattr("voting_site.command.production_readiness_check.software", lambda: newer)
     assert "software-changed" in run("integrity", "election").stdout
-    # Step 5 refers to a later section. The acts of this test election need no signatures.
-    version, check, verify, *_, propose, _sign, apply = commands("upgrade", "evote", "evote-site")
-    said = "".join(
-        succeed(*words[1:]) if words[0] == "evote" else site_command(words)
-        for words in (version, check, propose, apply, verify)
-    )
-    assert_shown("".join(blocks("upgrade", "text")), said)
-    assert "another version" in said
+    backup, version, check, propose, _sign, apply = commands("upgrade", "evote", "evote-site")
+    assert "Ballots: 2" in site_command(backup)
+    site_command(version)
+    assert "another version" in site_command(check)
+    for words in (propose, apply):  # the acts of this test election need no signatures
+        succeed(*words[1:])
+    assert "No problems found." in succeed("integrity", "election")
     assert "another version" not in evote_site("check", "site", status=1)

@@ -8,6 +8,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
 from itertools import pairwise
+from math import ceil
 from typing import Final
 
 from evote._core.manifest.candidate_checks import undeclared_none_of_the_above
@@ -67,8 +68,10 @@ def add_notes(report: Report, state: AuditState) -> None:
     if any(act is not None and not act.signatures for act in acts):
         report.note("Acts of this test election are not signed by the committee (mode TEST).")
     if closing is not None and closing.time > election.timetable.grace_ends:
+        minutes = ceil((closing.time - election.timetable.grace_ends) / 60)
         report.note(
-            "The vote was closed after the grace period. The record cannot prove when its ballots arrived."
+            "The vote was closed {delay} after the grace period had ended.",
+            delay=Phrase("{number} minute", "{number} minutes", minutes),
         )
     if manifest.issuer is not None:
         report.note(

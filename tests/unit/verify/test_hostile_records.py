@@ -117,7 +117,7 @@ def test_late_closing_passes_audit_with_note(world) -> None:
     world.close(time=CLOSES + 1201)
     report = audit_record(world.record.path, until="closed")
     assert report.verified
-    assert any("closed after the grace period" in note for note in report.notes)
+    assert any("after the grace period" in note for note in report.notes)
 
 
 def test_audit_findings_escape_terminal_control_characters(world) -> None:

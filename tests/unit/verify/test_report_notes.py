@@ -5,7 +5,7 @@ from __future__ import annotations
 
 from evote.verify import audit_record
 from evote.verify.report_notes import Incident, _describe_incident
-from support.simulator import CLOSES, LAWFUL, in_memory, small_world
+from support.simulator import LAWFUL, in_memory, small_world
 
 
 def test_reason_shows_french_spaces_and_escapes_control_characters() -> None:
@@ -26,6 +26,6 @@ def test_unsigned_amendment_among_signed_acts_is_noted() -> None:
 def test_late_closing_is_noted_without_vouching_for_the_time_of_ballots() -> None:
     """A record holds no ballot's time of arrival (BOX-9)."""
     world = small_world(in_memory(), votes={})
-    world.close(time=CLOSES + 3600)
+    world.close(time=world.election.timetable.grace_ends + 3600)
     (note,) = (note for note in audit_record(world.record.path, until="closed").notes if "grace" in note)
-    assert "cannot prove" in note
+    assert note == "The vote was closed 60 minutes after the grace period had ended."

@@ -278,7 +278,7 @@ def verify_quorum(election: PublicElection, total: Sum, shares: Iterable[Decrypt
     """
     trustees = [share.trustee for share in shares if share.unit == total.unit]
     if needs_opening(total) and election.keys.still_needed(trustees):
-        raise VerificationError("The sum was opened without a lawful quorum.", check="RES-3")
+        raise VerificationError("The valid shares of this sum do not make a lawful quorum.", check="RES-3")
 
 
 def opening_statement(election: PublicElection, total: Sum) -> OpeningStatement:
