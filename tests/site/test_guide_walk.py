@@ -329,6 +329,7 @@ def mail_the_proof_of_voting(walk: Walk, person: Person, receipt: Receipt) -> No
 
 
 def find_the_vote_final(walk: Walk, person: Person) -> None:
+    person.forget_shown_receipts()
     person.page.reload()
     person.reads("The attendance list shows that you have voted. Your vote is final")
     expect(person.page.locator("#choice:visible, #receipt:visible")).to_have_count(0)

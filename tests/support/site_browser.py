@@ -449,6 +449,10 @@ class Person:
         if not self.run("return document.querySelector('#receipt .evidence').open"):
             self.follow("#receipt .evidence > summary")
 
+    def forget_shown_receipts(self) -> None:
+        """Go on as in a new tab. This one would show its receipt again, once a ballot's page has loaded its scripts."""
+        self.run("sessionStorage.clear()")
+
     def copy_reference(self) -> None:
         """Take the receipt along without a download."""
         self.unfold_receipt()

@@ -87,6 +87,7 @@ def voting(person: Person, references: list[str]) -> Iterator[str]:
         references.append(person.confirm())
     person.copy_reference()
     person.reads("Copied")
+    person.forget_shown_receipts()
     person.visit(address)
     person.reads("The attendance list shows that you have voted. Your vote is final")
     yield "voted"
