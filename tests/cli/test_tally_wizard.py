@@ -96,7 +96,9 @@ def test_tally_wizard_reaches_verified_result_despite_mistakes_and_kill(start, a
     person.answer("> ", "A delegate of list b complains of the heta.")
     person.answer("> ", "")
     person.choose("complete and correct")
-    come(person, folder, "garnier", "Paul Garnier", is_first=not was_killed_in_time)
+    if not was_killed_in_time:  # the session calls its first signer without a menu
+        person.answer("to use this one? (yes/no)", "yes")
+    come(person, folder, "garnier", "Paul Garnier")
     person.see("Signed by")
     for way in ("Add or correct observations", "Remove one", "heta"):
         person.choose(way)

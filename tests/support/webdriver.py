@@ -43,7 +43,7 @@ if (document.readyState !== "complete" || document.fonts.status !== "loaded") th
 const visible = [...document.querySelectorAll(selector)].filter((one) => one.checkVisibility());
 const found = visible.find((one) => (anywhere ? one.innerText?.includes(text) : one.textContent.trim().startsWith(text.trim())));
 if (!found) throw new Error(`no ${selector} with «${text}» in: ${document.body.innerText}`);
-if (found.hasAttribute("aria-disabled")) throw new Error(`${selector} is greyed`);
+if (found.getAttribute("aria-disabled") === "true") throw new Error(`${selector} is greyed`);
 if (found.matches("a, button, input, label, summary")) {
   const { top } = found.getBoundingClientRect();
   found.scrollIntoView({ block: "center" });
