@@ -108,11 +108,12 @@ NO_TRANSCRIPTS = (
     "storage.election.ballot_lookup",
     "storage.election.spare_folder",
     "storage.election.verified_log_cache",
+    "_core.protocol.ballot_verification.BallotAuditor.add",  # not its module: `square_digest` is specified
     "_core.protocol.sum_verification",
     "verify.event_chain_check",
     "verify.file_inventory",
 )
-"""Modules that hash only whole files, or for a digest that never leaves the process: any test counts."""
+"""Modules and functions that hash only whole files, or for a digest that never leaves the process: any test counts."""
 SECONDS = 20
 """Processor time for a test of a mutant, which may never end; and for all its tests."""
 FEW = 5

@@ -25,8 +25,10 @@ def mutants(monkeypatch: pytest.MonkeyPatch) -> ModuleType:
 
 
 def test_mutation_script_names_existing_modules_and_tests(mutants) -> None:
-    modules = (*mutants.PACKAGES, *mutants.UNTOUCHED, *mutants.NO_TRANSCRIPTS)
+    modules = (*mutants.PACKAGES, *mutants.UNTOUCHED)
     assert [module for module in modules if find_spec(f"evote.{module}") is None] == []
+    for name in mutants.NO_TRANSCRIPTS:
+        resolve_name(f"evote.{name}")  # raises if there is no such module or function
     paths = (*mutants.TESTS, *mutants.EXACT, *(f"tests/unit/{name}.py" for name in mutants.SERVICES))
     assert [path for path in paths if not (ROOT / path).exists()] == []
 

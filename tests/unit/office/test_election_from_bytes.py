@@ -7,6 +7,7 @@ import pytest
 
 from evote import Choice, EncodingError, Office, PublicElection, VerificationError, encrypt_ballot
 from evote.storage import read_files
+from support.forgery import refused
 from support.small_election import World
 
 
@@ -39,3 +40,15 @@ def test_election_from_bytes_rejects_wrong_files_or_election_id(world: World) ->
         PublicElection.from_bytes(seal, manifest.replace(b'"Nord"', b'"Nort"'), keys)
     with pytest.raises(VerificationError, match="expected election"):
         PublicElection.from_bytes(seal, manifest, keys, election=bytes(32))
+
+
+@pytest.mark.parametrize(
+    "answer", [b"<html>", b"[]", b"{}", b'{"amendments":true}', b'{"amendments":-1}', b'{"amendments":101}']
+)
+def test_fetch_refuses_an_answer_without_a_possible_number_of_amendments(world: World, answer: bytes) -> None:
+    files = read_files(world.record)
+    election = PublicElection.from_bytes(*fetched(world)).id
+    honest = {**files, "election": b'{"amendments":0}'}
+    assert PublicElection.fetch(honest.__getitem__, election=election).id == election
+    with refused(EncodingError, "WEB-1"):
+        PublicElection.fetch({**files, "election": answer}.__getitem__, election=election)

@@ -143,6 +143,19 @@ def test_library_without_the_site_explains_all_but_the_rules_of_the_site(
         rule_text("SRV-20")
 
 
+def test_unknown_rule_is_refused_even_without_the_site(monkeypatch: pytest.MonkeyPatch) -> None:
+    install(monkeypatch, {"evote": {"evote.boxes": MODULE}})
+    with pytest.raises(ParameterError, match="has no rule"):
+        rule_text("SRV-99")
+
+
+def test_rule_that_an_installed_site_lacks_is_refused_as_unknown(monkeypatch: pytest.MonkeyPatch) -> None:
+    install(monkeypatch, {"evote": {"evote.boxes": MODULE}, SITE: {f"{SITE}.boxes": MODULE}})
+    assert "SRV-20" in RULES_OF_THE_SITE
+    with pytest.raises(ParameterError, match="has no rule"):
+        rule_text("SRV-20")
+
+
 def test_rule_text_extracts_table_rows_paragraphs_and_sections() -> None:
     assert "(H^(z_i))² = (a_i · F_i^(e_i))² mod n²" in rule_text("SEL-4")
     assert "*Symbols (SEL-1 to SEL-5).* c_k: the ciphertexts" in rule_text("SEL-4")

@@ -3,6 +3,8 @@
 
 from __future__ import annotations
 
+from collections import Counter
+
 import pytest
 
 from evote._core.record import paths
@@ -80,3 +82,16 @@ def test_empty_period_between_consecutive_ones_is_rejected(voted) -> None:
     world.close(marks, turnout=(turnout("one", *cells), turnout("two", *TWO)))
     with refused(VerificationError, "ACT-9", "one"):
         verify_turnout(world.election.manifest, world.record.read(paths.CLOSE, Closing))
+
+
+def test_ballots_cast_by_proxy_may_equal_the_marks_but_not_exceed_them() -> None:
+    """PRX-4. The roll and the limit would allow ten."""
+    manifest = sealed_manifest(draft((contest("one"),), proxy_limit=1), {"one-all": Counter({1: 20})})
+    world = World(in_memory(), manifest)
+    world.open()
+    world.close({"one-all": Counter({1: 4})})
+    act = world.record.read(paths.CLOSE, Closing)
+    (stated,) = act.turnout
+    verify_turnout(manifest, act.replace(turnout=(stated.replace(represented=4),)))
+    with refused(VerificationError, "PRX-4", "one"):
+        verify_turnout(manifest, act.replace(turnout=(stated.replace(represented=5),)))

@@ -11,9 +11,10 @@ from evote._core.manifest.counting_plan import CountingPlan
 from evote._core.manifest.roll_commitment import WeightCount
 from evote._core.manifest.small_unit_merging import join_small_rolls, keeps_plan
 from evote._core.manifest.validation import verify_manifest
-from evote._core.manifest.voter_anonymity_check import describe_small_groups
+from evote._core.manifest.voter_anonymity_check import describe_small_groups, verify_result_possible
 from evote.errors import EncodingError, ParameterError
-from evote.manifest import Manifest, Unit
+from evote.manifest import Manifest, MostVotesRule, QuestionContest, Unit
+from support.questions import question
 from support.simulator import contest, draft, drawn, sealed_manifest
 
 
@@ -38,6 +39,31 @@ def test_small_counting_unit_or_rare_vote_weight_is_rejected_unless_explicitly_a
     assert refused(sealed(people)) == check
     verify_manifest(sealed(people, accept_small=True))
     verify_manifest(sealed(GOOD))
+
+
+def real(one, voters: int) -> Manifest:
+    plan = draft((one,), minimum=5, mode="REAL", parameters="evote-3072")
+    return sealed_manifest(plan, {"one-all": Counter([1] * voters)})
+
+
+@pytest.mark.parametrize("voters", [1, 4])
+def test_real_contest_with_fewer_electors_than_the_minimum_needs_consent(voters) -> None:
+    """SUM-2"""
+    with pytest.raises(ParameterError, match="could never have a result") as caught:
+        verify_result_possible(real(contest("one", accept_small=False), voters))
+    assert caught.value.check == "SUM-2"
+    verify_result_possible(real(contest("one", accept_small=True), voters))
+
+
+@pytest.mark.parametrize("voters", [0, 5])
+def test_real_contest_with_no_electors_or_just_enough_needs_no_consent(voters) -> None:
+    verify_result_possible(real(contest("one", accept_small=False), voters))
+
+
+def test_small_real_contest_without_candidates_needs_no_consent() -> None:
+    vacant = question([1], options=(), result=MostVotesRule.make(seats=1, tie_rule=["oldest-candidate"]))
+    one = QuestionContest.of_questions("One", [vacant]).replace(id="one", accept_small=False)
+    verify_result_possible(real(one, 4))
 
 
 def test_real_election_rejects_anonymity_minimum_below_five() -> None:

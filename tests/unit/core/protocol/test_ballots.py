@@ -33,6 +33,19 @@ def test_ballot_audit_result_is_independent_of_batch_size(world, batch_bytes) ->
     assert counted == {"one-x": (2, 5), "one-y": (2, 2)}  # a copy is found afterwards, and refuses the record
 
 
+def test_proved_ballot_vouches_only_for_its_own_bytes(world) -> None:
+    """BBD-17"""
+    valid, other = (world.encrypt("one-x", choice) for choice in "ab")
+    forged = Ballot.from_bytes(valid).replace(proof=Ballot.from_bytes(other).proof).to_bytes()
+    with ballots.verifying_proofs_once():
+        assert audit_ballots(world.election, [valid])[1] == []
+        for _ in range(2):  # nor is a refused ballot remembered
+            auditor, found = audit_ballots(world.election, [forged])
+            assert found == [("SEL-3", 0)]
+            assert auditor.tallies["one-x"].ballots == 0
+        assert audit_ballots(world.election, [valid])[0].tallies["one-x"].ballots == 1
+
+
 def test_encrypted_tally_applies_each_ballot_weight(world) -> None:
     ballots = [world.encrypt("one-x", "a", 2), world.encrypt("one-x", "b", 3)]
     square, expected = world.election.key.square, 1

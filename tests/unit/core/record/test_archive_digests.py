@@ -1,9 +1,14 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""ARC: what is signed and authenticated in an archive, written out by hand. Writer and reader share that code."""
+"""Stored digests, written out by hand, since writer and reader share their code.
+
+They are what an archive signs and authenticates (ARC), and the name of a used key (RMT-22).
+"""
 
 import hashlib
 
 from evote._core.record.archive import Archive, EncryptedRollHeader
+from evote._core.record.keys import modulus_name
+from support.simulator import dealt
 
 ELECTION = b"e" * 32
 
@@ -25,3 +30,8 @@ def test_sealed_roll_is_bound_to_its_election_and_purpose() -> None:
     assert EncryptedRollHeader.associated(ELECTION, "key") == framed(
         b"evote/v1/sealed-roll", ELECTION, b"key"
     )
+
+
+def test_used_key_is_named_by_the_digest_of_its_modulus_in_lower_case_hexadecimal() -> None:
+    keys = dealt()[0].record.replace(modulus=bytes.fromhex("c0" + "ab" * 62 + "01"))
+    assert modulus_name(keys) == "fe40ef34ff044fe223b4fcf8bfe12a0674b607adcd5b4f021fe101616e9408f6"
