@@ -528,7 +528,8 @@ def test_dkg_on_windows_gives_key_shares_to_participants_and_absent_trustee(
     windows.evote("ceremony fetch h4 --code-file code --expected", *tmp_path.glob("safe/*.expected"))
     assert "is valid" in windows.evote("ceremony check h4 --share safe/h4.share --code-file code")
     assert "no refused attempt" in windows.evote("ceremony open h1", status=1)
-    assert sorted(file.name for file in (tmp_path / "safe").iterdir()) == [f"h{n}.share" for n in range(1, 5)]
+    kept = [file.name for file in (tmp_path / "safe").iterdir() if file.suffix != ".election"]  # a marker
+    assert sorted(kept) == [f"h{n}.share" for n in range(1, 5)]
 
 
 @pytest.mark.exhaustive
