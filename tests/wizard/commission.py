@@ -19,6 +19,7 @@ from evote._core.record.keys import KeyRecord
 from evote._core.record.tally import Result
 from evote.manifest import Contest, Draft, KeyPolicy, Member, Timetable
 from evote.office.ceremony import dealer_key_generation
+from evote.office.organiser_api import Office
 from evote.office.setup import election_folder_creation
 from evote.storage.election.record_folder import RecordFolder
 from support.honest_server import ROLL
@@ -148,6 +149,7 @@ class Commission:
         (self.root / "codes.tsv").write_text("".join(f"{one}\t{code_of(one)}\n" for one in MEMBERS))
         done = self.evote("roll", "import", self.office, self.root / "roll.csv")
         assert done.status == 0, done
+        Office(self.office).accept_rare_weights()
 
     def deal(self, *more: str, **happening: object) -> Outcome:
         """Deal the key onto a fresh stick."""

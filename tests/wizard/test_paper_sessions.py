@@ -285,9 +285,7 @@ def test_checking_period_overlaps_the_paper_vote(session: str, tmp_path) -> None
         hosted.play("bruno")
         Sitting(hosted, session, "open the list")
     else:
-        Sitting(
-            hosted, session, *QUORUM, "open the list", *["Trustees work"] * (session == "office"), QUORUM[0]
-        )
+        Sitting(hosted, session, *QUORUM, "open the list", QUORUM[0])
     assert "alice" not in hosted.office.agenda().missing("decryption-shares")
     assert hosted.office.agenda().step == "decrypt"
 
