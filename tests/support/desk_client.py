@@ -109,10 +109,13 @@ class Desk(Tab):
             self.http.get(self._address(self._named("a[href]", link)[0]["href"])).raise_for_status().content
         )
 
+    def _make_archive(self) -> None:
+        self.follow("Get the archive").fill({"keeper-1": "Ada", "keeper-2": "Bea"}).press("Make the archive")
+
     def fetch_archive(self) -> tuple[bytes, list[str]]:
         """Make and download the archive that this page offers, and come back; return it and its codes."""
         here = self.path
-        self.follow("Get the archive").fill({"keeper-1": "Ada", "keeper-2": "Bea"}).press("Make the archive")
+        self._make_archive()
         codes = [code.text for code in self.page.select("#archive-codes dd")]
         archive = self.download("Download the archive")
         self.visit(here)
@@ -123,6 +126,12 @@ class Desk(Tab):
         if "First download the archive" in self.text:
             self.fetch_archive()
         return self.fill(confirm=True).press("Close the file for good")
+
+    def close_file_without_archive(self) -> Self:
+        """On the page "Close the file", try to make the archive, which must fail, and give it up."""
+        here = self.path
+        self._make_archive()
+        return self.visit(here).fill(confirm=True, without_archive=True).press("Close the file for good")
 
     def hand_over(self, button: str) -> tuple[bytes, str]:
         """Return the parcel and its password."""

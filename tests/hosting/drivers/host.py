@@ -134,6 +134,10 @@ class Host(ABC):
     def close_file(self) -> None:
         """Purge the voters' data."""
 
+    def close_file_without_archive(self) -> None:
+        """Purge the voters' data although no archive can be made, on a host that asks for one."""
+        self.close_file()
+
     @abstractmethod
     def delete(self) -> None:
         """Delete the vote, or raise the host's refusal."""

@@ -162,6 +162,9 @@ class SiteHost(Host):
     def close_file(self) -> None:
         assert not self._overview().follow("Close the file").close_file().alert
 
+    def close_file_without_archive(self) -> None:
+        assert not self._overview().follow("Close the file").close_file_without_archive().alert
+
     def delete(self) -> None:
         from voting_site.desk.election_folders import DeskElection
         from voting_site.desk.hosted.backend import HostedBackend
