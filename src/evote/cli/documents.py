@@ -43,7 +43,7 @@ from evote.office.documents.results_spreadsheet import results_table
 from evote.office.documents.template_context import LayoutData, compose
 from evote.office.documents.works_council_form_figures import cerfa_csv
 from evote.storage.election.record_folder import RecordFolder
-from evote.storage.files import paths_in, write_durably
+from evote.storage.files import is_file, paths_in, write_durably
 from evote.verify.log_audit import Progress
 
 record_argument = click.argument("folder", metavar="RECORD|DIR", type=FILE_OR_FOLDER_PATH)
@@ -82,7 +82,7 @@ def _verify_and_read(
 
 def _exit_if_unverified(reading: RecordContents, folder: Path) -> None:
     if not reading.report.verified:
-        record = folder if folder.is_file() else find_record(folder)
+        record = folder if is_file(folder) else find_record(folder)
         click.echo(
             translated("The record is NOT fully verified; run: evote verify {record}", record=str(record)),
             err=True,

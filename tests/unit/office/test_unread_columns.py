@@ -158,7 +158,7 @@ def test_question_on_rival_places_names_the_column_that_was_read_and_offers_it_f
     (question,) = read_with_ranks(ranks, "3|1|2|2|1|3").questions
     assert question.columns == {"position": (2, 3)}
     assert "[C] Rang was read as position" in str(question.text)
-    assert "evote setup the option --column position=C" in str(question.how)
+    assert "--column position=C to evote lists import or evote setup" in str(question.how)
     assert not read_with_ranks(ranks, "3|1|2|2|1|3", choices={"position": "C"}).questions
 
 

@@ -211,8 +211,8 @@ def _label(header: Header, place: int) -> str:
 def _how_to_answer(columns: Mapping[str, Sequence[int]]) -> Phrase:
     letters = {name: column_letter(places[0]) for name, places in columns.items()}
     return Phrase(
-        "Before the sealing, import the table again with the answer: give {command} or evote setup the option "
-        "{options}, or --ignore-other-columns for none of them. In Python, pass an evote.office.TableReader with "
+        "Before the sealing, import the table again with the answer: give the option {options} to {command} or "
+        "evote setup, or --ignore-other-columns for none of them. In Python, pass an evote.office.TableReader with "
         "{choices} or ignore_other_columns=True; in dictionaries, name the key {names} or leave it out.",
         command="evote lists import" if "position" in columns else "evote roll import",
         options=" / ".join(f"--column {name}={letter}" for name, letter in letters.items()),
