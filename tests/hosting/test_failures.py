@@ -202,7 +202,7 @@ def test_typesetter_that_dies(host: Host, monkeypatch: pytest.MonkeyPatch) -> No
     monkeypatch.setattr(result_publishing, "lay_out_documents", None)  # no attempt verifies the record again
     assert_told_once(host, "PDF")
     assert '.pdf"' not in host.page("results/").text
-    host.close_file_without_archive()  # which needs the typesetter too
+    host.close_file_without_archive()  # an archive needs the typesetter too
     monkeypatch.setattr("evote.office.documents.render.render_pdf", lambda _layout: b"%PDF")
     host.wait(11 * MINUTE)
     assert '.pdf"' in host.page("results/").text
