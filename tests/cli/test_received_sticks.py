@@ -255,6 +255,16 @@ def test_copy_names_no_folder_of_share_files_but_this_machine_remembers_its_own(
     assert common_folders(stick) == [tmp_path / "ours"]
 
 
+def test_office_deals_no_shares_into_one_folder_unless_it_can_remind_of_them(at, tmp_path) -> None:
+    shutil.rmtree((office := at("ready")) / "ceremony")
+    (office / "ceremony" / "shares-folders").mkdir(parents=True)  # so that it cannot be written
+    shares = tmp_path / "all"
+    dealt = run("ceremony", "deal", office, "--out", shares, "--codes", write_codes(tmp_path / "codes"))
+    assert dealt.exit_code != 0
+    assert "shares-folders" in dealt.stderr
+    assert list(shares.iterdir()) == []
+
+
 def test_collect_prints_no_escape_from_a_files_name(stick, tmp_path) -> None:
     (stick / "inbox" / "roux").mkdir(parents=True, exist_ok=True)
     for name in ("\x1b[35m.json", "sign-\x1b[35m.json"):

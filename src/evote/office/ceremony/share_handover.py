@@ -46,7 +46,10 @@ def record_common_folder(directory: Location, folder: Location) -> None:
     names = sorted(map(os.fsencode, {*common_folders(directory), folder.absolute()}))
     try:
         write_durably(notes_folder(directory) / _FOLDER_LIST, b"\0".join(names))
-    except EvoteError as error:  # a dealer's machine may have no writable home
+    except EvoteError as error:
+        if not is_copy(directory):
+            raise
+        # A copy's notes are kept in the user's home, which a dealer's machine may not let them write.
         notice("Could not note where the share files are, so no reminder will come: {reason}", reason=error)
 
 
