@@ -18,8 +18,11 @@ import typst
 
 from evote._core.record import paths
 from evote._core.record.minutes import Minutes
+from evote.office.documents.record_reader import verify_so_far
 from evote.storage.election.operations_journal import Journal
 from evote.storage.election.record_folder import RecordFolder
+from evote.verify import VerifyOptions
+from evote.verify.report import no_progress
 from support import sample_results
 from support.honest_server import copy
 
@@ -221,6 +224,32 @@ def test_draft_minutes_with_wrong_figures_are_marked_not_verified(waiting, tmp_p
     html = (tmp_path / "out" / "minutes-en.html").read_text()
     assert "DRAFT – NOT SIGNED – NOT VERIFIED" in html.split("</title>")[0]
     assert "MIN-1" in html
+
+
+@pytest.mark.parametrize("name", ["checkpoint", "close.json", "events/1.json", "sums/one-*"])
+def test_draft_minutes_blame_only_the_file_that_a_copy_left_empty(waiting, tmp_path, name) -> None:
+    record = shutil.copytree(waiting / "record", tmp_path / "record")
+    (file,) = record.glob(name)
+    file.write_bytes(b"")
+    first, *others = verify_so_far(record, no_progress, VerifyOptions()).failures
+    assert first.subject == str(file.relative_to(record))
+    assert "get a complete copy" in first.detail
+    assert {finding.subject for finding in others} <= {"event", "sum"}  # the entry that names it
+
+
+def test_draft_minutes_give_each_finding_once(waiting, tmp_path) -> None:
+    record = shutil.copytree(waiting / "record", tmp_path / "record")
+    shutil.copy(record / "events/2.json", record / "events/1.json")
+    found = [(one.check, one.subject) for one in verify_so_far(record, no_progress, VerifyOptions()).failures]
+    assert found.count(("REC-3", "event")) == 1
+
+
+def test_draft_minutes_compare_no_file_with_a_damaged_log(waiting, tmp_path) -> None:
+    record = shutil.copytree(waiting / "record", tmp_path / "record")
+    (record / "checkpoint").write_text("not a checkpoint")
+    assert [one.subject for one in verify_so_far(record, no_progress, VerifyOptions()).failures] == [
+        "checkpoint"
+    ]
 
 
 @pytest.mark.parametrize("command", ["minutes", "results"])

@@ -279,12 +279,12 @@ def _run_steps(
 
     # 5. The log is intact and signed.
     # 6. Every ballot is valid and unique.
-    log_is_intact = _audit_log(report, state, progress)
+    state.is_log_intact = _audit_log(report, state, progress)
 
     # 7. The seal's signatures, the amendments, the opening and the closing are valid.
     _audit_acts(report, state)
 
-    if not log_is_intact:  # the remaining steps compare files with the log
+    if not state.is_log_intact:  # the remaining steps compare files with the log
         return state
 
     # 8. Every file is known and committed to.

@@ -107,30 +107,42 @@ def verify_entries(
 
     Spec: REC-3
     """
-    unknown = {finding.subject for finding in step.failures if finding.check == "REC-1"}
     for kind in Kind:
         if kind == Kind.BALLOT:  # step 5 has compared them with their entries
             continue
         if kind in _COUNT_KINDS and not whole:
             continue
+        _verify_entries_of(kind, folder, entries, step)
 
-        # Every file is named by exactly one entry. Unknown files come last, to blame a copy and not its source.
-        named = Counter(digest for entry_kind, digest in entries if entry_kind == kind)
-        for name in sorted(_files_of(folder, kind), key=unknown.__contains__):
-            with step.finding(name):
-                digest = file_digest(folder, name)
-                if named[digest] != 1:
-                    raise BoardInconsistency("No single entry of the log names this file.", check="REC-3")
-                del named[digest]
 
-        # Every entry names a file.
-        if named:
-            with step.finding(kind.value):
-                raise BoardInconsistency(
-                    "A log entry '{kind}' names a file that is missing or altered.",
-                    kind=kind.value,
-                    check="REC-3",
-                )
+def audit_count_entries(report: Report, folder: RecordFolder, entries: Sequence[tuple[Kind, bytes]]) -> None:
+    """Check what `verify_entries` leaves out unless `whole` is set, for a count that has not ended (REC-3)."""
+    with report.step("Every file of the count is committed", "REC-3") as step:
+        for kind in _COUNT_KINDS:
+            _verify_entries_of(kind, folder, entries, step)
+
+
+def _verify_entries_of(
+    kind: Kind, folder: RecordFolder, entries: Sequence[tuple[Kind, bytes]], step: Step
+) -> None:
+    # Every file is named by exactly one entry. Unknown files come last, to blame a copy and not its source.
+    unknown = {finding.subject for finding in step.failures if finding.check == "REC-1"}
+    named = Counter(digest for entry_kind, digest in entries if entry_kind == kind)
+    for name in sorted(_files_of(folder, kind), key=unknown.__contains__):
+        with step.finding(name):
+            digest = file_digest(folder, name)
+            if named[digest] != 1:
+                raise BoardInconsistency("No single entry of the log names this file.", check="REC-3")
+            del named[digest]
+
+    # Every entry names a file.
+    if named:
+        with step.finding(kind.value):
+            raise BoardInconsistency(
+                "A log entry '{kind}' names a file that is missing or altered.",
+                kind=kind.value,
+                check="REC-3",
+            )
 
 
 def has_count_files(folder: RecordFolder) -> bool:

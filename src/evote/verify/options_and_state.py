@@ -53,6 +53,7 @@ class AuditState:
         amended: With all amendments, valid or not.
         certificate: What this user has verified before, if the options trust it (REC-7).
         entries: The kind and digest of each log entry that is not a ballot (step 5).
+        is_log_intact: Whether step 5 found nothing, so that files can be compared with `entries`.
         ballots: The log up to its last ballot; None unless steps 5 and 6 found nothing.
         tallies: The encrypted totals of each unit (step 6); they may lack ballots if `ballots` is None.
         opening: `open.json`, if the log names it and step 7 could read it; it may still have a finding.
@@ -68,6 +69,7 @@ class AuditState:
     options: VerifyOptions
     certificate: Certificate | None = None
     entries: list[tuple[Kind, bytes]] = field(default_factory=list)
+    is_log_intact: bool = False
     ballots: BallotsHead | None = None
     tallies: Tallies = field(default_factory=dict)
     opening: Opening | None = None

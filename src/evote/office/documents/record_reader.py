@@ -42,7 +42,7 @@ from evote.storage.election.record_folder import RecordFolder, fallback_count_fo
 from evote.storage.file_location_type import Location
 from evote.verify import Report, VerifyOptions, audit_record
 from evote.verify.audit import audit_count, run_audit
-from evote.verify.file_inventory import verify_entries
+from evote.verify.file_inventory import audit_count_entries, report_empty_files
 from evote.verify.log_audit import Progress
 from evote.verify.paper import add_paper_verdict, audit_unlogged_paper
 from evote.verify.report import raise_first_finding
@@ -322,19 +322,19 @@ def verify_so_far(path: Location, progress: Progress, means: VerifyOptions) -> R
     if RecordFolder(path).has(paths.END):
         return audit_record(path, progress=progress, means=means)
     report, state = run_audit(path, "closed", means, progress)
-    if state is not None:
-        state.folder = _folder_with_count(state.folder, state.election)
-        if state.folder.path == path:
-            with report.step("Every file of the count is committed", "REC-3") as step:
-                verify_entries(state.folder, state.entries, step, whole=True)
-        else:
-            report.note(
-                "The log could not be ended; the count is next to the record, in {folder}.",
-                folder=paths.OPENED,
-            )
-            audit_unlogged_paper(report, state)
-        audit_count(report, state)
-        add_paper_verdict(report, state, counted=True)
+    if state is None or not state.is_log_intact:  # honest files would disagree with a damaged log
+        return report
+    state.folder = _folder_with_count(state.folder, state.election)
+    if state.folder.path == path:
+        audit_count_entries(report, state.folder, state.entries)
+    else:
+        report.note(
+            "The log could not be ended; the count is next to the record, in {folder}.", folder=paths.OPENED
+        )
+        audit_unlogged_paper(report, state)
+    audit_count(report, state)
+    add_paper_verdict(report, state, counted=True)
+    report_empty_files(state.folder, report)
     return report
 
 

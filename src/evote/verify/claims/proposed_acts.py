@@ -14,7 +14,7 @@ from evote._core.record.signed_acts import Closing, MinutesAct, Opening
 from evote.errors import StateError
 from evote.storage.file_location_type import RecordSource
 from evote.verify.audit import audit_count, run_audit
-from evote.verify.file_inventory import verify_entries
+from evote.verify.file_inventory import audit_count_entries
 from evote.verify.log_audit import Progress
 from evote.verify.options_and_state import AuditState, VerifyOptions
 from evote.verify.report import Report, Stage, no_progress, raise_first_finding
@@ -140,8 +140,7 @@ def verify_proposed_minutes(
     if state.closing is None:
         raise StateError("The vote is not closed.", check="END-1")
     # At the stage "closed" the audit leaves out the count: the rest of step 8, and steps 10 to 13.
-    with report.step("Every file of the count is committed", "REC-3") as step:
-        verify_entries(state.folder, state.entries, step, whole=True)
+    audit_count_entries(report, state.folder, state.entries)
     audit_count(report, state)
     raise_first_finding(report)
     # MIN-2: the act adopts the minutes that were just verified.
