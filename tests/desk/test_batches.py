@@ -387,6 +387,7 @@ def test_site_that_is_killed_between_two_batches_resumes_its_import_and_its_clos
 
     DeskElection(folder).exchange.cancel_vote(reason="Wrong lists")
     desk = site.return_at(OPENS + 60).go("elections/club/close/")
+    desk.fetch_archive()
     assert CLOSE in desk.text
     run("press", killed_at=3)
     assert (len(identifiers()), NOT_CLOSED in desk.step("close/").text, ERASED in desk.text) == (
