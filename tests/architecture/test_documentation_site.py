@@ -167,7 +167,7 @@ def test_documentation_site_builds_with_all_pages_and_no_dead_links(site: Path) 
     assert "proofs.modulus_certificate" in read["spec/checks.html"]
     assert "<munder><mo>∏</mo><mi>b</mi></munder>" in read["spec/tally.html"]
     assert re.search(r'href="\.\./\.\./spec/\w+\.html#box-7', read["docs/reference/python.html"])
-    assert re.search(r'href="\.\./\.\./spec/checks\.html#[a-z]{3}-\d', reference)  # a rule without a section
+    assert re.search(r'href="(\.\./){3}spec/checks\.html#[a-z]{3}-\d', reference)  # a rule without a section
     assert all(f'href="{page}.html"' in read["README.html"] for page in BUILT)
     assert "<!-- files:" not in read["proofs/README.html"]
     assert f">{CHECKS[0].kind}<" in read["spec/review.html"]
