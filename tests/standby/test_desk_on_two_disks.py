@@ -3,6 +3,8 @@
 
 from __future__ import annotations
 
+import shutil
+
 import pytest
 from benchmarks.first_hour.voter import _token
 
@@ -104,6 +106,10 @@ def close_file(vote: Vote) -> None:
         return any(str(FIRST).encode() in path.read_bytes() for path in files)
 
     assert names_a_voter()
+    desk.fetch_archive()
+    (archive,) = vote.folder.rglob(".archive.tmp")
+    # The standby has one too if it was active when an archive was made.
+    shutil.copytree(archive, site.folder("b") / archive.relative_to(site.folder("a")))
     assert "was erased from this site" in desk.close_file().text
     assert "write-ahead log" in desk.text
     assert not names_a_voter()

@@ -22,8 +22,9 @@ from voting_site.desk.election_folders import DeskElection, read_json, write_jso
 from voting_site.desk_names import slug
 from voting_site.form_validation import FormError
 
+_SHARED_FOLDER: Final = "archive"
 # The name keeps this second copy of the whole record out of backups, and off the standby.
-_FOLDER: Final = ".archive.tmp"
+_FOLDER: Final = f"{_SHARED_FOLDER}/.archive.tmp"
 _NOTE: Final = "archive.json"
 _FAILED: Final = "archive-failed"
 _BLOCK_BYTES: Final = 1 << 16
@@ -107,7 +108,8 @@ def make_archive(desk_election: DeskElection, codes: Mapping[str, str], *, actor
     """Make the archive as `evote archive` does, in place of any earlier one; `codes` are by their keepers' names."""
     folder, failed = desk_election.desk_path(_FOLDER), desk_election.desk_path(_FAILED)
     with archive_lock(desk_election):
-        remove_tree(folder)
+        remove_archive(desk_election)
+        make_folder(folder.parent, mode=0o700)
         make_folder(folder, mode=0o700)
         phase, out = phase_of(desk_election.folder), folder / archive_name(desk_election)
         try:
@@ -120,6 +122,11 @@ def make_archive(desk_election: DeskElection, codes: Mapping[str, str], *, actor
         write_json(desk_election.desk_path(_NOTE), asdict(made))
         remove_file(failed)
     return made
+
+
+def remove_archive(desk_election: DeskElection) -> None:
+    """Remove the archive from every server. A standby may have made one, and learns only of the outer folder."""
+    remove_tree(desk_election.desk_path(_SHARED_FOLDER))
 
 
 def read_blocks(desk_election: DeskElection, made: MadeArchive, file: BinaryIO) -> Iterator[bytes]:

@@ -13,6 +13,7 @@ from evote.frontend.files import remove_file
 from evote.office.remote.file_closure import FileClosure
 from voting_site.backup.replaced_site import verify_site_may_erase
 from voting_site.backup_state import record_erasure
+from voting_site.desk.archive import remove_archive
 from voting_site.desk.election_folders import CLOSING_FILE, DeskElection, desk_file, read_json, write_json
 from voting_site.desk.hosted import trustee_mail
 from voting_site.desk.hosted.election import ACCOUNTS_FILE
@@ -50,9 +51,10 @@ def abandon(desk_election: DeskElection) -> None:
 
 
 def _purge_site(status: ElectionStatus, by: str) -> None:
-    """Delete what the site holds about the voters outside the election's folder."""
+    """Delete what the site holds about the voters, and the purge of the election's folder would not reach."""
     desk_election = status.desk_election
     write_json(desk_election.desk_path(CLOSING_FILE), by)
+    remove_archive(desk_election)
     discard_rehearsal(desk_election)
     remove_server_rehearsal(desk_election)
     sealed = desk_election.office.election.id.hex()[:12]
