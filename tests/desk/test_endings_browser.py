@@ -21,7 +21,7 @@ from support.browser_trustee import BrowserTrustee, ChromiumTab
 from support.hosted import CODE
 from support.hosted_browser import CLOSES, OPENS, BrowserSite, browser_site
 from support.hosted_desk import HOUR, Bureau, mails_to
-from support.hosted_preparation import TRUSTEES, VOTERS, download_minutes, wait_for_stage
+from support.hosted_preparation import TRUSTEES, VOTERS, download_archive, download_minutes, wait_for_stage
 from support.waiting import DEADLINE, wait_until
 
 # ruff: noqa: F811
@@ -63,7 +63,7 @@ def voter(browser: Browser) -> Iterator[Page]:
 
 def return_at(site: BrowserSite, moment: int, stage: str) -> str:
     """Let time pass and sign in again; return the vote's address."""
-    site.clock.move_to(moment)
+    site.pass_time(moment)
     site.sign_in()
     wait_for_stage(site.organiser.page, stage)
     assert Office(site.election).election.manifest.mode == "REAL"
@@ -108,7 +108,7 @@ def test_silent_trustees_and_lost_codes_end_in_abandonment_or_a_result(
     site.prepare(real=True).general_meeting(with_trustees=True)
 
     # Claire never answers, and the opening time passes.
-    site.clock.move_to(OPENS + 60)
+    site.pass_time(OPENS + 60)
     site.sign_in()
     examine(page, axe, "late")
     organiser.press(page.locator("a[href*='/replace/']").last)
@@ -171,6 +171,7 @@ def test_silent_trustees_and_lost_codes_end_in_abandonment_or_a_result(
 
     return_at(site, CLOSES + 20 * 24 * HOUR, "ended")
     organiser.press(page.locator("#close-file a"))
+    download_archive(page)
     page.check("#confirm")
     organiser.press(page.locator("[value=close]"))
     expect(page.locator("main")).to_contain_text("Zoé Martin")

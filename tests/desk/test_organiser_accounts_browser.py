@@ -14,7 +14,7 @@ from desk.test_close_file import holding
 from desk.test_from_empty_folder import BROWSER, DAY
 from evote import RecordFolder, audit_record
 from support.accessibility import axe, axe_faults  # noqa: F401 - a fixture
-from support.hosted_preparation import VOTERS, Preparation, wait_for_stage
+from support.hosted_preparation import VOTERS, Preparation, download_archive, wait_for_stage
 from support.new_server import EMAIL, LEGAL_FACTS, new_server
 from support.waiting import DEADLINE
 
@@ -95,6 +95,7 @@ def test_organiser_without_password_or_authenticator_ends_a_real_vote(
         server.move_clock_to(int(time.time()))
         server.sign_in_again(page, overview, NEW_PASSWORD)
         press(page, "#close-file a")
+        download_archive(page)
         look("close")
         assert holding(tmp_path / "server", list(VOTERS.values()))
         page.locator("#confirm").check()

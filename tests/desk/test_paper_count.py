@@ -18,6 +18,7 @@ from desk.test_hosted_election import MEMBERS, SUBMIT, TWO_LISTS, deal_key, next
 from evote.errors import CouldNotCheck
 from evote.manifest import Option
 from evote.office.documents.paper_form import read_count
+from evote.storage.election.time_note import skip_to
 from support.desk_client import Desk, Laptop
 from support.desk_data import text_of_pdf
 from support.hosted_desk import (
@@ -236,6 +237,7 @@ def test_real_postal_figures_wait_as_a_draft_until_voting_ends(
     site.tick()
     site.move_to(OPENS)
     figures = {key.replace("station", "post"): value for key, value in FIGURES.items()}
+    skip_to(desk.office.folder, CLOSES + HOUR)  # a scheduler would have run meanwhile
     assert site.return_at(CLOSES + HOUR).follow(ENTER).save(figures).press(COUNT).alert
     assert desk.office.paper_status().latest is None
     assert fault(site.return_at(ENDS).follow(ENTER).fill(closed_hour="19:00").press(COUNT), "closed_day")

@@ -24,7 +24,7 @@ KEY_SECONDS = 400
 def return_at(site: BrowserSite, moment: float, stage: str) -> None:
     page = site.organiser.page
     overview = f"{site.address}/office/desk/elections/{site.election.name}/"
-    site.clock.move_to(moment)
+    site.pass_time(moment)
     site.sign_in()
     page.goto(overview)
     wait_for_stage(page, stage, KEY_SECONDS)

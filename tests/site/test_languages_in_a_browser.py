@@ -126,7 +126,7 @@ def test_link_and_ending_in_german(
             bureau.sign_all(*(person.id for person in bureau.exchange.status().participants))
         invitation = wait_until(lambda: mails_to(VOTERS["1001"]))[0]
         link = site.address + re.search(r"Ihr persönlicher Link: https://[^/]+(\S+)", invitation)[1]
-        site.clock.move_to(OPENS + HOUR)
+        site.pass_time(OPENS + HOUR)
         site.sign_in()
         wait_for_stage(desk, "voting")
         faults = []
@@ -138,7 +138,7 @@ def test_link_and_ending_in_german(
             faults += faults_of(voter.page, axe, "questions")
             desk.click("#more-summary")
         else:
-            site.clock.move_to(CLOSES + HOUR)
+            site.pass_time(CLOSES + HOUR)
             site.sign_in()
             wait_for_stage(desk, "closing")
         desk.click(f"#change-{ending} summary")

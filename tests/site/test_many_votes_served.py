@@ -120,6 +120,7 @@ def test_two_votes_go_online_in_both_workers_while_a_third_is_voted_in(
     anna.choose("blank")
     reference = anna.confirm()
     assert scan(anna) == f"{club.url}/r#{reference}"
+    anna.copy_reference()  # until its receipt is saved, a ballot outlives the sign-out
     checker = anna.page.context.new_page()
     checker.goto(f"{site.url}/r#{reference}")  # the address that the web API gives
     checker.locator("a[href*='/e/club/r#']").click()

@@ -15,6 +15,8 @@ if TYPE_CHECKING:
     from support.desk import Organiser
     from support.desk_client import Desk
 
+WRONG_CODE_MESSAGE = "The code is wrong, or the file was altered. Check Caps Lock and the keyboard layout."
+
 
 @dataclass
 class Room:
@@ -48,7 +50,7 @@ class Room:
         self.heard.append(whole)
         assert len(self.heard) < 2000, whole
         failure = page.find(role="alert")
-        assert not failure or "The code is wrong" in failure.text, whole
+        assert not failure or self.says(WRONG_CODE_MESSAGE) in text_of(failure), whole
         self.at.look(f"{'count' if self.counting else 'ceremony'}-{kind}")
         who = next((name for name in HOLDERS if name in text_of(page.h1)), "")
         getattr(self, f"_{kind}")(who, text_of(form), form)

@@ -22,6 +22,7 @@ from support.desk import Organiser
 from support.desk_client import Desk, server
 from support.hosted_desk import DAY, HOUR, START, Bureau
 from support.hosted_preparation import VOTERS, Preparation, download_minutes, wait_for_stage
+from support.passing_time import skip_votes_to
 from support.site_browser import LARGE
 from support.waiting import DEADLINE
 from support.web_api import serve
@@ -51,6 +52,11 @@ class BrowserSite:
         page.locator("[name=username]").fill("organiser")
         page.locator("[name=password]").fill("chosen at the first sign-in")
         self.organiser.press(page.locator("main button"))
+
+    def pass_time(self, moment: float) -> None:
+        """Move the clock as if the scheduler had run meanwhile."""
+        skip_votes_to(self.folder, moment)
+        self.clock.move_to(moment)
 
     def prepare(self, *, real: bool = False) -> Preparation:
         self.organiser.page.goto(f"{self.address}/office/desk/new/")

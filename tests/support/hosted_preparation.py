@@ -173,3 +173,16 @@ def download_minutes(page: Page, seconds: float = DEADLINE) -> bytes:
     with page.expect_download() as download:
         link.click()
     return download.value.path().read_bytes()
+
+
+def download_archive(page: Page) -> None:
+    """From the page "Close the file", make and download the archive, and come back."""
+    here = page.url
+    page.locator("#archive a").click()
+    page.fill("#keeper-1", "Anne Marchal")
+    page.fill("#keeper-2", "Paul Texier")
+    page.locator("main form button").click()
+    with page.expect_download() as download:
+        page.locator("a[href$='.tar']").click()
+    download.value.path()  # waits for its end
+    page.goto(here)

@@ -22,6 +22,7 @@ from playwright.sync_api import Page
 
 from support.caddy import caddy
 from support.message_providers import Provider, providers
+from support.passing_time import skip_votes_to
 from support.ports import reserved_port
 from support.site_commands import environment
 from support.waiting import DEADLINE, wait_until
@@ -70,7 +71,8 @@ class NewServer:
         return int(time.time()) + self._ahead
 
     def move_clock_to(self, moment: int) -> None:
-        """Set the server's clock, which then runs on. `now` is at least `moment` afterwards."""
+        """Set the server's clock, which then runs on. `now` is at least `moment` afterwards, and no vote has a gap."""
+        skip_votes_to(self.folder, moment)
         self._ahead = moment - int(time.time())
         (self.root / "clock.new").write_text(str(self._ahead))
         (self.root / "clock.new").replace(self.root / "clock")
