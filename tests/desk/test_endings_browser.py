@@ -170,7 +170,7 @@ def test_silent_trustees_and_lost_codes_end_in_abandonment_or_a_result(
     expect(voter.locator("main")).to_contain_text("Ada Roy")
 
     return_at(site, CLOSES + 20 * 24 * HOUR, "ended")
-    organiser.press(page.locator("#close-file a"))
+    organiser.press(page.locator("#close-file a[href$='/close/']"))
     download_archive(page)
     page.check("#confirm")
     organiser.press(page.locator("[value=close]"))

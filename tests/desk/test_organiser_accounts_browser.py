@@ -87,14 +87,14 @@ def test_organiser_without_password_or_authenticator_ends_a_real_vote(
         page.locator("#cancel-reason").fill(REASON)
         page.locator("#change-cancel button").click()
         wait_for_stage(page, "cancelled")
-        press(page, "#close-file a")
+        press(page, "#close-file a[href$='/close/']")
         expect(page.locator("[value=close]")).to_have_count(0)  # appeals are still possible
         page.goto(link)
         look("expired")
 
         server.move_clock_to(int(time.time()))
         server.sign_in_again(page, overview, NEW_PASSWORD)
-        press(page, "#close-file a")
+        press(page, "#close-file a[href$='/close/']")
         download_archive(page)
         look("close")
         assert holding(tmp_path / "server", list(VOTERS.values()))
