@@ -226,15 +226,17 @@ def test_draft_minutes_with_wrong_figures_are_marked_not_verified(waiting, tmp_p
     assert "MIN-1" in html
 
 
-@pytest.mark.parametrize("name", ["checkpoint", "close.json", "events/1.json", "sums/one-*"])
+@pytest.mark.parametrize("name", ["checkpoint", "open.json", "close.json", "events/1.json", "sums/one-*"])
 def test_draft_minutes_blame_only_the_file_that_a_copy_left_empty(waiting, tmp_path, name) -> None:
     record = shutil.copytree(waiting / "record", tmp_path / "record")
     (file,) = record.glob(name)
     file.write_bytes(b"")
-    first, *others = verify_so_far(record, no_progress, VerifyOptions()).failures
+    report = verify_so_far(record, no_progress, VerifyOptions())
+    first, *others = report.failures
     assert first.subject == str(file.relative_to(record))
     assert "get a complete copy" in first.detail
     assert {finding.subject for finding in others} <= {"event", "sum"}  # the entry that names it
+    assert len({step.number for step in report.steps}) == len(report.steps)
 
 
 def test_draft_minutes_give_each_finding_once(waiting, tmp_path) -> None:

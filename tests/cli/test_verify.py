@@ -189,6 +189,10 @@ def test_tally_without_log_signing_key_writes_results_outside_unchanged_record(a
     opened, ended = (succeed("results", one, "--csv") for one in (folder, stages["ended"]))
     assert opened == ended.replace(",TEST,yes,yes,", ",TEST,yes,no,")  # verified, and not ended
 
+    (folder / "record" / "checkpoint").write_text("damaged")
+    assert run("minutes", folder, "--html", "--out", folder / "later", "--lang", "en").exit_code == 1
+    assert "the count is next to the record" in (folder / "later" / "minutes-en.html").read_text()
+
 
 def test_status_suggests_tally_finish_when_results_are_half_written(at) -> None:
     folder = at("quorum")

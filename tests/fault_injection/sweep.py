@@ -56,7 +56,7 @@ _INSTALLED_FILE = re.compile(r"/(src/evote|clients/js/src)/\S+")
 _RANDOM = re.compile(r"[\w+/=-]{24,}|\b\w{4}-\w{4}-\w{4}\b|\b[0-9a-f]{4,}\b|\d+\.\d+")
 # Work that goes on without a cache, a reminder or the state folder says so.
 _HARMLESS_NOTES = re.compile(
-    r'(Note: |")(It could not be checked against|Keys, drill and the first|Could not note where the share files)'
+    r'(Note: |")(It could not be checked against|Keys, drill and the first|Could not note where the share files are, so they)'
     r'[^\n"]*(\n|", )|(Note: )?Your state folder cannot be written.*\n'
 )
 _SHARES_UNCHECKED = re.compile(r"Note: Could not check whether the share files[^\n]*\n")

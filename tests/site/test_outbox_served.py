@@ -141,9 +141,7 @@ def test_thousand_invitations_arrive_once_across_a_kill_with_codes_first(tmp_pat
     )
     assert (len(states), set(arrived.values())) == (1155, {1})
     expected = dict.fromkeys(states, "sent") | dict.fromkeys(wrong, "bounced")
-    if (
-        name == "brevo"
-    ):  # its answer has the same code for any wrong parameter, so it does not blame the number
+    if name == "brevo":  # it refuses any wrong parameter alike, and so blames no number
         expected |= dict.fromkeys(map(phone, range(20, 105, 21)), "failed")
     assert {to: states[to] for to in states.keys() - unknown if states[to] != expected[to]} == {}
     assert arrived.keys() - unknown == states.keys() - wrong - unknown

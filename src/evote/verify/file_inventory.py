@@ -215,11 +215,10 @@ def report_empty_files(folder: RecordFolder, report: Report) -> None:
     Those steps would blame the bureau.
     """
     message = Phrase("The file is empty, as can happen on a stick or in a cloud folder; get a complete copy.")
-    for step in report.steps:
+    for place, step in enumerate(report.steps, 1):
         for index, finding in enumerate(step.failures):
             if holds(folder.path / finding.subject, b"") and finding.check not in _UNEXPECTED_FILE_CHECKS:
                 step.failures[index] = replace(finding, detail=str(message), phrase=message)
         if any(finding.phrase is message for finding in step.failures):
-            later_steps = report.steps[step.number :]
-            report.steps[step.number :] = [later for later in later_steps if not later.failures]
+            report.steps[place:] = [later for later in report.steps[place:] if not later.failures]
             return

@@ -205,7 +205,8 @@ class Report:
     @contextmanager
     def step(self, title: LiteralString, checks: str) -> Iterator[Step]:
         """Add a step to the verification report, and time the block that performs it."""
-        step = Step(len(self.steps) + 1, title, checks)
+        last = self.steps[-1].number if self.steps else 0  # `report_empty_files` may have dropped some
+        step = Step(last + 1, title, checks)
         self.steps.append(step)
         start = monotonic()
         try:

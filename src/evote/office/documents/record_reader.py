@@ -322,15 +322,19 @@ def verify_so_far(path: Location, progress: Progress, means: VerifyOptions) -> R
     if RecordFolder(path).has(paths.END):
         return audit_record(path, progress=progress, means=means)
     report, state = run_audit(path, "closed", means, progress)
-    if state is None or not state.is_log_intact:  # honest files would disagree with a damaged log
+    if state is None:
         return report
     state.folder = _folder_with_count(state.folder, state.election)
-    if state.folder.path == path:
-        audit_count_entries(report, state.folder, state.entries)
-    else:
+    is_in_record = state.folder.path == path
+    if not is_in_record:
         report.note(
             "The log could not be ended; the count is next to the record, in {folder}.", folder=paths.OPENED
         )
+    if not state.is_log_intact:  # honest files would disagree with a damaged log
+        return report
+    if is_in_record:
+        audit_count_entries(report, state.folder, state.entries)
+    else:
         audit_unlogged_paper(report, state)
     audit_count(report, state)
     add_paper_verdict(report, state, counted=True)
