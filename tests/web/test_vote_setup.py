@@ -18,6 +18,7 @@ from evote.errors import TooEarly
 from evote.manifest import Contest
 from evote.office.remote.stored_state import is_opening_held
 from evote.storage import read_files
+from evote.verify.parallel.cache import state_folder
 from evote.web import Vote
 from support.dying import Died, Dying, SimulatedDying
 from support.embedded import MEMBERS, URL, Host, hosting
@@ -267,7 +268,9 @@ class CrashImages(Dying):
     ("holder", "stage"),
     [("server", "key"), ("server", "scheduled"), ("trustees", "seal"), ("trustees", "scheduled")],
 )
-def test_killed_change_can_be_repeated(host: Host, holder: str, stage: str, sample: slice) -> None:
+def test_killed_change_can_be_repeated(
+    host: Host, holder: str, stage: str, sample: slice, monkeypatch: pytest.MonkeyPatch
+) -> None:
     create(host, holder)
     host.trustees("agm").run_until(stage)
     key = {name: data for name, data in files(host).items() if name.endswith("ceremony/keys.json")}
@@ -280,7 +283,11 @@ def test_killed_change_can_be_repeated(host: Host, holder: str, stage: str, samp
         (images := CrashImages(host)).watch(patch.setattr)
         host.votes["agm"].change(**change)
     unfinished = 0
+    memories = state_folder()
+    memories.mkdir(exist_ok=True)
     for folder in images.copies[sample]:
+        # Each copy goes its own way, and trustees who had seen another's log would rightly refuse this one.
+        monkeypatch.setenv("EVOTE_STATE_HOME", str(copy_folder(memories, folder / "memories")))
         with hosting(folder) as copy:
             vote = copy.votes["agm"]
             if is_opening_held(vote.office.folder):
