@@ -14,6 +14,7 @@ import pytest
 
 from evote import RecordFolder
 from evote.office import Exchange
+from evote.office.remote.gaps import note_pass
 from evote.standby import SharedFolder
 from evote.storage.election.ballot_lookup import check_reference_in
 from evote.web._hosting import vote_scheduler
@@ -72,6 +73,7 @@ def lost_machine_is_restored(host: Host) -> None:
 
 def long_step_causes_no_gap(host: Host) -> None:
     with mock.patch("evote._core.protocol.gaps._MODES", ("REAL", "TEST")):
+        note_pass(host.folder(), lambda: host.now)  # a real vote has a note from its submission on
         host.wait(MINUTE)
         with mock.patch.dict(host.scheduler.jobs):
             del host.scheduler.jobs["advance"]  # as if it were still running
