@@ -432,6 +432,28 @@ def test_purge_when_due_deletes_ballots_and_keeps_minutes(made, tmp_path, kind: 
     assert read_purge(folder) == done
 
 
+@pytest.mark.parametrize("kind", ["office", "folder"])
+def test_commands_say_that_an_election_was_purged(made, tmp_path, kind: str) -> None:
+    folder, out = copy(made[kind], tmp_path / "copy"), tmp_path / "out"
+    delete_due(folder, by="bea", now=read_purge(folder).due)
+    left = tree(folder)
+    of_kind = {
+        "office": [("status", folder), ("ceremony", "deal", folder, "--out", out)],
+        "folder": [("archive", "verify", folder)],
+    }
+    for command in (("minutes", folder, "--out", out), ("results", folder, "--csv"), *of_kind[kind]):
+        said = run(*command)
+        assert (said.exit_code, "ballots were destroyed on" in said.stderr) == (1, True), said.output
+    assert (tree(folder), out.exists()) == (left, False)
+
+
+def test_copied_purge_file_does_not_hide_a_whole_record(made, tmp_path) -> None:
+    purged, whole = (copy(made["office"], tmp_path / name) for name in ("purged", "whole"))
+    delete_due(purged, by="bea", now=read_purge(purged).due)
+    shutil.copy(purged / "purge.json", whole)
+    succeed("results", whole, "--csv")
+
+
 def test_purge_deletes_only_when_due_not_on_hold_and_confirmed(made, tmp_path, terminal) -> None:
     folder = copy(made["office"], tmp_path / "office")
     due, ballots = read_purge(folder).due, folder / "record" / "ballots"

@@ -133,8 +133,7 @@ def test_minutes_of_invalid_record_are_marked_not_verified(record, tmp_path) -> 
     result = run("--lang", "en", "minutes", record, "--out", tmp_path / "out", "--html")
     assert result.exit_code == 1
     assert "NOT fully verified" in result.stderr
-    advised = run(*result.stderr.partition("run: evote ")[2].split(), "--workers", 1)
-    assert (advised.exit_code, "MIN-1" in advised.output) == (1, True)
+    assert "FAILED MIN-1" in result.stderr
     html = (tmp_path / "out" / "minutes-en.html").read_text()
     assert "NOT VERIFIED" in html.split("</title>")[0]
     assert "MIN-1" in html
@@ -337,3 +336,17 @@ def test_results_of_invalid_record_are_unverified_and_exit_with_1(record) -> Non
     result = run("results", record)
     assert result.exit_code == 1
     assert json.loads(result.stdout)["verified"] is False
+
+
+def test_verifying_up_to_the_closing_says_that_the_count_was_not_checked(record, stages) -> None:
+    note = "files of the count, which were not checked"
+    (record / paths.minutes_path("one")).write_bytes(b"")
+    assert note in succeed("verify", record, "--until", "closed", "--workers", 1)
+    assert note not in succeed("verify", stages["closed"] / "record", "--until", "closed", "--workers", 1)
+
+
+def test_lost_tile_is_reported_once(record) -> None:
+    max((record / "tile" / "0" / "000.p").iterdir(), key=lambda tile: int(tile.name)).unlink()
+    found = verify_so_far(record, no_progress, VerifyOptions()).failures
+    assert found
+    assert len(found) == len(set(found))

@@ -47,7 +47,7 @@ from evote.storage.files import make_folder
     help="Sign this act only: seal, open, amend-1, close, paper-1, minutes.",
 )
 @click.option(
-    "--out", type=options.FOLDER_PATH, help="Write the signature to this folder if DIR is read-only."
+    "--out", type=options.OUT_FOLDER, help="Write the signature to this folder if DIR is read-only."
 )
 @signing_options
 @credential_options

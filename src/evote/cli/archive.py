@@ -32,6 +32,7 @@ from evote.office.archive.purge import (
     unknown_files,
     verify_due,
 )
+from evote.office.archive.purged_election import verify_not_purged
 from evote.office.archive.reader import audit_bundle, open_bundle, open_sealed_roll
 from evote.office.archive.writer import verify_name_is_free
 from evote.office.organiser_api import Office
@@ -62,7 +63,7 @@ def archive() -> None:
 
 @archive.command(hidden=True)
 @options.folder_argument
-@click.option("--out", required=True, type=options.FILE_OR_FOLDER_PATH, help="Folder or .tar file to create.")
+@click.option("--out", required=True, type=options.OUT_FILE_OR_FOLDER, help="Folder or .tar file to create.")
 @click.option("--codes", type=options.FILE_PATH,
               help="At least two people, each able to open the roll: lines of name, TAB, archive code.")  # fmt: skip
 @click.option(
@@ -132,6 +133,7 @@ def verify(bundle: Path) -> None:
     Example: evote archive verify /media/archive/cspm-2024.tar
     """
     options.verify_exist(bundle)
+    verify_not_purged(bundle)
     with open_bundle(bundle) as opened:
         found, wrong = audit_bundle(opened)
     for error in wrong:
@@ -153,7 +155,7 @@ def verify(bundle: Path) -> None:
 
 @archive.command(name="open-roll")
 @bundle_argument
-@click.option("--out", required=True, type=options.FILE_PATH, help="File to create.")
+@click.option("--out", required=True, type=options.OUT_FILE, help="File to create.")
 @click.option(
     "--code-file",
     type=options.FILE_PATH,
@@ -286,7 +288,7 @@ def _say_purge_status(folder: Path, found: Purge) -> None:
         how = (
             Phrase("by {who}, then --done {item}", who=left.who, item=left.id)
             if left.who
-            else Phrase("deleted here")
+            else Phrase("by this command with --delete")
         )
         say("  still to be destroyed: {item} ({how})", item=left.what, how=how)
     if others := unknown_files(folder, found):

@@ -52,7 +52,7 @@ def attendance() -> None:
 @options.folder_argument
 @click.option("--voter", required=True, help="Voter id as on the roll.")
 @click.option("--contest", required=True, help="Contest id.")
-@click.option("--out", type=options.FILE_PATH, help="File to write; by default it is printed.")
+@click.option("--out", type=options.OUT_FILE, help="File to write; by default it is printed.")
 def prove(directory: Path, voter: str, contest: str, out: Path | None) -> None:
     """Create a proof of whether the closing records a voter as having voted.
 
@@ -146,7 +146,7 @@ def _print_attendance(
 
 @attendance.command(short_help="Write the committee's attendance list; secret.")
 @place_argument
-@click.option("--out", required=True, type=options.FILE_PATH, help="File to write.")
+@click.option("--out", required=True, type=options.OUT_FILE, help="File to write.")
 @click.option("--reason", required=True, help="Why the list is exported; published in the log of operations.")
 @options.actor_option
 def export(directory: Place, out: Path, reason: str, actor: str) -> None:
@@ -183,7 +183,7 @@ def export(directory: Place, out: Path, reason: str, actor: str) -> None:
 
 @attendance.command(name="print", short_help="Write the attendance list to print and sign.")
 @options.folder_argument
-@click.option("--out", required=True, type=options.FILE_PATH, help="File to write, ending in .pdf or .html.")
+@click.option("--out", required=True, type=options.OUT_FILE, help="File to write, ending in .pdf or .html.")
 @click.option("--reason", required=True, help="Why the list is exported; published in the log of operations.")
 @options.actor_option
 def print_(directory: Path, out: Path, reason: str, actor: str) -> None:

@@ -76,7 +76,7 @@ def session(directory: Path, actor: str) -> None:
 
 @ceremony.command()
 @options.folder_argument
-@click.option("--out", "shares", required=True, type=options.FOLDER_PATH,
+@click.option("--out", "shares", required=True, type=options.OUT_FOLDER,
               help="Folder for the share files, on a medium that the trustees take away.")  # fmt: skip
 @click.option("--codes", type=options.FILE_PATH,
               help="Activation codes for scripted runs: lines of trustee, TAB, code.")  # fmt: skip
@@ -190,7 +190,7 @@ def relay(directory: Path, absent: tuple[Path, ...], observer: tuple[str, ...], 
 @click.option("--relay", "address", metavar="ADDRESS",
               help="The address that the relay shows; or your link to a server, or - to be asked for it.")  # fmt: skip
 @medium_option
-@click.option("--out", "home", type=options.FOLDER_PATH, help="The folder for your share file.")
+@click.option("--out", "home", type=options.OUT_FOLDER, help="The folder for your share file.")
 @options.code_file_option
 @click.option("--yes", is_flag=True, help="Ask nothing; compare the attempt's fingerprint afterwards.")
 @click.option("--again", is_flag=True, help="As the chair, with a link: replace the attempt by a new one.")
@@ -258,9 +258,7 @@ def _new_code_for(draft: Draft, trustee: str, code_file: Path | None) -> str:
 @ceremony.command()
 @options.folder_argument
 @click.option("--as", "who", required=True, metavar="TRUSTEE", help="Your id.")
-@click.option(
-    "--out", "home", required=True, type=options.FOLDER_PATH, help="The folder for your share file."
-)
+@click.option("--out", "home", required=True, type=options.OUT_FOLDER, help="The folder for your share file.")
 @options.code_file_option
 def expect(directory: Path, who: str, home: Path, code_file: Path | None) -> None:
     """Prepare to get a share from a key generation that you will miss.

@@ -15,13 +15,14 @@ from evote.cli.terminal.console import progress_bar, say
 from evote.cli.terminal.i18n import Misuse, language_chosen, translated
 from evote.cli.terminal.options import (
     FILE_OR_FOLDER_PATH,
-    FILE_PATH,
-    FOLDER_PATH,
+    OUT_FILE,
+    OUT_FOLDER,
     combined,
     folder_argument,
     verify_exist,
     workers_option,
 )
+from evote.cli.terminal.report_format import describe_finding
 from evote.errors import NoRecord
 from evote.languages import DEFAULT_ZONE, Language, zone_by_name
 from evote.office.documents.building_blocks import Printout
@@ -43,7 +44,7 @@ from evote.office.documents.results_spreadsheet import results_table
 from evote.office.documents.template_context import LayoutData, compose
 from evote.office.documents.works_council_form_figures import cerfa_csv
 from evote.storage.election.record_folder import RecordFolder
-from evote.storage.files import is_file, paths_in, write_durably
+from evote.storage.files import paths_in, write_durably
 from evote.verify.log_audit import Progress
 
 record_argument = click.argument("folder", metavar="RECORD|DIR", type=FILE_OR_FOLDER_PATH)
@@ -51,7 +52,7 @@ _out_option = click.option(
     "--out",
     required=True,
     metavar="FOLDER",
-    type=FOLDER_PATH,
+    type=OUT_FOLDER,
     help="Where the documents go.",
 )
 _contest_option = click.option(
@@ -80,13 +81,13 @@ def _verify_and_read(
         raise Misuse(error) from error
 
 
-def _exit_if_unverified(reading: RecordContents, folder: Path) -> None:
+def _exit_if_unverified(reading: RecordContents) -> None:
+    """Print the findings here: `evote verify` would not examine a count whose log has not ended."""
     if not reading.report.verified:
-        record = folder if is_file(folder) else find_record(folder)
-        click.echo(
-            translated("The record is NOT fully verified; run: evote verify {record}", record=str(record)),
-            err=True,
-        )
+        for step in reading.report.steps:
+            for finding in step.shortened:
+                click.echo(translated(describe_finding(finding)), err=True)
+        click.echo(translated("The record is NOT fully verified."), err=True)
         raise SystemExit(1)
 
 
@@ -128,7 +129,7 @@ def minutes(
         documents = {as_unverified(Path(name)).name: document for name, document in documents.items()}
         say("The earlier minutes in {folder} are kept.", folder=str(out))
     _write_documents(documents, forms, out)
-    _exit_if_unverified(reading, folder)
+    _exit_if_unverified(reading)
 
 
 def _compose_by_language(
@@ -198,7 +199,7 @@ def council_sheets(
     name = "cerfa-2" if is_second_round(reading.election.manifest) else "cerfa-1"
     name += "" if reading.report.verified else ".unverified"
     _write_documents({name: compose(sheets_printout(directory, reading), wording)}, forms, out)
-    _exit_if_unverified(reading, directory)
+    _exit_if_unverified(reading)
 
 
 @click.command()
@@ -210,7 +211,7 @@ def council_sheets(
     "--cerfa", "form", flag_value="cerfa", help="The figures for the French form for works councils."
 )
 @click.option("--excel", is_flag=True, help="CSV with a byte order mark and semicolons.")
-@click.option("--out", type=FILE_PATH, help="Write to a file.")
+@click.option("--out", type=OUT_FILE, help="Write to a file.")
 @workers_option
 def results(folder: Path, form: str, out: Path | None, workers: int | None, *, excel: bool) -> None:
     """Verify a record and print its results, for other programs or for a spreadsheet.
@@ -236,4 +237,4 @@ def results(folder: Path, form: str, out: Path | None, workers: int | None, *, e
             out = out.with_name(as_unverified(out).name)
         write_durably(out, data)
         say("Wrote {path}", path=str(out))
-    _exit_if_unverified(reading, folder)
+    _exit_if_unverified(reading)

@@ -17,7 +17,7 @@ from evote.cli.terminal.i18n import Misuse, Refusal, language_in_use
 from evote.cli.terminal.options import (
     FILE_OR_FOLDER_PATH,
     FILE_PATH,
-    FOLDER_PATH,
+    OUT_FOLDER,
     OrderedGroup,
     actor_option,
     combined,
@@ -45,7 +45,7 @@ from evote.storage.files import exists, read_bounded
 
 _TEXT_OPTIONS: Final = ("title", "site", "phone", "email", "checker", "language", "test")
 _issuer_options = combined(
-    click.option("--out", required=True, type=FOLDER_PATH, help="The issuer's folder."),
+    click.option("--out", required=True, type=OUT_FOLDER, help="The issuer's folder."),
     click.option("--origin", help="The election's origin; by default the one last used."),
     click.option("--record", type=FILE_OR_FOLDER_PATH, help="The sealed election's record, instead of --origin."),
     click.option("--passphrase-file", type=FILE_PATH, callback=disable_echo,

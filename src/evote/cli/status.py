@@ -22,6 +22,7 @@ from evote.cli.terminal.console import format_time, say, say_json, verify_not_a_
 from evote.cli.terminal.options import json_option
 from evote.cli.terminal.prompts import say_mode, show_command, tell
 from evote.errors import REFUSALS, ParameterError
+from evote.office.archive.purged_election import verify_not_purged
 from evote.office.box import locks
 from evote.office.box.election_phase import Phase
 from evote.office.box.service import BallotBox
@@ -191,6 +192,7 @@ def status(directory: Place, *, as_json: bool) -> None:
 
 def _show_folder(directory: Path, *, as_json: bool) -> None:
     verify_not_a_record(directory)
+    verify_not_purged(directory)
     if not is_file(directory / DRAFT_FILE):
         raise ParameterError(
             "{directory} is not an election folder; create one with: evote new {directory}",

@@ -141,7 +141,7 @@ def start(directory: Path, workers: int | None, actor: str) -> None:
 
 @tally.command(name="list")
 @options.folder_argument
-@click.option("--out", type=options.FOLDER_PATH, default=".", help="Write the list into this folder.")
+@click.option("--out", type=options.OUT_FOLDER, default=".", help="Write the list into this folder.")
 @options.workers_option
 def list_(directory: Path, out: Path, workers: int | None) -> None:
     """With a checking period: verify the record, and write the list of tracking codes for electors.

@@ -12,7 +12,7 @@ from evote._core.crypto.signed_notes import NoteKey
 from evote._core.record.sealed_election_data import PublicElection
 from evote.cli.terminal.console import say, say_digest
 from evote.cli.terminal.i18n import Refusal
-from evote.cli.terminal.options import FILE_PATH, FOLDER_PATH, OrderedGroup
+from evote.cli.terminal.options import FOLDER_PATH, OUT_FILE, OrderedGroup
 from evote.errors import EncodingError, ParameterError, WrongFile, reason_of
 from evote.phrases import printable
 from evote.storage.election.record_folder import RecordFolder, log_key
@@ -126,7 +126,7 @@ def _listening_socket(listen: str) -> socket.socket:
 @witness_folder_argument
 @click.argument("record", type=FOLDER_PATH)
 @click.option("--out", default="cosignature.txt", show_default=True,
-              type=FILE_PATH, help="Where to write the cosignature.")  # fmt: skip
+              type=OUT_FILE, help="Where to write the cosignature.")  # fmt: skip
 def cosign(folder: Path, record: Path, out: Path) -> None:
     """Cosign the checkpoint of a local record, without a network.
 

@@ -9,6 +9,7 @@ Spec: BRD-16, STO-2
 
 from __future__ import annotations
 
+import errno
 import os
 import secrets
 import shutil
@@ -187,6 +188,6 @@ def _make_folders(folder: Path, mode: int) -> None:
     try:
         make_owned_folder(folder, mode)
     except FileExistsError:
-        if not _is_folder(folder):
-            raise
+        if not _is_folder(folder):  # "File exists" would not tell the user what is wrong
+            raise NotADirectoryError(errno.ENOTDIR, os.strerror(errno.ENOTDIR), str(folder)) from None
     sync_folder(folder.parent)

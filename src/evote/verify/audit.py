@@ -120,7 +120,7 @@ def audit_record(
     """
     expected = election_id(election)
     try:
-        report, _ = run_audit(path, until, means or VerifyOptions(), progress)
+        report, state = run_audit(path, until, means or VerifyOptions(), progress)
     except LaterFormat:
         # ANS-1: a later format gets no verdict, unless the digests show that seal or manifest was replaced.
         if expected:
@@ -130,6 +130,8 @@ def audit_record(
         raise
     if expected:
         _audit_election_id(report, expected)
+    if until != "end" and state is not None and has_count_files(state.folder):
+        report.note("The record holds files of the count, which were not checked.")
     if not report.verified:
         report.minutes = ""
     return report

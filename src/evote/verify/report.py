@@ -98,7 +98,9 @@ class Step:
         """Add an error to this verification step's failed checks; `subject` and `check` apply if it names none."""
         rule = error.check or check or "REC-2"
         about = printable(error.subject or subject)
-        self.failures.append(Finding(rule, about, printable(str(error)), error.phrase))
+        finding = Finding(rule, about, printable(str(error)), error.phrase)
+        if finding not in self.failures[-1:]:  # two checks in a row may read the same damaged file
+            self.failures.append(finding)
 
     @property
     def shortened(self) -> Iterator[Finding]:

@@ -22,8 +22,9 @@ from evote._core.manifest.regime import REGIMES
 from evote._core.record import paths
 from evote.cli.terminal.i18n import Misuse, translated
 from evote.cli.terminal.raw_keyboard_input import keyboard
-from evote.errors import NoRecord, StateError, TooEarly
+from evote.errors import NoRecord, ParameterError, StateError, TooEarly
 from evote.phrases import printable
+from evote.storage.election.outside_record import verify_outside_record
 from evote.storage.election.packed_record import open_if_packed
 from evote.storage.election.record_folder import ElectionFolder, RecordFolder
 from evote.storage.files import exists
@@ -41,9 +42,26 @@ class _Path(click.Path):
         return super().convert(value, param, ctx)
 
 
+class _OutputPath(_Path):
+    """A path to which a command writes what the user asks for."""
+
+    def convert(
+        self, value: str | PathLike[str], param: click.Parameter | None, ctx: click.Context | None
+    ) -> Any:
+        path = super().convert(value, param, ctx)
+        try:
+            verify_outside_record(path)
+        except ParameterError as error:
+            raise Misuse(error) from error
+        return path
+
+
 FILE_PATH = _Path(dir_okay=False, path_type=Path)
 FOLDER_PATH = _Path(file_okay=False, path_type=Path)
 FILE_OR_FOLDER_PATH = _Path(path_type=Path)
+OUT_FILE = _OutputPath(dir_okay=False, path_type=Path)
+OUT_FOLDER = _OutputPath(file_okay=False, path_type=Path)
+OUT_FILE_OR_FOLDER = _OutputPath(path_type=Path)
 Decorator = Callable[[Callable[..., None]], Callable[..., None]]
 
 
@@ -145,7 +163,7 @@ class DefaultCommandGroup(OrderedGroup):
 
 out_option = click.option(
     "--out",
-    type=FOLDER_PATH,
+    type=OUT_FOLDER,
     help="Post to FOLDER/inbox instead, for evote collect, if DIR is read-only.",
 )
 

@@ -65,9 +65,14 @@ def _result_of(step: Step) -> str:
 
 def print_finding(finding: Finding) -> None:
     """Print a failed check of a record's verification, with the id of the broken rule and the file concerned."""
+    tell(describe_finding(finding))
+
+
+def describe_finding(finding: Finding) -> Phrase:
+    """Return the line that `print_finding` prints."""
     where = "" if finding.subject in finding.detail else f"{finding.subject}: "
     detail = escape_controls(translated(finding.phrase))
-    tell("FAILED {rule}  {where}{detail}", rule=finding.check, where=where, detail=detail)
+    return Phrase("FAILED {rule}  {where}{detail}", rule=finding.check, where=where, detail=detail)
 
 
 def report_data(report: Report) -> dict[str, object]:

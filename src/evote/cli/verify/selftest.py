@@ -18,7 +18,7 @@ import click
 
 from evote.cli.terminal.console import say, say_json
 from evote.cli.terminal.i18n import Refusal
-from evote.cli.terminal.options import FILE_OR_FOLDER_PATH, json_option
+from evote.cli.terminal.options import OUT_FILE_OR_FOLDER, json_option
 from evote.cli.verify.selftest_evidence import EVIDENCE, EVIDENCE_SENTENCES, verify_evidence
 from evote.cli.verify.selftest_sentences import SENTENCES
 from evote.cli.verify.selftest_specimens import Specimen, read_index, unpack
@@ -122,7 +122,7 @@ def _work_folder(out: Path | None) -> Iterator[Path]:
 
 
 @click.command()
-@click.option("--out", type=FILE_OR_FOLDER_PATH, metavar="FOLDER",
+@click.option("--out", type=OUT_FILE_OR_FOLDER, metavar="FOLDER",
               help="Unpack the records into this new folder, and keep them.")  # fmt: skip
 @click.option("--verifier", metavar="COMMAND",
               help="Test this verifier instead. It is called like evote verify: options, then the record's "

@@ -24,6 +24,7 @@ from evote._core.record.signed_acts import MinutesAct, Seal
 from evote.errors import ParameterError, StateError
 from evote.office.archive.declared_shares import SHARE_ITEM
 from evote.office.archive.hold import verify_no_hold
+from evote.office.archive.purged_election import BALLOTS_ITEM
 from evote.office.archive.reader import PURGE_FILE, open_bundle, read_contents
 from evote.office.box.service_keys import KEY_FILES
 from evote.office.box.stores.database_locations import STORES_FILE
@@ -116,7 +117,7 @@ class PurgeItem:
 
 _LOCAL_ITEMS: Final = (
     PurgeItem(
-        "ballots", Phrase("ballots, log and proof of the count, in this folder"), ("record", paths.OPENED)
+        BALLOTS_ITEM, Phrase("ballots, log and proof of the count, in this folder"), ("record", paths.OPENED)
     ),
     PurgeItem("published", Phrase("the archive of the record that the voting site offers"), ("published",)),
     PurgeItem("roll", Phrase("roll and attendance, sealed"), ("sealed",)),

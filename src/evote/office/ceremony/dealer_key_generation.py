@@ -25,6 +25,7 @@ from evote.errors import ParameterError, StateError, VerificationError
 from evote.keys.activation_codes import random_code, verify_new_code
 from evote.keys.dealer import deal_keys
 from evote.keys.share_encryption import seal_key_share
+from evote.office.archive.purged_election import verify_not_purged
 from evote.phrases import Phrase
 from evote.storage.election.hosting_note import read_hosting_note
 from evote.storage.election.manifest_draft_file import read_draft
@@ -159,6 +160,7 @@ def verify_dealable(directory: Location, *, again: bool) -> None:
 
     Spec: KEY-8
     """
+    verify_not_purged(directory)
     if read_hosting_note(directory):  # its draft may have been edited by hand
         verify_board_can_hold(read_draft(directory))
     if exists(ElectionFolder(directory).record.path / paths.OPEN):

@@ -20,7 +20,7 @@ from evote.storage.file_location_type import Location
 from evote.storage.files import is_file, read_bounded, remove_file, write_durably
 
 INTERRUPTED: Final = Phrase(
-    "An earlier ceremony stopped before its key was saved, so a new key is made. Every trustee needs a new share."
+    "An earlier ceremony stopped before its key was saved, so its shares are useless. Only the new ones count."
 )
 _FILE: Final = "shares-unsaved"
 _MAX_BYTES: Final = 1 << 20

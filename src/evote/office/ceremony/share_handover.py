@@ -17,6 +17,7 @@ from evote.office.ceremony.replaced_keys import copy_notes
 from evote.office.ceremony.share_files import create_share_file, destroy_share_file
 from evote.office.ceremony.share_locations import notes_folder
 from evote.phrases import printable
+from evote.storage.election.outside_record import verify_outside_record
 from evote.storage.election.received_copy import is_copy
 from evote.storage.election.unsealed_key_record_reader import is_key_dealt, read_keys
 from evote.storage.file_location_type import Location, is_within
@@ -89,6 +90,7 @@ def write_share(file: KeyShareFile, folder: AnyLocation) -> AnyLocation:
 
     A share file of another key in that folder is kept.
     """
+    verify_outside_record(folder)
     data = file.to_bytes()
     path = folder / f"{file.header.trustee}.share"
     if exists(path) and not holds(path, data):
@@ -133,7 +135,9 @@ def common_folder_writer(directory: Location, draft: Draft, folder: Location) ->
 
     Raises:
         WrongFile: The folder already holds a trustee's share file, which may be needed for another key (KEY-9).
+        ParameterError: The folder is in a public record (REC-1).
     """
+    verify_outside_record(folder)
     for _, member in draft.policy.members:
         if exists(path := folder / f"{member.id}.share"):
             raise WrongFile(

@@ -24,6 +24,7 @@ from evote._core.record.signed_acts import MinutesAct
 from evote.errors import REFUSALS, ParameterError, StateError
 from evote.languages import Language, display_zone
 from evote.notices import notice
+from evote.office.archive.purged_election import verify_not_purged
 from evote.office.documents.building_blocks import Printout
 from evote.office.documents.candidate_lists import lists_printout
 from evote.office.documents.formatting import LocaleFormatter
@@ -52,9 +53,10 @@ from evote.verify.report import Report, no_progress, raise_first_finding
 def find_record(folder: RecordSource) -> Location:
     """Return the path of the published record, given that path, its tar file or its election folder.
 
-    Raise `StateError` if it holds no sealed election (ACT-1).
+    Raise `StateError` if it holds no sealed election (ACT-1), or a purged one (ARC-5).
     """
     top = open_if_packed(folder)
+    verify_not_purged(top)
     for record in (top, ElectionFolder(top).record.path):
         if is_file(record / paths.SEAL):
             return record
