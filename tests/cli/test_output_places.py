@@ -3,8 +3,10 @@
 
 from __future__ import annotations
 
+import errno
 import shutil
 from functools import partial
+from unittest.mock import patch
 
 import click
 import pytest
@@ -16,10 +18,13 @@ from evote.cli.terminal.i18n import Misuse
 from evote.errors import ParameterError
 from evote.office.ceremony.dealer_key_generation import RandomCodes
 from evote.office.ceremony.share_handover import write_share
+from evote.office.wizard.prompts import ask_folder
+from evote.storage.election.outside_record import verify_outside_record
 from support.honest_server import tree
 from support.small_election import OPENS
 
 from .conftest import run, write_codes
+from .scripted_answers import answering
 
 
 @pytest.fixture
@@ -51,10 +56,16 @@ def test_shares_are_not_dealt_into_a_record_yet_to_be_sealed(office, tmp_path, b
     assert office.deal_keys(RandomCodes(office.draft), tmp_path / "record")  # a name alone makes no record
 
 
-def test_every_out_option_refuses_a_copy_of_a_record(stages, tmp_path) -> None:
+def test_every_option_that_writes_refuses_a_copy_of_a_record(stages, tmp_path) -> None:
     record = shutil.copytree(stages["ended"] / "record", tmp_path / "site")
-    options = [one for command in commands_below(main) for one in command.params if "--out" in one.opts]
-    assert len(options) > 15
+    options = [
+        option
+        for command in commands_below(main)
+        for option in command.params
+        if isinstance(option, click.Option) and isinstance(option.type, click.Path)
+        if "--out" in option.opts or (option.help or "").startswith(("Write ", "Save ", "Keep "))
+    ]
+    assert len(options) > 25
     for option in options:
         with pytest.raises(Misuse):
             option.type.convert(str(record / "new" / "list.csv"), option, None)
@@ -73,3 +84,23 @@ def test_file_in_place_of_a_folder_is_named_as_the_cause(at, tmp_path) -> None:
     codes = write_codes(tmp_path / "codes")
     said = run("ceremony", "deal", at("ready"), "--again", "--codes", codes, "--out", plain / "shares")
     assert f"{plain}: Not a directory" in said.stderr
+
+
+def test_archive_is_not_written_into_the_record(at) -> None:
+    office = Office.open(at("ended"))
+    keepers = {"president": "what the president keeps", "secretary": "another good code"}
+    with pytest.raises(ParameterError, match="public record"):
+        office.archive(office.record / "archive.tar", keepers)
+
+
+def test_session_asks_again_for_a_folder_in_a_record(office, tmp_path) -> None:
+    with answering(office.record / "shares", tmp_path) as dialogue:
+        assert ask_folder("Where?", "share") == tmp_path
+    assert "public record" in dialogue.text
+
+
+def test_folder_that_this_user_cannot_search_is_no_record(tmp_path) -> None:
+    denied = PermissionError(errno.EACCES, "Permission denied")
+    with patch("os.stat", side_effect=denied) as stat:
+        verify_outside_record(tmp_path / "list.csv")
+    assert stat.called

@@ -21,6 +21,7 @@ from django.core.management import CommandError
 from django.db import connection
 from playwright.sync_api import Browser
 
+from evote.errors import ParameterError
 from support.django_in_process import site_application
 from support.local_site import LocalSite
 from support.postgres import Cluster
@@ -403,6 +404,17 @@ def test_mail_merge_writes_byte_order_mark_for_spreadsheets(
 ) -> None:
     site.manage("mail_merge", file := tmp_path / "letters.csv", *options)
     assert file.read_bytes().startswith(start)
+
+
+def test_passwords_are_not_written_into_the_public_record(site: LocalSite) -> None:
+    from voting_site.command.mailing_commands import write_letters
+
+    record = site.folder / "election" / "record"
+    with pytest.raises(CommandError, match="public record"):
+        site.manage("mail_merge", record / "letters.csv")
+    with pytest.raises(ParameterError, match="public record"):
+        write_letters(record / "letters.pdf", vote="", everybody=True)
+    assert not list(record.glob("letters*"))
 
 
 def test_mail_merge_is_sorted_by_last_name(site: LocalSite, tmp_path: Path) -> None:

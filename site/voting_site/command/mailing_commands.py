@@ -14,6 +14,7 @@ from django.utils.translation import override
 from evote._core.encoding.text_decoding import decode_text_file
 from evote.cli.terminal.i18n import language_in_use, translated
 from evote.frontend.files import write_durably
+from evote.storage.election.outside_record import verify_outside_record
 from evote.storage.files import read_bounded
 from evote.web._hosting.screens.time_formatting import time_with_zone
 from voting_site.accounts.models import Account
@@ -87,6 +88,7 @@ def order_mailing(
 
 def write_letters(file: Path, *, vote: str, everybody: bool) -> None:
     """Write voters' letters to a PDF that only its owner can read; if they are many, to numbered files beside it."""
+    verify_outside_record(file)
     with using_vote(_online_vote(vote)) as chosen:
         if notice := unfinished_notice(language=language_in_use()):
             raise click.ClickException(notice)

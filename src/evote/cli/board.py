@@ -13,7 +13,7 @@ from evote._internal.translatable_count_phrases import entries_in_words
 from evote.cli.terminal.console import say, say_digest, verify_not_a_record
 from evote.cli.terminal.error_to_exit_status import converting_errors
 from evote.cli.terminal.i18n import Misuse, Refusal
-from evote.cli.terminal.options import FILE_PATH, OrderedGroup, folder_argument
+from evote.cli.terminal.options import FILE_PATH, OUT_FILE, OrderedGroup, folder_argument
 from evote.errors import StateError
 from evote.phrases import Joined
 from evote.storage.election.checkpoint_monitor import record_fetcher, sealed_log_key, watch_log
@@ -58,7 +58,7 @@ def cosign(directory: Path, file: Path) -> None:
 
 @board.command()
 @click.argument("place")
-@click.option("--saved", required=True, type=FILE_PATH,
+@click.option("--saved", required=True, type=OUT_FILE,
               help="Where the checkpoint is kept between runs; the first run creates it.")  # fmt: skip
 @click.option("--key", "pinned", default="", metavar="KEY",
               help="Key of the log, as text; by default the one that the record's seal names.")  # fmt: skip

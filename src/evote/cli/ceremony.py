@@ -125,7 +125,7 @@ optional_folder_argument = click.argument(
     "directory", metavar="[DIR]", type=options.FOLDER_PATH, required=False
 )
 medium_option = click.option(
-    "--medium", type=options.FOLDER_PATH, help="The stick that goes round, instead of a network."
+    "--medium", type=options.OUT_FOLDER, help="The stick that goes round, instead of a network."
 )
 
 

@@ -51,7 +51,7 @@ _LOOKS_LIKE_REFERENCE = re.compile(
 @click.option(
     "--complain",
     "out",
-    type=options.FILE_PATH,
+    type=options.OUT_FILE,
     help="Write a dispute file: reference, ballot and this record's checkpoints, no secret.",
 )
 @click.option(

@@ -13,7 +13,7 @@ from evote.cli.hosted import decisions
 from evote.cli.hosted.address import Place, UrlGroup, VoteUrl, locate, place_argument
 from evote.cli.terminal.console import say, say_digest
 from evote.cli.terminal.i18n import Refusal, language_in_use
-from evote.cli.terminal.options import FILE_PATH, FOLDER_PATH, actor_option, folder_argument
+from evote.cli.terminal.options import FILE_PATH, OUT_FOLDER, actor_option, folder_argument
 from evote.cli.terminal.raw_keyboard_input import is_interactive
 from evote.cli.terminal.secret_input import ask_phrase
 from evote.errors import ParameterError, StateError
@@ -42,7 +42,7 @@ participant_option = click.option("--participant", required=True, metavar="NAME"
 secret_option = click.option(
     "--secret",
     "own",
-    type=FOLDER_PATH,
+    type=OUT_FOLDER,
     help="On your own machine: the folder that keeps the secret until it is revealed.",
 )
 phrase_file_option = click.option(

@@ -35,7 +35,7 @@ from evote.storage.files import exists, holds, read_bounded, write_durably
 
 @click.command()
 @options.folder_argument
-@click.option("--print", "sheets", type=options.FILE_PATH,
+@click.option("--print", "sheets", type=options.OUT_FILE,
               help="Write the attendance list and count sheets, as .pdf or .html.")  # fmt: skip
 @click.option(
     "--roll", type=options.FILE_PATH, help="The committee's own roll file, to compare every voter with."
@@ -43,7 +43,7 @@ from evote.storage.files import exists, holds, read_bounded, write_durably
 @click.option("--attendance", type=options.FILE_PATH,
               help="To print from a USB copy: the file of evote attendance export.")  # fmt: skip
 @click.option(
-    "--sheet", "table", type=options.FILE_PATH, help="Write a .csv table in which to type the count."
+    "--sheet", "table", type=options.OUT_FILE, help="Write a .csv table in which to type the count."
 )
 @click.option(
     "--enter", "filled", type=options.FILE_PATH, help="Propose the count in this table to the trustees."

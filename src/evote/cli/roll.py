@@ -16,7 +16,14 @@ from evote._internal.clock import system_clock
 from evote._internal.translatable_count_phrases import ballots_in_words, voters_in_words
 from evote.cli.terminal.console import progress_bar, say, say_digest, say_each, say_json, spinner
 from evote.cli.terminal.i18n import language_in_use, usage_error
-from evote.cli.terminal.options import FILE_PATH, OrderedGroup, actor_option, folder_argument, json_option
+from evote.cli.terminal.options import (
+    FILE_PATH,
+    OUT_FILE,
+    OrderedGroup,
+    actor_option,
+    folder_argument,
+    json_option,
+)
 from evote.cli.terminal.raw_keyboard_input import is_interactive
 from evote.cli.terminal.table_options import number_options, reading_table, table_options
 from evote.languages import display_zone
@@ -55,15 +62,15 @@ def roll() -> None:
               help="Table of eligibility rules. By default DIR/eligibility.csv, if it fits VOTERS.")  # fmt: skip
 @click.option(
     "--excluded",
-    type=FILE_PATH,
+    type=OUT_FILE,
     help="Write those whom the rules exclude to this CSV file, with the reasons.",
 )
 @click.option(
-    "--save", type=FILE_PATH, help="Write the resulting roll to this CSV file, for the committee's check."
+    "--save", type=OUT_FILE, help="Write the resulting roll to this CSV file, for the committee's check."
 )
 @click.option(
     "--post",
-    type=FILE_PATH,
+    type=OUT_FILE,
     help="Write the roll to print and post to this HTML file: names only, by college.",
 )
 @click.option(

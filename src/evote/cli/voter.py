@@ -23,7 +23,7 @@ from evote.ballot.receipt_qr_code import draw_qr, verify_qr_options
 from evote.ballot.typed_answers import GRADES_HINT, RANKING_HINT
 from evote.cli.terminal.console import say
 from evote.cli.terminal.i18n import translated
-from evote.cli.terminal.options import FILE_PATH, folder_argument
+from evote.cli.terminal.options import FILE_PATH, OUT_FILE, folder_argument
 from evote.cli.terminal.secret_input import ask_without_echo, read_text
 from evote.errors import AlreadyVoted, InvalidBallot, ParameterError, StateError
 from evote.office.box.election_phase import Phase
@@ -49,13 +49,13 @@ from evote.storage.files import exists, read_document, write_durably
 @click.option(
     "--ballot",
     "ballot_file",
-    type=FILE_PATH,
+    type=OUT_FILE,
     help="Keep the encrypted ballot in this file; if it was cast, the same command gives its receipt again.",
 )
 @click.option(
     "--qr",
     "qr_file",
-    type=FILE_PATH,
+    type=OUT_FILE,
     help="Save the reference's QR code to this file, .svg or .png (extra evote[qr]); needs --host.",
 )
 @click.option("--host", default="", help="Host of the page that checks references, e.g. vote.example.org.")

@@ -112,6 +112,7 @@ from evote.software import clear_software_cache, software
 from evote.storage.credentials.files import VoterKeys
 from evote.storage.election.file_repair import repair_acts
 from evote.storage.election.manifest_draft_file import DRAFT_FILE, read_draft, write_draft
+from evote.storage.election.outside_record import verify_outside_record
 from evote.storage.election.private_folder import private_folder
 from evote.storage.election.record_folder import ElectionFolder
 from evote.storage.file_location_type import (
@@ -875,6 +876,7 @@ class Office(Generic[LocationT_co]):
         from evote.office.documents.render import render_documents
 
         manifest, out = self.election.manifest, as_location(out)
+        verify_outside_record(out)
         if suffix_of(out) == ".tar":
             local_path(out)  # fail before the export of the roll is logged
         for name, code in keepers.items():

@@ -8,8 +8,9 @@ from pathlib import Path
 
 from django.core.management.base import CommandError
 
-from evote.errors import StorageError
+from evote.errors import ParameterError, StorageError
 from evote.frontend.files import write_durably
+from evote.storage.election.outside_record import verify_outside_record
 from evote.storage.tables.writing import write_table
 from voting_site.accounts.models import active_accounts, by_last_name
 from voting_site.accounts.voter_usernames import voter_id
@@ -46,8 +47,9 @@ class Command(VoteCommand):
             rows.append([voter_id(account.user, chosen), account.user.get_full_name(), identifier, password])
         table = write_table(rows, separator=";" if excel else ",", mark=True)
         try:
+            verify_outside_record(file)
             write_durably(file, table, mode=0o600)
-        except StorageError as error:
+        except (ParameterError, StorageError) as error:
             raise CommandError(str(error)) from error
         HelpDeskAction.objects.create(
             vote=chosen.key, deed=HelpDeskAction.Kind.EXPORTED, detail=str(len(accounts))

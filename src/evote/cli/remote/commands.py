@@ -49,7 +49,7 @@ def _command_line(*words: object) -> Phrase:
 
 @click.command()
 @click.argument("link", required=False)
-@click.option("--folder", type=options.FOLDER_PATH,
+@click.option("--folder", type=options.OUT_FOLDER,
               help="Keep your share file and the copy of the election here, and not in your state folder.")  # fmt: skip
 @click.option(
     "--share", "share_file", type=options.FILE_PATH, help="Your share file, if you keep it elsewhere."

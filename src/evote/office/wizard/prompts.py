@@ -10,10 +10,11 @@ from typing import Final, LiteralString
 
 from evote._core.encoding.allowed_characters import is_visible
 from evote._core.encoding.text_decoding import strip_invisible_marks
-from evote.errors import EvoteError
+from evote.errors import EvoteError, ParameterError
 from evote.languages import describe_error
 from evote.office.wizard.ui import PathPurpose, current_ui
 from evote.phrases import Phrase, printable
+from evote.storage.election.outside_record import verify_outside_record
 from evote.storage.files import exists
 
 _MAX_ANSWER_LENGTH: Final = 500
@@ -123,6 +124,11 @@ def ask_folder(question: LiteralString | Phrase, wanted: PathPurpose) -> Path:
     """Ask for an output folder, with a confirmation if it does not exist; raise `GoBack` if the user cancels."""
     while True:
         folder = current_ui().ask_path(_phrase(question), wanted)
+        try:
+            verify_outside_record(folder)
+        except ParameterError as error:
+            tell(error.phrase)
+            continue
         missing = Phrase(
             "There is no folder {folder}. If the stick is not plugged in, the folder will be created on "
             "this computer. Create it?",

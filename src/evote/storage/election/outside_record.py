@@ -11,7 +11,7 @@ from pathlib import Path
 
 from evote._core.record import paths
 from evote._core.record.log_tiles import CHECKPOINT
-from evote.errors import ParameterError
+from evote.errors import CouldNotCheck, ParameterError
 from evote.phrases import printable
 from evote.storage.election.manifest_draft_file import DRAFT_FILE
 from evote.storage.election.record_folder import ElectionFolder
@@ -34,6 +34,9 @@ def verify_outside_record(path: Location) -> None:
 
 
 def _is_record(folder: Path) -> bool:
-    if folder == ElectionFolder(folder.parent).record.path and is_file(folder.parent / DRAFT_FILE):
-        return True
-    return is_file(folder / paths.SEAL) and is_file(folder / CHECKPOINT)
+    try:
+        if folder == ElectionFolder(folder.parent).record.path and is_file(folder.parent / DRAFT_FILE):
+            return True
+        return is_file(folder / paths.SEAL) and is_file(folder / CHECKPOINT)
+    except CouldNotCheck:  # a folder above the working directory may be closed to this user
+        return False
