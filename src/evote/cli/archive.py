@@ -32,12 +32,12 @@ from evote.office.archive.purge import (
     unknown_files,
     verify_due,
 )
-from evote.office.archive.purged_election import verify_not_purged
 from evote.office.archive.reader import audit_bundle, open_bundle, open_sealed_roll
 from evote.office.archive.writer import verify_name_is_free
 from evote.office.organiser_api import Office
 from evote.office.wizard.prompts import ask
 from evote.phrases import Phrase, printable
+from evote.storage.election.purged_election import verify_not_purged
 from evote.storage.election.record_folder import ElectionFolder
 from evote.storage.files import is_file, is_folder
 from evote.storage.folder import create_file

@@ -22,7 +22,6 @@ from evote.cli.terminal.console import format_time, say, say_json, verify_not_a_
 from evote.cli.terminal.options import json_option
 from evote.cli.terminal.prompts import say_mode, show_command, tell
 from evote.errors import REFUSALS, ParameterError
-from evote.office.archive.purged_election import verify_not_purged
 from evote.office.box import locks
 from evote.office.box.election_phase import Phase
 from evote.office.box.service import BallotBox
@@ -41,6 +40,7 @@ from evote.storage.election.lost_ballots import read_lost_ballots
 from evote.storage.election.manifest_draft_file import DRAFT_FILE, read_draft
 from evote.storage.election.operations_journal import Journal, publish_events
 from evote.storage.election.private_folder import private_folder
+from evote.storage.election.purged_election import verify_not_purged
 from evote.storage.election.record_folder import ElectionFolder, RecordFolder
 from evote.storage.election.restore_marker import RESTRICTIONS, read_restored, restriction
 from evote.storage.election.unsealed_key_record_reader import is_dealt_anew, is_key_dealt

@@ -14,6 +14,7 @@ from evote._core.encoding.fields import Bytes, Count, Digest, Field, Identifier,
 from evote._core.record.key_share import SealedSecret
 
 CONTENTS: Final = "contents.json"
+PURGE_FILE: Final = "purge.json"
 ARCHIVE_README: Final = "README.txt"
 ROLL_HEADER: Final = "sealed/roll.json"
 ROLL_DATA: Final = "sealed/roll.bin"

@@ -11,8 +11,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Final
 
-from evote._core.record.archive import Purge
-from evote.office.archive.reader import PURGE_FILE
+from evote._core.record.archive import PURGE_FILE, Purge
 from evote.phrases import Phrase
 from evote.storage.file_location_type import Location
 from evote.storage.files import is_file, read_document

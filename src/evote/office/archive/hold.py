@@ -8,9 +8,8 @@ from __future__ import annotations
 
 from typing import Final
 
-from evote._core.record.archive import Purge
+from evote._core.record.archive import PURGE_FILE, Purge
 from evote.errors import StateError
-from evote.office.archive.reader import PURGE_FILE
 from evote.phrases import Phrase
 from evote.storage.file_location_type import Location
 from evote.storage.files import is_file, read_document

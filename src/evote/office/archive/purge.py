@@ -19,13 +19,12 @@ from typing import Final
 from evote._core.manifest.model import Election
 from evote._core.manifest.regime import regime_of
 from evote._core.record import paths
-from evote._core.record.archive import ARCHIVE_README, CONTENTS, Purge, PurgeEntry
+from evote._core.record.archive import ARCHIVE_README, CONTENTS, PURGE_FILE, Purge, PurgeEntry
 from evote._core.record.signed_acts import MinutesAct, Seal
 from evote.errors import ParameterError, StateError
 from evote.office.archive.declared_shares import SHARE_ITEM
 from evote.office.archive.hold import verify_no_hold
-from evote.office.archive.purged_election import BALLOTS_ITEM
-from evote.office.archive.reader import PURGE_FILE, open_bundle, read_contents
+from evote.office.archive.reader import open_bundle, read_contents
 from evote.office.box.service_keys import KEY_FILES
 from evote.office.box.stores.database_locations import STORES_FILE
 from evote.office.box.stores.schema_removal import drop_shared_stores
@@ -49,6 +48,7 @@ from evote.storage.election.log_writer_state import STATE_FILE
 from evote.storage.election.lost_ballots import LOST_BALLOTS_FILE
 from evote.storage.election.manifest_draft_file import DRAFT_FILE
 from evote.storage.election.operations_journal import Journal
+from evote.storage.election.purged_election import BALLOTS_ITEM
 from evote.storage.election.record_folder import ElectionFolder
 from evote.storage.election.restore_marker import RESTORED_FILE
 from evote.storage.election.spare_folder import REPLACED_FILE, RESTORE_ID_FILE

@@ -17,6 +17,7 @@ from evote._core.crypto.signing import verify_signature
 from evote._core.record import paths
 from evote._core.record.archive import (
     CONTENTS,
+    PURGE_FILE,
     ROLL_DATA,
     ROLL_HEADER,
     Archive,
@@ -34,7 +35,6 @@ from evote.storage.files import is_file, is_folder, is_leftover, open_plain, wal
 from evote.storage.tar_headers import DamagedTar
 from evote.storage.tar_storage import TarStorage
 
-PURGE_FILE: Final = "purge.json"
 _CHUNK: Final = 1 << 20
 
 

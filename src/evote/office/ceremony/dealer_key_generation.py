@@ -25,11 +25,11 @@ from evote.errors import ParameterError, StateError, VerificationError
 from evote.keys.activation_codes import random_code, verify_new_code
 from evote.keys.dealer import deal_keys
 from evote.keys.share_encryption import seal_key_share
-from evote.office.archive.purged_election import verify_not_purged
 from evote.phrases import Phrase
 from evote.storage.election.hosting_note import read_hosting_note
 from evote.storage.election.manifest_draft_file import read_draft
 from evote.storage.election.operations_journal import SERVICE, Journal
+from evote.storage.election.purged_election import verify_not_purged
 from evote.storage.election.received_copy import verify_safe_to_use
 from evote.storage.election.record_folder import ElectionFolder
 from evote.storage.election.trustee_inbox import INBOX

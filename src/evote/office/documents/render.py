@@ -24,7 +24,6 @@ from evote._core.record.signed_acts import MinutesAct
 from evote.errors import REFUSALS, ParameterError, StateError
 from evote.languages import Language, display_zone
 from evote.notices import notice
-from evote.office.archive.purged_election import verify_not_purged
 from evote.office.documents.building_blocks import Printout
 from evote.office.documents.candidate_lists import lists_printout
 from evote.office.documents.formatting import LocaleFormatter
@@ -40,6 +39,7 @@ from evote.office.documents.works_council_form_figures import cerfa_csv
 from evote.phrases import Phrase, printable
 from evote.storage.election.acts_awaiting_signatures import MINUTES, ActsFolder
 from evote.storage.election.packed_record import open_if_packed
+from evote.storage.election.purged_election import verify_not_purged
 from evote.storage.election.record_folder import ElectionFolder, RecordFolder
 from evote.storage.file_location_type import Location, RecordSource, as_location, suffix_of
 from evote.storage.files import exists, is_file, write_durably

@@ -10,10 +10,9 @@ from datetime import UTC, datetime
 from typing import Final
 
 from evote._core.record import paths
-from evote._core.record.archive import Purge
+from evote._core.record.archive import PURGE_FILE, Purge
 from evote._core.record.log_tiles import CHECKPOINT
 from evote.errors import StateError
-from evote.office.archive.reader import PURGE_FILE
 from evote.storage.election.record_folder import ElectionFolder
 from evote.storage.file_location_type import Location
 from evote.storage.files import is_file, read_document
