@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""REC-1: nothing that a user asks for is written into a public record, least of all a key share."""
+"""REC-1: key shares, lists and documents are not written into a public record."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ from evote import Office
 from evote._core.manifest.templates import small_list_election
 from evote.cli import main
 from evote.cli.terminal.i18n import Misuse
-from evote.errors import ParameterError
+from evote.errors import CouldNotCheck, ParameterError
 from evote.office.ceremony.dealer_key_generation import RandomCodes
 from evote.office.ceremony.share_handover import write_share
 from evote.office.wizard.prompts import ask_folder
@@ -104,3 +104,8 @@ def test_folder_that_this_user_cannot_search_is_no_record(tmp_path) -> None:
     with patch("os.stat", side_effect=denied) as stat:
         verify_outside_record(tmp_path / "list.csv")
     assert stat.called
+
+
+def test_failing_disk_does_not_pass_for_a_place_outside_the_record(tmp_path) -> None:
+    with patch("os.stat", side_effect=OSError(errno.EIO, "I/O error")), pytest.raises(CouldNotCheck):
+        verify_outside_record(tmp_path / "list.csv")

@@ -38,5 +38,8 @@ def _is_record(folder: Path) -> bool:
         if folder == ElectionFolder(folder.parent).record.path and is_file(folder.parent / DRAFT_FILE):
             return True
         return is_file(folder / paths.SEAL) and is_file(folder / CHECKPOINT)
-    except CouldNotCheck:  # a folder above the working directory may be closed to this user
-        return False
+    except CouldNotCheck as error:
+        # A folder above the working directory may be closed to this user, and a relative path still works.
+        if isinstance(error.__context__, PermissionError):
+            return False
+        raise
