@@ -153,12 +153,12 @@ class KeyNotes:
 
     def _found(self, *kinds: Evidence) -> list[Location]:
         files = [place / self._name(_short(self.keys), kind) for place in self._places() for kind in kinds]
-        return list(filter(_is_there, files))
+        return list(filter(exists, files))
 
     def _write(self, evidence: Evidence, keys: Collection[str], places: Sequence[Location]) -> None:
         for path in (place / self._name(key, evidence) for place in places for key in sorted(keys)):
             try:
-                if not _is_there(path):
+                if not exists(path):
                     write_durably(path, b"")
             except EvoteError as error:  # a stick may be read-only, and a dealer's machine may have no home
                 notice("Could not note here that the earlier key is replaced: {reason}", reason=error)
@@ -171,7 +171,7 @@ def label_share(share_file: Location, keys: bytes, election: Election) -> None:
     """
     name = f"{share_file.name}.{keys.hex()[:_DIGITS]}.{_label(election)}{ELECTION_LABEL}"
     with suppress(EvoteError):  # a read-only stick gets no other share either
-        if not _is_there(path := share_file.with_name(name)):
+        if not exists(path := share_file.with_name(name)):
             write_durably(path, b"")
 
 
@@ -211,10 +211,3 @@ def _short(keys: KeyRecord) -> str:
 def _label(election: Election) -> str:
     # Trustees read the title before a key is made. An office could change the origin unseen, and templates share one.
     return sha256(f"{election.mode} {election.title}".encode()).hexdigest()[:8]
-
-
-def _is_there(path: Location) -> bool:
-    try:
-        return exists(path)
-    except PermissionError:  # this user cannot have written a note there
-        return False

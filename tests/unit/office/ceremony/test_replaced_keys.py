@@ -3,6 +3,8 @@
 
 from __future__ import annotations
 
+import errno
+import os
 import shutil
 from contextlib import suppress
 from pathlib import Path
@@ -10,7 +12,7 @@ from pathlib import Path
 import pytest
 
 from evote import Office
-from evote.errors import StateError
+from evote.errors import CouldNotCheck, StateError
 from evote.office import RemoteElection
 from evote.office.ceremony.dealer_key_generation import RandomCodes
 from evote.office.ceremony.share_handover import hand_over, read_share_files, write_share
@@ -102,6 +104,20 @@ def test_stick_refuses_the_old_key_on_a_machine_that_has_seen_nothing(committee,
     assert caught.value.check == "KEY-16"
     propose_seal(committee.office)
     committee.sign(committee.office, new["alice"])
+
+
+def test_machine_that_cannot_read_its_notes_signs_nothing(committee, monkeypatch):
+    stat = os.stat
+
+    def closed_to_this_user(path, **options):
+        if "replaced-keys" in str(path):
+            raise PermissionError(errno.EACCES, "Permission denied")
+        return stat(path, **options)
+
+    monkeypatch.setattr(os, "stat", closed_to_this_user)
+    with pytest.raises(CouldNotCheck, match=r"replaced-keys.*Permission denied"):
+        committee.sign(committee.kept, committee.first["alice"])
+    assert not list(committee.kept.folder.glob("inbox/*/sign-*"))
 
 
 def test_notes_follow_a_share_that_is_handed_over(committee, tmp_path):
