@@ -63,7 +63,8 @@ def test_every_option_that_writes_refuses_a_copy_of_a_record(stages, tmp_path) -
         for command in commands_below(main)
         for option in command.params
         if isinstance(option, click.Option) and isinstance(option.type, click.Path)
-        if "--out" in option.opts or (option.help or "").startswith(("Write ", "Save ", "Keep "))
+        if {"--out", "--saved", "--medium", "--secret"} & set(option.opts)
+        or (option.help or "").startswith(("Write ", "Save ", "Keep "))
     ]
     assert len(options) > 25
     for option in options:

@@ -406,15 +406,20 @@ def test_mail_merge_writes_byte_order_mark_for_spreadsheets(
     assert file.read_bytes().startswith(start)
 
 
-def test_passwords_are_not_written_into_the_public_record(site: LocalSite) -> None:
+def test_secrets_of_the_site_are_not_written_into_the_public_record(site: LocalSite) -> None:
+    from voting_site.command.backup_commands import write_backup
     from voting_site.command.mailing_commands import write_letters
+    from voting_site.command.sharing.joining import write_join_file
 
     record = site.folder / "election" / "record"
     with pytest.raises(CommandError, match="public record"):
         site.manage("mail_merge", record / "letters.csv")
     with pytest.raises(ParameterError, match="public record"):
         write_letters(record / "letters.pdf", vote="", everybody=True)
-    assert not list(record.glob("letters*"))
+    for write in (write_backup, write_join_file):
+        with pytest.raises(ParameterError, match="public record"):
+            write(site.folder, record / "keys.secret")
+    assert not [*record.glob("letters*"), *record.glob("*.secret*")]
 
 
 def test_mail_merge_is_sorted_by_last_name(site: LocalSite, tmp_path: Path) -> None:

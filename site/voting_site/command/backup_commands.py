@@ -19,6 +19,7 @@ import click
 from evote._core.encoding.text_decoding import decode_text
 from evote.errors import EvoteError
 from evote.standby import SharedFolder
+from evote.storage.election.outside_record import verify_outside_record
 from evote.storage.files import exists, is_file, open_plain
 from evote.web._hosting.backup.file import SUFFIX, BackupError, read_header
 from evote.web._hosting.backup.key import parse_key
@@ -83,6 +84,7 @@ def write_backup(site: Path, file: Path, *, restoring: bool = False) -> None:
     from voting_site.backup.spare import attach_spares
     from voting_site.backup.writing import back_up
 
+    verify_outside_record(file)
     _verify_user(site)
     problems = attach_spares()  # first, since the backup must name each election's subfolder
     with showing_progress("Backing up"):

@@ -870,7 +870,8 @@ class Office(Generic[LocationT_co]):
 
         Raises:
             StateError: The vote is neither counted, cancelled nor abandoned (ARC-4).
-            ParameterError: There are fewer than two keepers (ARC-2), or a code is weak (KEY-9).
+            ParameterError: There are fewer than two keepers (ARC-2), a code is weak (KEY-9), or `out` is in a public
+                record (REC-1).
         """
         from evote.office.archive.writer import ArchiveSettings, RollKeeper, make_archive
         from evote.office.documents.render import render_documents

@@ -26,6 +26,7 @@ from evote.cli.terminal.i18n import translated
 from evote.errors import REFUSALS
 from evote.frontend.files import make_folder, remove_file, write_durably
 from evote.standby import Mirror, SharedFolder
+from evote.storage.election.outside_record import verify_outside_record
 from evote.storage.files import exists, is_file, read_bounded
 from voting_site.backup.key import KEY_FILE, backup_key
 from voting_site.backup.unpacking import fit_service_file, is_unfinished, with_settings
@@ -85,6 +86,7 @@ def prepare_folder(site: Path, options: SetupOptions, service: str, join_file: P
 
 def write_join_file(site: Path, file: Path) -> None:
     """Write the secret file with which another server joins a shared site."""
+    verify_outside_record(file)
     shared = require_shared_site(site)
     verify_finished(site)
     if SharedFolder.find(file):
