@@ -466,7 +466,7 @@ PATTERNS = {
     "tally-finished|share-destroyed|act-withdrawn|settled|attendance-exported|integrity-checked|"
     "proxies-changed|notes-received|alert",
 }
-SCALAR = r'(?:"[^"\\]*+(?:\\.[^"\\]*+)*+"|\w++)'
+SCALAR = r'(?:"[^"\\]*+(?>\\.[^"\\]*+)*+"|\w++)'
 first_copy = lru_cache(4096)(str)  # of a text that was seen lately
 PATTERNS["dotted"] = rf"{PATTERNS['id']}(\.{PATTERNS['id']})?"
 

@@ -29,7 +29,7 @@ _MAX_OBJECTS: Final = 10_000  # in a list whose type sets no limit; the longest 
 _MAX_VALUES: Final = 1000  # likewise; the longest has a value for each name of a list
 _LONGEST_KEY: Final = 100
 _BATCH: Final = 100  # objects that are written at once
-_STRING: Final = rb'"[^"\\\n]*+(?:\\.[^"\\\n]*+)*+"'
+_STRING: Final = rb'"[^"\\\n]*+(?>\\.[^"\\\n]*+)*+"'
 _SPACE: Final = re.compile(rb"[ \t\r\n]*+")
 _SCALAR: Final = re.compile(_STRING + rb"|[-+.\w]++")
 _UNTYPED: Final = Annotated[Any, AfterValidator(lambda value: tuple(value) if type(value) is list else value)]
@@ -168,7 +168,7 @@ def _brackets() -> re.Pattern[bytes]:
     """Return a regular expression that finds the end of a JSON array or object, without checking its syntax."""
     inner = b"(?!)"
     for _ in range(_PIECE_DEPTH):
-        inner = rb'[\[{](?:[^"\[\]{}]++|%b|%b)*+[\]}]' % (_STRING, inner)
+        inner = rb'[\[{](?>[^"\[\]{}]++|%b|%b)*+[\]}]' % (_STRING, inner)
     return re.compile(inner)
 
 

@@ -26,7 +26,7 @@ _UNICODE: Final = ("ascii", "utf-8", "utf-8-sig", "utf-16", "utf-16-le", "utf-16
 # Python also has codecs that are no character set, such as "punycode" and "hex".
 _CHARACTER_SET: Final = re.compile(r"ascii|utf-(8|16|32)|cp\d|iso8859|mac-|koi8|shift_jis|euc_|gb|big5")
 _UTF8_ACCENT: Final = re.compile(
-    rb"[\xc3-\xc5](?<![\x80-\xff].)[\x80-\xbf](?:[\xc3-\xc5][\x80-\xbf])*+(?![\x80-\xff])"
+    rb"[\xc3-\xc5](?<![\x80-\xff].)[\x80-\xbf](?>[\xc3-\xc5][\x80-\xbf])*+(?![\x80-\xff])"
 )
 """A Latin letter in UTF-8, which a code page would show as in «SÃ©bastien»."""
 _ASCII_WORD: Final = re.compile("[0-9a-zA-Z]+")

@@ -20,7 +20,7 @@ _START: Final = "\u2068"
 _END: Final = "\u2069"
 _LETTERS: Final = "\u0590-\u08ff\ufb1d-\ufdff\ufe70-\ufefc\U00010800-\U00010fff\U0001e800-\U0001efff"
 _LETTER: Final = re.compile(f"[{_LETTERS}]")
-_WORDS: Final = f"[{_LETTERS}](?:(?:[ 0-9.'\"’\u200c\u200d-]|&#?\\w+;)*+[{_LETTERS}])*+"
+_WORDS: Final = f"[{_LETTERS}](?>(?>[ 0-9.'\"’\u200c\u200d-]|&#?\\w+;)*+[{_LETTERS}])*+"
 _ISOLATED: Final = f"{_START}[^{_START}{_END}]*+{_END}"
 _MARKUP: Final = r"<(script|style|textarea|option)\b(?s:.*?)</\1>|<[^<>]*+>"
 """Tags, and the elements whose content is code or is posted back."""

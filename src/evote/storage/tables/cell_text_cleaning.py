@@ -13,7 +13,7 @@ from evote.storage.tables.row_errors import BadLine
 
 _AS_TEXT: Final = re.compile(r'="(.*)"|\'([-+=@0-9].*|[^\' ]+)')
 _PLAIN: Final = re.compile(
-    "(?!NULL|NaN)[0-9A-Za-zà-ö]+(?:[- .@_][0-9A-Za-zà-ö]+)*+"
+    "(?!NULL|NaN)[0-9A-Za-zà-ö]+(?>[- .@_][0-9A-Za-zà-ö]+)*+"
 )  # most cells: nothing to clean
 _PLACEHOLDER: Final = re.compile(r"(?i:n/[acd])|NULL|NaN|\\N|[-–—?]+|```")
 _NO_ID: Final = re.compile(r"(?i:n\.a\.|néant)|NA|null|nan|None|(19|20)[0-9]{2}-[01][0-9]-[0-3][0-9]")

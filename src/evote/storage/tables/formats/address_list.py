@@ -29,8 +29,8 @@ _LONGEST_ROW: Final = 4000
 _SEPARATORS: Final = ",;\t|"
 _SEPARATOR: Final = re.compile(f"[{_SEPARATORS}]")
 _BARE_ADDRESS: Final = re.compile(r'[^\s@,;|<>"()\[\]]++@[^\s@,;|<>.]++\.[^\s@,;|<>\']++\s*')
-_BARE_ADDRESSES: Final = re.compile(r"(?:[\w.+-]++@[\w.-]++(?:\n++|\Z))++")
-_ONE_CELL: Final = re.compile(r"((?:[^\W\d_][\w’-]*+ )++<)?[\w.+-]++@[\w.-]++(?(1)>)\n?")
+_BARE_ADDRESSES: Final = re.compile(r"(?>[\w.+-]++@[\w.-]++(?:\n++|\Z))++")
+_ONE_CELL: Final = re.compile(r"((?>[^\W\d_][\w’-]*+ )++<)?[\w.+-]++@[\w.-]++(?(1)>)\n?")
 
 
 def is_address_list(text: str) -> bool:

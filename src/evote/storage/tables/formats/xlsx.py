@@ -53,7 +53,7 @@ _COLUMN: Final = re.compile(rb"""[^<>]*?\sr=["']([A-Z]{1,3})""")
 _MERGE: Final = re.compile(rb"""mergeCell\s+ref=["']([A-Z]{1,3})([0-9]{1,7}):([A-Z]{1,3})([0-9]{1,7})""")
 _ESCAPE: Final = re.compile("_x([0-9A-Fa-f]{4})_")
 _STRUCK_RUN: Final = re.compile(
-    rb"""<%bstrike(?:\s+val=["'](?:1|true)["'])?\s*/?>(?:[^<]*+<(?!/%brPr>)){0,40}+[^<]*+</%brPr>\s*+<%bt\b[^<>]*+>"""
+    rb"""<%bstrike(?:\s+val=["'](?:1|true)["'])?\s*/?>(?>[^<]*+<(?!/%brPr>)){0,40}+[^<]*+</%brPr>\s*+<%bt\b[^<>]*+>"""
     rb"(?=\s*+[^<\s])" % ((_PREFIX,) * 4)
 )
 """From the font of a part of a cell that is struck through, to the start of its text, unless that is blank."""
