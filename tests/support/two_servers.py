@@ -37,6 +37,7 @@ from evote.office.remote_client.relay_transport import ServerRelay
 from evote.office.trustee.preparation import prepare_duty
 from evote.storage import read_files
 from evote.web import Elections, Vote
+from support.folders import DATA_ONLY
 from support.hosted import CODE, OPENS, hosted_draft
 from support.known_primes import known_primes
 from support.ports import listening_socket
@@ -240,7 +241,7 @@ class Site:
         """Await the results, download the record, and return its folder once both verifiers have accepted it."""
         wait_until(lambda: "record.tar" in self.get(f"{name}/results/").text, self.votes[name].status)
         with tarfile.open(fileobj=BytesIO(self.get(f"{name}/published/record.tar").content)) as archive:
-            archive.extractall(self.folder / f"{name}-record", filter="data")
+            archive.extractall(self.folder / f"{name}-record", **DATA_ONLY)
         record = next((self.folder / f"{name}-record").rglob("seal.json")).parent
         verify.verify_record(record, election=self.votes[name].election_id)
         assert second_report(record).findings == []

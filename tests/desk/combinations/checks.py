@@ -21,6 +21,7 @@ from desk.combinations.plans import Plan
 from evote import verify_record
 from evote.storage.election.ballot_lookup import check_reference_in
 from evote.storage.election.record_folder import RecordFolder
+from support.folders import DATA_ONLY
 from support.form_client import Tab, text_of
 from support.hosted_desk import mails_to
 from support.second_verifier import second_report
@@ -137,7 +138,7 @@ def verify_counted(held: Round) -> None:
 def _download_record(results: Tab, folder: Path) -> Path:
     archive = results.http.get(results.page.select_one('a[href$="record.tar"]')["href"]).content
     with tarfile.open(fileobj=io.BytesIO(archive)) as files:
-        files.extractall(folder, filter="data")
+        files.extractall(folder, **DATA_ONLY)
     return folder / "record"
 
 
