@@ -258,6 +258,8 @@ def test_no_fixture_replaces_arithmetic_or_verification() -> None:
                 members |= {f"{key}.{inner}": member for inner, member in vars(value).items()}
     assert {name for name, member in members.items() if is_replacement(member)} <= {
         "evote.office.documents.pdf._typeset_in_child",
+        "evote.software._digest_of",
+        "evote.software._sources",
         "Document.from_bytes",
         "Part.from_edited_text",
         "Part.to_bytes",

@@ -5,7 +5,6 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterator
 from contextlib import ExitStack
-from importlib import import_module
 from pathlib import Path
 from unittest.mock import Mock
 
@@ -27,11 +26,7 @@ from support.shared import built_once  # noqa: E402
 
 @pytest.fixture(autouse=True)
 def _without_unrelated_costs(monkeypatch: pytest.MonkeyPatch) -> None:
-    """Publish the minutes only as HTML, as where typst is not installed, and read the installed software once."""
-    software = import_module("evote.software")
-    files, digest = software._sources(), software.software_digest()
-    monkeypatch.setattr(software, "_sources", lambda: files)
-    monkeypatch.setattr(software, "_digest_of", Mock(return_value=digest))
+    """Publish the minutes only as HTML, as where typst is not installed."""
     monkeypatch.setattr("os.sync", lambda: None)  # it would wait for the writes of all other tests
     monkeypatch.setattr("evote.office.documents.render.render_pdf", Mock(side_effect=StateError("No PDF.")))
 

@@ -11,6 +11,7 @@ from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from functools import cache, lru_cache, partial, wraps
 from hashlib import pbkdf2_hmac
+from importlib import import_module
 
 import httpx
 import pytest
@@ -44,6 +45,7 @@ def computing_once() -> Iterator[None]:
         patch.setattr(
             sqlalchemy, "create_engine", partial(sqlalchemy.create_engine, execution_options=options)
         )
+        _read_software_once(patch)
         yield
 
 
@@ -56,6 +58,21 @@ def bypassed() -> Iterator[None]:
         yield
     finally:
         _is_bypassed = before
+
+
+def _read_software_once(patch: pytest.MonkeyPatch) -> None:
+    """Spare every seal, opening and check a reading of the clone. A package that a test makes is read as usual."""
+    software = import_module("evote.software")
+    package, list_files, hash_files = software._PACKAGE, software._sources, software._digest_of
+    installed = list_files()
+    digest = hash_files(installed)
+
+    def digest_of(files: tuple) -> bytes:
+        return digest if files is installed else hash_files(files)
+
+    digest_of.cache_clear = hash_files.cache_clear
+    patch.setattr(software, "_sources", lambda: installed if package == software._PACKAGE else list_files())
+    patch.setattr(software, "_digest_of", digest_of)
 
 
 def _with_fonts(render: Callable, fonts: typst.Fonts, *given: object, **named: object) -> object:
