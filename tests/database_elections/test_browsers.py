@@ -110,6 +110,7 @@ def test_a_voter_sees_candidates_seats_hours_and_results_and_keeps_a_receipt(
         sees(voter, "The ballot was found in the box")
 
 
+@pytest.mark.exhaustive
 def test_trustees_go_from_the_key_meeting_to_a_closed_file_and_an_objection_reaches_the_minutes(
     site: Site, new_profile: NewProfile
 ):

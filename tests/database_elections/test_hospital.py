@@ -17,7 +17,7 @@ from support.known_primes import known_primes
 from support.two_servers import RemoteTrustee, Site, decrypt, sign
 from support.waiting import wait_until
 
-pytestmark = pytest.mark.e2e
+pytestmark = pytest.mark.exhaustive
 HOSPITAL = Path(__file__).parents[2] / "examples" / "hospital"
 CONTEST, DAY = "cspm-2", 86_400
 WORDS = ("plum", "orbit", "walnut", "cinder", "fable", "harbour")
@@ -60,7 +60,7 @@ def deal_and_host(site: Site, office: Office) -> list[RemoteTrustee]:
     return trustees
 
 
-@pytest.mark.parametrize("mode", ["TEST", pytest.param("REAL", marks=pytest.mark.exhaustive)])
+@pytest.mark.parametrize("mode", ["TEST", "REAL"])
 def test_the_hospitals_election_outlasts_its_servers_and_waits_a_day_for_absent_trustees(
     site: Site, mode: str
 ):
@@ -116,7 +116,6 @@ def test_the_hospitals_election_outlasts_its_servers_and_waits_a_day_for_absent_
         evote("check", receipt.reference, "--record", record.parent)
 
 
-@pytest.mark.exhaustive
 def test_a_roll_of_94_000_takes_ballots(site: Site):
     servers = site.serve()
     vote = site.open_vote(voters=94_000)

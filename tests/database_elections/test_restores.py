@@ -69,6 +69,7 @@ def test_a_database_that_is_put_back_by_two_hours(site: Site, vote: Vote):
     assert LOSS in remarks_in(site)
 
 
+@pytest.mark.exhaustive
 def test_a_database_that_is_put_back_by_one_commit(site: Site, vote: Vote):
     """Only the worker that took the ballot can tell, at its next request."""
     site.live_until(CLOSES - 900)
@@ -89,6 +90,7 @@ def test_a_database_that_is_put_back_by_one_commit(site: Site, vote: Vote):
     assert LOSS in remarks_in(site)
 
 
+@pytest.mark.exhaustive
 def test_one_call_ends_a_server_held_vote_after_an_outage_across_the_closing(site: Site, vote: Vote):
     site.set_time(GRACE_ENDS + 3600)  # no process has passed meanwhile
     verify_nothing_is_counted(site, vote)

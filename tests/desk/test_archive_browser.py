@@ -18,6 +18,7 @@ from support.hosted_preparation import download_minutes, wait_for_stage
 pytestmark = pytest.mark.e2e
 
 
+@pytest.mark.sample("390-fr")
 @pytest.mark.parametrize(("width", "language"), [(390, "fr"), (1440, "en")])
 def test_downloaded_archive_verifies_after_the_file_is_closed(
     browser: Browser, axe: Path, tmp_path: Path, caplog: pytest.LogCaptureFixture, width: int, language: str

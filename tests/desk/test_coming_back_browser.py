@@ -87,7 +87,8 @@ def test_typed_form_does_not_come_back_for_another_organiser(browser: Browser, t
         assert "Not yet announced" not in page.evaluate("JSON.stringify(sessionStorage)")
 
 
-@pytest.mark.parametrize("language", ["en", pytest.param("fr", marks=pytest.mark.exhaustive)])
+@pytest.mark.exhaustive
+@pytest.mark.parametrize("language", ["en", "fr"])
 def test_typed_message_comes_back_until_it_is_sent(
     browser: Browser, axe: Path, tmp_path: Path, language: str, caplog: pytest.LogCaptureFixture
 ) -> None:

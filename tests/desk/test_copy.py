@@ -100,7 +100,7 @@ def test_form_sent_twice_makes_one_copy_and_never_replaces_an_edited_one(sealed:
     assert "Make the copy" not in desk.begin("board").step("copy/").text
 
 
-@pytest.mark.e2e
+@pytest.mark.exhaustive
 def test_works_council_is_copied_on_the_laptop_and_a_second_round_stays_one(stage) -> None:
     with laptop(stage("council")) as at:
         old = at.go(works_council.PAGE).office

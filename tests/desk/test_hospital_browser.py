@@ -22,6 +22,7 @@ from support.waiting import wait_until
 pytestmark = pytest.mark.e2e
 
 
+@pytest.mark.exhaustive
 def test_chair_leads_from_a_reversed_table_and_a_waiting_amendment_is_on_the_first_screen(
     browser: Browser, tmp_path: Path, axe: Path, caplog: pytest.LogCaptureFixture
 ) -> None:

@@ -126,6 +126,7 @@ def order(site: Site, kind: str) -> None:
         desk.visit(f"{LIST}{kind}/").press(SEND)
 
 
+@pytest.mark.exhaustive
 def test_reminder_that_reached_nobody_is_among_what_comes_next(site: Site, smtp: SmtpServer) -> None:
     open_vote(site)
     order(site, "everybody")
@@ -201,6 +202,7 @@ def test_retry_of_a_reminder_does_not_show_whether_one_address_failed(
     assert desk.visit(LIST).text == shown
 
 
+@pytest.mark.exhaustive
 def test_retry_of_a_reminder_reaches_a_voter_who_could_not_be_written_to(
     site: Site, smtp: SmtpServer, monkeypatch: pytest.MonkeyPatch
 ) -> None:
@@ -222,6 +224,7 @@ def test_retry_of_a_reminder_reaches_a_voter_who_could_not_be_written_to(
     assert desk.visit(LIST).text == shown
 
 
+@pytest.mark.exhaustive
 def test_retry_that_comes_too_late_says_that_it_did_nothing(site: Site, smtp: SmtpServer) -> None:
     from voting_site.outbox.models import Mailing
 
@@ -234,6 +237,7 @@ def test_retry_that_comes_too_late_says_that_it_did_nothing(site: Site, smtp: Sm
     assert deliver(site, smtp) == []
 
 
+@pytest.mark.exhaustive
 def test_reminder_with_many_failures_shows_that_its_retry_runs(
     site: Site, smtp: SmtpServer, monkeypatch: pytest.MonkeyPatch
 ) -> None:
@@ -250,6 +254,7 @@ def test_reminder_with_many_failures_shows_that_its_retry_runs(
     assert "Sent to those who can be reached" in overview(site)
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize(
     ("kind", "smallest", "is_shown"), [("everybody", 10, True), ("reminder", 7, True), ("reminder", 8, False)]
 )
@@ -265,6 +270,7 @@ def test_mailing_that_nobody_got_gives_its_cause_unless_that_could_name_a_voter(
         assert "provider checked. Settings" in text
 
 
+@pytest.mark.exhaustive
 def test_second_reminder_is_refused_with_the_time_of_the_first_and_the_rule(site: Site) -> None:
     from evote.web._hosting.screens.time_formatting import from_timestamp
 
@@ -304,6 +310,7 @@ def test_reminder_that_nobody_got_can_be_reworded_at_once(site: Site, smtp: Smtp
     assert "at least an hour from that one" in desk.visit(f"{LIST}reminder/").press(SEND).text
 
 
+@pytest.mark.exhaustive
 def test_each_extension_offers_its_mailing(site: Site, smtp: SmtpServer) -> None:
     desk = open_vote(site)
     assert "only once the vote has been extended" in desk.visit(f"{LIST}extension/").press(SEND).text
@@ -320,6 +327,7 @@ def test_each_extension_offers_its_mailing(site: Site, smtp: SmtpServer) -> None
         assert UNTOLD not in overview(site)
 
 
+@pytest.mark.exhaustive
 def test_blocked_voter_who_was_never_invited_is_not_being_written_to(site: Site, smtp: SmtpServer) -> None:
     desk = prepare_meeting(site.desk).press(SUBMIT)
     deliver(site, smtp, LATER, ["m6"])

@@ -252,8 +252,8 @@ def test_invitation_with_absent_trustee_or_without_this_link_is_refused() -> Non
         assert raised.value.check == "RMT-1"
 
 
-@pytest.mark.e2e
-@pytest.mark.parametrize("again", [False, pytest.param(True, marks=pytest.mark.exhaustive)])
+@pytest.mark.exhaustive
+@pytest.mark.parametrize("again", [False, True])
 def test_chair_starts_again_after_a_terminal_is_closed_and_everybody_consents_anew(
     call: Call, again: bool
 ) -> None:

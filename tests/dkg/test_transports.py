@@ -229,7 +229,7 @@ def test_dkg_accepts_trustee_on_organiser_machine_and_rejects_reused_absent_trus
         assert "they must prepare new ones" in machines.said("office")
 
 
-@pytest.mark.e2e
+@pytest.mark.exhaustive
 def test_wizard_completes_dkg_over_usb_drive(machines: CeremonyProcesses) -> None:
     (stick := machines.base / "stick").mkdir()
     office = Terminal(machines.base / "office", "ceremony", "election", environment=machines.seeded("office"))

@@ -81,6 +81,7 @@ def open_vote(voting: ModuleType, sandbox: Sandbox) -> None:
     sandbox.open("agm")
 
 
+@pytest.mark.sample("flask-address", "django-address", "fastapi-address")
 @pytest.mark.e2e
 @pytest.mark.parametrize("place", ["address", "folder"])
 @pytest.mark.parametrize("framework", FRAMEWORKS)

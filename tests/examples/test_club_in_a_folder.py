@@ -242,7 +242,7 @@ def test_open_vote_is_restored_after_the_loss_of_its_folder(reader: Reader) -> N
     assert "Ben 2 True" in reader.run('meeting["withheld"]')
 
 
-@pytest.mark.sample("trustees")
+@pytest.mark.exhaustive
 def test_missed_quorum_leads_to_a_second_round(reader: Reader) -> None:
     reader.votes.delete("agm")
     motion = Question.of_motion("New statutes", majority=Fraction(2, 3))

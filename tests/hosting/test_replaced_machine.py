@@ -52,6 +52,7 @@ def replace_and_tidy(host: Host) -> None:
     assert (files_under(host.spare), files_under(host.backups)) == before
 
 
+@pytest.mark.exhaustive
 @setups("embedded-postgresql")
 def test_tidying_the_old_machine_before_the_opening_harms_nothing(start: Callable[..., Host]) -> None:
     host = start("sealed")

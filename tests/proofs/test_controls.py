@@ -212,6 +212,7 @@ def test_count_without_cheating_is_accepted(checker: Checker, name: str) -> None
     assert is_right(control.run(checker), control, control.plan(checker))
 
 
+@pytest.mark.sample("SEL-4", "SEL-3", "SEL-5 equation", "OPN-2", "RES-1", "mark", "RNK-3 step 1")
 @pytest.mark.parametrize("control", FALSE_COUNTS + RIGHT_COUNTS, ids=str)
 def test_input_is_accepted_only_without_its_guard(
     checker: Checker, without: Without, control: Control

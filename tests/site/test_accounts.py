@@ -339,7 +339,7 @@ def test_migrations_upgrade_old_accounts_in_sqlite(site: LocalSite) -> None:
     brought_up_to_date(site.manage)
 
 
-@pytest.mark.e2e
+@pytest.mark.exhaustive
 def test_migrations_upgrade_old_accounts_in_postgresql(
     site: LocalSite, postgres: Cluster, tmp_path: Path
 ) -> None:

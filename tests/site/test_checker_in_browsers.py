@@ -169,6 +169,11 @@ def test_honest_page_passes_both_branches_and_the_log_is_checked(voter: Voter, t
     assert f"{address}checkpoint" in phone.requests
 
 
+@pytest.mark.sample(
+    "another answer-False-CHK-6-passed",
+    "another ballot sent-False-passed-CHK-7",
+    "old commitment and opening-True-CHK-5-CHK-5",
+)
 @pytest.mark.parametrize(
     ("cheat", "after_an_audit", "on_audit", "on_cast"),
     [

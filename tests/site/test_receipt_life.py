@@ -45,6 +45,7 @@ def has_left(person: Person, reference: str) -> None:
     assert "evote:receipt" not in person.run(STORED)
 
 
+@pytest.mark.sample("1440-site", "390-embedded")
 @on_both_hosts
 @at_both_sizes
 def test_receipt_survives_reload_saved_or_not_and_after_the_closing(
@@ -62,6 +63,7 @@ def test_receipt_survives_reload_saved_or_not_and_after_the_closing(
     reloads(anna, reference, is_saved=True)
 
 
+@pytest.mark.sample("390-site", "1440-embedded")
 @on_both_hosts
 @at_both_sizes
 def test_receipt_leaves_every_tab_and_is_shown_to_no_later_voter(
@@ -126,6 +128,7 @@ def test_abandoned_receipt_leaves_by_itself(served: LocalSite, browser: Browser)
     has_left(anna, reference)
 
 
+@pytest.mark.sample("390")
 @at_both_sizes
 def test_sign_out_in_another_tab_takes_the_receipt_and_loses_no_unsaved_one(
     served: LocalSite, browser: Browser, size: dict[str, Any]

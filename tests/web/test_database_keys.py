@@ -116,7 +116,7 @@ def test_real_vote_without_its_key_is_deleted_only_after_the_time_for_appeals(ho
     assert not list(host.votes)
 
 
-@pytest.mark.parametrize("kind", ["sqlite", pytest.param("postgres", marks=pytest.mark.e2e)])
+@pytest.mark.parametrize("kind", ["sqlite", pytest.param("postgres", marks=pytest.mark.exhaustive)])
 def test_erasure_ends_when_the_key_is_replaced(kind, request, tmp_path, open_real_vote) -> None:
     def fresh(name: str) -> str:
         return (

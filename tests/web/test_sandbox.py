@@ -129,7 +129,7 @@ unittest.main()
 """
 
 
-@pytest.mark.e2e
+@pytest.mark.exhaustive
 def test_django_test_case_needs_no_pytest(tmp_path: Path) -> None:
     subprocess.run([sys.executable, "-c", DJANGO_TESTS], cwd=tmp_path, check=True, timeout=300)
     assert not (tmp_path / "real").exists()
