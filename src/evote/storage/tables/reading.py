@@ -319,7 +319,7 @@ class TableReader:
         if Struck not in map(type, cells):
             return False
         names = (self.header.positions.get(column.name) for column in self.columns if column.holds == "name")
-        places = {self.header.place_of("name"), *names}
+        places = {self.header.place_of("name"), self.header.place_of("first_name"), *names}
         return any(type(cell) is Struck for place, cell in enumerate(cells) if place in places)
 
     def _with_parts(self, cells: list[str]) -> list[str]:

@@ -215,6 +215,16 @@ def test_name_that_is_partly_struck_is_asked_about(office):
     assert office.voters()[1].name == "Eve Old Fay New"
 
 
+def test_first_name_that_is_partly_struck_is_asked_about(office):
+    book, file = openpyxl.Workbook(), io.BytesIO()
+    first_name = CellRichText("Jean", TextBlock(InlineFont(strike=True), "-Paul"))
+    for row in (["Number", "Name", "First name"], [1, "Roy", "Ada"], [2, "Petit", first_name]):
+        book.active.append(row)
+    book.save(file)
+    office.import_roll(reader := TableReader(file.getvalue()))
+    assert [(noted.line, noted.reason) for noted in reader.lines.doubts] == [(3, LineReason.STRUCK)]
+
+
 @pytest.mark.parametrize(("strike", "text"), [(False, " van "), (True, " ")])
 def test_other_fonts_and_a_struck_space_are_harmless(office, strike, text):
     reader = TableReader(workbook("Eve ", TextBlock(InlineFont(b=True, strike=strike), text), "Old"))
