@@ -135,10 +135,10 @@ def test_instructions_are_styled_and_accessible_in_both_languages_on_a_phone(
 @pytest.mark.parametrize(
     "release",
     [
-        "540f8aec6",
+        "7e22aa3a2",
         *(
             pytest.param(one, marks=pytest.mark.exhaustive)
-            for one in ("606023efe", "520d7772", "44e14316", "9c32cdc2")
+            for one in ("540f8aec6", "606023efe", "520d7772", "44e14316", "9c32cdc2")
         ),
     ],
 )

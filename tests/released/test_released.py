@@ -29,9 +29,19 @@ from support.folders import DATA_ONLY
 from support.second_verifier import second_report
 
 HERE = Path(__file__).parent
-COMMITS = ("025168e", "2c6b6981", "22c658a1", "9c32cdc2", "44e14316", "520d7772", "606023efe", "540f8aec6")
+COMMITS = (
+    "025168e",
+    "2c6b6981",
+    "22c658a1",
+    "9c32cdc2",
+    "44e14316",
+    "520d7772",
+    "606023efe",
+    "540f8aec6",
+    "7e22aa3a2",
+)
 RELEASES = [HERE / commit for commit in COMMITS]
-FIRST, SECOND, THIRD, FOURTH, FIFTH, SIXTH, SEVENTH, EIGHTH = RELEASES
+FIRST, SECOND, THIRD, FOURTH, FIFTH, SIXTH, SEVENTH, EIGHTH, NINTH = RELEASES
 every_release = pytest.mark.parametrize("release", RELEASES, ids=lambda release: release.name)
 
 
@@ -61,6 +71,19 @@ def python(*words: object, folder: Path) -> str:
 def load_driver(release: Path) -> dict:
     """Load a release's driver into this process, which must be in the unpacked archive, and return its names."""
     return runpy.run_path(str(release / "stored.py"))
+
+
+@pytest.mark.sample("voting", "hosted", "over", "unanswered", "answered")
+@pytest.mark.parametrize(
+    "part", ["voting", "hosted", "closing", "preparing", "over", "unanswered", "answered", "real"]
+)
+def test_what_release_7e22aa3a2_stored_still_works(
+    part: str, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.chdir(unpack(NINTH / "stored.tar.xz", tmp_path))
+    driver = load_driver(NINTH)
+    with driver["travels"]:
+        driver[part]()
 
 
 @pytest.mark.parametrize("part", ["voting", "remembering", "counting", "rules", "embedded"])
@@ -191,7 +214,7 @@ def test_released_records_give_the_same_minutes(release: Path, tmp_path: Path) -
         record = f"votes/elections/{name}/record" if release in (FIFTH, SIXTH) else name
         if (release, name) == (SIXTH, "council"):
             record = unpack(SIXTH / "council.tar.xz", tmp_path) / "council/record"
-        if release in (SEVENTH, EIGHTH):
+        if release in (SEVENTH, EIGHTH, NINTH):
             record = unpack(tmp_path / f"{name}.tar", tmp_path) / "record"
         text = minutes(read_record(tmp_path / record, Report("end")))
         assert text.strip().replace(". ", ".\n").splitlines() == lines(file)
