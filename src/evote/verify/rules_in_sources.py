@@ -98,6 +98,8 @@ def rules_in_sources(prefix: str = "") -> dict[str, RuleInSources]:
             found[rule].modules.add(module)
             found[rule].messages.extend(one for one in templates if one not in found[rule].messages)
         for name, docstring in docstrings:
+            if prefix not in docstring:
+                continue
             for rule in rules_named(" ".join(_CITATION.findall(docstring))):
                 found[rule].citations[name] = _unwrapped(_END_OF_PROSE.split(docstring)[0])
             for rule, statement in _STATEMENT.findall(docstring):

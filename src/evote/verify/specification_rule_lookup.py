@@ -100,10 +100,14 @@ def _with_language_notice(text: str, language: str) -> str:
 
 def _symbols(rule: str) -> Iterator[str]:
     """Yield each paragraph that begins like `*Symbols (SEL-1 to SEL-5).*` and names a rule, from whichever page."""
-    for _, page in _specification():
-        for paragraph in _SYMBOLS.finditer(page):
-            if rule in rules_named(paragraph[1]):
-                yield _LINK.sub(r"\1", paragraph[0])
+    for paragraph in _paragraphs_of_symbols():
+        if rule in rules_named(paragraph[1]):
+            yield _LINK.sub(r"\1", paragraph[0])
+
+
+@lru_cache
+def _paragraphs_of_symbols() -> list[re.Match[str]]:
+    return [paragraph for _, page in _specification() for paragraph in _SYMBOLS.finditer(page)]
 
 
 def _prefix(rule: str) -> str:
