@@ -9,7 +9,6 @@ import pytest
 
 from evote._core.encoding.canonical_document_base import canonical_json
 from evote.errors import InvalidBallot, NotEligible
-from evote.verify import audit_record
 from support.honest_server import encrypt, enter, open_office
 from support.simulator import small_world
 
@@ -32,9 +31,9 @@ def test_audit_rejects_ballot_with_changed_contest_unit_or_weight(tmp_path, chan
     world = small_world(tmp_path / "w", votes={"one-all": ["a", "b"], "two-x": ["c"]})
     honest = world.encrypt("two-x", "a")
     world.publish([honest])
-    assert audit_record(world.record.path, until="open").verified
+    assert world.audit(until="open").verified
     world.publish([moved(world.encrypt("two-x", "b"), change)])
-    report = audit_record(world.record.path, until="open")
+    report = world.audit(until="open")
     assert [finding.check for finding in report.failures] == [check]
     assert report.failures[0].subject.startswith("ballot ")
 

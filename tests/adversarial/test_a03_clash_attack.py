@@ -13,7 +13,6 @@ import pytest
 from evote._core.crypto.signed_notes import NoteSigner
 from evote._core.record.ballot_reference import Receipt, sign_reference
 from evote.errors import FaultyBoard, InvalidBallot
-from evote.verify import audit_record
 from support.honest_server import encrypt, enter, open_office
 from support.simulator import small_world
 
@@ -34,9 +33,9 @@ def test_box_rejects_same_ballot_from_second_voter(tmp_path) -> None:
 
 def test_audit_rejects_ballot_published_twice(tmp_path) -> None:
     world = small_world(tmp_path / "w", votes={"one-all": ["a", "b"]})
-    assert audit_record(world.record.path, until="open").verified
+    assert world.audit(until="open").verified
     world.publish([world.ballots[0]])
-    assert [one.check for one in audit_record(world.record.path, until="open").failures] == ["BAL-4"]
+    assert [one.check for one in world.audit(until="open").failures] == ["BAL-4"]
 
 
 def test_device_rejects_receipt_of_another_voter(tmp_path) -> None:

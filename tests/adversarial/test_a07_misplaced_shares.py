@@ -12,7 +12,6 @@ from evote._core.record.tally import DecryptionShare
 from evote.errors import InvalidProof, VerificationError
 from evote.office.trustee.share_usage import FileShareUsageLog
 from evote.tally.decrypt import decrypt_sums
-from evote.verify import verify_closing
 from support.simulator import CLOSES, World, small_world
 
 
@@ -27,7 +26,7 @@ def world(tmp_path_factory) -> World:
 
 @pytest.fixture(scope="module")
 def closing(world):
-    return verify_closing(world.record.path)
+    return world.verify_closing()
 
 
 @pytest.fixture(scope="module")

@@ -11,7 +11,6 @@ from evote._core.record import paths
 from evote._core.record.checkpoint import Checkpoint
 from evote._core.record.log_entry import Kind
 from evote.errors import BoardInconsistency
-from evote.verify import audit_record
 from support.folders import copy_folder
 from support.simulator import World, small_world
 
@@ -21,7 +20,7 @@ def base(tmp_path_factory) -> World:
     made = small_world(
         tmp_path_factory.mktemp("a9") / "w", votes={"one-all": ["a", "b", "a"], "two-x": ["c"]}
     )
-    assert audit_record(made.record.path, until="open").verified
+    assert made.audit(until="open").verified
     return made
 
 
@@ -81,9 +80,9 @@ def test_checkpoint_with_another_log_origin_is_rejected(world) -> None:
 def test_audit_rejects_stale_checkpoint_with_current_log_files(world) -> None:
     old = (world.record.path / "checkpoint").read_bytes()
     world.publish([world.encrypt("two-y", "a")])
-    assert audit_record(world.record.path, until="open").verified
+    assert world.audit(until="open").verified
     world.write("checkpoint", old)
-    assert {one.check for one in audit_record(world.record.path, until="open").failures} & {
+    assert {one.check for one in world.audit(until="open").failures} & {
         "BRD-11",
         "BRD-10",
         "BRD-14",
@@ -96,7 +95,7 @@ def test_audit_rejects_current_checkpoint_with_stale_log_files(world, tmp_path) 
     for name in ("tile", "ballots"):
         shutil.rmtree(world.record.path / name)
         copy_folder(before.record.path / name, world.record.path / name)
-    assert {one.check for one in audit_record(world.record.path, until="open").failures} & {
+    assert {one.check for one in world.audit(until="open").failures} & {
         "BRD-11",
         "BRD-10",
     }
@@ -104,13 +103,13 @@ def test_audit_rejects_current_checkpoint_with_stale_log_files(world, tmp_path) 
 
 def test_ballot_dropped_after_closing_contradicts_closing_checkpoint(world) -> None:
     world.close()
-    assert audit_record(world.record.path, until="closed").verified
+    assert world.audit(until="closed").verified
     kept = world.record.bytes_of(paths.CLOSING_CHECKPOINT)
     rest = world.items()
     del rest[2]
     world.carry_upwards(rest)
     world.write(paths.CLOSING_CHECKPOINT, kept)  # what witnesses and trustees were shown
-    assert {one.check for one in audit_record(world.record.path, until="closed").failures} == {
+    assert {one.check for one in world.audit(until="closed").failures} == {
         "ACT-4",
         "ACT-5",
     }

@@ -12,7 +12,6 @@ import pytest
 from evote._core.record import paths
 from evote._core.record.log_entry import Kind
 from evote._core.record.signed_acts import End
-from evote.verify import audit_record
 from evote.verify.tally_checks import committed_files
 from support.simulator import World, load_json, save_json, small_world
 
@@ -22,7 +21,7 @@ def base(tmp_path_factory) -> World:
     made = small_world(tmp_path_factory.mktemp("a12") / "w", votes={"one-all": ["a", "b"], "two-x": ["c"]})
     made.close()
     made.tally()
-    assert audit_record(made.record.path).verified
+    assert made.audit().verified
     return made
 
 
@@ -32,7 +31,7 @@ def world(base, tmp_path) -> World:
 
 
 def checks(world: World) -> set[str]:
-    return {one.check for one in audit_record(world.record.path).failures}
+    return {one.check for one in world.audit().failures}
 
 
 UNKNOWN = [
@@ -132,6 +131,6 @@ def test_audit_rejects_sealed_manifest_with_unknown_field(world) -> None:
     data = save_json(path, {**load_json(path), "exclude": ["ballot 3"]})
     digest = base64.urlsafe_b64encode(hashlib.sha256(data).digest()).rstrip(b"=").decode()
     save_json(seal, {**load_json(seal), "manifest": digest})
-    report = audit_record(world.record.path)
+    report = world.audit()
     assert [one.check for one in report.failures] == ["ENC-5"]
     assert not report.verified

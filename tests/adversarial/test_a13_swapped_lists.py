@@ -9,7 +9,6 @@ import pytest
 
 from evote._core.encoding.base64url import encode_base64url
 from evote._core.encoding.canonical_document_base import canonical_json
-from evote.verify import audit_record
 from support.simulator import World, small_world
 
 VOTES = {"one-all": ["a", "b", "b", "blank"], "two-x": ["c"]}
@@ -37,14 +36,14 @@ def publish_again(world: World, folder, manifest, ballots: list[bytes]):
     again.open()
     again.publish(ballots)
     again.close()
-    return again, audit_record(again.record.path, until="closed")
+    return again, again.audit(until="closed")
 
 
 @pytest.mark.parametrize("change", [swapped, renamed])
 def test_resealing_with_swapped_lists_invalidates_every_ballot(tmp_path, change) -> None:
     world = small_world(tmp_path / "w", votes=VOTES)
     world.close()
-    assert audit_record(world.record.path, until="closed").verified
+    assert world.audit(until="closed").verified
     _, report = publish_again(world, tmp_path / "again", change(world), world.ballots)
     refused = [one for one in report.failures if one.check == "BAL-2"]
     assert len(refused) == len(world.ballots) == 5
@@ -60,7 +59,7 @@ def test_ballots_relabelled_for_election_with_swapped_lists_fail_their_proofs(tm
     target.open()
     target.publish(ballots)
     target.close()
-    report = audit_record(target.record.path, until="closed")
+    report = target.audit(until="closed")
     assert sum(one.check == "SEL-3" for one in report.failures) == len(ballots)
     assert {one.check for one in report.failures} == {"SEL-3"}
 
@@ -68,5 +67,5 @@ def test_ballots_relabelled_for_election_with_swapped_lists_fail_their_proofs(tm
 def test_audit_rejects_lists_swapped_under_original_seal(tmp_path) -> None:
     world = small_world(tmp_path / "w", votes=VOTES)
     world.record.write("manifest.json", swapped(world))
-    report = audit_record(world.record.path, until="open")
+    report = world.audit(until="open")
     assert [one.check for one in report.failures] == ["ACT-1"]

@@ -10,7 +10,6 @@ import pytest
 
 from evote._core.protocol.ballot_verification import square_digest
 from evote.errors import StateError
-from evote.verify import audit_record
 from support.honest_server import encrypt, enter, open_office, put
 from support.simulator import CLOSES, World, contest, draft, sealed_manifest, small_world
 
@@ -20,7 +19,7 @@ def base(tmp_path_factory) -> World:
     made = small_world(tmp_path_factory.mktemp("a14") / "w", votes={"one-all": ["a", "b"], "two-x": ["c"]})
     honest = made.copy(tmp_path_factory.mktemp("a14") / "honest")
     honest.close({"one-all": (2, 2), "two-x": (1, 1), "two-y": (0, 0)})
-    assert audit_record(honest.record.path, until="closed").verified
+    assert honest.audit(until="closed").verified
     return made
 
 
@@ -28,7 +27,7 @@ def close(base: World, folder, **marks: tuple[int, int]):
     world = base.copy(folder)
     honest = {"one-all": (2, 2), "two-x": (1, 1), "two-y": (0, 0)}
     world.close({**honest, **{unit.replace("_", "-"): value for unit, value in marks.items()}})
-    return audit_record(world.record.path, until="closed")
+    return world.audit(until="closed")
 
 
 @pytest.mark.parametrize(
@@ -58,7 +57,7 @@ def test_audit_rejects_stuffed_ballot_without_attendance_mark(base, tmp_path) ->
     world = base.copy(tmp_path / "w")
     world.publish([world.encrypt("one-all", "a")])
     world.close({"one-all": (2, 2), "two-x": (1, 1), "two-y": (0, 0)})
-    report = audit_record(world.record.path, until="closed")
+    report = world.audit(until="closed")
     assert [one.check for one in report.failures] == ["ACT-4"]
 
 
@@ -68,7 +67,7 @@ def test_audit_rejects_more_attendance_marks_than_voters(tmp_path) -> None:
     world.open()
     world.publish([world.encrypt("one-all", "a") for _ in range(3)])
     world.close({"one-all": (3, 3)})
-    report = audit_record(world.record.path, until="closed")
+    report = world.audit(until="closed")
     assert [one.check for one in report.failures] == ["ACT-3"]
 
 

@@ -17,11 +17,11 @@ from evote._core.record.log_entry import Kind
 from evote._core.record.tally import DecryptionShare, Sum
 from evote.errors import TooEarly, VerificationError
 from evote.office.count.decryption_shares import post_decryption_shares
-from evote.office.count.pipeline import finish_tally, start_tally
+from evote.office.count.pipeline import start_tally
 from evote.office.trustee.share_usage import FileShareUsageLog
 from evote.storage.election.trustee_inbox import inbox_folder
 from evote.tally.decrypt import decrypt_sums
-from evote.verify import VerifiedClosing, audit_record, verify_closing
+from evote.verify import VerifiedClosing
 from support.simulator import CLOSES, LAWFUL, World, small_world
 
 VOTES = {"one-all": ["a", "b", "a"], "two-x": ["c", "c"]}
@@ -42,8 +42,8 @@ def ballots_of(world: World, unit: str) -> list[bytes]:
 def test_tally_and_decryption_are_rejected_before_closing(tmp_path, stage) -> None:
     world = small_world(tmp_path / "w", votes=VOTES if stage == "voted" else {})
     for ask in (
-        lambda: start_tally(world.folder, lambda *_: None),
-        lambda: verify_closing(world.record.path),
+        world.start_tally,
+        world.verify_closing,
         world.decrypt,
     ):
         with pytest.raises(TooEarly) as caught:
@@ -110,7 +110,7 @@ def test_trustee_decrypts_recomputed_sum_not_forged_sum_in_record(tmp_path, forg
         assert Sum.from_bytes(world.record.bytes_of(paths.sum_path(unit))) == forged
 
     world.decrypt()
-    closing = verify_closing(world.record.path)
+    closing = world.verify_closing()
     assert closing.sums == honest
     posted = [
         DecryptionShare.from_bytes(path.read_bytes())
@@ -123,8 +123,8 @@ def test_trustee_decrypts_recomputed_sum_not_forged_sum_in_record(tmp_path, forg
         bad = find_invalid_shares(world.election, {**honest, unit: forged}, posted)
         assert set(bad) == {(unit, trustee) for trustee in LAWFUL}
         assert {error.check for error in bad.values()} == {"DEC-3"}
-    finish_tally(world.folder, lambda *_: None)
-    checks = {one.check for one in audit_record(world.record.path).failures}
+    world.finish_tally()
+    checks = {one.check for one in world.audit().failures}
     assert ("SUM-3" in checks) == logged  # what the log does not hold is written anew
     assert bool(checks) == logged
 
@@ -165,7 +165,7 @@ def test_trustee_refuses_to_decrypt_log_containing_unproven_ciphertext(tmp_path)
 def test_key_share_usage_is_recorded_before_decryption_starts(tmp_path, monkeypatch) -> None:
     world = small_world(tmp_path / "w", votes=VOTES)
     world.close()
-    closing, memory = verify_closing(world.record.path), FileShareUsageLog((tmp_path / "served",))
+    closing, memory = world.verify_closing(), FileShareUsageLog((tmp_path / "served",))
 
     def fail(*_: object) -> None:
         raise RuntimeError("the power fails here")

@@ -12,8 +12,6 @@ from evote._core.record import paths
 from evote._core.record.tally import SeatsRecord
 from evote.errors import ParameterError
 from evote.manifest import Unit
-from evote.office.count.pipeline import start_tally
-from evote.verify import audit_record, verify_closing
 from support.simulator import World, contest, draft, sealed_manifest, small_world
 
 
@@ -107,8 +105,8 @@ def finished(folder, votes, **options) -> World:
 def test_tally_merges_small_unit_instead_of_decrypting_it_alone(tmp_path) -> None:
     votes = {"two-x": ["a"], "two-y": ["a", "b", "b", "c"], "one-all": ["a", "b", "c"]}
     world = finished(tmp_path / "w", votes, minimum=3)
-    assert audit_record(world.record.path).verified
-    closing = verify_closing(world.record.path)
+    assert world.audit().verified
+    closing = world.verify_closing()
     assert {unit: total.ballots for unit, total in closing.sums.items()} == {"one-all": 3, "two-x": 5}
     assert world.record.names_in("sums") == ["sums/one-all.json", "sums/two-x.json"]
 
@@ -117,7 +115,7 @@ def test_withheld_contest_is_not_decrypted_and_record_verifies(tmp_path) -> None
     contests = (contest("one"), contest("two", accept_small=False))
     votes = {"two-all": ["a", "b"], "one-all": ["a", "b", "c"]}
     world = finished(tmp_path / "w", votes, minimum=3, contests=contests)
-    assert audit_record(world.record.path).verified
+    assert world.audit().verified
     assert world.record.names_in("sums") == ["sums/one-all.json"]
     seats = world.record.read(paths.seats_path("two"), SeatsRecord)
     assert seats.withheld
@@ -132,12 +130,12 @@ def test_audit_rejects_decryption_share_of_withheld_contest(tmp_path) -> None:
     share = next(iter(world.record.names_in("shares")))
     data = world.record.bytes_of(share)
     world.write(share.replace("one-all", "two-all"), data)
-    assert "SHR-1" in {one.check for one in audit_record(world.record.path).failures}
+    assert "SHR-1" in {one.check for one in world.audit().failures}
 
 
 def test_contest_with_few_ballots_allowed_by_manifest_passes_audit_with_note(tmp_path) -> None:
     world = finished(tmp_path / "w", {"one-all": ["a", "b"]}, minimum=3, contests=(contest("one"),))
-    report = audit_record(world.record.path)
+    report = world.audit()
     assert report.verified
     assert any("With fewer than" in note for note in report.notes)
 
@@ -146,7 +144,7 @@ def test_truncated_ballots_are_not_noted_as_a_contest_with_few_ballots(tmp_path)
     world = finished(tmp_path / "w", {"one-all": ["a", "b", "c"]}, minimum=3, contests=(contest("one"),))
     for bundle in world.record.path.glob("ballots/000.p/*"):
         bundle.write_bytes(bundle.read_bytes()[:-100])
-    report = audit_record(world.record.path)
+    report = world.audit()
     assert [one.check for one in report.failures] == ["BRD-12"]
     assert not any("With fewer than" in note for note in report.notes)
 
@@ -155,8 +153,8 @@ def test_audit_and_tally_reject_manifest_with_overlapping_units(tmp_path) -> Non
     bad = plan(("ab", ("a", "b"), ""), ("bc", ("b", "c"), "ab"), ("ca", ("c", "a"), "ab"))
     world = World(tmp_path / "w", sealed_manifest(bad, {"ab": (9, 9), "bc": (9, 9), "ca": (9, 9)}))
     world.open()
-    assert [one.check for one in audit_record(world.record.path, until="open").failures] == ["MAN-4"]
+    assert [one.check for one in world.audit(until="open").failures] == ["MAN-4"]
     world.close()
     with pytest.raises(Exception) as caught:
-        start_tally(world.folder, lambda *_: None)
+        world.start_tally()
     assert caught.value.check == "MAN-4"

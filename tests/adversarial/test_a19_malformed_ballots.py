@@ -12,7 +12,6 @@ from evote._core.encoding.base64url import encode_base64url
 from evote._core.encoding.canonical_document_base import canonical_json
 from evote.encoding import decode_base64url
 from evote.errors import InvalidBallot
-from evote.verify import audit_record
 from support.honest_server import encrypt, enter, open_office
 from support.simulator import small_world
 
@@ -135,7 +134,7 @@ def base(tmp_path_factory):
     made = small_world(tmp_path_factory.mktemp("a19w") / "w", votes={"one-all": ["a"], "two-x": ["a", "b"]})
     honest = made.copy(tmp_path_factory.mktemp("a19w") / "honest")
     honest.publish([honest.encrypt("two-x", "a")])
-    assert audit_record(honest.record.path, until="open").verified
+    assert honest.audit(until="open").verified
     return made
 
 
@@ -146,6 +145,6 @@ def base(tmp_path_factory):
 def test_audit_rejects_malformed_ballot_planted_in_log(base, tmp_path, name, spoil, check) -> None:
     world = base.copy(tmp_path / "w")
     world.publish([spoil(world.encrypt("two-x", "a"))])
-    failures = audit_record(world.record.path, until="open").failures
+    failures = world.audit(until="open").failures
     assert [one.check for one in failures] == [check]
     assert failures[0].subject.startswith("ballot ")

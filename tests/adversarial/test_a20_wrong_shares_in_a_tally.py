@@ -15,9 +15,7 @@ from evote._core.record.tally import DecryptionShare
 from evote.encoding import decode_base64url
 from evote.errors import StateError
 from evote.manifest import KeyPolicy, Member
-from evote.office.count.pipeline import finish_tally, start_tally
 from evote.storage.election.trustee_inbox import inbox_folder
-from evote.verify import audit_record, verify_closing
 from support.simulator import (
     LAWFUL,
     World,
@@ -33,20 +31,16 @@ from support.simulator import (
 VOTES = {"one-all": ["a", "b", "a"], "two-x": ["c", "c"]}
 
 
-def silent(*_: object) -> None:
-    """Report no progress."""
-
-
 @pytest.fixture(scope="module")
 def base(tmp_path_factory) -> World:
     """A closed election in which one more than a quorum has posted."""
     made = small_world(tmp_path_factory.mktemp("a20") / "w", votes=VOTES)
     made.close()
-    start_tally(made.folder, silent)
+    made.start_tally()
     made.decrypt((*LAWFUL, "petit"))
     honest = made.copy(tmp_path_factory.mktemp("a20") / "honest")
-    assert finish_tally(honest.folder, silent).refused == []
-    assert audit_record(honest.record.path).verified
+    assert honest.finish_tally().refused == []
+    assert honest.audit().verified
     return made
 
 
@@ -141,13 +135,13 @@ WRONG = [
 @pytest.mark.parametrize(("spoil", "check"), WRONG)
 def test_tally_with_quorum_succeeds_and_names_trustee_with_wrong_share(world, spoil, check) -> None:
     spoil(world, post(world, "petit"))
-    outcome = finish_tally(world.folder, silent)
+    outcome = world.finish_tally()
     assert len(outcome.refused) == 1
     assert str(outcome.refused[0]).startswith("Claire Petit, one-all: ")
     assert f"({check})" in str(outcome.refused[0])
     assert outcome.results["one-all"].counts == (0, 2, 1, 0)
     assert "shares/one-all/petit.json" not in world.record.names_in("shares")
-    assert audit_record(world.record.path).verified
+    assert world.audit().verified
 
 
 @pytest.mark.parametrize(("spoil", "check"), WRONG)
@@ -155,7 +149,7 @@ def test_tally_fails_naming_trustee_whose_wrong_share_breaks_quorum(world, spoil
     spoil(world, post(world, "petit"))
     shutil.rmtree(inbox_folder(world.folder, "roux"))
     with pytest.raises(StateError) as caught:
-        finish_tally(world.folder, silent)
+        world.finish_tally()
     assert caught.value.check == "RES-3"
     assert "Claire Petit" in str(caught.value)
     assert check in str(caught.value)
@@ -169,7 +163,7 @@ def test_tally_without_quorum_raises_and_writes_no_results(world, absent) -> Non
     for trustee in absent:
         shutil.rmtree(inbox_folder(world.folder, trustee))
     with pytest.raises(StateError) as caught:
-        finish_tally(world.folder, silent)
+        world.finish_tally()
     assert caught.value.check == "RES-3"
     assert world.record.names_in("results") == []
 
@@ -178,22 +172,22 @@ def test_tally_fails_if_one_sum_lacks_quorum(world) -> None:
     for trustee in ("moreau", "roux"):
         post(world, trustee, "two-x").unlink()
     with pytest.raises(StateError) as caught:
-        finish_tally(world.folder, silent)
+        world.finish_tally()
     assert (caught.value.check, caught.value.subject) == ("RES-3", "two-x")
 
 
 def test_audit_names_trustee_of_wrong_decryption_share_in_record(world) -> None:
-    finish_tally(world.folder, silent)
+    world.finish_tally()
     path = world.record.path / "shares/one-all/petit.json"
     resign(world, path, "petit", proven=wrong_value(world, path))
-    found = [one for one in audit_record(world.record.path).failures if one.check.startswith("DEC")]
+    found = [one for one in world.audit().failures if one.check.startswith("DEC")]
     assert [(one.check, one.subject) for one in found] == [("DEC-3", "one-all/petit")]
 
 
 def test_audit_detects_decryption_share_deleted_from_record(world) -> None:
-    finish_tally(world.folder, silent)
+    world.finish_tally()
     (world.record.path / "shares/one-all/petit.json").unlink()
-    assert {"REC-3", "END-2"} <= {one.check for one in audit_record(world.record.path).failures}
+    assert {"REC-3", "END-2"} <= {one.check for one in world.audit().failures}
 
 
 # A delegate and their substitute hold one share
@@ -216,7 +210,7 @@ def with_substitute(tmp_path_factory) -> World:
     made.open()
     made.publish([made.encrypt("one-all", choice) for choice in ("a", "b", "blank")])
     made.close()
-    start_tally(made.folder, silent)
+    made.start_tally()
     made.decrypt(("garnier", "moreau", "roux", "vasseur"))
     return made
 
@@ -240,14 +234,14 @@ def test_substitute_trustee_has_same_key_share_as_delegate_but_own_signing_key(w
 @pytest.mark.parametrize("holder", ["moreau", "vasseur"])
 def test_either_delegate_or_substitute_completes_tally_quorum(with_substitute, tmp_path, holder) -> None:
     world = only(with_substitute.copy(tmp_path / "w"), "garnier", "roux", holder)
-    assert finish_tally(world.folder, silent).refused == []
-    assert audit_record(world.record.path).verified
+    assert world.finish_tally().refused == []
+    assert world.audit().verified
 
 
 def test_delegate_and_substitute_count_once_in_tally_quorum(with_substitute, tmp_path) -> None:
     world = only(with_substitute.copy(tmp_path / "w"), "garnier", "moreau", "vasseur")
     with pytest.raises(StateError) as caught:
-        finish_tally(world.folder, silent)
+        world.finish_tally()
     assert caught.value.check == "RES-3"
     assert "SHR-4" in str(caught.value)
 
@@ -256,11 +250,11 @@ def test_tally_ignores_decryption_share_of_substitute_if_delegate_also_posted_on
     with_substitute, tmp_path
 ) -> None:
     world = with_substitute.copy(tmp_path / "w")
-    outcome = finish_tally(world.folder, silent)
+    outcome = world.finish_tally()
     assert len(outcome.refused) == 1
     assert str(outcome.refused[0]).startswith("Odile Vasseur, one-all: ")
     assert "(SHR-4)" in str(outcome.refused[0])
-    assert audit_record(world.record.path).verified
+    assert world.audit().verified
 
 
 def test_tally_uses_substitute_trustee_if_decryption_share_of_delegate_is_invalid(
@@ -269,44 +263,44 @@ def test_tally_uses_substitute_trustee_if_decryption_share_of_delegate_is_invali
     world = with_substitute.copy(tmp_path / "w")
     path = post(world, "moreau")
     resign(world, path, "moreau", proven=wrong_value(world, path))
-    outcome = finish_tally(world.folder, silent)
+    outcome = world.finish_tally()
     assert len(outcome.refused) == 1
     assert str(outcome.refused[0]).startswith("Philippe Moreau, one-all: ")
     assert "(DEC-3)" in str(outcome.refused[0])
     assert world.record.has("shares/one-all/vasseur.json")
-    assert audit_record(world.record.path).verified
+    assert world.audit().verified
 
 
 def test_audit_rejects_decryption_shares_of_both_delegate_and_substitute(with_substitute, tmp_path) -> None:
     world = with_substitute.copy(tmp_path / "w")
-    closing = verify_closing(world.record.path)
+    closing = world.verify_closing()
     paths = [post(world, trustee) for trustee in ("garnier", "moreau", "roux", "vasseur")]
     posted = [DecryptionShare.from_bytes(path.read_bytes()) for path in paths]
     assert find_invalid_shares(world.election, closing.sums, posted[:3]) == {}
     for order in (posted, posted[::-1]):
         invalid = find_invalid_shares(world.election, closing.sums, order)
         assert [error.check for error in invalid.values()] == ["SHR-4"]
-    finish_tally(world.folder, silent)
+    world.finish_tally()
     world.write("shares/one-all/vasseur.json", paths[3].read_bytes())
-    assert "SHR-4" in {one.check for one in audit_record(world.record.path).failures}
+    assert "SHR-4" in {one.check for one in world.audit().failures}
 
 
 def test_decryption_share_posted_twice_is_rejected(world) -> None:
-    closing = verify_closing(world.record.path)
+    closing = world.verify_closing()
     share = DecryptionShare.from_bytes(post(world, "petit").read_bytes())
     invalid = find_invalid_shares(world.election, closing.sums, [share, share])
     assert [error.check for error in invalid.values()] == ["SHR-4"]
 
 
 def test_decryption_share_of_unknown_trustee_is_rejected(world) -> None:
-    closing = verify_closing(world.record.path)
+    closing = world.verify_closing()
     share = DecryptionShare.from_bytes(post(world, "petit").read_bytes()).replace(trustee="nobody")
     invalid = find_invalid_shares(world.election, closing.sums, [share])
     assert [error.check for error in invalid.values()] == ["SHR-2"]
 
 
 def test_tally_rerun_uses_logged_decryption_shares_after_inbox_is_deleted(world) -> None:
-    finish_tally(world.folder, silent)
+    world.finish_tally()
     shutil.rmtree(world.folder / "inbox")
-    assert finish_tally(world.folder, silent).ended
+    assert world.finish_tally().ended
     assert [one.entry.kind for one in world.reader().items()].count(Kind.SHARE) == 8

@@ -14,7 +14,6 @@ from evote._core.record.log_entry import Kind
 from evote.errors import StateError, StorageError
 from evote.office.count.decryption_shares import post_decryption_shares
 from evote.office.trustee.share_usage import FileShareUsageLog
-from evote.verify import verify_closing
 from support.simulator import CLOSES, World, small_world
 
 FIRST, SECOND = ("garnier", "moreau", "roux"), ("lefevre", "petit", "fontaine")
@@ -37,15 +36,13 @@ def views(tmp_path) -> tuple[World, World]:
     )
     whole.close()
     less.close()
-    assert verify_closing(whole.record.path).point != verify_closing(less.record.path).point
+    assert whole.verify_closing().point != less.verify_closing().point
     return whole, less
 
 
 def open_with(world: World, trustee: str, *places) -> None:
     memory = FileShareUsageLog(places)
-    post_decryption_shares(
-        world.folder, verify_closing(world.record.path), world.shares[trustee], memory, CLOSES + 1
-    )
+    post_decryption_shares(world.folder, world.verify_closing(), world.shares[trustee], memory, CLOSES + 1)
 
 
 @pytest.mark.parametrize("trustee", FIRST + SECOND)
@@ -84,4 +81,4 @@ def test_decryption_is_refused_when_share_usage_log_is_unwritable(views, tmp_pat
 
 def test_split_views_of_log_have_different_merkle_roots_at_closing(views) -> None:
     whole, less = views
-    assert verify_closing(whole.record.path).point.root != verify_closing(less.record.path).point.root
+    assert whole.verify_closing().point.root != less.verify_closing().point.root

@@ -24,7 +24,6 @@ from evote.storage.election.witness.client import cosign_record
 from evote.storage.election.witness.quorum import merge_cosignatures
 from evote.storage.election.witness.server import Witness
 from evote.storage.signing_key_files import load_key
-from evote.verify import audit_record, verify_closing
 from support.simulator import CLOSES, World, small_world
 from support.witnesses import cosign_blindly, name_witnesses
 
@@ -65,13 +64,13 @@ def honest(world: World, number: int) -> None:
 def refused(world: World) -> set[str]:
     """Return the checks by which verifier and trustees' tools refuse; nothing is computed with a share."""
     with pytest.raises(VerificationError) as caught:
-        verify_closing(world.record.path)
+        world.verify_closing()
     for step in (start_tally, finish_tally):
         with pytest.raises(VerificationError) as again:
             step(world.folder, lambda *_: None)
         assert again.value.check == caught.value.check
     assert not (world.record.path / "sums").exists()
-    found = {one.check for one in audit_record(world.record.path, until="closed").failures}
+    found = {one.check for one in world.audit(until="closed").failures}
     assert caught.value.check in found
     return found
 
@@ -84,10 +83,10 @@ def test_honest_witnesses_cosign_only_one_of_two_forked_logs(views) -> None:
             honest(less, number)
     honest(less, 2)  # the third was shown the other one only
     assert refused(less) == {"ACT-6"}
-    assert verify_closing(whole.record.path).point.size == 7
+    assert whole.verify_closing().point.size == 7
     post_decryption_shares(
         whole.folder,
-        verify_closing(whole.record.path),
+        whole.verify_closing(),
         whole.shares["moreau"],
         FileShareUsageLog([whole.folder / "served"]),
         CLOSES + 1,
@@ -100,7 +99,7 @@ def test_closing_without_witness_quorum_is_rejected(views) -> None:
     honest(whole, 1)
     assert refused(whole) == {"ACT-6"}
     honest(whole, 2)
-    assert audit_record(whole.record.path, until="closed").verified
+    assert whole.audit(until="closed").verified
 
 
 def test_cosignatures_copied_to_another_checkpoint_are_rejected(views) -> None:
@@ -128,7 +127,7 @@ def test_audit_rejects_manifest_with_witnesses_removed_after_sealing(views) -> N
     _, less = views
     manifest = less.election.manifest.replace(witnesses=(), witness_quorum=0)
     less.record.write(paths.MANIFEST, manifest)
-    assert "ACT-1" in {one.check for one in audit_record(less.record.path, until="closed").failures}
+    assert "ACT-1" in {one.check for one in less.audit(until="closed").failures}
 
 
 def test_closing_checkpoint_needs_witness_quorum_even_if_latest_checkpoint_has_one(views) -> None:
@@ -149,7 +148,7 @@ def test_one_dishonest_witness_defeats_two_of_three_but_not_unanimous_quorum(tmp
     honest(less, 1)
     for view in (whole, less):
         cosign_blindly(view.record.path, [liar])
-        verify_closing(view.record.path)
+        view.verify_closing()
     (tmp_path / "all").mkdir()
     whole, less = make_views(tmp_path / "all", 3)
     liars = [load_key(tmp_path / "all" / f"w{n}" / "witness.key", WitnessSigner) for n in (1, 2)]
@@ -158,7 +157,7 @@ def test_one_dishonest_witness_defeats_two_of_three_but_not_unanimous_quorum(tmp
         honest(less, 0)
     for view in (whole, less):
         cosign_blindly(view.record.path, liars)
-    verify_closing(whole.record.path)
+    whole.verify_closing()
     assert refused(less) == {"ACT-6"}
 
 

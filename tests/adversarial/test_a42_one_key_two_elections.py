@@ -7,9 +7,7 @@ import pytest
 
 from evote.errors import StateError, TooEarly
 from evote.office.count.decryption_shares import post_decryption_shares
-from evote.office.count.pipeline import start_tally
 from evote.office.trustee.share_usage import FileShareUsageLog
-from evote.verify import audit_record, verify_closing
 from support.simulator import CLOSES, World, contest, draft, sealed_manifest, small_world
 
 VOTES = {"one-all": ["a", "b"], "two-x": ["c"]}
@@ -18,7 +16,7 @@ VOTES = {"one-all": ["a", "b"], "two-x": ["c"]}
 def opened_by(world: World, trustee: str, place) -> None:
     post_decryption_shares(
         world.folder,
-        verify_closing(world.record.path),
+        world.verify_closing(),
         world.shares[trustee],
         FileShareUsageLog((place,)),
         CLOSES + 1,
@@ -43,7 +41,7 @@ def test_ballot_is_rejected_in_second_election_with_same_key(tmp_path) -> None:
     first = small_world(tmp_path / "first", votes=VOTES)
     second = small_world(tmp_path / "second", votes=VOTES, title="Another election")
     second.publish(first.ballots[:1])
-    assert [one.check for one in audit_record(second.record.path, until="open").failures] == ["BAL-2"]
+    assert [one.check for one in second.audit(until="open").failures] == ["BAL-2"]
 
 
 def test_share_usage_log_in_state_folder_blocks_reuse_of_copied_key_share(tmp_path, monkeypatch) -> None:
@@ -55,13 +53,11 @@ def test_share_usage_log_in_state_folder_blocks_reuse_of_copied_key_share(tmp_pa
     for world in (first, second):
         world.close()
     memory = FileShareUsageLog.of_share_file(tmp_path / "a" / "moreau.share", "moreau", keys)
-    post_decryption_shares(
-        first.folder, verify_closing(first.record.path), first.shares["moreau"], memory, CLOSES
-    )
+    post_decryption_shares(first.folder, first.verify_closing(), first.shares["moreau"], memory, CLOSES)
     elsewhere = FileShareUsageLog.of_share_file(tmp_path / "b" / "moreau.share", "moreau", keys)
     with pytest.raises(StateError) as caught:
         post_decryption_shares(
-            second.folder, verify_closing(second.record.path), second.shares["moreau"], elsewhere, CLOSES
+            second.folder, second.verify_closing(), second.shares["moreau"], elsewhere, CLOSES
         )
     assert caught.value.check == "SHR-5"
 
@@ -70,7 +66,7 @@ def test_no_contest_is_decrypted_before_whole_election_closes(tmp_path) -> None:
     """All contests of a key are in one election with one closing: before it, nothing of any is opened."""
     world = small_world(tmp_path / "w", votes={"one-all": ["a", "b"]})
     for ask in (
-        lambda: start_tally(world.folder, lambda *_: None),
+        world.start_tally,
         lambda: opened_by(world, "moreau", tmp_path / "s"),
     ):
         with pytest.raises(TooEarly) as caught:
@@ -80,7 +76,7 @@ def test_no_contest_is_decrypted_before_whole_election_closes(tmp_path) -> None:
     world.publish([world.encrypt("two-x", "c")])
     world.close()
     opened_by(world, "moreau", tmp_path / "s")
-    assert set(verify_closing(world.record.path).sums) == {"one-all", "two-x"}
+    assert set(world.verify_closing().sums) == {"one-all", "two-x"}
 
 
 def test_decryption_with_key_share_of_another_key_is_rejected(tmp_path) -> None:
@@ -93,7 +89,7 @@ def test_decryption_with_key_share_of_another_key_is_rejected(tmp_path) -> None:
     with pytest.raises(StateError) as caught:
         post_decryption_shares(
             world.folder,
-            verify_closing(world.record.path),
+            world.verify_closing(),
             other.shares["moreau"],
             FileShareUsageLog((tmp_path / "served",)),
             CLOSES + 1,

@@ -8,7 +8,6 @@ import json
 import pytest
 
 from evote._core.encoding.canonical_document_base import canonical_json
-from evote.verify import audit_record
 from support.simulator import World, contest, draft, sealed_manifest
 
 
@@ -28,7 +27,7 @@ def publish(folder, change):
     honest = [json.loads(world.encrypt(*one)) for one in BALLOTS]
     world.publish([canonical_json(one) for one in change(honest)])
     world.close()
-    return audit_record(world.record.path, until="closed")
+    return world.audit(until="closed")
 
 
 def with_field(ballots: list[dict], field: str, values: list) -> list[dict]:
@@ -81,7 +80,7 @@ def test_audit_rejects_sums_counting_ballot_in_wrong_unit(tmp_path) -> None:
     world.publish([world.encrypt(*one) for one in BALLOTS])
     world.close()
     world.tally()
-    assert audit_record(world.record.path).verified
+    assert world.audit().verified
     key = world.election.key
     moved = Ballot.from_bytes(next(one for one in world.ballots if json.loads(one)["unit"] == "one-x"))
     factor = pow(int(moved.numbers(key)[0]), moved.weight, int(key.square))
@@ -96,4 +95,4 @@ def test_audit_rejects_sums_counting_ballot_in_wrong_unit(tmp_path) -> None:
                 ciphertext=key.ciphertext_bytes(value),
             ),
         )
-    assert "SUM-3" in {one.check for one in audit_record(world.record.path).failures}
+    assert "SUM-3" in {one.check for one in world.audit().failures}

@@ -14,9 +14,7 @@ from evote._core.manifest.sealed_manifest import Software
 from evote._core.record import paths
 from evote._core.record.amendments import Change, HoursChange, ResumeChange, SoftwareChange, SuspendChange
 from evote.errors import InvalidSignature, VerificationError
-from evote.office.count.pipeline import finish_tally, start_tally
 from evote.office.trustee.proposal import verify_proposed_amendment
-from evote.verify import audit_record, verify_closing
 from support.forgery import refused
 from support.simulator import CLOSES, LAWFUL, OPENS, World, contest, draft, sealed_manifest, small_world
 
@@ -46,11 +44,11 @@ def real(tmp_path, toy_key_in_real_mode) -> World:
 
 
 def checks(world: World, until: str = "open") -> list[str]:
-    return [finding.check for finding in audit_record(world.record.path, until=until).failures]
+    return [finding.check for finding in world.audit(until=until).failures]
 
 
 def notes(world: World, until: str = "open") -> str:
-    return "\n".join(str(one) for one in audit_record(world.record.path, until=until).notes)
+    return "\n".join(str(one) for one in world.audit(until=until).notes)
 
 
 def what_holds(world: World) -> tuple[int, str, bool]:
@@ -89,7 +87,7 @@ def test_audit_rejects_vote_extension_without_quorum_and_notes_late_closing(worl
     assert checks(world, "closed") == [UNSIGNED]
     assert "after the grace period" in notes(world, "closed")
     with refused(VerificationError, UNSIGNED):  # no trustee's tool opens it
-        verify_closing(world.record.path)
+        world.verify_closing()
 
 
 def test_closing_within_hours_extended_by_quorum_is_not_late(world) -> None:
@@ -170,9 +168,9 @@ def test_amendment_after_published_result_is_rejected(world) -> None:
     early.tally()
     assert checks(early, "end") == []
     world.close()
-    start_tally(world.folder, lambda *_: None)
+    world.start_tally()
     world.decrypt()
-    finish_tally(world.folder, lambda *_: None, signed=True)  # the minutes wait for signatures
+    world.finish_tally(signed=True)  # the minutes wait for signatures
     world.amend(act)
     assert checks(world, "closed") == ["AMD-4"]
 

@@ -16,10 +16,8 @@ from evote._core.record.operations_audit_log import withdrawal
 from evote._core.record.signatures import SignedAct
 from evote._core.record.signed_acts import Closing, MinutesAct
 from evote.errors import StateError, VerificationError
-from evote.office.count.pipeline import finish_tally, start_tally
 from evote.office.trustee.proposal import verify_pending_act
 from evote.storage.election.acts_awaiting_signatures import ActsFolder, amendment_name
-from evote.verify import audit_record
 from records.honest import sealed
 from support.forgery import refused
 from support.simulator import CLOSES, LAWFUL, OPENS, World, contest, signed_by, small_world
@@ -41,7 +39,7 @@ def world(base, tmp_path) -> World:
 
 
 def checks(world: World, until: str = "end") -> list[tuple[str, str]]:
-    return [(one.check, one.subject) for one in audit_record(world.record.path, until=until).failures]
+    return [(one.check, one.subject) for one in world.audit(until=until).failures]
 
 
 def propose(world: World, act: Amendment) -> ActsFolder:
@@ -64,7 +62,7 @@ def test_misdated_amendment_appears_in_minutes_and_does_not_block_tally(world, t
     assert checks(world) == []
     minutes = world.record.read(paths.minutes_path("one"), Minutes)
     assert [(one.number, one.time) for one in minutes.incidents] == [(1, time), (2, NOW)]
-    told = [str(one) for one in audit_record(world.record.path).notes if "a clock was wrong" in str(one)]
+    told = [str(one) for one in world.audit().notes if "a clock was wrong" in str(one)]
     assert len(told) == (time > NOW)
 
 
@@ -167,15 +165,15 @@ def test_audit_rejects_closing_whose_proposal_was_withdrawn(world) -> None:
 def test_audit_rejects_signed_minutes_whose_proposal_was_withdrawn(world) -> None:
     """Else the server could keep the signatures, and leave out the remarks that the bureau wanted to add."""
     world.close()
-    start_tally(world.folder, lambda *_: None)
+    world.start_tally()
     world.decrypt()
-    finish_tally(world.folder, lambda *_: None, signed=True)
+    world.finish_tally(signed=True)
     act = ActsFolder(world.folder).read("minutes", MinutesAct)
     signed = signed_by(act, world.election.keys, world.shares, LAWFUL)
     honest = world.copy(world.folder.parent / "honest")
     take_back(world, "minutes", act)
     for one in (honest, world):
         one.record.write(paths.MINUTES, signed)  # past the tool that would refuse
-        finish_tally(one.folder, lambda *_: None)
+        one.finish_tally()
     assert checks(honest) == []
     assert checks(world) == [("ACT-11", paths.MINUTES)]

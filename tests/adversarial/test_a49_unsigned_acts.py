@@ -22,7 +22,6 @@ from evote._core.record.signed_acts import Closing, MinutesAct, Opening, Seal
 from evote.errors import InvalidSignature, StateError, VerificationError
 from evote.office.trustee.proposal import verify_pending_act
 from evote.storage.election.log_writer import LogWriter
-from evote.verify import audit_record
 from evote.verify.claims.proposed_acts import verify_proposed_closing
 from evote.verify.signed_acts import verify_closing_form, verify_opening_act
 from records.honest import small_bureau
@@ -51,7 +50,7 @@ ACTS = {
 
 def findings(world: World, until: str = "end") -> set[tuple[str, str]]:
     """Return (check, file) of everything that is wrong."""
-    return {(one.check, one.subject) for one in audit_record(world.record.path, until=until).failures}
+    return {(one.check, one.subject) for one in world.audit(until=until).failures}
 
 
 def made(folder, signers: Sequence[str] = LAWFUL, **options: object) -> World:
@@ -82,7 +81,7 @@ def ended(world: World, signers: Sequence[str], tmp_path) -> World:
 def test_real_election_signed_by_bureau_verifies(tmp_path) -> None:
     world = ended(made(tmp_path / "full", mode="REAL", parameters="evote-2048"), LAWFUL, tmp_path)
     assert world.tally().ended
-    report = audit_record(world.record.path)
+    report = world.audit()
     assert report.verified, report.failures
     assert not any("sign" in str(note) for note in report.notes)
 

@@ -30,7 +30,6 @@ from evote.ballot import Choice, encrypt_ballot
 from evote.errors import BoardInconsistency, FaultyBoard, InvalidSignature, StateError, VerificationError
 from evote.office.trustee.proposal import verify_proposed_amendment
 from evote.storage.election.ballot_lookup import check_reference_in
-from evote.verify import audit_record
 from support.forgery import refused
 from support.simulator import (
     CLOSES,
@@ -73,7 +72,7 @@ def verdict(world: World, signer: NoteSigner, leaf: bytes, now: int = PUBLISH_BY
 
 
 def checks(world: World, until: str = "open") -> list[str]:
-    return [finding.check for finding in audit_record(world.record.path, until=until).failures]
+    return [finding.check for finding in world.audit(until=until).failures]
 
 
 # Told apart

@@ -8,7 +8,6 @@ from collections import Counter
 import pytest
 
 from evote.errors import VerificationError
-from evote.verify import audit_record
 from records.honest import sealed
 from support.simulator import contest
 
@@ -24,4 +23,4 @@ def test_ballot_weight_absent_from_sealed_roll_is_rejected(tmp_path) -> None:
             election.encrypt("one-all", "a", weight)
         assert caught.value.check == "BAL-3"
     election.vote({"one-all": "a"}, 64)
-    assert audit_record(election.record.path, until="open").verified
+    assert election.audit(until="open").verified

@@ -19,7 +19,6 @@ from evote._core.record.signed_acts import Closing
 from evote.cli import main
 from evote.errors import BoardInconsistency, CouldNotCheck, InvalidSignature
 from evote.storage.election.ballot_lookup import check_reference_in, find_code_in
-from evote.verify import audit_record
 from evote.verify.claims.missing_ballot_dispute import settle_dispute
 from support.forgery import refused
 from support.simulator import CLOSES, LAWFUL, World, small_world
@@ -50,7 +49,7 @@ def told(world: World, text: str) -> tuple[int, str]:
 
 def test_ballot_in_the_log_that_the_trustees_closed_is_confirmed(logs: tuple[World, World]) -> None:
     _, closed = logs
-    assert audit_record(closed.record.path, until="closed").verified
+    assert closed.audit(until="closed").verified
     receipt = receipt_for(closed, closed.ballots[-1])
     for text in (str(receipt.reference), receipt.code):
         status, said = told(closed, text)

@@ -34,7 +34,6 @@ from evote.manifest import Unit
 from evote.storage.election.record_folder import RecordFolder
 from evote.storage.election.trustee_inbox import inbox_folder
 from evote.storage.election.unsealed_key_record_reader import ceremony_folder
-from evote.verify import verify_closing
 from support.honest_server import set_up, two_contests
 from support.simulator import LAWFUL, World, contest, dealt, draft, small_world
 
@@ -164,7 +163,7 @@ def test_a05_tally_commands_reject_ballot_proved_with_weak_fiat_shamir(
 
 @pytest.mark.parametrize("dropped", [0, 3, 8])
 def test_a05_tally_names_trustee_whose_proof_uses_weak_fiat_shamir(world, monkeypatch, dropped: int) -> None:
-    total = verify_closing(world.record.path).sums["one-all"]
+    total = world.verify_closing().sums["one-all"]
     with monkeypatch.context() as patch:
         weak(decryption, dropped, patch)
         proven = prove_share(world.election.keys, world.shares["petit"], sum_context(world.election, total))
@@ -221,7 +220,7 @@ def test_a07_tally_names_trustee_posting_share_for_another_election_or_closing(w
 
 
 def test_a07_tally_names_trustee_using_another_trustees_key_share(world) -> None:
-    liar, total = world.shares["petit"], verify_closing(world.record.path).sums["one-all"]
+    liar, total = world.shares["petit"], world.verify_closing().sums["one-all"]
     foreign = KeyShare(liar.position, liar.trustee, world.shares["roux"].secret, liar.signing_key)
     lie(world, proven=prove_share(world.election.keys, foreign, sum_context(world.election, total)))
     is_caught(world, "DEC-4")
@@ -287,7 +286,7 @@ def test_a15_tally_decrypt_is_rejected_before_closing(tmp_path) -> None:
 def test_a15_tally_decrypt_ignores_forged_sum_in_log(tmp_path, unit, ballots) -> None:
     """A single ballot; the sum less one ballot; a sum that is not in the plan. The log's own key signs it."""
     world = closed(small_world(tmp_path / "w", votes=VOTES))
-    honest = verify_closing(world.record.path).sums
+    honest = world.verify_closing().sums
     key, product, chosen = world.election.key, 1, [json.loads(one) for one in world.ballots]
     for one in [one for one in chosen if one["unit"] == "one-all"][ballots]:
         product = product * int.from_bytes(decode_base64url(one["ciphertext"]), "big") % key.square

@@ -18,7 +18,6 @@ from evote._core.record.minutes import Minutes
 from evote._core.record.signed_acts import End, MinutesAct
 from evote._core.record.tally import SeatsRecord
 from evote.manifest import drawn_by_hand
-from evote.office.count.pipeline import finish_tally
 from evote.office.lots.in_progress_drawing_files import called_tie
 from evote.verify import audit_record
 from evote.verify.tally_checks import committed_files
@@ -42,12 +41,12 @@ def base(tmp_path_factory) -> World:
     """An ended election in which lots decided between a and b."""
     world = voted(tmp_path_factory.mktemp("base") / "w", ["a", "b", "blank"])
     with pytest.raises(Exception, match="draw"):
-        finish_tally(world.folder, lambda *_: None)
+        world.finish_tally()
     subject = called_tie(world.folder, "one")
     assert subject is not None
     draw_lots(world.folder, subject)
-    finish_tally(world.folder, lambda *_: None)
-    assert audit_record(world.record.path).verified
+    world.finish_tally()
+    assert world.audit().verified
     return world
 
 
@@ -136,12 +135,12 @@ def test_commitment_swapped_in_drawing_of_lots_passes_audit_but_changes_announce
     world = base.copy(tmp_path / "w")
     drawing = world.record.read(paths.lots_path("one"), Drawing)
     noted = drawing.announced_digests()[0].hex(" ", 2)
-    assert any(noted in note for note in audit_record(world.record.path).notes)
+    assert any(noted in note for note in world.audit().notes)
     secrets = (OTHER.replace(phrase=str(number)) for number in range(100))
     wanted = next(one for one in secrets if drawn_with(drawing, one) == drawing.order)
     commitment = drawing.subject.commitment(1, "Ada", wanted)
     assert retold(world, with_last(drawing, commitment=commitment, revealed=(wanted,))) == set()
-    assert not any(noted in note for note in audit_record(world.record.path).notes)
+    assert not any(noted in note for note in world.audit().notes)
 
 
 def test_audit_rejects_seats_that_contradict_drawing_of_lots(base: World, tmp_path: Path) -> None:
@@ -154,8 +153,8 @@ def test_audit_rejects_seats_that_contradict_drawing_of_lots(base: World, tmp_pa
 
 def test_audit_rejects_drawing_of_lots_without_a_tie(tmp_path: Path) -> None:
     world = voted(tmp_path / "w", ["a", "a", "b"])
-    finish_tally(world.folder, lambda *_: None)
-    assert audit_record(world.record.path).verified
+    world.finish_tally()
+    assert world.audit().verified
     subject = DrawingSubject.make(
         purpose="tie",
         origin=world.election.manifest.origin,
@@ -178,7 +177,7 @@ def listed(tmp_path: Path, order: str, mode: str = "TEST", drawn: str = "cab", *
     drawing = (drawn_by_hand(subject, tuple(drawn), ("Ada",), ""),) if drawn else ()
     moved = one.replace(lists=tuple(lists[name] for name in order), drawing=drawing)
     world = World(tmp_path / "w", sealed_manifest(plan.replace(contests=(moved,)), {"one-all": (3, 3)}))
-    return {found.check for found in audit_record(world.record.path, until="sealed").failures}
+    return {found.check for found in world.audit(until="sealed").failures}
 
 
 def test_candidate_lists_in_drawn_order_verify(tmp_path: Path) -> None:

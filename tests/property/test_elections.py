@@ -18,7 +18,6 @@ from evote._core.crypto.safe_prime_generation import safe_prime_pair
 from evote._core.manifest.roll_commitment import total_weight
 from evote._core.manifest.small_unit_merging import merge_small_units
 from evote._core.record.tally import Sum
-from evote.verify import audit_record
 from support import simulator
 from support.simulator import World, contest, draft, sealed_manifest
 
@@ -119,7 +118,7 @@ def check_an_election(tmp_path_factory, factors, drawn) -> None:
         columns = [counts for unit, counts in expected.items() if unit.startswith(f"{name}-")]
         blank, *lists = (sum(column) for column in zip(*columns, strict=True))
         assert (seats.blank, [one.votes for one in seats.lists]) == (blank, lists)
-    report = audit_record(world.record.path)
+    report = world.audit()
     assert report.failures == []
     assert report.verified
 

@@ -11,7 +11,6 @@ import pytest
 from evote import RecordFolder
 from evote.ballot import Choice
 from evote.manifest import MostVotesRule, Threshold
-from evote.verify import audit_record
 from evote.web._hosting.screens.result_view_models import contest_context
 from records.honest import Election, sealed
 from records.hostile import outcome_with
@@ -32,7 +31,7 @@ def test_nobody_is_elected_and_nothing_adopted(tmp_path) -> None:
     world = two_of_twelve(tmp_path)
     world.finish()
     second = second_report(world.record.path)
-    assert second.findings == audit_record(world.record.path).failures == []
+    assert second.findings == world.audit().failures == []
     assert "one.board: no quorum, blank 0; o1 2 votes; o2 0 votes" in second.notes
     assert any(note.endswith("undecided: 2 for, 0 against, 2 needed") for note in second.notes)
     page = contest_context(
@@ -50,5 +49,5 @@ def test_nobody_is_elected_and_nothing_adopted(tmp_path) -> None:
 def test_both_verifiers_refuse_a_winner_without_the_quorum(tmp_path, place: int, forged: dict) -> None:
     world = two_of_twelve(tmp_path)
     world.finish(outcome_with("one", place, winners=("o1",), **forged)(world))
-    assert [failure.check for failure in audit_record(world.record.path).failures][:1] == ["SEA-9"]
+    assert [failure.check for failure in world.audit().failures][:1] == ["SEA-9"]
     assert [finding[0] for finding in second_report(world.record.path).findings][:1] == ["SEA-9"]

@@ -34,7 +34,6 @@ from evote._core.seats.trade_union_vote_shares import union_audience
 from evote.ballot import Choice
 from evote.manifest import Draft, Manifest, drawn_by_hand
 from evote.office.setup.second_round import second_draft
-from evote.verify import audit_record
 from evote.verify.report_notes import outdated_rule_notes
 from records import reference_council
 from records.councils import TRUSTEE, Ballots, Json, random_ballots, random_council
@@ -295,7 +294,7 @@ def verify_encrypted(folder: Path, one: Round) -> dict[str, AnyOutcome]:
             world.publish([world.encrypt(contest.id, Choice.from_text(text, contest))])
     world.close()
     Count(world).run((TRUSTEE,), one.drawings(world.election))
-    assert audit_record(world.record.path).failures == []
+    assert world.audit().failures == []
     assert second_report(world.record.path).findings == []
     for name, derived in compare(one).items():
         outcomes[name] = world.record.read(paths.seats_path(name), type(derived))

@@ -15,7 +15,6 @@ from evote._core.manifest.threshold import HALF
 from evote._core.record import paths
 from evote.ballot import Choice
 from evote.manifest import MostVotesRule, Profession, Question, Threshold
-from evote.verify import audit_record
 from records.honest import Election, sealed
 from support.questions import contest, question
 from support.second_verifier import second_report
@@ -38,7 +37,7 @@ def held(folder: Path, answers: list[str], *contests) -> Election:
 
 
 def rules_broken(world: Election, until: str = "end") -> tuple[list[str], list[str]]:
-    first = [one.check for one in audit_record(world.record.path, until=until).failures]
+    first = [one.check for one in world.audit(until=until).failures]
     return first[:1], [one[0] for one in second_report(world.record.path, until).findings[:1]]
 
 
@@ -49,7 +48,7 @@ def test_motion_outcome_is_reported_and_changed_motion_text_is_rejected(tmp_path
     world.write(paths.profession_path(text.file), TEXT)
     world.finish()
     second = second_report(world.record.path)
-    assert second.findings == audit_record(world.record.path).failures == []
+    assert second.findings == world.audit().failures == []
     assert any(note.endswith("rejected: 2 for, 1 against, 3 needed") for note in second.notes)
     world.write(paths.profession_path(text.file), b"Another text.\n")
     assert rules_broken(world) == (["REC-4"], ["REC-4"])
@@ -66,7 +65,7 @@ def test_version_2_record_verifies_with_notes_on_legacy_counting_rules(tmp_path)
     board = question([1] * 2, "board", least=0, most=2, result=MostVotesRule.make(seats=2, majority=HALF))
     world = held(tmp_path, ["motion=o3 board=o1"], contest(motion(), board))
     world.finish()
-    first, second = audit_record(world.record.path), second_report(world.record.path)
+    first, second = world.audit(), second_report(world.record.path)
     assert (world.election.manifest.version, first.failures, second.findings) == (2, [], [])
     for notes in (first.notes, second.notes):
         assert any(note.startswith("one.motion: abstentions") for note in notes)

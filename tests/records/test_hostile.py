@@ -98,11 +98,11 @@ def test_elections_used_to_build_forged_records_verify_before_forgery(tmp_path) 
     assert audit_record(only_sealed(tmp_path / "sealed").record.path, until="sealed").verified
     weighed = three_weights(tmp_path / "weighed")
     weighed.finish()
-    assert audit_record(weighed.record.path).verified
+    assert weighed.audit().verified
     p = blum_prime(256)
     world = elected(tmp_path / "keyed", p, prime_beside(p, 3))
     world.finish()
-    assert audit_record(world.record.path).verified
+    assert world.audit().verified
 
 
 @pytest.mark.e2e

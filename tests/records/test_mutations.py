@@ -31,7 +31,6 @@ from evote.cli import main
 from evote.manifest import Contest, drawn_by_hand
 from evote.office.ceremony.share_check_and_destruction import sign_destruction_statement
 from evote.storage.election.trustee_inbox import DESTROYED, post
-from evote.verify import audit_record
 from evote.verify.tally_checks import committed_files
 from support.simulator import (
     CLOSES,
@@ -215,7 +214,7 @@ def world(tmp_path_factory) -> World:
     statement = sign_destruction_statement(made.election, made.shares["roux"], CLOSES + 60, "overwritten")
     post(made.folder, "roux", DESTROYED, statement)
     made.tally()
-    assert audit_record(made.record.path).failures == []
+    assert made.audit().failures == []
     return made
 
 
@@ -321,7 +320,7 @@ def run(world: World, tmp_path: Path, part: int, parts: int) -> None:
         for carried in (False,) if name == LAST_EVENT and field in FREE else (False, True):
             folder = tmp_path / f"{number}-{carried}"
             copy = changed_copy(world, folder, name, value, entries, carried=carried)
-            report = audit_record(copy.record.path)
+            report = copy.audit()
             checks = {finding.check for finding in report.failures}
             wanted = expected(name.split()[0], field) if carried else r"[A-Z]+-\d+"
             if report.verified or not any(re.fullmatch(wanted, check) for check in checks):
@@ -359,7 +358,7 @@ def test_audit_rejects_any_corrupted_or_deleted_non_json_record_file(world, tmp_
             path.unlink()
             if kind != "gone":
                 path.write_bytes(bytes(data))
-            report = audit_record(copy.record.path)
+            report = copy.audit()
             assert not report.verified, (name, kind)
             assert report.failures, (name, kind)
             assert all(finding.check for finding in report.failures)
@@ -374,7 +373,7 @@ def test_audit_rejects_changed_text_file_despite_re_signed_log(world, tmp_path, 
     entries = entries_of(world)
     (copy.record.path / name).write_bytes(b"Another text.\n")
     carry(copy, entries, original, name)
-    assert {finding.check for finding in audit_record(copy.record.path).failures} == {check}
+    assert {finding.check for finding in copy.audit().failures} == {check}
 
 
 def test_audit_rejects_closing_checkpoint_of_wrong_size(world, tmp_path) -> None:
@@ -384,7 +383,7 @@ def test_audit_rejects_closing_checkpoint_of_wrong_size(world, tmp_path) -> None
 
     earlier = Checkpoint(reader.checkpoint.origin, 3, reader.root_at(3)).sign(world.log_signer)
     (copy.record.path / paths.CLOSING_CHECKPOINT).write_bytes(earlier)
-    assert "ACT-5" in {finding.check for finding in audit_record(copy.record.path).failures}
+    assert "ACT-5" in {finding.check for finding in copy.audit().failures}
 
 
 @pytest.mark.parametrize(

@@ -87,7 +87,7 @@ def test_elections_of_the_paper_forgeries_verify_without_the_lie(tmp_path, start
     if sheets:
         enter(world, *sheets)
     world.finish()
-    assert audit_record(world.record.path).verified
+    assert world.audit().verified
     assert second_report(world.record.path).findings == []
 
 

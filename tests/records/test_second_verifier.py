@@ -26,7 +26,6 @@ from evote._core.record import paths
 from evote.cli.verify.selftest_sentences import SENTENCES
 from evote.errors import EvoteError
 from evote.manifest import Manifest
-from evote.verify import audit_record
 from records.edits import edited_manifests
 from records.honest import Election, paper_corrected, questions, sealed, witnessed
 from records.outcomes import ELECTION, Outcome, random_outcomes
@@ -225,7 +224,7 @@ def test_both_verifiers_accept_one_drawing_of_lots_deciding_two_seats(second, tm
     made.finish()
     steps = json.loads((made.record.path / "seats" / "one.json").read_bytes())["steps"]
     assert [step["decided_by"] for step in steps] == ["lot", "lot"]
-    assert audit_record(made.record.path).failures == []
+    assert made.audit().failures == []
     assert verdict(second, made.record.path)
 
 
@@ -241,14 +240,14 @@ def test_both_verifiers_agree_on_key_id_collision_and_bad_cosignature(second, tm
     made.amend(made.amendment("lost"))
     made.finish()
     (made.record.path / "/".join("abcdefghijklmnop")).mkdir(parents=True)
-    assert audit_record(made.record.path).failures == []
+    assert made.audit().failures == []
     assert verdict(second, made.record.path)
     note = made.record.path / paths.CLOSING_CHECKPOINT
     text = note.read_text()
     last = text.rstrip("\n")[-8]
     note.write_text(f"{text[:-9]}{'A' if last != 'A' else 'B'}{text[-8:]}")
     for until in ("open", "closed"):
-        assert audit_record(made.record.path, until=until).failures[0].check == "WIT-3"
+        assert made.audit(until=until).failures[0].check == "WIT-3"
         assert not verdict(second, made.record.path, until)
 
 
@@ -291,7 +290,7 @@ def test_both_verifiers_agree_on_records_with_one_field_changed(second, request,
     differ = []
     for name, field, make, carried in source.sample(every, 400):
         copy = changed_copy(world, tmp_path / "copy", name, make(), entries, carried=carried)
-        first = audit_record(copy.record.path).verified
+        first = copy.audit().verified
         if verdict(second, copy.record.path) != first:
             differ.append((name, field, carried, first))
         shutil.rmtree(copy.folder)

@@ -12,13 +12,16 @@ from evote.cli.verify.selftest_sentences import SENTENCES
 from evote.seats import schulze_order
 from evote.verify import audit_record
 from records.selftest_archive import unpacked
+from support.simulator import DRILL_ONCE
 
 
 @pytest.mark.parametrize("name", SENTENCES)
 def test_audit_gives_expected_verdict_on_packaged_selftest_record(name: str) -> None:
     folder, told = unpacked()
     one = told[name]
-    report = audit_record(folder / name, until=one.until, election=bytes.fromhex(one.election))
+    report = audit_record(
+        folder / name, until=one.until, election=bytes.fromhex(one.election), means=DRILL_ONCE
+    )
     assert report.verified is one.right, report.failures
     if not one.right:
         assert report.failures[0].check in one.checks, report.failures

@@ -10,7 +10,6 @@ import pytest
 from evote._core.manifest.questions import Answer
 from evote.ballot import Choice
 from evote.manifest import Question
-from evote.verify import audit_record
 from records.honest import sealed
 from support.questions import contest, question
 from support.second_verifier import second_report
@@ -33,7 +32,7 @@ def test_both_verifiers_warn_when_ballots_strike_out_nonexistent_candidates(
         own_client.setattr(Question, "lawful", lambda *_: answer)
         world.publish([world.encrypt("one-all", Choice("o1"))])
     world.finish()
-    for report in (audit_record(world.record.path), second_report(world.record.path)):
+    for report in (world.audit(), second_report(world.record.path)):
         assert any("struck out names that do not exist" in note for note in report.notes) == noted
-    assert audit_record(world.record.path).verified
+    assert world.audit().verified
     assert report.findings == []

@@ -9,7 +9,6 @@ import pytest
 
 from evote._core.manifest.roll_commitment import RollCommitment
 from evote._core.protocol.encrypted_unit_totals import _fits_roll
-from evote.verify import audit_record
 from records.honest import sealed
 from support.second_verifier import second_report
 from support.simulator import contest
@@ -38,7 +37,7 @@ def test_both_verifiers_reject_ballot_totals_only_when_impossible_for_the_roll(
         world.vote({"one-all": "a"}, weight)
     if until == "closed":
         world.close()
-    first = [one.check for one in audit_record(world.record.path, until=until).failures]
+    first = [one.check for one in world.audit(until=until).failures]
     second = [one[0] for one in second_report(world.record.path, until).findings]
     assert first == second == [rule] * bool(rule)
 

@@ -86,7 +86,7 @@ from evote.storage.election.record_folder import RecordFolder
 from evote.storage.file_location_type import Location
 from evote.storage.files import make_folder, read_bounded, remove_file, remove_tree, write_durably
 from evote.storage.signing_key_files import save_key
-from evote.verify import verify_closing
+from evote.verify import Report, VerifyOptions, audit_record, verify_closing
 from evote.verify.log_audit import DuplicateFinder
 from support.folders import copy_folder
 from support.seeding import seed_dealer
@@ -98,6 +98,8 @@ CLOSES = OPENS + 86_400
 ORIGIN = "vote.example.org/test"
 PROFESSION = b"Profession de foi.\n"
 LAWFUL = ("garnier", "moreau", "roux")
+DRILL_ONCE = VerifyOptions(trusting=True)
+"""As in the tally commands, a process verifies the same drill once. With no cache given, it skips nothing else."""
 Commitment = TypeVar("Commitment", bound=UnitCommitment)
 
 
@@ -515,9 +517,25 @@ class World:
             return totals
         return {unit: (weights.total(), total_weight(weights)) for unit, weights in totals.items()}
 
+    def audit(self, **options) -> Report:
+        """Verify the record. The drill, which all worlds of a key share, would be most of the work."""
+        return audit_record(self.record.path, means=DRILL_ONCE, **options)
+
+    def verify_closing(self):
+        """Verify the record up to the closing, and return the sums."""
+        return verify_closing(self.record.path, means=DRILL_ONCE)
+
+    def start_tally(self, **options):
+        """Publish the sums."""
+        return start_tally(self.folder, lambda *_: None, DRILL_ONCE, **options)
+
+    def finish_tally(self, **options):
+        """Open the sums with the shares that are posted, and go as far as these allow."""
+        return finish_tally(self.folder, lambda *_: None, DRILL_ONCE, **options)
+
     def decrypt(self, trustees: Sequence[str] = LAWFUL) -> None:
         """Let trustees verify the record and post their shares."""
-        closing = verify_closing(self.record.path)
+        closing = self.verify_closing()
         for trustee in trustees:
             memory = FileShareUsageLog((self.folder / f"{trustee}.served",))
             post_decryption_shares(
@@ -532,12 +550,12 @@ class World:
     def tally(self, trustees: Sequence[str] = LAWFUL):
         """Run the tally to its end, under the name of the invented software that was sealed."""
         with patch("evote.office.box.other_software.loaded_software", lambda: [self.election.software]):
-            start_tally(self.folder, lambda *_: None)
+            self.start_tally()
             self.decrypt(trustees)
-            outcome = finish_tally(self.folder, lambda *_: None, signed=bool(self.signers))
+            outcome = self.finish_tally(signed=bool(self.signers))
             if self.signers:
                 post_signatures(self.folder, "minutes", self.shares, self.signers)
-                outcome = finish_tally(self.folder, lambda *_: None)
+                outcome = self.finish_tally()
         return outcome
 
     def reader(self) -> LogReader:

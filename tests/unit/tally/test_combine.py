@@ -12,7 +12,6 @@ from evote.office.trustee.share_usage import FileShareUsageLog
 from evote.tally import combine
 from evote.tally.combine import open_sum
 from evote.tally.decrypt import decrypt_sums
-from evote.verify import verify_closing
 from support.simulator import CLOSES, World, dealt, small_world
 
 
@@ -25,7 +24,7 @@ def world(tmp_path_factory) -> World:
 
 @pytest.fixture(scope="module")
 def shares(world, tmp_path_factory) -> dict[str, DecryptionShare]:
-    folder, closing = tmp_path_factory.mktemp("served"), verify_closing(world.record.path)
+    folder, closing = tmp_path_factory.mktemp("served"), world.verify_closing()
     return {
         trustee: decrypt_sums(closing, share, FileShareUsageLog((folder / trustee,)), CLOSES)[0]
         for trustee, share in world.shares.items()
@@ -59,7 +58,7 @@ def test_counting_trustees_missing_for_quorum_rejects_unknown_trustee() -> None:
 
 
 def test_every_valid_quorum_decrypts_sum_to_same_result(world, shares) -> None:
-    total = verify_closing(world.record.path).sums["one-all"]
+    total = world.verify_closing().sums["one-all"]
     opened = {
         open_sum(world.election, total, [shares[one], *(shares[name] for name in pair)])
         for one in BUREAU
@@ -74,14 +73,14 @@ def test_every_valid_quorum_decrypts_sum_to_same_result(world, shares) -> None:
 
 @pytest.mark.parametrize("given", [("lefevre", "garnier", "moreau"), ("moreau", "petit", "roux"), ()])
 def test_decrypting_sum_without_quorum_raises_state_error(world, shares, given) -> None:
-    total = verify_closing(world.record.path).sums["one-all"]
+    total = world.verify_closing().sums["one-all"]
     with pytest.raises(StateError) as caught:
         open_sum(world.election, total, [shares[name] for name in given])
     assert (caught.value.check, caught.value.subject) == ("RES-3", "one-all")
 
 
 def test_encrypted_sum_without_ballots_decrypts_to_zero_without_decryption_shares(world) -> None:
-    total = verify_closing(world.record.path).sums["two-x"]
+    total = world.verify_closing().sums["two-x"]
     assert total.ballots == 0
     result = open_sum(world.election, total, [])
     assert result.counts == (0, 0, 0, 0)
@@ -90,14 +89,14 @@ def test_encrypted_sum_without_ballots_decrypts_to_zero_without_decryption_share
 
 
 def test_sum_that_the_plan_does_not_have_is_not_opened(world, shares) -> None:
-    total = verify_closing(world.record.path).sums["one-all"].replace(unit="other")
+    total = world.verify_closing().sums["one-all"].replace(unit="other")
     with pytest.raises(TallyMismatch) as caught:
         open_sum(world.election, total, list(shares.values()))
     assert caught.value.check == "RES-1"
 
 
 def test_combining_invalid_decryption_share_raises_protocol_error(world, shares) -> None:
-    total = verify_closing(world.record.path).sums["one-all"]
+    total = world.verify_closing().sums["one-all"]
     wrong = shares["moreau"].replace(proven=shares["petit"].proven)
     with pytest.raises(ProtocolError) as caught:
         open_sum(world.election, total, [shares["garnier"], wrong, shares["roux"]])
@@ -106,7 +105,7 @@ def test_combining_invalid_decryption_share_raises_protocol_error(world, shares)
 
 @pytest.mark.parametrize("wrong", [("lefevre",), ("moreau",), ("petit",), ("lefevre", "moreau", "roux")])
 def test_sum_opens_with_another_quorum_if_the_first_has_wrong_shares(world, shares, wrong) -> None:
-    total = verify_closing(world.record.path).sums["one-all"]
+    total = world.verify_closing().sums["one-all"]
     given = {name: shares[name] for name in (*BUREAU, *DELEGATES)}
     right = open_sum(world.election, total, list(given.values()))
     given |= {name: shares[name].replace(proven=shares["fontaine"].proven) for name in wrong}
@@ -114,7 +113,7 @@ def test_sum_opens_with_another_quorum_if_the_first_has_wrong_shares(world, shar
 
 
 def test_each_quorum_is_tried_once_and_no_more_than_the_bound(world, shares, monkeypatch) -> None:
-    total = verify_closing(world.record.path).sums["one-all"]
+    total = world.verify_closing().sums["one-all"]
     tried = []
 
     def combine_wrongly(quorum, *_):
@@ -132,7 +131,7 @@ def test_each_quorum_is_tried_once_and_no_more_than_the_bound(world, shares, mon
 
 
 def test_verify_result_rejects_tampered_or_mismatched_result(world, shares) -> None:
-    sums = verify_closing(world.record.path).sums
+    sums = world.verify_closing().sums
     result = open_sum(world.election, sums["one-all"], list(shares.values()))
     number, width = int.from_bytes(result.value, "big"), len(result.value)
     one_more = (number + 1).to_bytes(width, "big")

@@ -15,7 +15,7 @@ from evote.errors import ParameterError, StateError
 from evote.office.trustee.share_usage import FileShareUsageLog
 from evote.tally import MemoryUsageLog
 from evote.tally.decrypt import decrypt_sums
-from evote.verify import VerifiedClosing, verify_closing
+from evote.verify import VerifiedClosing
 from support.simulator import CLOSES, LAWFUL, World, signed_by, small_world
 
 
@@ -28,7 +28,7 @@ def world(tmp_path_factory) -> World:
 
 @pytest.fixture
 def closing(world) -> VerifiedClosing:
-    return verify_closing(world.record.path)
+    return world.verify_closing()
 
 
 def as_real(closing: VerifiedClosing) -> VerifiedClosing:

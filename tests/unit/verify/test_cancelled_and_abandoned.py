@@ -10,7 +10,7 @@ from evote._core.record.amendments import CancelChange
 from evote._core.record.log_entry import Kind
 from evote.errors import TooEarly, VerificationError
 from evote.storage.election.operations_journal import election_detail
-from evote.verify import audit_record, verify_closing, verify_record
+from evote.verify import verify_record
 from evote.verify.signed_acts import verify_amendment_in_time
 from records.honest import Election, only_sealed
 from support.forgery import refused
@@ -31,7 +31,7 @@ def world(base) -> Election:
 
 
 def checks(world: Election) -> list[str]:
-    return [finding.check for finding in audit_record(world.record.path, until="open").failures]
+    return [finding.check for finding in world.audit(until="open").failures]
 
 
 def test_cancelled_open_vote_is_valid_but_has_neither_closing_nor_result(world) -> None:
@@ -40,7 +40,7 @@ def test_cancelled_open_vote_is_valid_but_has_neither_closing_nor_result(world) 
     for stage in ("closed", "end"):
         with pytest.raises(TooEarly, match="Cancelled by the committee"):
             verify_record(world.record.path, until=stage)
-    (finding,) = audit_record(world.record.path, until="closed").failures
+    (finding,) = world.audit(until="closed").failures
     assert "Cancelled by the committee" in finding.detail
 
 
@@ -70,7 +70,7 @@ def test_sum_of_other_ballots_is_rejected_in_a_cancelled_record(world) -> None:
     other.vote({"one-all": "b"})
     other.close()
     world.close()
-    for unit, total in verify_closing(other.record.path).sums.items():
+    for unit, total in other.verify_closing().sums.items():
         world.append(Kind.SUM, world.record.write(paths.sum_path(unit), total))
     world.cancel()
     assert checks(world) == ["SUM-3"]
@@ -86,7 +86,7 @@ def test_start_of_the_count_forbids_a_cancellation_but_not_a_new_reference_key(w
 
 def test_report_does_not_say_that_an_abandoned_vote_is_under_way(world) -> None:
     world.abandon()
-    (finding,) = audit_record(world.record.path).failures
+    (finding,) = world.audit().failures
     assert "declared this vote abandoned" in finding.detail
     with pytest.raises(TooEarly, match="declared this vote abandoned"):
         verify_record(world.record.path)

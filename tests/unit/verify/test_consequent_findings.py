@@ -48,7 +48,7 @@ def test_refused_result_leaves_the_other_contests_judged(finished) -> None:
     world = finished.copy(in_memory())
     world.write(paths.result_path("two-x"), b"{}")
     world.write(paths.seats_path("one"), b"{}")
-    subjects = {finding.subject for finding in audit_record(world.record.path).steps[12].failures}
+    subjects = {finding.subject for finding in world.audit().steps[12].failures}
     assert subjects == {paths.seats_path("one")}
 
 
@@ -57,7 +57,7 @@ def test_minutes_are_not_blamed_for_naming_a_trustee_whose_shares_were_refused(f
     for name in world.record.names_in("shares"):
         if name.endswith("/roux.json"):
             world.write(name, world.record.bytes_of(name) + b"\n")
-    step = audit_record(world.record.path).steps[12]
+    step = world.audit().steps[12]
     assert (step.checks, step.is_checked, step.failures) == ("SEA MIN", False, [])
 
 

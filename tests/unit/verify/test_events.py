@@ -13,7 +13,6 @@ from evote.storage.files import (
     remove_file,
     write_durably,
 )
-from evote.verify import audit_record
 from support.simulator import OPENS, World, in_memory, read_bytes, small_world
 
 EVENTS = 4
@@ -27,7 +26,7 @@ def base() -> World:
     for number in range(EVENTS):
         made.note(now=OPENS + 60 * number, detail=str(number))
         made.publish([made.encrypt(("two-x", "two-y")[number % 2], "a")])
-    assert audit_record(made.record.path, until="open").failures == []
+    assert made.audit(until="open").failures == []
     return made
 
 
@@ -37,7 +36,7 @@ def world(base) -> World:
 
 
 def checks(world: World, **options) -> list[str]:
-    report = audit_record(world.record.path, until="open", **options)
+    report = world.audit(until="open", **options)
     assert not report.verified
     return [finding.check for finding in report.failures]
 
@@ -67,11 +66,11 @@ def signed_anew(world: World, changed: list[tuple[Kind, bytes]]) -> list[str]:
 
 
 def test_audit_counts_events_and_notes_alerts(world) -> None:
-    report = audit_record(world.record.path, until="open")
+    report = world.audit(until="open")
     assert next(step.count for step in report.steps if step.checks == "EVT") == EVENTS
     assert not any("Alerts" in note for note in report.notes)
     world.note("alert", detail="late-publication")
-    report = audit_record(world.record.path, until="open")
+    report = world.audit(until="open")
     assert report.verified
     assert any(note.startswith("Alerts in the log of operations: 1.") for note in report.notes)
 

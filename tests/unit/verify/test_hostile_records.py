@@ -13,7 +13,7 @@ from evote.errors import VerificationError
 from evote.storage.files import (
     remove_file,
 )
-from evote.verify import audit_record, verify_closing, verify_record
+from evote.verify import verify_record
 from support.simulator import (
     CLOSES,
     OPENS,
@@ -36,7 +36,7 @@ def world() -> World:
 
 
 def checks(world: World, **options) -> set[str]:
-    return {finding.check for finding in audit_record(world.record.path, **options).failures}
+    return {finding.check for finding in world.audit(**options).failures}
 
 
 def test_checkpoint_claiming_huge_size_fails_audit(world) -> None:
@@ -53,7 +53,7 @@ def test_sealed_key_record_with_trustee_outside_group_stops_audit() -> None:
     keys = deal.record.replace(groups=(first, second.replace(trustees=(stray, *second.trustees[1:]))))
     manifest = sealed_manifest(draft((contest("one"),)), {"one-all": (3, 3)})
     world = World(in_memory(), manifest, keyed=(keys, shares, drill))
-    report = audit_record(world.record.path, until="sealed")
+    report = world.audit(until="sealed")
     assert [(finding.check, finding.subject) for finding in report.failures] == [("KEY-8", paths.KEYS)]
     assert report.steps[-1].failures == report.failures  # no later step ran
 
@@ -76,7 +76,7 @@ def test_total_ballot_weight_beyond_integer_limit_fails_audit() -> None:
     assert checks(world, until="closed") == {"ACT-4"}
     assert checks(world) == {"ACT-4"}
     with pytest.raises(VerificationError) as caught:
-        verify_closing(world.record.path)
+        world.verify_closing()
     assert caught.value.check == "ACT-4"
 
 
@@ -115,7 +115,7 @@ def test_opening_after_grace_period_fails_audit() -> None:
 
 def test_late_closing_passes_audit_with_note(world) -> None:
     world.close(time=CLOSES + 1201)
-    report = audit_record(world.record.path, until="closed")
+    report = world.audit(until="closed")
     assert report.verified
     assert any("after the grace period" in note for note in report.notes)
 
@@ -124,7 +124,7 @@ def test_audit_findings_escape_terminal_control_characters(world) -> None:
     act = load_json(world.record.path / paths.OPEN)
     act["\x1b[2K\x1b[32mVERIFIED"] = 1
     save_json(world.record.path / paths.OPEN, act)
-    report = audit_record(world.record.path, until="open")
+    report = world.audit(until="open")
     assert not report.verified
     assert all(finding.detail.isprintable() and finding.subject.isprintable() for finding in report.failures)
     assert any("\\x1b" in finding.detail for finding in report.failures)

@@ -8,7 +8,6 @@ import pytest
 from evote._core.record import paths
 from evote._core.record.minutes import Minutes, Ratio
 from evote._core.record.tally import SeatsRecord
-from evote.verify import audit_record
 from support.simulator import CLOSES, OPENS, World, in_memory, small_world
 
 
@@ -65,6 +64,6 @@ def test_minutes_differing_from_record_fail_audit(finished, change) -> None:
     if change == {"turnout": None}:
         change = {"turnout": (minutes.turnout[0].replace(voters=5),)}
     world.record.write(name, minutes.replace(**change))
-    report = audit_record(world.record.path)
+    report = world.audit()
     assert {one.check for one in report.failures} == {"MIN-1", "MIN-2", "END-2"}
-    assert audit_record(finished.record.path).verified
+    assert finished.audit().verified

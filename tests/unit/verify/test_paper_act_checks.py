@@ -13,7 +13,6 @@ from evote._core.record.paper import PaperAct
 from evote._core.record.signed_acts import Closing
 from evote.errors import VerificationError
 from evote.storage.election.acts_awaiting_signatures import paper_name
-from evote.verify import verify_closing
 from evote.verify.audit import run_audit
 from evote.verify.options_and_state import VerifyOptions
 from evote.verify.paper import audit_unlogged_paper
@@ -77,7 +76,7 @@ def test_act_is_refused_if_the_election_has_no_paper_votes() -> None:
 
 def test_closing_loses_its_mark_if_its_paper_acts_are_changed_in_place(world) -> None:
     enter(world)
-    closing = verify_closing(world.record.path)
+    closing = world.verify_closing()
     assert is_marked(closing)
     object.__setattr__(closing, "paper", ())
     assert not is_marked(closing)

@@ -22,7 +22,6 @@ from evote.storage.files import (
     walk_files,
     write_durably,
 )
-from evote.verify import audit_record
 from evote.verify.report import Report, Step
 from evote.verify.tally_checks import audit_destructions, audit_end, audit_shares, verify_minutes_act
 from records.honest import witnessed
@@ -123,10 +122,10 @@ def test_unsorted_or_mismatched_bureau_act_signatures_are_rejected(ended) -> Non
 
 def test_invalid_checkpoint_cosignature_fails_audit() -> None:
     world = witnessed(in_memory())
-    assert audit_record(world.record.path, until="open").verified
+    assert world.audit(until="open").verified
     line = world.cosigners[0].cosign("another text\n", 5) + "\n"
     world.write("checkpoint", world.record.bytes_of("checkpoint") + line.encode())
-    assert [one.check for one in audit_record(world.record.path, until="open").failures] == ["WIT-3"]
+    assert [one.check for one in world.audit(until="open").failures] == ["WIT-3"]
 
 
 @pytest.mark.parametrize(("folder", "check"), [("ballots", "BRD-12"), ("tile/entries", "BRD-10")])

@@ -3,7 +3,6 @@
 
 from __future__ import annotations
 
-from evote.verify import audit_record
 from evote.verify.report_notes import Incident, _describe_incident
 from support.simulator import LAWFUL, in_memory, small_world
 
@@ -16,9 +15,9 @@ def test_reason_shows_french_spaces_and_escapes_control_characters() -> None:
 def test_unsigned_amendment_among_signed_acts_is_noted() -> None:
     """REC-6."""
     world = small_world(in_memory(), votes={}, signers=LAWFUL)
-    assert not any("not signed" in note for note in audit_record(world.record.path, until="open").notes)
+    assert not any("not signed" in note for note in world.audit(until="open").notes)
     world.amend(world.amendment("lost", trustees=()))
-    report = audit_record(world.record.path, until="open")
+    report = world.audit(until="open")
     assert report.verified
     assert any("not signed" in note for note in report.notes)
 
@@ -27,5 +26,5 @@ def test_late_closing_is_noted_without_vouching_for_the_time_of_ballots() -> Non
     """A record holds no ballot's time of arrival (BOX-9)."""
     world = small_world(in_memory(), votes={})
     world.close(time=world.election.timetable.grace_ends + 3600)
-    (note,) = (note for note in audit_record(world.record.path, until="closed").notes if "grace" in note)
+    (note,) = (note for note in world.audit(until="closed").notes if "grace" in note)
     assert note == "The vote was closed 60 minutes after the grace period had ended."

@@ -10,7 +10,6 @@ import pytest
 from evote._core.record import paths
 from evote._core.record.signed_acts import HOUR, Closing, ContestTurnout, TurnoutCell
 from evote.errors import VerificationError
-from evote.verify import audit_record
 from evote.verify.signed_acts import verify_turnout
 from support.forgery import refused
 from support.simulator import CLOSES, OPENS, World, contest, draft, in_memory, sealed_manifest
@@ -41,7 +40,7 @@ def voted() -> World:
 def checks(voted: World, *turnouts: ContestTurnout) -> list[str]:
     world = voted.copy(in_memory())
     world.close(turnout=turnouts)
-    return [one.check for one in audit_record(world.record.path, until="closed").failures]
+    return [one.check for one in world.audit(until="closed").failures]
 
 
 def test_correct_hourly_turnout_passes_audit(voted) -> None:

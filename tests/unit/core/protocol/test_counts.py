@@ -12,7 +12,7 @@ from evote._core.protocol.sum_verification import share_item, verify_counters, v
 from evote._core.record import paths
 from evote._core.record.tally import DecryptionShare, QuestionsRecord, Result
 from evote.errors import EncodingError, InvalidProof, TallyMismatch, VerificationError
-from evote.verify import audit_record, tally_checks, verify_closing
+from evote.verify import audit_record, tally_checks
 from evote.verify.report import Report
 from records.honest import questions
 from support.forgery import refused
@@ -23,7 +23,7 @@ from support.simulator import in_memory
 def counted():
     world = questions(in_memory())
     world.finish()
-    sums = verify_closing(world.record.path).sums
+    sums = world.verify_closing().sums
     return world, sums, {name: world.record.read(paths.result_path(name), Result) for name in sums}
 
 

@@ -17,7 +17,6 @@ from evote.office.lots.in_progress_drawing_files import called_tie
 from evote.storage import MemoryStorage, StoragePath, copy_files
 from evote.storage.election.operations_journal import Journal
 from evote.storage.files import exists, is_file, read_bounded, remove_file, remove_tree, write_durably
-from evote.verify import audit_record, verify_closing
 from support.simulator import LAWFUL, World, contest, small_world
 
 VOTES = {"one-all": ["a", "b", "a"], "two-x": ["c"], "two-y": ["b"]}
@@ -51,7 +50,7 @@ def kinds(world: World) -> list[Kind]:
 
 def test_finish_tally_without_start_tally_logs_all_stages(world) -> None:
     assert kinds(world) == []
-    outcome = finish_tally(world.folder, silent)
+    outcome = world.finish_tally()
     assert outcome.ended
     assert kinds(world) == [
         *[Kind.EVENT] * 2,  # the simulator seals invented software, so the first is an alert
@@ -63,17 +62,17 @@ def test_finish_tally_without_start_tally_logs_all_stages(world) -> None:
     ]
     noted = [(one.operation, one.actor) for one in Journal(world.private).events()]
     assert noted == [("alert", "service"), ("tally-started", "service"), ("tally-finished", "service")]
-    assert audit_record(world.record.path).verified
+    assert world.audit().verified
 
 
 def test_start_tally_and_finish_tally_are_idempotent(world) -> None:
     for _ in range(2):
-        start_tally(world.folder, silent, actor="the secretary")
+        world.start_tally(actor="the secretary")
         assert kinds(world) == [Kind.EVENT] * 2 + [Kind.SUM] * 3
     size = len(kinds(world))
-    finish_tally(world.folder, silent)
+    world.finish_tally()
     done = kinds(world)
-    finish_tally(world.folder, silent)
+    world.finish_tally()
     assert kinds(world) == done
     assert size < len(done)
 
@@ -82,16 +81,16 @@ def test_tally_overwrites_unlogged_share_file_but_rejects_stray_files(world) -> 
     for name in ("shares/one-all/petit.json", "results/two-z.json", "sums/stale.json"):
         world.write(name, b"{}")
     with pytest.raises(Exception) as caught:
-        finish_tally(world.folder, silent)  # a stranger's file: the record does not verify
+        world.finish_tally()  # a stranger's file: the record does not verify
     assert caught.value.check == "REC-1"
     for name in ("results/two-z.json", "sums/stale.json"):
         remove_file(world.record.path / name)
-    finish_tally(world.folder, silent)
-    assert audit_record(world.record.path).verified
+    world.finish_tally()
+    assert world.audit().verified
 
 
 def test_trustee_is_listed_as_done_only_after_posting_all_decryption_shares(world) -> None:
-    closing = verify_closing(world.record.path)
+    closing = world.verify_closing()
     assert posted_trustees(world.folder, closing) == ["garnier", "moreau", "roux"]
     remove_file(world.folder / "inbox" / "moreau" / "two-y.json")
     assert posted_trustees(world.folder, closing) == ["garnier", "roux"]
@@ -100,16 +99,16 @@ def test_trustee_is_listed_as_done_only_after_posting_all_decryption_shares(worl
 def test_tally_without_ballots_needs_no_trustee() -> None:
     world = small_world(memory(), votes={})
     world.close()
-    outcome = finish_tally(world.folder, silent)
+    outcome = world.finish_tally()
     assert {result.counts for result in outcome.results.values()} == {(0, 0, 0, 0)}
     assert {seats.vacant for seats in outcome.seats.values()} == {5}
-    assert audit_record(world.record.path).verified
+    assert world.audit().verified
 
 
 def test_tally_without_log_key_writes_results_outside_record(world) -> None:
     remove_tree(world.private)
     before = sorted(world.record.files())
-    outcome = finish_tally(world.folder, silent)
+    outcome = world.finish_tally()
     assert not outcome.ended
     assert sorted(world.record.files()) == before
     assert is_file(outcome.folder / "results" / "one-all.json")
@@ -125,12 +124,12 @@ def damage_state(world: World) -> None:
 
 def restore_state(world: World) -> None:
     state = read_bounded(world.private / "log.json", 4096)
-    start_tally(world.folder, silent)
+    world.start_tally()
     write_durably(world.private / "log.json", state)
 
 
 def damage_journal(world: World) -> None:
-    start_tally(world.folder, silent)
+    world.start_tally()
     write_durably(world.private / "events" / "1.json", b"")
 
 
@@ -143,24 +142,24 @@ def test_tally_yields_results_even_if_log_is_unwritable(world, lose, check) -> N
     copy = world.copy(memory())
     lose(world)
     with pytest.raises(StateError) as caught:
-        start_tally(world.folder, silent)
+        world.start_tally()
     assert caught.value.check == check
     before = sorted(world.record.files())
-    outcome = finish_tally(world.folder, silent)
+    outcome = world.finish_tally()
     assert (outcome.ended, outcome.unlogged.check) == (False, check)
     assert sorted(world.record.files()) == before
-    assert outcome.results == finish_tally(copy.folder, silent).results
+    assert outcome.results == copy.finish_tally().results
     remove_tree(world.private)
     copy_files(copy.private, world.private)
     remove_tree(world.record.path)
     copy_files(copy.record.path, world.record.path)
-    assert finish_tally(world.folder, silent).ended
+    assert world.finish_tally().ended
 
 
 def test_ended_tally_is_readable_without_private_folder(world) -> None:
-    done = finish_tally(world.folder, silent)
+    done = world.finish_tally()
     remove_tree(world.private)
-    again = finish_tally(world.folder, silent)
+    again = world.finish_tally()
     assert (again.ended, again.results, again.seats) == (True, done.results, done.seats)
     assert not exists(world.folder / "opened")
 
@@ -195,18 +194,18 @@ def draw_by_hand(world: World, *order: str) -> None:
 
 def test_tied_tally_finishes_only_after_drawing_of_lots(tied) -> None:
     with pytest.raises(StateError) as caught:
-        finish_tally(tied.folder, silent)
+        tied.finish_tally()
     assert (caught.value.check, caught.value.subject) == ("SEA-6", "a,b")
     assert set(kinds(tied)) <= {Kind.EVENT, Kind.SUM}
     draw_by_hand(tied, "b", "a")
-    outcome = finish_tally(tied.folder, silent)
+    outcome = tied.finish_tally()
     assert [one.seats for one in outcome.seats["one"].lists] == [0, 1]
     assert tied.record.read(paths.seats_path("one"), SeatsRecord).lots == ("b", "a")
-    assert audit_record(tied.record.path).verified
+    assert tied.audit().verified
 
 
 def test_minutes_list_trustees_who_decrypted(world) -> None:
-    finish_tally(world.folder, silent)
+    world.finish_tally()
     minutes = world.record.read(paths.minutes_path("one"), Minutes)
     assert len(LAWFUL) == 3
     assert [(one.trustee, one.name, one.role, one.machine) for one in minutes.key_holders] == [
@@ -221,17 +220,17 @@ def test_ended_tally_keeps_seats_after_drawing_files_are_deleted() -> None:
     by_lot = contest("one", lists=2, seats=1).replace(tie_rule=("most-votes", "lot"))
     world = small_world(memory(), votes={"one-all": ["a", "b"]}, contests=(by_lot,))
     world.close()
-    start_tally(world.folder, lambda *_: None)
+    world.start_tally()
     world.decrypt()
     with pytest.raises(StateError) as caught:
-        finish_tally(world.folder, lambda *_: None)
+        world.finish_tally()
     assert caught.value.check == "SEA-6"
     draw_by_hand(world, "b", "a")
-    first = finish_tally(world.folder, lambda *_: None)
+    first = world.finish_tally()
     assert [one.seats for one in first.seats["one"].lists] == [0, 1]
-    assert audit_record(world.record.path).verified
+    assert world.audit().verified
     remove_tree(world.folder / "draws")
-    again = finish_tally(world.folder, lambda *_: None)
+    again = world.finish_tally()
     assert again.seats == first.seats
     assert again.results == first.results
-    assert audit_record(world.record.path).verified
+    assert world.audit().verified
