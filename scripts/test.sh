@@ -3,6 +3,8 @@
 # Installs the project into .venv, checks its style, and runs the quick tests of the protocol. See tests/README.md.
 #   --full              run the whole default tier, and check types, imports and completeness
 #   --rest              run what --full adds to the quick tests; completeness needs both, as in .ci/run
+#   --merge             run the few tests of the slower tiers that every merge runs: those of tests/merge.txt
+#   --slower            run all other tests of the tiers e2e, resilience and proofs, which a merge leaves out
 #   --tier NAME         run only this tier: default, e2e, resilience, proofs, exhaustive or timing; may be repeated
 #   --run-slow          run the checks and all tiers
 #   --shuffle           run the tests in random order
@@ -12,15 +14,16 @@
 QUICK='unit/core unit/keys unit/ballot unit/tally unit/verify unit/test_five_parts.py unit/test_forged_setup.py
     unit/test_real_election.py property vectors adversarial records/test_selftest_archive.py web/test_elections.py
     architecture/test_readme.py'
-quick=1 rest= tiers= timing= checks=1 complete=--complete coverage= install= before=
+quick=1 rest= share= tiers= timing= checks=1 complete=--complete coverage= install= before=
 for argument; do
     shift
     [ "$before" != --tier ] || argument=--tier=$argument
     before=$argument
     case $argument in
-    -h | --help) sed -n '2,11s/^# //p' "$0" && exit ;;
+    -h | --help) sed -n '2,13s/^# //p' "$0" && exit ;;
     --full) quick= rest= ;;
     --rest) quick= rest=1 ;;
+    --merge | --slower) quick= share="$share$argument" checks= complete= ;;
     --install-programs) install=1 ;;
     --tier) ;;
     --tier=timing) quick= timing=1 checks= complete= ;;
@@ -34,6 +37,11 @@ for argument; do
 done
 [ "$before" != --tier ] || { echo "--tier needs a name: default, e2e, resilience, proofs, exhaustive or timing." >&2 && exit 2; }
 [ -z "$rest" ] || [ -z "$tiers$timing$coverage" ] || { echo "--rest takes neither a tier nor --coverage." >&2 && exit 2; }
+case $share$rest$tiers$timing$coverage in
+--merge) tiers="--tier=e2e --tier=resilience" ;;
+--slower) tiers="--tier=proofs --tier=e2e --tier=resilience" ;;
+--merge* | --slower*) echo "--merge and --slower choose the tests themselves; give one of them, and no tier." >&2 && exit 2 ;;
+esac
 [ -n "$tiers$timing" ] || tiers=--tier=default
 case $tiers in *=proofs*) with_coq=1 ;; *) with_coq= ;; esac
 case $(echo $tiers$timing | sed 's/--tier=proofs//g; s/ //g') in
@@ -46,6 +54,9 @@ if [ -n "$quick" ]; then
     for path in $QUICK; do set -- "$@" "tests/$path"; done
 elif [ -n "$rest" ]; then
     for path in $QUICK; do set -- "$@" "--ignore=tests/$path"; done
+elif [ -n "$share" ]; then
+    if [ "$share" = --merge ]; then programs_for=merge option=; else option=--deselect=; fi
+    for test in $(sed '/^#/d' "$(dirname "$0")/../tests/merge.txt"); do set -- "$@" "${option}tests/$test"; done
 fi
 if [ -n "$quick$rest" ]; then # only both parts together are complete, so .ci/run gives them a common folder
     if [ -n "${EVOTE_TEST_RUN:-}" ]; then set -- "$@" "--used=$EVOTE_TEST_RUN/used.json"; else complete=; fi
@@ -63,7 +74,7 @@ EXTRAS='.[dev]' SITE=1
 . "$(dirname "$0")/parts/environment.sh"
 wait
 require_programs $programs_for
-if [ $programs_for = all ]; then
+if [ $programs_for = merge ] || [ $programs_for = all ]; then
     install_patroni
     # These tests often wait for servers and leases, so one more worker keeps the processors busy.
     export PYTEST_XDIST_AUTO_NUM_WORKERS="${PYTEST_XDIST_AUTO_NUM_WORKERS:-$(($(getconf _NPROCESSORS_ONLN) + 1))}"
@@ -115,6 +126,6 @@ times >>"$VENV/times.log" # its second line gives the children's user and system
 awk -F '[ms ]+' 'NR % 2 == 0 { used = 60 * ($1 + $3) + $2 + $4 - used } END { printf "This run used %d core-seconds.\n", used }' "$VENV/times.log"
 [ $status = 0 ] || echo "FAILED: $failures. See above."
 if [ -n "$quick" ]; then
-    echo "Not run: types, imports, and most tests of the office, commands and site (./scripts/test.sh --full); browsers, crash recovery and Coq (.ci/run)."
+    echo "Not run: types, imports, and most tests of the office, commands and site (./scripts/test.sh --full); browsers, crash recovery and Coq (--merge and --slower)."
 fi
 exit $status

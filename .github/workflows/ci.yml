@@ -1,4 +1,4 @@
-# Runs what .ci/run does, with one job for each tier and one for the manual. Once a week, or on request, it runs the tier `exhaustive` instead of the others.
+# Runs what .ci/run and `scripts/test.sh --slower` do, with one job for each tier and one for the manual. Once a week, or on request, it runs the tier `exhaustive` instead of the others.
 # As there, no failed part stops another, each test has a time limit, and scripts/test.sh passes --maxfail, since CI is set.
 name: CI
 

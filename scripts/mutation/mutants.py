@@ -50,7 +50,7 @@ SERVICES = (
 REAL_KEYS = ("test_real_example_refuses", "test_core_tutorial_code")
 """Parts of the names of tests that make a key of real size: they could run out of time, which counts as red."""
 TIERS = ("default", "e2e", "resilience")
-"""Those that run on every merge."""
+"""Those that the workflow runs at every push, without the proofs."""
 UNTOUCHED = (
     "storage.election.ballot_bundle_reader",
     "storage.election.operations_journal",

@@ -10,7 +10,7 @@ has_postgres() {
     return 1
 }
 
-missing_packages() { # Debian's names, for the tiers $1: `quick`, `default`, `proofs` or `all`; or for `standby`
+missing_packages() { # Debian's names, for the tiers $1: `quick`, `default`, `merge`, `proofs` or `all`; or for `standby`
     [ "$1" != quick ] || return 0
     if [ -n "${with_coq:-}" ]; then # only the tier `proofs` sets it
         { has coqc && has ocamlfind; } || echo coq # it depends on OCaml, ocamlfind and gcc
@@ -26,11 +26,12 @@ missing_packages() { # Debian's names, for the tiers $1: `quick`, `default`, `pr
     fi
     [ "$1" != standby ] || return 0
     has_chromium || has chromium-headless-shell || echo chromium-headless-shell
-    [ "$1" = all ] || return 0
+    [ "$1" != default ] || return 0
     has_chromium || echo chromium
     has npm || echo npm # if its Node is too old, the tests use Playwright's
     has git || echo git
     has etcdctl || echo etcd-client
+    [ "$1" = all ] || return 0
     has ip || echo iproute2
     has systemd-analyze || echo systemd
     has mcopy || echo mtools

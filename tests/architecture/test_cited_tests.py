@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A test that the manual cites as evidence runs at every merge, or the citation names its tier."""
+"""The tests that the manual cites as evidence, and those of `tests/merge.txt`, are in the tiers that readers expect."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ from support.guide_blocks import ALL_PAGES
 from support.tiers import MARKERS
 
 ROOT = Path(__file__).parents[2]
-NOT_AT_A_MERGE = {"exhaustive", "timing"}
+RARELY_RUN = {"exhaustive", "timing"}
 CITATION = re.compile(r"(?:\[`(?P<name>test_\w+)`\]\([./]*)?(?:tests/)?(?P<file>(?:\w+/)+test_\w+\.py)")
 
 
@@ -36,7 +36,7 @@ def markers_of(file: str) -> dict[str, str]:
 
 
 def unmarked_citations(text: str) -> Iterator[str]:
-    """Yield each cited test or file that no merge runs, unless its tier follows in brackets or is in its command."""
+    """Yield each cited test or file that is rarely run, unless its tier follows in brackets or is in its command."""
     for line in text.splitlines():
         for found in CITATION.finditer(line):
             markers = markers_of(found["file"])
@@ -44,11 +44,11 @@ def unmarked_citations(text: str) -> Iterator[str]:
             named = re.findall(r"^. \((?:tier )?`(\w+)`", line[found.end() :]) + re.findall(
                 r"--tier (\w+)", line
             )
-            if tiers <= NOT_AT_A_MERGE and not tiers.intersection(named):
+            if tiers <= RARELY_RUN and not tiers.intersection(named):
                 yield found["name"] or found["file"]
 
 
-def test_cited_test_runs_at_every_merge_or_its_tier_is_named() -> None:
+def test_citation_of_a_rarely_run_test_names_its_tier() -> None:
     outside = [ROOT / name for name in ("README.md", "SECURITY.md", "tests/adversarial/README.md")]
     pages = [*outside, *ALL_PAGES]
     assert [(page.name, test) for page in pages for test in unmarked_citations(page.read_text("utf-8"))] == []
@@ -59,3 +59,17 @@ def test_citation_of_an_exhaustive_test_without_its_tier_is_found() -> None:
     link = f"[`{name}`](../../tests/architecture/test_readme.py)"
     assert list(unmarked_citations(f"{link} and `{file}`")) == [name, file]
     assert list(unmarked_citations(f"{link} (tier `exhaustive`) and `{file}`")) == [file]
+
+
+def test_each_line_of_the_merge_list_selects_its_tests_and_no_others() -> None:
+    """pytest would pass over a test of another tier in silence, and `--slower` leaves out all that begins with a line."""
+    lines = re.findall(r"(?m)^[^#\s].*", (ROOT / "tests/merge.txt").read_text("utf-8"))
+    assert lines
+    for line in lines:
+        if line.endswith("/"):
+            assert (ROOT / "tests" / line).is_dir(), line
+            continue
+        file, _, function = line.partition("::")
+        selected = {name: tier for name, tier in markers_of(file).items() if name.startswith(function)}
+        assert not function or list(selected) == [function], line
+        assert {"e2e", "resilience"}.intersection(selected.values()), line

@@ -22,6 +22,8 @@ case "{name} $*" in $FAILING) exit 1 ;; esac
 def run(tmp_path):
     for folder in ("scripts", ".ci"):
         shutil.copytree(ROOT / folder, tmp_path / folder)
+    (tmp_path / "tests").mkdir()
+    shutil.copy(ROOT / "tests/merge.txt", tmp_path / "tests")
     programs = tmp_path / "scripts/parts/programs.sh"
     programs.write_text(
         programs.read_text()
@@ -74,17 +76,28 @@ def test_other_options_select_from_the_whole_tier_and_install_nothing(run, optio
     )
 
 
-def test_ci_runs_every_test_of_its_tiers_once_and_checks_completeness(run):
+def test_merge_and_slower_together_run_the_slower_tiers_once(run):
+    run("./scripts/test.sh --merge")
+    calls, _ = run("./scripts/test.sh --slower")
+    merge, slower = re.findall(r"-m pytest .*", calls)
+    assert "tests/released/" in merge.split()
+    assert re.findall(r" (tests/\S+)", merge) == re.findall(r"--deselect=(\S+)", slower)
+    assert re.findall(r"--tier=(\S+)", slower) == ["proofs", "e2e", "resilience"]
+    assert not re.search(r" tests/|--ignore|testpaths", slower)
+
+
+def test_ci_runs_each_of_its_tests_once_and_checks_completeness(run):
     calls, _ = run(".ci/run")
-    quick, rest, slower = re.findall(r"-m pytest .*", calls)
+    quick, rest, merge = re.findall(r"-m pytest .*", calls)
     assert re.findall(r" (tests/\S+)", quick) == re.findall(r"--ignore=(\S+)", rest)
     assert re.search(r"--used=\S+", quick)[0] in rest.split()
     assert "--complete" in rest
-    assert re.findall(r"--(?:tier|ignore|used)=(\S+)", slower) == ["proofs", "e2e", "resilience"]
+    assert re.findall(r"--(?:tier|ignore|used|deselect)=(\S+)", merge) == ["e2e", "resilience"]
+    assert "tests/released/" in merge.split()
     assert "mypy" in calls
     assert calls.count("scripts/site/build.py") == 1
     assert calls.index(quick) < calls.index("apt-get")
-    assert all("--maxfail" in one for one in (quick, rest, slower))
+    assert all("--maxfail" in one for one in (quick, rest, merge))
 
 
 @pytest.mark.parametrize(
@@ -112,7 +125,7 @@ def test_failed_step_is_named_and_the_others_still_run(run, failing, step):
         ("* tests/vectors *", ["test.sh$"]),
         ("*--complete*", ["--rest"]),
         ("*site/build.py*", ["site.sh"]),
-        ("*--tier=e2e*", ["--tier e2e"]),
+        ("*--tier=e2e*", ["--merge"]),
         ("ruff check*", ["test.sh$", "--rest"]),
     ],
 )

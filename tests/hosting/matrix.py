@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The setups in which a test runs, and the sample of them that runs at every merge."""
+"""The setups in which a test runs, and the sample of them that runs in the tier `resilience`."""
 
 from __future__ import annotations
 
@@ -24,7 +24,7 @@ class Setup(NamedTuple):
 
 
 def setups(*sample: str, only: str = USUAL) -> pytest.MarkDecorator:
-    """Run a test in each setup whose name matches `only`; at every merge, in those whose name contains a `sample`."""
+    """Run a test in each setup whose name matches `only`; those whose name contains no `sample` are `exhaustive`."""
     return pytest.mark.parametrize(
         "setup",
         [

@@ -74,7 +74,7 @@ def pytest_configure(config: pytest.Config) -> None:
 
 @pytest.hookimpl(wrapper=True)
 def pytest_pycollect_makeitem() -> Generator[None, object, object]:
-    """Apply the mark `sample` to a function's cases. An id that fits none would take a test from every merge unseen."""
+    """Apply the mark `sample` to a function's cases. An id that fits none would take a test from its tier unseen."""
     made = yield
     cases = made if isinstance(made, list) else []
     if cases and (sample := cases[0].get_closest_marker("sample")):
