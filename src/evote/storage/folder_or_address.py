@@ -23,7 +23,8 @@ def is_address(where: object) -> bool:
     if not isinstance(where, str | os.PathLike):
         return False
     text = os.fsdecode(where)
-    return bool(_SCHEME.match(text) or _KEYWORDS.search(text))
+    # Every read of a file comes here, and few paths need the slow search.
+    return bool(_SCHEME.match(text) or ("=" in text and _KEYWORDS.search(text)))
 
 
 def checked_path(where: str | os.PathLike[str]) -> Path:

@@ -137,7 +137,10 @@ def read_stored_draft(directory: Location) -> Draft:
             check="BOX-12",
             subject=DRAFT_FILE,
         )
-    data = decode_text_file(read_bounded(path, Draft.max_bytes), printable(path), "ENC-5").encode()
+    data = read_bounded(path, Draft.max_bytes)
+    # Most requests read the draft, and detecting an encoding is the slowest part. The digests are of decoded text.
+    if hashlib.sha256(data).digest() not in _valid_drafts:
+        data = decode_text_file(data, printable(path), "ENC-5").encode()
     try:
         draft = parsed_once(Draft.from_edited_text, data)
     except EncodingError as error:

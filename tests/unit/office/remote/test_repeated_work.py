@@ -5,8 +5,10 @@ from __future__ import annotations
 
 from unittest.mock import patch
 
+import chardet
 import pytest
 
+from evote import Office
 from evote._core.record.tally import SeatsRecord
 from evote.errors import VerificationError
 from evote.office import trustee_usb_file_exchange
@@ -50,6 +52,18 @@ def test_seal_is_parsed_again_only_when_it_changes(hosted_at: HostedAt) -> None:
         write_durably(office.folder / "record/seal.json", seal.replace(keys=bytes(32)).to_bytes())
         with pytest.raises(VerificationError, match="other keys"):
             _ = office.election
+
+
+def test_encoding_of_a_draft_is_detected_again_only_when_it_changes(tmp_path) -> None:
+    draft = hosted_draft().replace(title="Élection du comité")
+    office = Office.create(tmp_path / "election", draft)
+    assert office.draft == draft
+    file = office.folder / "manifest.json"
+    with patch("chardet.detect", wraps=chardet.detect) as detect:
+        assert (office.draft, detect.call_count) == (draft, 0)
+        file.write_text(file.read_text("utf-8").replace("comité", "syndicat"), "utf-16")
+        assert office.draft.title == "Élection du syndicat"
+        assert detect.called
 
 
 def test_derived_values_follow_a_changed_copy_and_stay_out_of_the_encoding(hosted_at: HostedAt) -> None:
