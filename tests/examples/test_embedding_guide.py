@@ -19,7 +19,7 @@ from collections.abc import Iterator
 from datetime import datetime, timedelta
 from importlib.util import find_spec
 from pathlib import Path
-from types import ModuleType
+from types import ModuleType, SimpleNamespace
 from unittest.mock import patch
 
 import flask
@@ -118,11 +118,13 @@ def django_site(voting, tmp_path) -> Iterator[None]:
         ),
     ):
         exec(block(GUIDE, "votes.django("), vars(urls))
-        yield
+        # The guide's user model has a field for the doctor's number. Django's own lends it one.
+        with patch.object(auth.get_user_model(), "rpps", property(lambda user: user.first_name), create=True):
+            yield
 
 
-def signed_in(username: str) -> Client:
-    (client := Client()).force_login(auth.get_user_model().objects.create(username=username))
+def signed_in(rpps: str) -> Client:
+    (client := Client()).force_login(auth.get_user_model().objects.create(username="ann", first_name=rpps))
     return client
 
 
@@ -199,6 +201,20 @@ def test_readmes_program_mounts_the_votes() -> None:
     names = {"os": os, "path": lambda route, view: route, "urlpatterns": []}
     exec(block(ROOT / "README.md", "Elections("), names)
     assert (names["urlpatterns"], list(names["votes"])) == (["votes/"], [])
+
+
+@pytest.mark.usefixtures("django_site")
+@pytest.mark.parametrize("page", [ROOT / "README.md", GUIDE], ids=["README", "guide"])
+def test_documented_voter_id_does_not_follow_the_username(page: Path) -> None:
+    """Or a member who takes a freed name votes twice."""
+    with patch.object(Elections, "django") as mount, patch("django.urls.path"):
+        exec(block(page, "votes.django("), {"os": os, "path": lambda *_: None, "urlpatterns": []})
+    authenticate = mount.call_args.kwargs["authenticate"]
+    member = auth.get_user_model()(pk=7, username="ann", first_name="10001234567")
+    before = authenticate(SimpleNamespace(user=member))
+    member.username = "bob"
+    assert authenticate(SimpleNamespace(user=member)) == before != ""
+    assert not authenticate(SimpleNamespace(user=auth.models.AnonymousUser()))
 
 
 # The club's vote
