@@ -12,13 +12,16 @@ from datetime import timedelta
 from importlib import import_module
 from pathlib import Path
 from types import ModuleType
+from unittest.mock import patch
 
 import django.test
 import pytest
 from django.db import transaction
 
 from evote import Choice, ParameterError, PublicElection, Slot, encrypt_ballot
+from evote.errors import CouldNotCheck
 from evote.manifest import Contest
+from evote.storage.sql_board.database import Database
 from evote.testing import Sandbox
 from support.club_example import club_in_django, imported_voting
 
@@ -166,6 +169,17 @@ def test_hosts_rollback_does_not_undo_a_ballot_and_django_logs_no_vote(
     assert client.get("/votes/agm/v1/voter").json()["contests"] == {"council": "voted"}
     assert client.get("/votes/agm/v1/record/checkpoint").status_code == 403
     assert "/votes/" not in caplog.text
+
+
+@pytest.mark.parametrize("framework", ["django"])
+def test_django_logs_no_members_request_while_the_database_is_away(voting, sandbox, client, caplog) -> None:
+    """Django mails each request that it logs as an error to `ADMINS`, with its cookies and address."""
+    open_vote(voting, sandbox)
+    sign_in(client, "1")
+    with patch.object(Database, "read", side_effect=CouldNotCheck("The database is away.")):
+        assert [client.get(f"/votes/agm/{page}").status_code for page in ("", "v1/voter")] == [503, 503]
+    assert "The database is away." in caplog.text
+    assert [record.message for record in caplog.records if hasattr(record, "request")] == []
 
 
 @pytest.mark.parametrize("framework", FRAMEWORKS)

@@ -186,7 +186,8 @@ def django_urls(router: ASGIApp, prefix: str, authenticate: Authenticate) -> Any
             # matches below a language's prefix, so it is shown our routes alone.
             vars(request)["urlconf"] = routes
         # Django would log each refusal with its time, and every vote has one: the log is not public before the closing.
-        vars(response)["_has_been_logged"] = status < 500
+        # It would mail each failure to `ADMINS`, with the member's cookies and address. evote logs only the cause.
+        vars(response)["_has_been_logged"] = True
         return response
 
     # The API accepts only JSON, which another site's form cannot send, and the pages have their own tokens and sign-in.
