@@ -23,7 +23,7 @@ from evote.office.box.stores.sql_box import SqlBox
 from evote.storage.database import sqlite
 from evote.storage.sql_board.database import Database
 from evote.storage.sql_board.table import SqlTable
-from services.test_sql_board import SERVERS, on, opened, url  # noqa: F401 - a fixture
+from services.test_sql_board import SERVERS, address_on, on, opened, url  # noqa: F401 - a fixture
 from support.board_election import OPENS
 from support.pgbouncer import pgbouncer
 from support.tcp_relay import relay_to
@@ -251,3 +251,21 @@ def test_child_forked_during_a_write_to_sqlite_can_write(url, tmp_path, user) ->
         writer.result()
         child.join(DEADLINE)
     assert child.exitcode == 0
+
+
+def test_promoted_standby_is_found_behind_a_pooler_that_knew_it_as_a_standby(servers) -> None:
+    primary = servers.new("primary")
+    address = address_on(primary, "postgresql")
+    standby = servers.standby_of(primary)
+    with pooled(servers, standby, address) as second:
+        hosts = [f"{one.host}:{one.port}" for one in map(sa.make_url, (second, address))]
+        url = sa.make_url(address)._replace(host=None, port=None).set(query={"host": hosts})
+        both = url.render_as_string(hide_password=False)
+        vote = opened(both)
+        vote.cast("voter-a")
+        with pytest.raises(CouldNotCheck, match="read-only"):
+            Database(second, create=False).now()
+        primary.drop()
+        standby.promote()
+        vote.cast("voter-b")
+        assert vote.finish()["council"]["blue"] == 2

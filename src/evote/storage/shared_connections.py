@@ -16,11 +16,11 @@ from __future__ import annotations
 
 import time
 from collections.abc import Generator, Iterator, Mapping
-from contextlib import contextmanager
+from contextlib import ExitStack, contextmanager
 from typing import TYPE_CHECKING, Any, Final
 
 import psycopg
-from psycopg.conninfo import conninfo_to_dict
+from psycopg.conninfo import conninfo_attempts, conninfo_to_dict
 
 from evote.errors import CouldNotCheck
 from evote.storage.postgresql_failover import (
@@ -187,3 +187,33 @@ def primary_options(given: Mapping[str, Any]) -> dict[str, Any]:
     options.setdefault("target_session_attrs", "read-write")
     complete_options(options)
     return options
+
+
+def connect_to_primary(given: Mapping[str, Any], *, timeout: float) -> SharedConnection:
+    """Connect to the first host that takes writes, even through a pooler, unless the options choose otherwise.
+
+    libpq would believe what the server reports at the login. PgBouncer keeps repeating a standby's report after its
+    promotion, so each host is asked in a statement.
+    """
+    refusals = []
+    for attempt in conninfo_attempts(primary_options({"target_session_attrs": "any", **given})):
+        with ExitStack() as unless_chosen:
+            try:
+                connection = SharedConnection.connect(prepare_threshold=None, **attempt)  # type: ignore[arg-type]
+                unless_chosen.callback(connection.close)
+                connection.timeout = timeout
+                if "target_session_attrs" not in given:
+                    _verify_writable(connection)
+            except psycopg.OperationalError as error:
+                refusals.append(str(error))
+            else:
+                unless_chosen.pop_all()
+                return connection
+    raise psycopg.OperationalError("\n".join(refusals))
+
+
+def _verify_writable(connection: SharedConnection) -> None:
+    answer = connection.execute("SHOW transaction_read_only").fetchone()
+    connection.rollback()
+    if answer != ("off",):
+        raise psycopg.OperationalError(f"the server at {connection.info.host} is read-only")

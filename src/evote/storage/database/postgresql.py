@@ -60,11 +60,9 @@ def configure(engine: sa.Engine, *, silent_seconds: float | None = None) -> None
         if silent_seconds is None:
             complete_options(options)
             return None
-        from evote.storage.shared_connections import SharedConnection, primary_options
+        from evote.storage.shared_connections import connect_to_primary
 
-        connection = SharedConnection.connect(prepare_threshold=None, **primary_options(options))
-        connection.timeout = silent_seconds
-        return connection
+        return connect_to_primary(options, timeout=silent_seconds)
 
     @sa.event.listens_for(engine, "connect")
     def listen(connection: Any, record: Any) -> None:
@@ -108,6 +106,12 @@ def end_stalled_writers(connection: sa.Connection, table: str, seconds: float) -
     The server does not count them as idle, and `statement_timeout` does not interrupt their wait.
     """
     connection.execute(_END_STALLED, {"table": table, "seconds": seconds})
+
+
+def hides_every_row(connection: sa.Connection, table: sa.Table) -> bool:
+    """Tell whether row security applies to this role, and leaves it no row of a table."""
+    is_active = sa.func.row_security_active(table.name, type_=sa.Boolean)
+    return bool(connection.scalar(sa.select(is_active & ~table.select().exists())))
 
 
 def missing_settings(connection: sa.Connection) -> list[str]:

@@ -119,9 +119,19 @@ class Database:
                     self.write(sa.text(statement), {"name": name})
 
     def has_table(self, table: sa.Table) -> bool:
-        """Tell whether the database has a table."""
+        """Tell whether the database has a table; raise `ParameterError` if it would only seem to be empty."""
         with self._connection() as connection:
-            return sa.inspect(connection).has_table(table.name)
+            if not sa.inspect(connection).has_table(table.name):
+                return False
+            if self.is_postgresql and postgresql.hides_every_row(connection, table):
+                raise ParameterError(
+                    "PostgreSQL's row security hides the table {table} from this user. Connect as the table's owner, "
+                    "or as a member of that role.",
+                    table=table.name,
+                    argument="url",
+                    check="BBD-11",
+                )
+            return True
 
     def verify_durable(self) -> None:
         """Raise `ParameterError` if the server could forget a commit after a power cut."""

@@ -51,6 +51,14 @@ ROWS: Final = sa.Table(
     mysql_engine="InnoDB",
 )
 
+
+@sa.event.listens_for(ROWS, "after_create")
+def _enable_row_security(_table: sa.Table, connection: sa.Connection, **_: object) -> None:
+    """Keep the rows to the table's owner. Platforms such as Supabase grant every new table to public roles."""
+    if connection.dialect.name == "postgresql":
+        connection.exec_driver_sql(f"ALTER TABLE {TABLE} ENABLE ROW LEVEL SECURITY")
+
+
 # Built once, since building a statement takes longer than running it.
 _OF_PART: Final = (ROWS.c.origin == sa.bindparam("of_origin"), ROWS.c.part == sa.bindparam("of_part"))
 _OF_NAME: Final = (*_OF_PART, ROWS.c.name == sa.bindparam("of_name"))
