@@ -3,8 +3,8 @@
 # Installs the project into .venv, checks its style, and runs the quick tests of the protocol. See tests/README.md.
 #   --full              run the whole default tier, and check types, imports and completeness
 #   --rest              run what --full adds to the quick tests; completeness needs both, as in .ci/run
-#   --merge             run the few tests of the slower tiers that every merge runs: those of tests/merge.txt
-#   --slower            run all other tests of the tiers e2e, resilience and proofs, which a merge leaves out
+#   --merge             run the few tests of the tiers e2e and resilience that every merge runs: those marked `merge`
+#   --slower            run all other tests of the tiers e2e, resilience and proofs, which needs Coq
 #   --tier NAME         run only this tier: default, e2e, resilience, proofs, exhaustive or timing; may be repeated
 #   --run-slow          run the checks and all tiers
 #   --shuffle           run the tests in random order
@@ -14,14 +14,14 @@
 QUICK='unit/core unit/keys unit/ballot unit/tally unit/verify unit/test_five_parts.py unit/test_forged_setup.py
     unit/test_real_election.py property vectors adversarial records/test_selftest_archive.py web/test_elections.py
     architecture/test_readme.py'
-quick=1 rest= share= tiers= timing= checks=1 complete=--complete coverage= install= before=
+quick=1 full= rest= share= tiers= timing= checks=1 complete=--complete coverage= install= before=
 for argument; do
     shift
     [ "$before" != --tier ] || argument=--tier=$argument
     before=$argument
     case $argument in
     -h | --help) sed -n '2,13s/^# //p' "$0" && exit ;;
-    --full) quick= rest= ;;
+    --full) quick= full=1 rest= ;;
     --rest) quick= rest=1 ;;
     --merge | --slower) quick= share="$share$argument" checks= complete= ;;
     --install-programs) install=1 ;;
@@ -37,10 +37,10 @@ for argument; do
 done
 [ "$before" != --tier ] || { echo "--tier needs a name: default, e2e, resilience, proofs, exhaustive or timing." >&2 && exit 2; }
 [ -z "$rest" ] || [ -z "$tiers$timing$coverage" ] || { echo "--rest takes neither a tier nor --coverage." >&2 && exit 2; }
-case $share$rest$tiers$timing$coverage in
+case $share$full$rest$tiers$timing$coverage in
 --merge) tiers="--tier=e2e --tier=resilience" ;;
 --slower) tiers="--tier=proofs --tier=e2e --tier=resilience" ;;
---merge* | --slower*) echo "--merge and --slower choose the tests themselves; give one of them, and no tier." >&2 && exit 2 ;;
+--merge* | --slower*) echo "Run --merge or --slower without the other, --full, --rest, --tier, --run-slow and --coverage." >&2 && exit 2 ;;
 esac
 [ -n "$tiers$timing" ] || tiers=--tier=default
 case $tiers in *=proofs*) with_coq=1 ;; *) with_coq= ;; esac
@@ -54,9 +54,12 @@ if [ -n "$quick" ]; then
     for path in $QUICK; do set -- "$@" "tests/$path"; done
 elif [ -n "$rest" ]; then
     for path in $QUICK; do set -- "$@" "--ignore=tests/$path"; done
-elif [ -n "$share" ]; then
-    if [ "$share" = --merge ]; then programs_for=merge option=; else option=--deselect=; fi
-    for test in $(sed '/^#/d' "$(dirname "$0")/../tests/merge.txt"); do set -- "$@" "${option}tests/$test"; done
+elif [ "$share" = --merge ]; then
+    programs_for=merge
+    marked=$(cd "$(dirname "$0")/.." && grep -rlF --include='test_*.py' mark.merge tests | sort | xargs)
+    set -- -m merge -o "testpaths=$marked" "$@" # collecting all other tests takes long
+elif [ "$share" = --slower ]; then
+    set -- -m 'proofs or not merge' "$@"
 fi
 if [ -n "$quick$rest" ]; then # only both parts together are complete, so .ci/run gives them a common folder
     if [ -n "${EVOTE_TEST_RUN:-}" ]; then set -- "$@" "--used=$EVOTE_TEST_RUN/used.json"; else complete=; fi

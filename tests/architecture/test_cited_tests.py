@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The tests that the manual cites as evidence, and those of `tests/merge.txt`, are in the tiers that readers expect."""
+"""A test that the manual cites as evidence runs at a merge or in `--slower`, or the citation names its tier."""
 
 from __future__ import annotations
 
@@ -59,17 +59,3 @@ def test_citation_of_an_exhaustive_test_without_its_tier_is_found() -> None:
     link = f"[`{name}`](../../tests/architecture/test_readme.py)"
     assert list(unmarked_citations(f"{link} and `{file}`")) == [name, file]
     assert list(unmarked_citations(f"{link} (tier `exhaustive`) and `{file}`")) == [file]
-
-
-def test_each_line_of_the_merge_list_selects_its_tests_and_no_others() -> None:
-    """pytest would pass over a test of another tier in silence, and `--slower` leaves out all that begins with a line."""
-    lines = re.findall(r"(?m)^[^#\s].*", (ROOT / "tests/merge.txt").read_text("utf-8"))
-    assert lines
-    for line in lines:
-        if line.endswith("/"):
-            assert (ROOT / "tests" / line).is_dir(), line
-            continue
-        file, _, function = line.partition("::")
-        selected = {name: tier for name, tier in markers_of(file).items() if name.startswith(function)}
-        assert not function or list(selected) == [function], line
-        assert {"e2e", "resilience"}.intersection(selected.values()), line

@@ -28,6 +28,7 @@ def test_readme_python_example_prints_what_its_comments_say_without_io(capsys) -
 
 
 @pytest.mark.e2e
+@pytest.mark.merge
 def test_readme_shows_the_last_lines_of_verify() -> None:
     (shown,) = re.findall(r"(?s)evote verify examples/record\n…\n(.*?)```", README)
     command = [sys.executable, "-m", "evote", "--lang", "en", "verify", "examples/record"]

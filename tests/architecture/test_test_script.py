@@ -11,7 +11,7 @@ from pathlib import Path
 import pytest
 
 ROOT = Path(__file__).parents[2]
-pytestmark = pytest.mark.e2e
+pytestmark = [pytest.mark.e2e, pytest.mark.merge]
 STAND_IN = """#!/bin/sh
 echo {name} "$@" >>"$VENV/calls"
 case "{name} $*" in $FAILING) exit 1 ;; esac
@@ -23,7 +23,8 @@ def run(tmp_path):
     for folder in ("scripts", ".ci"):
         shutil.copytree(ROOT / folder, tmp_path / folder)
     (tmp_path / "tests").mkdir()
-    shutil.copy(ROOT / "tests/merge.txt", tmp_path / "tests")
+    (tmp_path / "tests/test_marked.py").write_text("pytestmark = pytest.mark.merge")
+    (tmp_path / "tests/test_other.py").write_text("pytestmark = pytest.mark.e2e")
     programs = tmp_path / "scripts/parts/programs.sh"
     programs.write_text(
         programs.read_text()
@@ -80,10 +81,19 @@ def test_merge_and_slower_together_run_the_slower_tiers_once(run):
     run("./scripts/test.sh --merge")
     calls, _ = run("./scripts/test.sh --slower")
     merge, slower = re.findall(r"-m pytest .*", calls)
-    assert "tests/released/" in merge.split()
-    assert re.findall(r" (tests/\S+)", merge) == re.findall(r"--deselect=(\S+)", slower)
-    assert re.findall(r"--tier=(\S+)", slower) == ["proofs", "e2e", "resilience"]
-    assert not re.search(r" tests/|--ignore|testpaths", slower)
+    assert merge.endswith(" --tier=e2e --tier=resilience -m merge -o testpaths=tests/test_marked.py")
+    assert slower.endswith(" --tier=proofs --tier=e2e --tier=resilience -m proofs or not merge")
+
+
+@pytest.mark.parametrize(
+    "options", ["--full --merge", "--slower --rest", "--merge --slower", "--merge --tier=e2e"]
+)
+@pytest.mark.usefixtures("run")
+def test_merge_and_slower_refuse_an_option_that_they_would_ignore(options, tmp_path):
+    command = [tmp_path / "scripts/test.sh", *options.split()]
+    settings = {"PATH": "/usr/bin:/bin", "VENV": tmp_path}
+    done = subprocess.run(command, env=settings, capture_output=True, text=True, check=False)
+    assert (done.returncode, done.stdout, done.stderr.count("\n")) == (2, "", 1)
 
 
 def test_ci_runs_each_of_its_tests_once_and_checks_completeness(run):
@@ -92,8 +102,8 @@ def test_ci_runs_each_of_its_tests_once_and_checks_completeness(run):
     assert re.findall(r" (tests/\S+)", quick) == re.findall(r"--ignore=(\S+)", rest)
     assert re.search(r"--used=\S+", quick)[0] in rest.split()
     assert "--complete" in rest
-    assert re.findall(r"--(?:tier|ignore|used|deselect)=(\S+)", merge) == ["e2e", "resilience"]
-    assert "tests/released/" in merge.split()
+    assert re.findall(r"--(?:tier|ignore|used)=(\S+)", merge) == ["e2e", "resilience"]
+    assert " -m merge " in merge
     assert "mypy" in calls
     assert calls.count("scripts/site/build.py") == 1
     assert calls.index(quick) < calls.index("apt-get")

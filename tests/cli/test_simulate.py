@@ -110,6 +110,7 @@ def test_real_vote_gets_no_ballot_although_its_draft_says_test(at) -> None:
 
 
 @pytest.mark.e2e
+@pytest.mark.merge
 def test_readmes_rehearsal_ends_verified(terminal, tmp_path, monkeypatch) -> None:
     printed = block(DOCS.parent / "README.md", "evote simulate", "console")
     enter, *commands = printed.replace("\\\n", "").replace("~", str(tmp_path)).splitlines()

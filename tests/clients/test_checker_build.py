@@ -33,6 +33,7 @@ def test_checker_was_built_from_the_current_sources() -> None:
 
 
 @pytest.mark.e2e
+@pytest.mark.merge
 def test_build_from_the_pinned_packages_reproduces_the_checker(tmp_path: Path) -> None:
     copy = tmp_path / "client"
     shutil.copytree(CLIENT, copy, ignore=shutil.ignore_patterns("node_modules", "qr.js", "LICENSE-qr"))

@@ -56,6 +56,7 @@ def test_js_client_passes_the_rest_of_its_node_suite() -> None:
 
 
 @pytest.mark.e2e
+@pytest.mark.merge
 def test_js_type_declarations_are_current_and_npm_package_is_complete(tmp_path: Path) -> None:
     """The declarations are committed so that installing needs no build; `npm run types` rewrites them."""
     copy = tmp_path / "client"

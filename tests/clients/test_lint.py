@@ -39,6 +39,7 @@ def check_types(tools: Path, file: Path) -> None:
 
 
 @pytest.mark.e2e
+@pytest.mark.merge
 def test_new_javascript_passes_eslint_and_the_type_check(tmp_path: Path) -> None:
     tools = shutil.copytree(LINT, tmp_path / "lint", ignore=shutil.ignore_patterns("node_modules"))
     shutil.copytree(CLIENT / "types", tools / "client")

@@ -15,6 +15,7 @@ SCREENS = Path("src/evote/web/_hosting/screens")
 
 
 @pytest.mark.e2e
+@pytest.mark.merge
 def test_build_in_another_folder_reproduces_the_bundles(tmp_path: Path) -> None:
     client = tmp_path / "clients/js"
     shutil.copytree(CLIENT, client, ignore=shutil.ignore_patterns("node_modules", "types"))

@@ -309,6 +309,7 @@ def test_page_judges_policies_and_lists_unsafe_coalitions_as_python_does(page: P
 
 
 @pytest.mark.e2e
+@pytest.mark.merge
 def test_vendored_noble_is_what_its_script_makes_of_the_pinned_packages(tmp_path: Path) -> None:
     copy = tmp_path / "client"
     shutil.copytree(

@@ -59,6 +59,7 @@ def test_build_refuses_a_french_catalogue_that_does_not_match_the_sources() -> N
 
 
 @pytest.mark.e2e
+@pytest.mark.merge
 def test_build_in_another_folder_reproduces_the_trustee_page(tmp_path: Path) -> None:
     copy = tmp_path / "client"
     shutil.copytree(CLIENT, copy, ignore=shutil.ignore_patterns("node_modules", "types"))

@@ -73,6 +73,7 @@ def end_log(hosted: HostedElection, committee: list[BrowserTrustee]) -> None:
 
 
 @pytest.mark.parametrize("engine", ["chromium", pytest.param("firefox", marks=pytest.mark.exhaustive)])
+@pytest.mark.merge
 def test_whole_election_runs_from_the_files_that_the_links_offer(
     engine: str, browser: Browser, hosted: HostedElection, serve: Callable, stack: ExitStack, tmp_path: Path
 ) -> None:
@@ -142,6 +143,7 @@ def test_instructions_are_styled_and_accessible_in_both_languages_on_a_phone(
         ),
     ],
 )
+@pytest.mark.merge
 def test_released_page_counts_on_the_upgraded_server_what_it_sealed(
     release: str, serve: Callable, visitor: Visitor, tmp_path: Path
 ) -> None:

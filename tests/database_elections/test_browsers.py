@@ -51,6 +51,7 @@ def create(site: Site, policy: KeyPolicy) -> Vote:
     )
 
 
+@pytest.mark.merge
 def test_a_voter_sees_candidates_seats_hours_and_results_and_keeps_a_receipt(
     site: Site, new_profile: NewProfile
 ):

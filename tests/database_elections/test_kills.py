@@ -20,6 +20,7 @@ pytestmark = pytest.mark.resilience
 
 
 @pytest.mark.parametrize("every", [37, pytest.param(1, marks=pytest.mark.exhaustive)])
+@pytest.mark.merge
 def test_a_kill_leaves_a_whole_vote_or_a_free_name(site: Site, every: int):
     outcomes = set()
     busy = "SELECT 1 FROM pg_stat_activity WHERE datname = current_database() AND backend_xid IS NOT NULL"

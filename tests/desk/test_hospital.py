@@ -257,6 +257,7 @@ def site_with_provider(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Itera
 
 
 @pytest.mark.e2e
+@pytest.mark.merge
 def test_hospital_election_goes_from_the_example_files_to_destroyed_shares(
     site_with_provider: Site, provider: Crooked, at_provider: httpx.Client, tmp_path: Path
 ) -> None:

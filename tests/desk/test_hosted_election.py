@@ -496,6 +496,7 @@ def test_submission_that_was_killed_before_the_meeting_is_finished_by_the_schedu
 
 
 @pytest.mark.e2e
+@pytest.mark.merge
 def test_election_left_offline_by_an_earlier_release_waits_for_the_organiser(sealed: Site) -> None:
     from voting_site.desk.election_folders import DeskElection, desk_file, write_json
     from voting_site.vote_removal import take_offline

@@ -209,6 +209,7 @@ def test_rehearsal_and_letter_have_links_that_work_only_in_their_vote(site: Site
 
 
 @pytest.mark.e2e
+@pytest.mark.merge
 def test_letter_of_an_earlier_release_still_needs_the_number_given_apart(site: Site) -> None:
     desk = without_numbers(site).press(SUBMIT)
     (number,) = (int(voter.id) for voter in desk.office.voters() if voter.name == "M7")

@@ -115,6 +115,7 @@ def test_server_receives_election_back_only_with_its_whole_log_and_every_ballot(
 
 
 @pytest.mark.e2e
+@pytest.mark.merge
 def test_folder_with_ballots_is_kept_although_released_desk_took_a_renumbered_file(
     stage, tmp_path: Path
 ) -> None:
@@ -147,6 +148,7 @@ def test_resealed_election_returns_with_its_password_and_voter_ids(stage, tmp_pa
 
 
 @pytest.mark.e2e
+@pytest.mark.merge
 def test_file_of_released_desk_is_received_whole_and_its_sender_stays_frozen(tmp_path: Path) -> None:
     with tarfile.open(RELEASED) as stored:
         wanted = [one for one in stored if "handed-over" in one.name or one.name.endswith("known.json")]

@@ -38,6 +38,7 @@ def start_ceremony(at: Laptop, **changed: str) -> Office:
 
 
 @pytest.mark.e2e
+@pytest.mark.merge
 def test_desk_ceremony_opens_vote_and_gives_each_trustee_a_key_share(stage) -> None:
     machine = stage("open")
     shares = sorted(str(one.parent.relative_to(machine)) for one in machine.rglob("*.share"))
@@ -50,6 +51,7 @@ def test_desk_ceremony_opens_vote_and_gives_each_trustee_a_key_share(stage) -> N
 
 
 @pytest.mark.e2e
+@pytest.mark.merge
 def test_desk_tally_produces_results_and_minutes_without_absent_trustee(stage) -> None:
     heard = ((machine := stage("counted")) / "heard.txt").read_text()
     assert f"Your turn, {FORGETFUL}" in heard

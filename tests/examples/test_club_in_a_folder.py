@@ -167,6 +167,7 @@ def pass_username_on(giver: str, taker: str) -> None:
 @pytest.mark.parametrize(
     "reader", ["postgresql-trial", pytest.param("sqlite-real", marks=pytest.mark.exhaustive)], indirect=True
 )
+@pytest.mark.merge
 def test_vote_is_corrected_extended_settled_exported_and_deleted(reader: Reader) -> None:
     vote = reader.votes["agm"]
     reader.wait()

@@ -16,6 +16,7 @@ EXPOSED = "This key was dealt by an earlier release."
 
 
 @pytest.mark.e2e
+@pytest.mark.merge
 def test_earlier_example_record_verifies_with_notes_on_its_weaknesses() -> None:
     report = audit_record(RECORD, election=ELECTION)
     assert report.verified, report.failures

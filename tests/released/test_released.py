@@ -28,6 +28,7 @@ from support.document_text import minutes
 from support.folders import DATA_ONLY
 from support.second_verifier import second_report
 
+pytestmark = pytest.mark.merge
 HERE = Path(__file__).parent
 COMMITS = (
     "025168e",

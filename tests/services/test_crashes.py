@@ -94,6 +94,7 @@ def test_vote_can_close_after_simulated_kill_during_publication(tmp_path, step) 
 @pytest.mark.sample("postgresql-cast", "sqlite-publish")
 @pytest.mark.resilience
 @pytest.mark.parametrize("where", ["cast", "copy", "after-cast", "after-publish", "close", "publish"])
+@pytest.mark.merge
 def test_box_recovers_from_process_kill_at_sampled_steps(request, tmp_path, stores, where) -> None:
     kind = "postgresql" if any(stores) else "sqlite"
     every = SAMPLED.get((kind, where), 1)

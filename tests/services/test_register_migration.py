@@ -1,12 +1,15 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """A register that an earlier release made gains the columns of voting codes."""
 
+import pytest
+
 from evote import Office
 from evote.office.box.shared_box_resources import BoxContext
 from support.credentials import Issuer
 from support.hosted import hosted_draft
 
 
+@pytest.mark.merge
 def test_register_of_an_earlier_release_gets_the_new_columns(tmp_path, stores):
     office = Office.create(tmp_path / "old", hosted_draft())
     if any(stores):

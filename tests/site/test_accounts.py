@@ -333,6 +333,7 @@ def brought_up_to_date(manage: Callable[..., str]) -> None:
 
 
 @pytest.mark.e2e
+@pytest.mark.merge
 def test_migrations_upgrade_old_accounts_in_sqlite(site: LocalSite) -> None:
     connection.close()
     (site.folder / "site.db").write_bytes(b"")

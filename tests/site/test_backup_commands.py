@@ -212,6 +212,7 @@ def test_changing_settings_keeps_the_other_lines(encoding: str, tmp_path: Path) 
 
 
 @pytest.mark.e2e
+@pytest.mark.merge
 def test_backup_of_earlier_release_is_migrated_and_of_later_release_refused(site, tmp_path) -> None:
     with configured({FOLDER: str(site)}):
         from django.db import connection

@@ -82,6 +82,7 @@ def test_mismatched_receipt_shows_error_and_offers_file_to_save(served: LocalSit
 
 
 @pytest.mark.e2e
+@pytest.mark.merge
 def test_three_voters_complete_voter_guide_and_record_verifies(
     own_site: VotingSite, browser: Browser
 ) -> None:

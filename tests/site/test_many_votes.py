@@ -217,6 +217,7 @@ def test_alert_goes_to_its_own_votes_recipients_and_bureau_page(votes: ManyVotes
 
 
 @pytest.mark.e2e
+@pytest.mark.merge
 def test_election_that_a_released_desk_put_online_stays_at_the_root_with_its_accounts(
     votes: ManyVotes,
 ) -> None:

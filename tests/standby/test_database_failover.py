@@ -31,6 +31,7 @@ def one_server(sandbox: Sandbox, databases: Databases | None = None) -> Site:
     return site
 
 
+@pytest.mark.merge
 def test_vote_survives_the_death_of_its_primary_database(sandbox: Sandbox) -> None:
     databases = Databases(sandbox)
     vote = Vote(one_server(sandbox, databases), 40, stores=databases)

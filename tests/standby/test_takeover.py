@@ -21,6 +21,7 @@ from support.waiting import wait_until
 pytestmark = pytest.mark.resilience
 
 
+@pytest.mark.merge
 def test_vote_survives_the_death_of_the_active_server_and_a_handover(sandbox: Sandbox) -> None:
     site = Site(sandbox, Balancer(sandbox), Databases(sandbox), WORKERS="2")
     site.serve_pair()

@@ -67,6 +67,7 @@ def pytest_addoption(parser: pytest.Parser) -> None:
 def pytest_configure(config: pytest.Config) -> None:
     for name, meaning in MARKERS.items():
         config.addinivalue_line("markers", f"{name}: {meaning}")
+    config.addinivalue_line("markers", "merge: every merge runs its cases of the tiers e2e and resilience")
     config.addinivalue_line(
         "markers", "sample(*ids): the cases that keep their tier; the others are `exhaustive`"
     )

@@ -144,6 +144,7 @@ def test_independent_implementation_reproduces_dkg_vectors() -> None:
 
 
 @pytest.mark.e2e  # in a process of its own, because it replaces the sources of randomness
+@pytest.mark.merge
 def test_regenerating_vectors_changes_no_file() -> None:
     run = subprocess.run(
         [sys.executable, "tests/vectors/make.py", "--check"],
