@@ -4,6 +4,7 @@
 from __future__ import annotations
 
 import ast
+from collections import Counter
 from collections.abc import Iterator
 from functools import cache
 from pathlib import Path
@@ -12,13 +13,15 @@ from typing import NamedTuple
 import pytest
 
 ROOT = Path(__file__).parents[2]
-FEWEST_LINES = 3097
+FEWEST_LINES = 3393
 """A line is settled, and never removed."""
 ENGINE = {
-    "src/evote/office": """box/**/* remote/* amendments box_replay count/pipeline count/count_stage_publishing data_loss
-        election_snapshot endings file_replay log_replay restore* signature_repair spare* wizard/remote/*""",
-    "src/evote/storage/election": """file_repair log_writer* lost_ballots replaced_folder restore_marker
-        routine_events spare* time_note""",
+    "src/evote/office": """box/**/* remote/* act_withdrawal amendments archive/hold archive/purge archive/writer
+        box_replay count/count_stage_publishing count/decryption_shares count/paper_acts count/pipeline data_loss
+        election_snapshot endings file_replay log_replay move_between_machines restore* signature_repair spare*
+        wizard/remote/*""",
+    "src/evote/storage/election": """acts_awaiting_signatures file_repair log_writer* lost_ballots
+        operations_journal replaced_folder restore_marker routine_events spare* time_note""",
     "src/evote/web": """served_interfaces background_* _board/box _board/exchange _board/organiser _board/seat
         _hosting/backup/* _hosting/integrity/* _hosting/jobs/* _hosting/served_election _hosting/vote_scheduler""",
     "src/evote/web/elections": """*_job backups database_urls databases deletion embedded_election file_closing folder_*
@@ -61,8 +64,12 @@ def guards_in(file: str, source: str) -> list[str]:
     if file.startswith("tests/"):
         functions = (name for name, node in found if isinstance(node, ast.FunctionDef | ast.AsyncFunctionDef))
         return [f"{file}::{name}" for name in functions if name.rpartition(".")[2].startswith("test_")]
-    raised = ((name, node.exc) for name, node in found if isinstance(node, ast.Raise) and node.exc)
-    return [f"{file}::{name}: {_summary(error)}" for name, error in raised]
+    raised = Counter(
+        f"{file}::{name}: {_summary(node.exc)}"
+        for name, node in found
+        if isinstance(node, ast.Raise) and node.exc
+    )
+    return [guard if times == 1 else f"{guard} ({times} times)" for guard, times in raised.items()]
 
 
 @cache
@@ -144,9 +151,11 @@ class Box:
         except OSError as error:
             if error.errno:
                 raise
+            if error.filename:
+                raise _failed(error)
             raise _failed(error) from None
 """
     assert guards_in("src/box.py", source) == [
         "src/box.py::Box.cast: The vote is closed.",
-        "src/box.py::Box.cast: _failed(error)",
+        "src/box.py::Box.cast: _failed(error) (2 times)",
     ]
