@@ -16,12 +16,11 @@ from unittest.mock import patch
 
 import django.test
 import pytest
-from django.db import transaction
+from django.db import OperationalError, transaction
 
 from evote import Choice, ParameterError, PublicElection, Slot, encrypt_ballot
 from evote.errors import CouldNotCheck
 from evote.manifest import Contest
-from evote.storage.sql_board.database import Database
 from evote.testing import Sandbox
 from support.club_example import club_in_django, imported_voting
 
@@ -172,13 +171,23 @@ def test_hosts_rollback_does_not_undo_a_ballot_and_django_logs_no_vote(
 
 
 @pytest.mark.parametrize("framework", ["django"])
-def test_django_logs_no_members_request_while_the_database_is_away(voting, sandbox, client, caplog) -> None:
+@pytest.mark.parametrize(
+    ("reader", "failure", "logged"),
+    [
+        ("evote.storage.sql_board.database.Database.read", CouldNotCheck("It is away."), "It is away."),
+        ("django.contrib.auth.get_user", OperationalError("It is away."), "database: OperationalError."),
+    ],
+    ids=["votes", "members"],
+)
+def test_django_logs_no_members_request_while_the_database_is_away(
+    voting, sandbox, client, caplog, reader, failure, logged
+) -> None:
     """Django mails each request that it logs as an error to `ADMINS`, with its cookies and address."""
     open_vote(voting, sandbox)
     sign_in(client, "1")
-    with patch.object(Database, "read", side_effect=CouldNotCheck("The database is away.")):
+    with patch(reader, side_effect=failure):
         assert [client.get(f"/votes/agm/{page}").status_code for page in ("", "v1/voter")] == [503, 503]
-    assert "The database is away." in caplog.text
+    assert logged in caplog.text
     assert [record.message for record in caplog.records if hasattr(record, "request")] == []
 
 

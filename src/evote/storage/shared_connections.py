@@ -205,15 +205,17 @@ def connect_to_primary(given: Mapping[str, Any], *, timeout: float) -> SharedCon
                 if "target_session_attrs" not in given:
                     _verify_writable(connection)
             except psycopg.OperationalError as error:
-                refusals.append(str(error))
+                refusals.append(str(error).partition("\n")[0])
             else:
                 unless_chosen.pop_all()
                 return connection
-    raise psycopg.OperationalError("\n".join(refusals))
+    # One line for all, since any host could be the one that should have worked.
+    raise psycopg.OperationalError("; ".join(refusals))
 
 
 def _verify_writable(connection: SharedConnection) -> None:
     answer = connection.execute("SHOW transaction_read_only").fetchone()
     connection.rollback()
     if answer != ("off",):
-        raise psycopg.OperationalError(f"the server at {connection.info.host} is read-only")
+        server = connection.info
+        raise psycopg.OperationalError(f"the server at {server.host}, port {server.port}, is read-only")

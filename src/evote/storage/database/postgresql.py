@@ -45,6 +45,14 @@ _END_STALLED: Final = sa.text("""
         AND query_start < clock_timestamp() - make_interval(secs => :seconds)
         AND pid IN (SELECT pid FROM pg_locks WHERE relation = to_regclass(:table) AND mode = 'RowExclusiveLock')""")
 
+_GRANTEES: Final = sa.text("""
+    SELECT DISTINCT CASE grantee WHEN 0 THEN 'PUBLIC' ELSE grantee::regrole::text END
+    FROM pg_class, aclexplode(relacl) WHERE pg_class.oid = to_regclass(:table) AND grantee <> relowner""")
+"""The other roles with a privilege on a table. Their names come quoted for a statement."""
+_IS_HIDDEN: Final = sa.text("""
+    SELECT row_security_active(to_regclass(:table))
+        AND NOT EXISTS (SELECT FROM pg_policy WHERE polrelid = to_regclass(:table))""")
+
 
 def configure(engine: sa.Engine, *, silent_seconds: float | None = None) -> None:
     """Have an engine abandon an unreachable server within seconds, and find its standby. Its URL takes precedence.
@@ -108,10 +116,18 @@ def end_stalled_writers(connection: sa.Connection, table: str, seconds: float) -
     connection.execute(_END_STALLED, {"table": table, "seconds": seconds})
 
 
-def hides_every_row(connection: sa.Connection, table: sa.Table) -> bool:
-    """Tell whether row security applies to this role, and leaves it no row of a table."""
-    is_active = sa.func.row_security_active(table.name, type_=sa.Boolean)
-    return bool(connection.scalar(sa.select(is_active & ~table.select().exists())))
+def keep_to_owner(connection: sa.Connection, table: str) -> None:
+    """Close a new table to other roles. Row security outlasts a later grant or a restore, but allows `TRUNCATE`."""
+    connection.execute(sa.text(f"ALTER TABLE {table} ENABLE ROW LEVEL SECURITY"))
+    for role in connection.scalars(_GRANTEES, {"table": table}).all():
+        connection.exec_driver_sql(
+            f"REVOKE ALL ON {table} FROM {role}", execution_options={"no_parameters": True}
+        )
+
+
+def hides_every_row(connection: sa.Connection, table: str) -> bool:
+    """Tell whether a table's row security applies to this role, and has no policy that could admit it."""
+    return bool(connection.scalar(_IS_HIDDEN, {"table": table}))
 
 
 def missing_settings(connection: sa.Connection) -> list[str]:

@@ -123,7 +123,7 @@ class Database:
         with self._connection() as connection:
             if not sa.inspect(connection).has_table(table.name):
                 return False
-            if self.is_postgresql and postgresql.hides_every_row(connection, table):
+            if self.is_postgresql and postgresql.hides_every_row(connection, table.name):
                 raise ParameterError(
                     "PostgreSQL's row security hides the table {table} from this user. Connect as the table's owner, "
                     "or as a member of that role.",

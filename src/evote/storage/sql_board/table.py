@@ -23,6 +23,7 @@ from evote._internal.joined_file import join_parts
 from evote.board.tables import LOCK, STATE
 from evote.board.transactions import changed_row_error
 from evote.errors import StorageError, WrongFile
+from evote.storage.database import postgresql
 from evote.storage.sql_board.database import TABLE, Database
 from evote.storage.sql_board.shared_files import SharedFiles
 
@@ -53,10 +54,10 @@ ROWS: Final = sa.Table(
 
 
 @sa.event.listens_for(ROWS, "after_create")
-def _enable_row_security(_table: sa.Table, connection: sa.Connection, **_: object) -> None:
-    """Keep the rows to the table's owner. Platforms such as Supabase grant every new table to public roles."""
+def _keep_to_owner(_table: sa.Table, connection: sa.Connection, **_: object) -> None:
+    """Platforms such as Supabase grant every new table to public roles."""
     if connection.dialect.name == "postgresql":
-        connection.exec_driver_sql(f"ALTER TABLE {TABLE} ENABLE ROW LEVEL SECURITY")
+        postgresql.keep_to_owner(connection, TABLE)
 
 
 # Built once, since building a statement takes longer than running it.

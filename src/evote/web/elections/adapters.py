@@ -22,7 +22,7 @@ from evote.office.box.stores.throttled_problem_logging import log_for_operator
 from evote.web.elections.greenlet_loop import greenlet_loop
 from evote.web.elections.mounted_election import VOTER
 from evote.web.elections.router import is_personal
-from evote.web.errors import BodyTooSlow
+from evote.web.errors import BodyTooSlow, Unavailable, error_response
 
 Authenticate = Callable[[Any], object]
 _BUFFERED_BYTES: Final = 1 << 20
@@ -144,7 +144,7 @@ def wsgi_app(
 def django_urls(router: ASGIApp, prefix: str, authenticate: Authenticate) -> Any:
     """Return the second argument of Django's `path`."""
     from django.core.handlers.asgi import ASGIRequest
-    from django.db import connections, transaction
+    from django.db import Error, connections, transaction
     from django.http import HttpRequest, HttpResponse, HttpResponseBase, StreamingHttpResponse
     from django.urls import include, re_path
 
@@ -159,7 +159,14 @@ def django_urls(router: ASGIApp, prefix: str, authenticate: Authenticate) -> Any
             started.extend(status_and_headers)
 
         environ = {**request.META, "wsgi.input": request}  # not `request.body`, which stops at 2.5 MB
-        answer = bridge(environ, start_response, f"/{path}", lambda: authenticate(request))
+        try:
+            answer = bridge(environ, start_response, f"/{path}", lambda: authenticate(request))
+        except Error as error:
+            # The sessions are often in the votes' database, and fail with it. The error's text could quote a row.
+            log_for_operator(f"authenticate could not use the site's database: {type(error).__name__}.")
+            refusal = error_response(Unavailable())
+            start_response(str(refusal.status_code), refusal.headers.items())
+            answer = [bytes(refusal.body)]
         first, rest = _read_ahead(iter(answer))
         status, headers = int(started[0][:3]), started[1]
         response: HttpResponseBase
