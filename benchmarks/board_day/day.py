@@ -25,7 +25,7 @@ from evote._core.record.log_entry import Entry, Kind
 from evote.ballot import base_table
 from evote.board.api import context_of
 from evote.board.log import published_ballots
-from evote.board.tables import State
+from evote.board.state import State
 from evote.manifest import Contest, toy_draft
 from evote.storage import copy_files
 from evote.testing import play_trustees

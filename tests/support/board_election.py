@@ -96,6 +96,12 @@ class BoardElection:
             for table in ("public", "private")
         }
 
+    def rows_but_note(self) -> dict[str, dict[str, bytes]]:
+        """Return that copy without the note, which every cast and pass rewrites."""
+        tables = self.backup()
+        del tables["private"]["note"]
+        return tables
+
     def rows(self, prefix: str) -> list[str]:
         return sorted(name for name in self.store["private"] if name.startswith(prefix))
 

@@ -54,8 +54,10 @@ class Host:
             "sign_in": "/login?next={next}",
             "on_change": self._report,
             "zone": "Europe/Paris",
+            "url": URL,
         } | options
-        self.votes = Elections(folder, url=URL, clock=self.clock, **options)
+        self.votes = Elections(folder, clock=self.clock, **options)
+        self.url = options["url"]
         self._app = self.votes.wsgi(host_site, authenticate=self._authenticate)
 
     def app(self, environ: dict, start_response) -> Iterable[bytes]:
@@ -102,10 +104,12 @@ class Host:
     def browser(self, member: str = "", **headers: str) -> httpx.Client:
         cookies = {"member": member} if member else {}
         transport = httpx.WSGITransport(self.app)
-        return httpx.Client(transport=transport, base_url=URL, cookies=cookies, headers=headers)
+        return httpx.Client(transport=transport, base_url=self.url, cookies=cookies, headers=headers)
 
     def cast(self, member: str, choice: str, name: str = "agm") -> Receipt:
-        device = Device(f"{URL}/{name}", cookies={"member": member}, transport=httpx.WSGITransport(self.app))
+        device = Device(
+            f"{self.url}/{name}", cookies={"member": member}, transport=httpx.WSGITransport(self.app)
+        )
         return device.cast(device.encrypt("council", choice))
 
 

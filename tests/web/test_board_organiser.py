@@ -12,6 +12,7 @@ from evote import Board, KeyPolicy, SqlBoard, tally
 from evote._core.record.key_share import KeyShareSecret
 from evote._core.record.signed_acts import MinutesAct
 from evote.board.api import context_of
+from evote.board.state import StoredState
 from evote.board.tables import STATE
 from evote.box import Phase
 from evote.errors import CouldNotCheck, EncodingError, NotOpen, ParameterError, StateError
@@ -309,7 +310,10 @@ def test_extension_that_release_0_6_proposed_takes_effect(hand_over) -> None:
     vote.organiser.extend_vote(LATER, reason="Outage")
     tables = context_of(vote.board).tables
     state = tables.state()
-    tables.write(private={STATE: state.replace(pending=state.amending, amending=None).to_bytes()})
+    fields = {name: getattr(state, name) for name in StoredState.model_fields}
+    stored = StoredState.make(**fields | {"version": 1, "pending": state.amending, "amending": None})
+    tables.write(private={STATE: stored.to_bytes()})
+    context_of(vote.board).memory.clear()
     vote.play("alice", "bruno")
     assert vote.board.election.timetable.closes == LATER
 
@@ -398,11 +402,9 @@ def test_one_call_ends_a_server_held_vote_after_an_outage(hand_over, as_if_real,
     vote.cast()
     assert refused(vote.organiser.continue_vote, reason="Nothing", restored=False) == "GAP-3"
     assert (vote.at(LATER), vote.alerts(), vote.organiser.last_loss()) == ("gap", ["gap"], "")
-    assert vote.organiser.gap() == (OPENS, LATER)
-    if ending == "ended":
-        vote.organiser.continue_vote(reason="A backup", restored=True)
-        assert vote.organiser.last_loss()
-    else:
+    vote.organiser.continue_vote(reason="An outage", restored=ending == "cancelled")
+    if ending == "cancelled":  # it may have been counted since that backup
+        assert (vote.stage, vote.alerts()) == ("voting", ["cancel-only"])
         vote.organiser.cancel_vote(reason="A backup")
     assert (vote.stage, vote.alerts(), vote.rows("server-share"), vote.rows("waiting/")) == (
         ending,

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A vote in a database that is restored, erased or replaced under a process (BBD-17, BBD-20 to BBD-23, GAP-5)."""
+"""A vote in a database that is restored, erased or replaced under a process (BBD-17, BBD-20 to BBD-23, GAP-1)."""
 
 # ruff: noqa: F811 - an imported fixture is named as an argument
 from __future__ import annotations
@@ -25,6 +25,7 @@ from evote.web.elections.database import closed_file
 from evote.web.elections.database.on_board import OnBoard
 from evote.web.elections.database.preparation import NewBoard
 from evote.web.elections.database.trustees import VoteExchange
+from support.embedded import MEMBERS
 from support.embedded_database import NEW_KEY, OLD_KEY, SERVER_HELD, DatabaseHost, dump, load
 from support.gaps import as_if_real  # noqa: F401 - a fixture
 from support.hosted import GRACE_ENDS, OPENS, hosted_draft
@@ -77,7 +78,7 @@ def test_ballot_that_is_lost_with_its_board_is_a_gap(host, as_if_real) -> None:
     host.cast("1", "together")
     load(host.address, prepared)
     host.votes.tick()
-    assert (alerts(host), host.kinds("voters")) == (["gap"], ["loss"])
+    assert (alerts(host), host.kinds("voters")) == (["gap"], ["loss"] * len(MEMBERS))
 
 
 def test_scheduler_that_has_counted_does_not_count_a_quickly_restored_box(host, as_if_real) -> None:
@@ -91,16 +92,17 @@ def test_scheduler_that_has_counted_does_not_count_a_quickly_restored_box(host, 
     host.at(closes - 60)
     backup = dump(host.address)
     host.another().cast("2", "together")
-    host.at(closes + 1)
+    host.at(closes + 121)
     assert host.votes.results("agm")["council"].questions[0].outcome.votes == (2, 0)
 
     load(host.address, backup)
     host.clock.now = closes + 300
     host.votes.tick()
-    assert (host.votes["agm"].status().stage, alerts(host)) == ("voting", ["gap"])
-    host.another().votes["agm"].continue_vote(reason="A restore.", restored=True)
-    host.votes.tick()
-    assert host.votes["agm"].status().stage == "ended"
+    assert (host.votes["agm"].status().stage, alerts(host)) == ("voting", ["cancel-only"])
+    with pytest.raises(EvoteError, match="only be cancelled"):
+        host.another().votes["agm"].continue_vote(reason="A restore.", restored=True)
+    host.votes["agm"].cancel_vote(reason="A restore.")
+    assert (host.votes["agm"].status().stage, alerts(host)) == ("cancelled", [])
 
 
 def test_results_are_not_stored_in_a_database_that_was_put_back_meanwhile(host) -> None:

@@ -12,8 +12,9 @@ from evote import ParameterError, StateError
 from evote.errors import CouldNotCheck
 from evote.storage.sql_board.named_votes import Superseded
 from evote.web._board.exchange import BoardExchange
+from support.embedded import URL
 from support.embedded_database import NEW_KEY, OLD_KEY, SERVER_HELD, DatabaseHost, dump, load
-from support.hosted import CLOSES, GRACE_ENDS, START, hosted_draft
+from support.hosted import CLOSES, GRACE_ENDS, OPENS, START, hosted_draft
 from support.sql_boards import address_on
 
 DAY = 86_400
@@ -172,7 +173,8 @@ def test_check_recalls_the_backups_after_90_days_until_they_are_noted_as_erased(
     assert host.votes.check() == []
     host.at(erased + 90 * DAY)
     assert host.votes.check() == [leftover]
-    assert host.another(key=NEW_KEY).votes.check() == []
+    (replaced := host.another(key=NEW_KEY)).votes.tick()
+    assert replaced.votes.check() == []
     for wrong in ("soon", datetime.fromtimestamp(erased + 99 * DAY, UTC).date()):
         with pytest.raises(ParameterError):
             host.votes.note_backups_erased(before=wrong)
@@ -209,3 +211,42 @@ def test_request_that_the_closing_of_the_file_overtakes_gets_the_closed_files_an
     monkeypatch.setattr(BoardExchange, "identify", overtaken)
     answer = host.browser(authorization="Bearer any").get("/agm/trustee/v1/state")
     assert "Destroy your share and your code" in answer.json()["message"]
+
+
+@pytest.mark.parametrize("row", ["secret", "state", "documents", "notes", "record/seal.json", "agm"])
+@pytest.mark.parametrize("way", ["close_file", "delete"])
+def test_real_vote_with_a_damaged_row_is_erased_after_the_time_for_appeals(
+    host, open_real_vote, row, way
+) -> None:
+    rows = [one | {"data": one["data"][:-1] + b"?"} if one["name"] == row else one for one in open_real_vote]
+    host = restored(host.address, rows, CLOSES + 14 * DAY)
+
+    def erase() -> object:
+        return (
+            host.votes.delete("agm")
+            if way == "delete" or row == "agm"
+            else host.votes["agm"].close_file(by="Ada")
+        )
+
+    with pytest.raises(StateError):
+        erase()
+    host.clock.now += 2 * DAY
+    erase()
+    assert not {one["name"] for one in dump(host.address)} & {"secret", "names", "server-share"}
+    assert [one["part"] for one in dump(host.address)].count("erased") == 1
+
+
+@pytest.mark.parametrize("header", ["host", "x-forwarded-host", "origin"])
+def test_real_vote_on_localhost_is_not_served_under_a_public_name(host, open_real_vote, header) -> None:
+    local = {"url": "http://localhost:8000/votes", "languages": ["en"]}
+    host = restored(host.address, open_real_vote, OPENS, **local)
+    host.votes["agm"].continue_vote(moved_from=URL, reason="A trial.")
+    host.votes.tick()
+    public = {header: "https://club.example.org" if header == "origin" else "club.example.org"}
+    assert {host.browser(**public).get(f"/agm/{page}").status_code for page in ("proof/", "v1/election")} == {
+        503
+    }
+    assert host.browser().get("/agm/proof/").status_code == 200
+    assert "Set the url to the public address" in host.another(**local).votes.check()[0]
+    host.another(**local).browser().get("/agm/proof/")
+    assert host.votes.check() == []

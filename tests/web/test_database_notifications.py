@@ -50,9 +50,9 @@ def test_failed_request_for_a_link_is_repeated_with_its_id_although_a_token_exis
         for call in notify.call_args_list
         if call.args[0].accounts == ("bruno",) and call.args[0].kind == "link"
     )
-    assert host.votes.check() == [
-        "agm: A message about this vote could not be sent. The server keeps trying."
-    ]
+    (sentence,) = host.votes.check()
+    assert sentence.startswith("agm: A message about this vote could not be sent.")
+    assert "notify has raised ConnectionError" in sentence
     host.votes.tick()
     assert (host.told[0], host.votes.check()) == (failed, [])
     assert [(one.kind, one.accounts) for one in host.told[1:]] == [("join", ("bruno",))]  # it has waited
@@ -83,12 +83,9 @@ def test_cancellation_is_announced_to_the_whole_roll(host) -> None:
     host.cast("1", "together")
     vote.cancel_vote(reason="The roll is wrong.")
     host.votes.tick()
-    (told,) = host.told
-    assert (told.kind, told.recipients, "The roll is wrong." in told.text) == (
-        "cancelled",
-        tuple(MEMBERS),
-        True,
-    )
+    assert [(one.kind, one.recipients, "The roll is wrong." in one.text) for one in host.told] == [
+        ("cancelled", (member,), True) for member in MEMBERS
+    ]
     assert (vote.state_of("1"), "The roll is wrong." in host.browser("1").get("/agm/").text) == (
         "cancelled",
         True,

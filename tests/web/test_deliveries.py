@@ -42,7 +42,7 @@ def test_many_messages_rewrite_the_file_once(tmp_path: Path, file: Path) -> None
         patch.object(module, "read_bounded", wraps=module.read_bounded) as read,
         patch.object(module, "write_durably", wraps=module.write_durably) as write,
     ):
-        assert Outbox(lambda: 0).deliver(deliveries, messages, lambda *_: True, in_background=False)
+        Outbox(lambda: 0).deliver(deliveries, messages, lambda *_: True, in_background=False)
     assert (read.call_count, write.call_count) == (0, 1)
     assert json.loads(file.read_text())[1].keys() == {"begun", "old", *(one.key for one in messages)}
 

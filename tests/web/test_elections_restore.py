@@ -60,7 +60,10 @@ class Machines:
         return max(self.root.glob("backups/agm/*"))
 
     def lose_folder(self) -> None:
+        """Lose it, and with it the trace of its scheduler, as two minutes would."""
         shutil.rmtree(self.root / "votes")
+        for trace in self.spare.glob("*/last-pass"):
+            trace.unlink()
 
     def damage_box(self) -> None:
         with closing(sqlite3.connect(self.vote / "private/box.db")) as box, box:
@@ -452,3 +455,14 @@ def test_surviving_tables_supply_the_logged_ballots_that_the_backup_lacks(machin
     assert (read_files(machines.vote / "record"), leftovers(host)) == (record, [])
     host.count()
     assert host.votes.results("agm")["council"].questions[0].outcome.votes == (2, 1)
+
+
+def test_vote_that_is_seen_to_be_alive_elsewhere_is_not_restored(machines) -> None:
+    live = machines.voting()
+    live.at(OPENS + 600)
+    (machines.root / "votes").rename(machines.root / "unseen")
+    (other := machines.host("other")).clock.now = OPENS + 719
+    assert other.votes.restore("agm", dry_run=True) == "halted"
+    machines.refuses(other, "less than two minutes ago", accept_loss=True)
+    other.clock.now += 1
+    assert other.votes.restore("agm") == "halted"

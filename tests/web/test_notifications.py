@@ -175,7 +175,7 @@ def test_publication_or_count_may_take_hours(host, notify, job, now) -> None:
     host.open()
     with hold_lock(host.folder / f"locks/agm.{job}.lock"):
         for hours, expected in ((0, []), (2, []), (13, ["failure"])):
-            with patch("evote.web._hosting.vote_scheduler.monotonic", return_value=hours * 3600):
+            with patch("evote.web._hosting.job_runner.monotonic", return_value=hours * 3600):
                 host.at(now)
             assert kinds(notify) == expected
 

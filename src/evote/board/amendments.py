@@ -17,11 +17,11 @@ from evote._core.record.log_entry import Kind
 from evote.board.context import Context, act_path, amendment_name
 from evote.board.count import read_sums
 from evote.board.endings import can_know_result, log_cancellation
-from evote.board.gaps import present_gap
 from evote.board.log import log_documents
 from evote.board.notes import notes_row
 from evote.board.remarks import decision_rows
-from evote.board.tables import NO_ROWS, Rows, State
+from evote.board.state import State
+from evote.board.tables import NO_ROWS, Rows
 from evote.errors import ParameterError, StateError, proposing
 
 _YEAR: Final = 366 * 24 * 3600
@@ -106,7 +106,7 @@ def settle_amendment(board: Context, state: State, act: Amendment, now: int) -> 
     """Put the pending amendment into force, drop it if it is too late, or correct its date; False if it waits."""
     # Too late, it lapses (AMD-1, CAN-4). An extension does not during a gap, since the clock may have leapt (GAP-2).
     if is_too_late(board, state, act, now):
-        if act.change.what == "hours" and present_gap(board, state, now):
+        if act.change.what == "hours" and state.is_held:
             return False
         drop_amendment(board, state, act, notes_row(board, lapsed=act.change.what, lapsed_at=now))
         return True

@@ -17,8 +17,10 @@ from evote._core.record.signatures import ActSignature, SignedAct
 from evote._core.record.tally import DecryptionShare
 from evote.board.context import Context, amendment_name
 from evote.board.count import awaits_shares, read_sums
+from evote.board.gaps import verify_not_held
 from evote.board.remarks import decision_rows
-from evote.board.tables import State, inbox_row
+from evote.board.state import State
+from evote.board.tables import inbox_row
 from evote.errors import EncodingError, StateError, VerificationError
 
 Act = TypeVar("Act", bound=SignedAct)
@@ -41,6 +43,7 @@ def receive_answer(board: Context, state: State, answer: Mapping[str, bytes]) ->
     if state.pending:
         _receive_signatures(board, state, files)
     elif state.stage == "decrypt":
+        verify_not_held(state)  # a quorum's shares would give the result to the server
         _receive_shares(board, state, files)
     else:
         raise _not_awaited()

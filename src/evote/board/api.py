@@ -15,7 +15,6 @@ from typing import Literal, cast
 from evote._core.encoding.times import posix_seconds
 from evote._core.manifest.lot_drawing_model import Drawing, DrawingSubject
 from evote._core.protocol.casting_rules import verify_has_candidates
-from evote._core.protocol.gaps import unanswered_gap_error
 from evote._core.record.amendments import Amendment
 from evote._core.record.ballot import Slot
 from evote._core.record.ballot_reference import Receipt
@@ -27,7 +26,7 @@ from evote.board.casting import cast_ballot, find_receipt, mark_name
 from evote.board.context import Context
 from evote.board.count import open_ties
 from evote.board.features import verify_board_can_hold, verify_key_has_holder
-from evote.board.gaps import answer_gap
+from evote.board.gaps import answer_gap, verify_not_held
 from evote.board.grace import connect_voter
 from evote.board.last_signatures import end_log
 from evote.board.links import issue_token
@@ -119,6 +118,11 @@ class Board:
         """While `advance` awaits "lots": what `drawn_by_hand` needs for each tie, by the name of its question."""
         return self._context.tables.retrying(lambda state: open_ties(self._context, state))
 
+    @property
+    def gaps(self) -> dict[str, str]:
+        """While `advance` awaits "gap": what has happened, by the id that `continue_vote` takes."""
+        return {gap.id: str(gap.describe()) for gap in self._context.tables.state().open_gaps}
+
     def slot(self, voter: str, contest: str, now: datetime | float | None = None) -> Slot:
         """Return what a voter's device needs to encrypt their ballot; for that voter alone.
 
@@ -202,28 +206,30 @@ class Board:
         act = None
         while act is None:
             # The opening may be due, a batch, or an extension that is signed.
-            if run_pass(board, Pass(seconds, "program")) == "gap":
-                raise unanswered_gap_error()
+            run_pass(board, Pass(seconds, "program"))
+            verify_not_held(board.tables.state())
             act = board.tables.retrying(
                 lambda state: propose_extension(board, state, new, board.running.time(seconds), reason)
             )
         return act
 
-    def continue_vote(self, now: datetime | float, *, reason: str, restored: bool) -> None:
-        """Answer a gap: publish what is due, and let the vote be closed and counted. It needs no trustee.
-
-        If a result was ever published, do not call this: a second count would reveal votes.
+    def continue_vote(
+        self, now: datetime | float, *, reason: str, restored: bool, gap: str | None = None
+    ) -> None:
+        """Answer one of `gaps`. After the last, the vote is published, closed and counted. It needs no trustee.
 
         Args:
             reason: What has happened, on one line. It goes into the minutes, with the times of the gap.
             restored: Whether earlier data was put back. Then tell the voters to check that they have voted.
+            gap: Its id, which is needed if there are several.
 
         Raises:
             ParameterError: Its `argument` says which one is wrong.
-            StateError: There is no gap (GAP-3).
+            StateError: There is no gap, or the loss has undone a count, so that the vote cannot go on (GAP-3).
         """
         seconds = posix_seconds("now", now)
-        answer_gap(self._context, self._context.running.time(seconds), reason=reason, restored=restored)
+        board = self._context
+        answer_gap(board, board.running.time(seconds), gap=gap, reason=reason, restored=restored)
         self.advance(seconds)
 
     def advance(
@@ -238,8 +244,8 @@ class Board:
         It proposes the seal, the opening, the closing and the minutes to the trustees, publishes ballots at the
         sealed times, puts a signed extension into force, and counts. Minutes that a quorum has signed wait for
         every trustee who has a link, for 24 hours at most, or until `end_log`.
-        Call it every minute during a real vote. After 15 minutes without a call, or a leap of `now`, there is a gap:
-        ballots are still taken, but nothing is published or closed until `continue_vote` (GAP-2).
+        Call it every minute during a real vote. After 15 minutes without a call, a leap of `now`, a restore or a
+        failover, there is a gap: ballots are still taken, but nothing is published or counted until `continue_vote`.
 
         Args:
             drawings: The lots that decide `ties`, by the same names. No result is published before all are drawn.

@@ -11,8 +11,9 @@ from collections.abc import Mapping
 from evote._core.protocol.casting_rules import export_while_open_error, not_voted_error
 from evote._core.record.attendance import AttendanceNote
 from evote._core.record.attendance_list import in_list_order, write_attendance_list
-from evote.board.casting import VOTED, mark_name
+from evote.board.casting import mark_name
 from evote.board.context import Context
+from evote.board.tables import VOTED
 from evote.keys.sealed_election import place_of, roll_of
 
 

@@ -18,19 +18,20 @@ from evote._core.protocol.casting_rules import (
     verify_has_candidates,
     verify_place,
 )
+from evote._core.protocol.gap_answers import CANCEL_ONLY
 from evote._core.protocol.record_building.log import publication_slot
 from evote._core.record.ballot import Ballot
 from evote._core.record.ballot_reference import Receipt, make_receipt
 from evote._core.record.sealed_election_data import PublicElection, verify_not_cancelled
 from evote.board.context import Context
 from evote.board.copies import WITH_COPIES, Found, Stored, find_copy, find_copy_unlocked, seen_row
-from evote.board.gaps import look_for_last_marks, mark_of, remember_mark
+from evote.board.gaps import look, note_row, remember
 from evote.board.grace import is_connected
-from evote.board.tables import State
+from evote.board.state import State
+from evote.board.tables import VOTED
 from evote.errors import REFUSALS, InvalidBallot, NotOpen, StateError
 from evote.keys.sealed_election import place_of
 
-VOTED: Final = "voted/"
 WAITING: Final = "waiting/"
 
 
@@ -133,6 +134,10 @@ def _verify_open(board: Context, state: State, voter: str, now: int) -> None:
     # A cancellation is final (CAN-4).
     verify_not_cancelled(election)
 
+    # It could never be counted (GAP-2).
+    if state.is_cancel_only:
+        raise NotOpen(CANCEL_ONLY, check="GAP-2")
+
     # Once the last batch is frozen, no batch would publish the ballot, whatever the caller's time (BBD-3).
     if state.frozen >= hours.grace_ends:
         raise NotOpen("The vote is closed.", check="BOX-8")
@@ -165,18 +170,22 @@ def _store(board: Context, voter: str, ballot: Ballot, data: bytes, square: byte
         if find_copy(board, square, data):
             raise copied_ballot_error()
 
-        due = publication_slot(board.election_at(state), now, state.frozen)
-        accounted_for = look_for_last_marks(board, state, now)  # before this mark takes their place (GAP-5)
+        # The look may find that the vote can only be cancelled (GAP-1).
+        looked = look(board, state, now).with_mark(mark)
+        if looked.state != state:
+            _verify_open(board, looked.state, voter, now)
 
-        # The three rows of a cast (BBD-3).
-        tables.write(
-            private={
-                mark: mark_of(now),
+        # The three rows of a cast (BBD-3), and the note.
+        due = publication_slot(board.election_at(state), now, state.frozen)
+        tables.add(
+            {
+                mark: b"%d" % looked.note.minute,
                 f"{WAITING}{due}/{sealed.key.hex()}": sealed.sealed,
                 **seen_row(board, Stored(square, data, due)),
             }
         )
-    remember_mark(board, mark, now, in_place_of=accounted_for)
+        tables.write(private=note_row(looked.note))
+    remember(board, looked)
     return due
 
 

@@ -21,7 +21,8 @@ from evote.board.context import Context, act_path
 from evote.board.copies import deleted_rows
 from evote.board.grace import deleted_connections
 from evote.board.log import ballots_head, log_documents, published_ballots
-from evote.board.tables import RECORD, State
+from evote.board.state import State
+from evote.board.tables import RECORD
 from evote.keys.sealed_election import roll_of
 
 

@@ -8,6 +8,7 @@ from dataclasses import replace
 from hashlib import sha256
 from typing import Final, NamedTuple
 
+from evote._core.protocol.gaps import Memory
 from evote._core.protocol.slot_key import SlotKey
 from evote._core.record import paths
 from evote._core.record.amendments import Amendment
@@ -17,7 +18,8 @@ from evote._core.record.sealed_election_data import PublicElection
 from evote._core.record.signatures import SignedAct
 from evote._core.record.signed_acts import Closing, MinutesAct, Opening, Seal
 from evote.board.running import Running
-from evote.board.tables import NO_ROWS, Rows, Stage, State, Tables, damaged_row, different_ages
+from evote.board.state import Stage, State
+from evote.board.tables import NO_ROWS, Rows, Tables, damaged_row, different_ages
 from evote.errors import EncodingError, NotOpen, VerificationError
 from evote.keys.sealed_election import SealedElection
 
@@ -49,7 +51,9 @@ class Context:
     """One board. Threads can share it.
 
     Attributes:
-        last_marks: In a real vote, the marks that this process has written last, with the times of their casts.
+        memory: The last note that this process has seen; several while threads overlap.
+        serves_url: Whether a real vote that has no url yet gets that of `tables`. A command's may be mistyped.
+        on_news: Called under the lock after a write that changes the status, and that a scheduler could miss.
         published_copy: Kept only once that row is long.
         server_trustee: For a server-held key. `Elections` sets it, since a trustee's tools stand above the board.
     """
@@ -61,7 +65,9 @@ class Context:
         self.slot_key = slot_key
         self.tables = tables
         self.running = running or Running()
-        self.last_marks: dict[str, int] = {}
+        self.memory: set[Memory] = set()
+        self.serves_url = False
+        self.on_news: Callable[[], None] = lambda: None
         self.published_copy: PublishedCopy | None = None
         self.server_trustee: ServerTrustee | None = None
         self._cached: tuple[bytes, PublicElection] | None = None
@@ -139,8 +145,7 @@ class Context:
     def propose_amendment(self, state: State, act: Amendment, private: Rows = NO_ROWS) -> None:
         """Store an amendment likewise."""
         rows = {act_path(amendment_name(state)): act.to_bytes()}
-        # `amendments` is written already, so that a worker of 0.5.0 stops instead of closing at the old time.
-        self.tables.commit(state, rows, private, amending=act.digest(), amendments=act.number - 1)
+        self.tables.commit(state, rows, private, amending=act.digest())
 
 
 def amendment_name(state: State) -> str:

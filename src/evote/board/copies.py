@@ -79,7 +79,7 @@ def _digest_and_time(data: bytes) -> tuple[bytes, int]:
     return data[:-_TIME], int.from_bytes(data[-_TIME:])
 
 
-def seen_row(board: Context, stored: Stored) -> Rows:
+def seen_row(board: Context, stored: Stored) -> dict[str, bytes]:
     """Return the row by which the copies of a waiting ballot are found."""
     return {
         _seen_name(board, stored.square): _keyed_digest(board, stored.ballot) + stored.due.to_bytes(_TIME)

@@ -10,12 +10,11 @@ from collections.abc import Mapping
 from hashlib import sha256
 from typing import Final
 
-from evote.board.casting import VOTED
 from evote.board.context import Context
 from evote.board.copies import WITH_COPIES, count_seen
 from evote.board.publishing import ballots_in_box
 from evote.board.sealing import verify_can_propose
-from evote.board.tables import LOCK, RECORD, STATE, Tables, damaged_row, different_ages
+from evote.board.tables import LOCK, RECORD, STATE, VOTED, Tables, damaged_row, different_ages
 from evote.board.transactions import InMemory
 from evote.errors import ParameterError, StateError, verify_type
 from evote.keys.sealed_election import SealedElection, slot_key_of
@@ -37,7 +36,7 @@ def checked_rows(
             check="BBD-1",
         )
     try:
-        _verify_whole(Context(secret, slot_key_of(secret), tables))
+        verify_whole(Context(secret, slot_key_of(secret), tables))
     finally:  # rows that were read during a write look damaged too
         if (public_rows, private_rows) != (_read("public", public), _read("private", private)):
             raise StateError(
@@ -52,7 +51,8 @@ def _read(argument: str, table: Mapping[str, bytes]) -> dict[str, bytes]:
     return {name: bytes(data) for name, data in table.items() if name != LOCK and not name.startswith(_PROBE)}
 
 
-def _verify_whole(board: Context) -> None:
+def verify_whole(board: Context) -> None:
+    """Raise unless a board could go on with its rows. Nobody may be casting meanwhile."""
     # The two tables have the same checkpoint, which taking the lock checks (BRD-18).
     with board.tables.locked() as state:
         pass

@@ -37,7 +37,8 @@ from evote._core.record.tally import DecryptionShare, Sum
 from evote.board.context import Context, act_path
 from evote.board.log import log_documents, published_ballots, record_rows
 from evote.board.remarks import collected_remarks
-from evote.board.tables import State, damaged_row
+from evote.board.state import State
+from evote.board.tables import damaged_row
 from evote.errors import ProtocolError, StateError
 from evote.tally.combine import has_spare_share, open_sum
 

@@ -12,8 +12,9 @@ from evote._core.record import paths
 from evote._core.record.key_share import ShareDestruction, verify_statement
 from evote._core.record.signed_acts import MinutesAct
 from evote.board.context import Context
+from evote.board.state import State
 from evote.board.stored_shares import share_row
-from evote.board.tables import INBOX, State, inbox_row
+from evote.board.tables import INBOX, inbox_row
 from evote.errors import StateError, VerificationError
 
 DESTROYED: Final = "destroyed.json"
@@ -51,14 +52,19 @@ def destroyed_shares(board: Context) -> set[str]:
     return {row.split("/")[1] for row in board.tables.private.names(INBOX) if row.endswith(f"/{DESTROYED}")}
 
 
-def verify_can_be_signed_again(board: Context, act: MinutesAct, author: str = "") -> None:
-    """Refuse to void a signature that cannot be made again, if a quorum would then be lacking, or need the author."""
+def can_be_signed_again(board: Context, act: MinutesAct, author: str = "") -> bool:
+    """Tell whether the signatures can be made again, or else a quorum is left that does not need the author."""
     keys = board.secret.election.keys
     destroyed = destroyed_shares(board)
     if destroyed.isdisjoint(act.signers):
-        return
+        return True
     others = [trustee.id for trustee in keys.trustees if trustee.id not in (*destroyed, author)]
-    if keys.still_needed(others):
+    return not keys.still_needed(others)
+
+
+def verify_can_be_signed_again(board: Context, act: MinutesAct, author: str = "") -> None:
+    """Refuse to void the signatures otherwise."""
+    if not can_be_signed_again(board, act, author):
         raise StateError(
             "The minutes are final. Write a late observation on the printed minutes or in an annex, and "
             "sign it by hand.",

@@ -22,7 +22,8 @@ from evote.board.log import log_documents
 from evote.board.notes import notes_row, read_notes
 from evote.board.publishing import publish_frozen
 from evote.board.server_key import SERVER_SHARE
-from evote.board.tables import INBOX, State
+from evote.board.state import State
+from evote.board.tables import INBOX
 
 _ABANDONMENT: Final = paths.event_path(1)  # a board logs no other event
 

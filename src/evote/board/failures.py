@@ -6,6 +6,7 @@ Spec: BBD-16
 
 from __future__ import annotations
 
+from collections.abc import Mapping
 from contextlib import suppress
 from typing import Final
 
@@ -16,9 +17,9 @@ from evote.errors import EvoteError
 _FAILURE: Final = "failure"
 
 
-def read_failure(board: Context) -> tuple[str, str] | None:
+def read_failure(private: Mapping[str, bytes]) -> tuple[str, str] | None:
     """Return the rule and the English text of the failure, unless a pass has succeeded since."""
-    if (row := board.tables.private.get(_FAILURE)) is None:
+    if (row := private.get(_FAILURE)) is None:
         return None
     check, _, text = row.decode(errors="replace").partition(" ")
     return check, text
@@ -33,9 +34,10 @@ def note_failure(board: Context, error: Exception) -> None:
             return
         failure = (error.check, str(error))
     with suppress(EvoteError):  # the caller reports the first error, which this one must not replace
-        if read_notes(board).submitted_at and read_failure(board) != failure:
+        if read_notes(board).submitted_at and read_failure(board.tables.private) != failure:
             with board.tables.locked():
                 board.tables.write(private={_FAILURE: " ".join(failure).encode(errors="replace")})
+                board.on_news()
 
 
 def clear_failure(board: Context) -> None:
@@ -43,3 +45,4 @@ def clear_failure(board: Context) -> None:
     if _FAILURE in board.tables.private:
         with board.tables.locked():
             board.tables.write(private={_FAILURE: None})
+            board.on_news()

@@ -1,172 +1,215 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Gaps on a board: the row of its note, each pass, marks that are lost, and the organiser's answer.
+"""Gaps on a board: what each cast and pass reads for the rule and stores, and the organiser's answer.
 
-Spec: GAP-1 to GAP-3, GAP-5
+Spec: GAP-1 to GAP-3
 """
 
 from __future__ import annotations
 
-from collections.abc import Iterable
-from typing import Final
+from typing import Final, NamedTuple
 
-from evote._core.manifest.timetable import Timetable
 from evote._core.protocol.casting_rules import floor_to_minute
-from evote._core.protocol.gaps import Gap, TimeNote, applies_to, first_note, nothing_to_continue_error
+from evote._core.protocol.gap_answers import (
+    CANCEL_ONLY,
+    Gap,
+    gap_named,
+    new_gap_id,
+    remarks_of,
+    unanswered_gap_error,
+    with_answer,
+)
+from evote._core.protocol.gaps import (
+    Identity,
+    Look,
+    Memory,
+    Note,
+    Recalled,
+    applies_to,
+    find_gaps,
+    may_have_counted,
+)
 from evote.board.context import Context
-from evote.board.running import ARRIVAL_SECONDS
-from evote.board.tables import Rows, State, damaged_row
-from evote.errors import EncodingError
+from evote.board.state import State
+from evote.board.tables import STORED_TIME_NOTE, VOTED, Rows, read_stored_time_note, step_row
+from evote.errors import EncodingError, ParameterError, StateError
 
-_NOTE: Final = "time-note"
-# Among the last marks. No row has this name, so it is lost whenever ballots are at stake.
-_COUNTED: Final = "counted"
+_NOTE: Final = "note"
 
 
-def _read_note(board: Context) -> TimeNote | None:
-    data = board.tables.private.get(_NOTE)
-    try:
-        return None if data is None else TimeNote.from_bytes(data)
-    except EncodingError:
-        raise damaged_row(_NOTE) from None
+class Looked(NamedTuple):
+    """A look whose note is not stored yet.
+
+    Attributes:
+        state: With the gaps that it has found.
+        checked: The memories that it has accounted for.
+    """
+
+    state: State
+    note: Note
+    checked: frozenset[Memory]
+
+    def with_mark(self, name: str) -> Looked:
+        """Return it as a cast at its time leaves it."""
+        note = self.note
+        return self._replace(
+            note=note.replace(ballots=note.ballots + 1, mark=name, minute=floor_to_minute(note.time))
+        )
 
 
-def note_row(note: TimeNote) -> Rows:
+def note_row(note: Note) -> Rows:
     """Return the private row that holds a note."""
     return {_NOTE: note.to_bytes()}
 
 
-def _hours_at_stake(board: Context, state: State) -> Timetable | None:
-    """Return the hours of a real vote whose last batch is not frozen. No restore to a later state loses a ballot."""
-    if not applies_to(board.secret.election.manifest):
-        return None
-    if not state.is_opened:
-        election = board.election_at(state) if state.amendments else board.secret.election
-        return election.timetable
-    if state.stage != "vote":
-        return None
-    hours = board.election_at(state).timetable
-    if state.frozen >= hours.grace_ends:
-        return None
-    return hours
-
-
-def present_gap(board: Context, state: State, now: int) -> Gap | None:
-    """Return the gap that awaits an answer, if any."""
-    hours = _hours_at_stake(board, state)
-    if hours is None:
-        return None
+def look(board: Context, state: State, now: int, *, is_simulated: bool = False) -> Looked:
+    """Apply the rule, and store any new gap. The caller holds the lock, stores the note, and then calls `remember`."""
+    tables = board.tables
+    tables.verify_url(state)
+    checked = frozenset(board.memory)  # under the lock, so each was committed before what is read here
+    found = _read_look(board, state, now, checked)
     note = _read_note(board)
     if note is None:
-        return None
-    return note.gap(hours, now)
+        state, note = _first_note(board, state, found)
+    if is_simulated:
+        note = note.replace(time=now)
+
+    # A cancelled vote has nothing left to lose.
+    if state.stage != "cancelled":
+        gaps = find_gaps(state.gaps, note, found, new_gap_id())
+        if gaps != state.gaps:
+            state = tables.take_step(state, gaps=gaps)
+            board.on_news()
+
+    if board.serves_url and state.election and not state.url and applies_to(board.secret.election.manifest):
+        state = tables.take_step(state, url=tables.url)
+
+    identity = found.identity
+    moved = note.replace(
+        time=now,
+        timeline=identity.timeline or note.timeline,  # another process may be allowed to read it
+        transaction=identity.transaction,
+        is_synchronous=identity.is_synchronous,
+    )
+    return Looked(state, moved, checked)
 
 
-def _time_to_note(hours: Timetable, now: int) -> int:
-    """Stay within the voting while ballots may be in a queue. A restore to a later note would lose them unseen."""
-    may_be_queued = hours.grace_ends <= now < hours.grace_ends + ARRIVAL_SECONDS
-    return hours.grace_ends - 1 if may_be_queued else now
+def remember(board: Context, looked: Looked) -> None:
+    """Keep a note in memory once it is committed, in place of those that its look has accounted for."""
+    state, note = looked.state, looked.note
+    memory = Memory(note.time, state.step, state.history, note.ballots, note.mark, note.minute, "")
+    if state.stage == "cancelled" or state.is_cancel_only:
+        memory = memory._replace(ending="cancellation")
+    elif state.is_decrypted:
+        memory = memory._replace(ending="count")
+    board.memory.add(memory)
+    board.memory.difference_update(looked.checked - {memory})
 
 
-def note_pass(board: Context, now: int) -> None:
-    """Compare the note with the clock, and move it unless there is a gap."""
-    if not applies_to(board.secret.election.manifest):
-        return
+def note_pass(board: Context, now: int, *, is_simulated: bool = False) -> State:
+    """Look, store the note, and return the state. With `is_simulated`, the time since the last look is no gap."""
     with board.tables.locked() as state:
-        # Should the vote be found open again, a second count would reveal the lost votes (GAP-5).
-        if state.stage in ("decrypt", "minutes", "ended"):
-            board.last_marks[_COUNTED] = now
-        hours = _hours_at_stake(board, state)
-        if hours is None:
-            return
-        look_for_last_marks(board, state, now)
-        note = _read_note(board)
-        if not (note and note.gap(hours, now)):
-            now = _time_to_note(hours, now)
-        if note:
-            moved: TimeNote | None = note.after_pass(hours, now)
-        else:
-            moved = first_note(hours, now, is_opened=state.stage == "vote")
-        if moved and moved != note:
-            board.tables.write(private=note_row(moved))
+        looked = look(board, state, now, is_simulated=is_simulated)
+        board.tables.write(private=note_row(looked.note))
+    remember(board, looked)
+    return looked.state
 
 
-def mark_of(time: int) -> bytes:
-    """Return what the mark of a vote that is cast at this time holds."""
-    return b"%d" % floor_to_minute(time)
+def _read_look(board: Context, state: State, now: int, memories: frozenset[Memory]) -> Look:
+    election = board.election_at(state) if state.amendments else board.secret.election
+    is_frozen = state.frozen >= election.timetable.grace_ends
+    is_watched = applies_to(election.manifest) and not (is_frozen or state.stage == "cancelled")
+    return Look(
+        now,
+        election.timetable,
+        is_watched,
+        counts_unaided=election.manifest.policy.is_server_held,
+        identity=board.tables.identity(_NOTE) if is_watched else Identity(),
+        recalled=[_recall(board, state, memory) for memory in memories],
+    )
 
 
-def remember_mark(board: Context, name: str, time: int, *, in_place_of: Iterable[str]) -> None:
-    """Keep in memory a mark that has been committed. Only a process's memory outlasts a database's loss."""
-    if applies_to(board.secret.election.manifest):
-        for earlier in in_place_of:
-            board.last_marks.pop(earlier, None)
-        board.last_marks[name] = time
-
-
-def look_for_last_marks(board: Context, state: State, now: int) -> list[str]:
-    """Store a gap if a mark of this process's is gone; return those that need no more watching. Hold the lock."""
-    marks = dict(board.last_marks)
+def _recall(board: Context, state: State, memory: Memory) -> Recalled:
+    private = board.tables.private
+    has_step = memory.history in (b"", state.history) or private.get(step_row(memory.step)) == memory.history
     # By its minute too, since the voter may have voted again through another process.
-    lost = {name: time for name, time in marks.items() if board.tables.private.get(name) != mark_of(time)}
-    if lost:
-        lost = _note_loss(board, state, lost, now)
-    return [name for name in marks if name not in lost]
+    has_mark = not memory.mark or private.get(memory.mark) == b"%d" % memory.minute
+    return Recalled(memory, has_step, has_mark)
 
 
-def _note_loss(board: Context, state: State, lost: dict[str, int], now: int) -> dict[str, int]:
-    """Store the gap that lost marks cause (GAP-5), and return those that must still be watched."""
-    hours = _hours_at_stake(board, state)
-    if hours is None:
-        return lost
-    note = _read_note(board) or TimeNote.make(time=now)
-    unadmitted = {name: time for name, time in lost.items() if not note.admits_loss_at(time)}
-    if not unadmitted:
-        return {}
-    new = note.after_loss(hours, min(unadmitted.values()), now)
-    if new != note:
-        board.tables.write(private=note_row(new))
-        board.tables.outdate(state)  # another process may be about to freeze the last batch
-    return unadmitted
+def _read_note(board: Context) -> Note | None:
+    data = board.tables.private.get(_NOTE)
+    try:
+        return None if data is None else Note.from_bytes(data)
+    except EncodingError:  # it vouches for no time, and this look replaces it
+        return Note.make(time=0, ballots=_count_marks(board))
 
 
-def answer_gap(board: Context, now: int, *, reason: str, restored: bool | None) -> None:
-    """Record the organiser's answer, so that the vote goes on."""
+def _count_marks(board: Context) -> int:
+    return len(board.tables.private.names(VOTED))
+
+
+def _first_note(board: Context, state: State, found: Look) -> tuple[State, Note]:
+    """Begin the note. On a board of an earlier release, also take the step after which its workers refuse the board."""
+    stored = read_stored_time_note(board.tables.private)
+    note = Note.make(time=stored.last_look if stored else found.now, ballots=_count_marks(board))
+    if state.stage == "new":
+        return state, note
+    gaps = tuple(
+        gap.replace(is_final=gap.reason is None and may_have_counted(gap.since, gap.until, found))
+        for gap in state.gaps
+    )
+    return board.tables.take_step(state, {STORED_TIME_NOTE: None}, gaps=gaps if stored else state.gaps), note
+
+
+def verify_not_held(state: State) -> None:
+    """Raise `StateError` unless the vote may be extended, counted or ended (GAP-2)."""
+    if state.is_cancel_only:
+        raise StateError(CANCEL_ONLY, check="GAP-2")
+    if state.is_held:
+        raise unanswered_gap_error()
+
+
+def answer_gap(board: Context, now: int, *, gap: str | None, reason: str, restored: bool | None) -> None:
+    """Record the organiser's answer to one gap."""
+    before = board.tables.state().gaps
+    note_pass(board, now)
     with board.tables.locked() as state:
-        note = _read_note(board)
-        hours = _hours_at_stake(board, state)
-        gap = present_gap(board, state, now)
-        if note is None or hours is None or gap is None:
-            raise nothing_to_continue_error()
-        answered = note.answered(gap, _time_to_note(hours, now), reason=reason, restored=restored)
-        board.tables.write(private=note_row(answered))
+        if state.is_cancel_only:
+            raise StateError(CANCEL_ONLY, check="GAP-3")
+        found = gap_named(state.open_gaps, gap, before=before)
+        board.tables.take_step(state, gaps=with_answer(state.gaps, found, reason=reason, restored=restored))
 
 
-def answer_lines(board: Context, language: str = "") -> list[str]:
+def move_to_url(board: Context, now: int, *, moved_from: str, reason: str) -> None:
+    """Make this process's url the vote's, on the organiser's word that the former site has stopped."""
+    tables = board.tables
+    with tables.locked() as state:
+        if not tables.is_copy(state):
+            raise StateError("The vote has this url already, so there is nothing to move.", check="GAP-3")
+        if not isinstance(moved_from, str) or moved_from.rstrip("/") != state.url:
+            raise ParameterError(
+                "The vote's site has been at {url}. Stop that site, and give its url as moved_from.",
+                url=state.url,
+                argument="moved_from",
+                check="GAP-3",
+            )
+        move = Gap.make(id=new_gap_id(), kind="url", since=now, until=now, urls=(state.url, tables.url))
+        gaps = with_answer((*state.gaps, move), move, reason=reason, restored=False)
+        tables.take_step(state, gaps=gaps, url=tables.url)
+
+
+def answer_lines(board: Context, state: State, language: str = "") -> list[str]:
     """Return the lines that the answers put into the minutes; by default in the language of the minutes."""
-    manifest = board.secret.election.manifest
-    if not applies_to(manifest):
-        return []
-    note = _read_note(board)
-    if note is None:
-        return []
-    return [answer.remark(language or manifest.languages[0]) for answer in note.answers]
+    return remarks_of(state.gaps, language or board.secret.election.manifest.languages[0])
 
 
-def last_loss(board: Context) -> str:
-    """Return a name for the last time at which ballots may have been lost, or "". Its answer does not change it."""
-    if not applies_to(board.secret.election.manifest):
-        return ""
-    note = _read_note(board)
-    if note is None:
-        return ""
-    starts = [answer.since for answer in note.answers if answer.restored]
-    if note.lost is not None:
-        starts.append(note.lost)
-    return f"{len(starts)}-{starts[-1]}" if starts else ""
+def last_loss(board: Context, state: State) -> str:
+    """Return the id of the last gap in which ballots may have been lost, or ""."""
+    opens = board.secret.election.timetable.opens
+    losses = [gap.id for gap in state.gaps if gap.has_loss and max(gap.since, gap.until) >= opens]
+    return losses[-1] if losses else ""
 
 
 def skip_to(board: Context, now: int) -> None:
-    """Move the note without an answer, since the time is simulated."""
-    with board.tables.locked():
-        if note := _read_note(board):
-            board.tables.write(private=note_row(note.replace(time=max(now, note.time), noticed=None)))
+    """Move the note without a gap, since the time is simulated."""
+    note_pass(board, now, is_simulated=True)

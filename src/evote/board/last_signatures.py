@@ -14,9 +14,10 @@ from evote._core.record.signatures import SignedAct
 from evote.board.context import Context
 from evote.board.count import end_record
 from evote.board.destruction import destroyed_shares
+from evote.board.gaps import verify_not_held
 from evote.board.links import linked_ids
 from evote.board.server_key import SERVER_SHARE
-from evote.board.tables import State
+from evote.board.state import State
 from evote.errors import StateError
 
 _LONGEST_WAIT: Final = 24 * 3600
@@ -59,6 +60,9 @@ def end_log(board: Context, state: State) -> None:
     # A cancelled vote has no minutes (CAN-4).
     if state.stage == "cancelled":
         raise StateError(CANCELLED, check="CAN-4")
+
+    # The minutes must say what the organiser answers (GAP-2).
+    verify_not_held(state)
 
     # The minutes are proposed, and a quorum has signed them (RMT-18).
     if state.stage != "minutes":

@@ -26,7 +26,9 @@ from evote.board.answers import misfiled_error, receive_answer, signature_file
 from evote.board.context import ACTS, Context, amendment_name
 from evote.board.count import read_sums
 from evote.board.destruction import DESTROYED, receive_destruction
-from evote.board.tables import State, inbox_row
+from evote.board.gaps import verify_not_held
+from evote.board.state import State
+from evote.board.tables import inbox_row
 from evote.errors import EncodingError, ParameterError, StateError, VerificationError
 from evote.phrases import printable
 
@@ -58,6 +60,7 @@ def replace_token(board: Context, participant: str) -> str:
     token = secrets.token_urlsafe(_TOKEN_BYTES)
     with board.tables.locked():
         board.tables.write(private={token_row(participant): _hash(token)})
+        board.on_news()
     return token
 
 
@@ -65,6 +68,7 @@ def revoke_token(board: Context, participant: str) -> None:
     """Delete the hash of a participant's token."""
     with board.tables.locked():
         board.tables.write(private={token_row(participant): None})
+        board.on_news()
 
 
 def linked_ids(board: Context) -> set[str]:
@@ -165,8 +169,10 @@ def _keep_share(board: Context, row: str, data: bytes, needed: list[str]) -> Non
     with tables.locked() as state:  # so that of two files that come at once, the later one sees the earlier
         if state.stage == "cancelled":
             raise StateError(CANCELLED, check="CAN-4")
+        tables.verify_url(state)
+        verify_not_held(state)
         if state.amending:  # a cancellation that is being logged must see this share (CAN-4)
-            tables.outdate(state)
+            tables.take_step(state)
         tables.write(private={row: data})
         if not all(name in tables.private for name in reversed(needed)):  # the last one usually comes last
             return

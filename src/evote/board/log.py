@@ -20,7 +20,8 @@ from evote._core.record.checkpoint import Checkpoint
 from evote._core.record.log_entry import Entry, Kind
 from evote._core.record.signed_acts import BallotsHead
 from evote.board.context import Context
-from evote.board.tables import RECORD, Rows, State, damaged_row
+from evote.board.state import State
+from evote.board.tables import RECORD, Rows, damaged_row
 from evote.errors import BoardInconsistency, EncodingError
 
 _Line = tuple[Entry, bytes]

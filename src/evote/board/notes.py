@@ -15,7 +15,8 @@ from evote._core.encoding.canonical_document_base import Document
 from evote._core.encoding.fields import Count, Field, LongRemark, Text, Time
 from evote._core.manifest.lot_drawing_model import DrawingSubject
 from evote.board.context import Context
-from evote.board.tables import Rows, State, damaged_row
+from evote.board.state import State
+from evote.board.tables import Rows, damaged_row
 from evote.errors import EncodingError
 
 _NOTES: Final = "notes"

@@ -21,7 +21,8 @@ from evote.board.casting import WAITING
 from evote.board.context import Context
 from evote.board.copies import Stored, published_row
 from evote.board.log import head_of, log_ballots, published_ballots
-from evote.board.tables import State, damaged_row
+from evote.board.state import State
+from evote.board.tables import damaged_row
 
 _PASS_BYTES: Final = 256 << 20  # of ballots held at once: 15,000 for ten lists
 _DELETED_AT_ONCE: Final = 1000  # casts wait for each transaction

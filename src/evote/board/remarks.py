@@ -17,7 +17,8 @@ from evote.board.context import Context
 from evote.board.destruction import verify_can_be_signed_again
 from evote.board.gaps import answer_lines
 from evote.board.notes import commit_notes, read_notes
-from evote.board.tables import NO_ROWS, Rows, State
+from evote.board.state import State
+from evote.board.tables import NO_ROWS, Rows
 from evote.errors import StateError
 
 _DECISIONS: Final = "decisions"
@@ -39,7 +40,9 @@ def collected_remarks(board: Context) -> str:
 
 
 def _text(board: Context, organiser: str, decisions: list[str]) -> str:
-    return "\n".join(dict.fromkeys([*answer_lines(board), *organiser.splitlines(), *decisions]))
+    return "\n".join(
+        dict.fromkeys([*answer_lines(board, board.tables.state()), *organiser.splitlines(), *decisions])
+    )
 
 
 def decision_rows(board: Context, lines: Iterable[str]) -> Rows:

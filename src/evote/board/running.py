@@ -8,14 +8,14 @@ from __future__ import annotations
 
 from collections.abc import Callable
 from contextlib import AbstractContextManager, nullcontext
-from typing import TYPE_CHECKING, Final, Literal
+from typing import TYPE_CHECKING, Literal
+
+from evote._core.protocol.gaps import ARRIVAL_SECONDS
 
 if TYPE_CHECKING:
     from evote.board.context import Context
-    from evote.board.tables import State
+    from evote.board.state import State
 
-ARRIVAL_SECONDS: Final = 30
-"""How long a ballot that has arrived may wait in a queue, and still join its batch."""
 Caller = Literal["program", "request"]
 """Who has started a pass: a call of the board's methods, or a web worker."""
 

@@ -12,7 +12,8 @@ from evote._core.record.log_entry import Kind
 from evote._core.record.signatures import SignedAct
 from evote.board.context import Context, act_path
 from evote.board.log import log_documents, record_rows
-from evote.board.tables import RECORD, State
+from evote.board.state import State
+from evote.board.tables import RECORD
 from evote.keys.sealed_election import SealedElection, attachments_of, dkg_record_of, verify_attachments
 
 

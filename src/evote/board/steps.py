@@ -16,6 +16,7 @@ from typing import Literal, NamedTuple
 
 from evote._core.manifest.lot_drawing_model import Drawing
 from evote._core.protocol.ballot_verification import verifying_proofs_once
+from evote._core.protocol.gaps import applies_to, may_decrypt
 from evote._core.protocol.record_building.acts import MAX_CLOCK_SKEW, make_opening, verify_can_open
 from evote._core.protocol.record_building.log import last_slot
 from evote._core.record import paths
@@ -33,10 +34,10 @@ from evote.board.count import (
     verify_lots_taken,
     verify_not_drawn_otherwise,
 )
-from evote.board.destruction import verify_can_be_signed_again
+from evote.board.destruction import can_be_signed_again, verify_can_be_signed_again
 from evote.board.endings import finish_ending
 from evote.board.failures import clear_failure, note_failure
-from evote.board.gaps import note_pass, present_gap
+from evote.board.gaps import answer_lines, note_pass
 from evote.board.last_signatures import end_log, is_waiting, start_waiting
 from evote.board.log import log_documents
 from evote.board.notes import commit_notes, read_notes
@@ -45,7 +46,7 @@ from evote.board.remarks import remarks_closed_error
 from evote.board.running import Caller
 from evote.board.sealing import log_seal, propose_seal
 from evote.board.server_key import answer_as_trustee, is_server_held
-from evote.board.tables import State
+from evote.board.state import State
 from evote.board.ties import follow_count
 from evote.errors import StateError
 
@@ -73,7 +74,8 @@ def run_pass(board: Context, given: Pass) -> Outcome:
         # After the state is read. With an earlier time, a process that was frozen would take the others' acts for
         # those of a clock that ran ahead, and date them again.
         this = given._replace(now=clock())
-        note_pass(board, this.now)
+        if note_pass(board, this.now) != state:
+            return "advanced"
         verify_not_drawn_otherwise(board, this.drawings)
         outcome = _take_step(board, state, this)
         if outcome not in ("advanced", "busy"):
@@ -116,7 +118,7 @@ def _follow_amendment(board: Context, state: State, act: Amendment, now: int) ->
         return True
     if not is_server_held(board) or board.has_quorum(act):
         return False
-    if act.change.what == "hours" and present_gap(board, state, now):
+    if act.change.what == "hours" and state.is_held:
         return False
     receive_answer(board, state, answer_as_trustee(board, amendment_name(state), now))
     return True
@@ -128,6 +130,11 @@ def _act_as_trustee(board: Context, state: State, this: Pass) -> _Progress:
     def answer() -> None:
         # The stage is named like its duty.
         receive_answer(board, state, answer_as_trustee(board, state.stage, this.now))
+
+    # It decrypts only once a restore could no longer pass unseen (GAP-1).
+    election = board.election_at(state) if state.stage == "decrypt" else None
+    if election and applies_to(election.manifest) and not may_decrypt(election.timetable, this.now):
+        return "trustees"
 
     if state.is_opened:
         return _under_lease(board, state, this, answer)
@@ -141,7 +148,11 @@ def _follow_stage(board: Context, state: State, this: Pass) -> _Progress:
         election = board.election_at(state) if state.amendments else board.secret.election
         verify_can_open(election, this.now)
 
-    if _note_time(board, state, this.now):
+    # A held vote is still sealed, and it opens unless it could never be counted (GAP-2).
+    if state.is_held and (state.is_opened or (state.election and state.is_cancel_only)):
+        return "gap"
+
+    if _note_time(board, state, this.now) or _add_late_answers(board, state):
         return "advanced"
     if state.stage in ACTS:
         return _follow_act(board, state, this.now, this.remarks)
@@ -175,6 +186,18 @@ def _note_time(board: Context, state: State, now: int) -> bool:
     return False
 
 
+def _add_late_answers(board: Context, state: State) -> bool:
+    """Put an answer into minutes that were proposed before it, while those can still be signed again."""
+    if state.stage != "minutes" or state.remarks_closed or not state.gaps:
+        return False
+    act = board.pending_minutes(state)
+    missing = [line for line in answer_lines(board, state) if not _has_remarks(act, line)]
+    if not (missing and can_be_signed_again(board, act)):
+        return False
+    _add_remarks(board, state, act, "\n".join(missing))
+    return True
+
+
 def _under_lease(board: Context, state: State, this: Pass, step: Callable[[], object]) -> _Progress:
     """Take a long step, unless another process is taking it or has taken it (BBD-13)."""
     with board.running.lease(board, state, this.now, this.caller) as is_ours:
@@ -194,10 +217,6 @@ def _follow_vote(board: Context, state: State, this: Pass) -> _Progress:
     """Freeze the batch that is due, publish it, and after the last one propose the closing."""
     now = this.now
     election = board.election_at(state)
-
-    # During a gap, nothing is published or closed (GAP-2).
-    if present_gap(board, state, now):
-        return "gap"
 
     # The closing follows the last batch (BBD-14).
     if state.frozen >= election.timetable.grace_ends:

@@ -10,7 +10,8 @@ from typing import Final
 
 from evote._core.record.key_share import ShareCheck, verify_statement
 from evote.board.context import Context
-from evote.board.tables import State, inbox_row
+from evote.board.state import State
+from evote.board.tables import inbox_row
 from evote.errors import VerificationError
 
 CHECKED: Final = "checked.json"

@@ -5,6 +5,8 @@ The public table has `record/`, and under `acts/` the act that awaits signatures
 
     lock               random bytes
     state              a `State`
+    step/N             the state's `history` after its step N
+    note               a `Note`, which every cast and pass rewrites
     documents          the digest of each file of the record outside the log
     voted/…            the minute of a vote, named by a keyed hash of contest and voter
     waiting/TIME/…     a ballot under the slot key, named by a keyed hash of it, until its publication at TIME
@@ -14,7 +16,6 @@ The public table has `record/`, and under `acts/` the act that awaits signatures
     connected/…        empty; named by a keyed hash of a voter and the closing time, until the closing
     lease, scheduled   on an `SqlBoard`, who takes a long step, and when a scheduler last ended a pass
     shares/…, lots/…   what the count has received
-    time-note          in mode REAL, a `TimeNote`
     decisions          the lines for the minutes
     committee          those of them that the station has posted
     notes, failure     a `Notes`, and why the last pass has failed
@@ -36,19 +37,22 @@ from __future__ import annotations
 
 import secrets
 from collections.abc import Callable, Collection, ItemsView, Iterator, Mapping
-from contextlib import contextmanager
+from contextlib import contextmanager, suppress
 from hashlib import sha256
 from types import MappingProxyType
-from typing import Annotated, BinaryIO, Final, Literal, TypeVar
+from typing import BinaryIO, Final, TypeVar
 
-from evote._core.encoding.canonical_document_base import Document
-from evote._core.encoding.fields import Bytes, Count, Digest, Field, Identifier, Time
+from evote._core.protocol.gaps import Identity
+from evote._core.protocol.stored_time_note import StoredTimeNote
 from evote._core.record.log_tiles import CHECKPOINT
 from evote._core.record.paths import PROFESSIONS
+from evote.board.state import State, StoredState
 from evote.board.transactions import (
     Table,
     Transactions,
     delete_from,
+    identity_of_row,
+    insert_into,
     names_in,
     open_in,
     present_in,
@@ -61,6 +65,8 @@ RECORD: Final = "record/"
 LOCK: Final = "lock"
 STATE: Final = "state"
 INBOX: Final = "inbox/"
+VOTED: Final = "voted/"
+STORED_TIME_NOTE: Final = "time-note"
 _DOCUMENTS: Final = "documents"
 _LOG: Final = ("tile/", "ballots/")
 _ATTEMPTS: Final = 20
@@ -69,66 +75,7 @@ _LOCK_BYTES: Final = 8
 Rows = Mapping[str, bytes | None]
 """Rows to write; None deletes one."""
 NO_ROWS: Final[Rows] = MappingProxyType({})
-Stage = Literal[
-    "new", "seal", "sealed", "open", "vote", "close", "closed", "decrypt", "minutes", "ended", "cancelled"
-]
-"""A stage that is named like an act awaits the signatures on that act."""
 T = TypeVar("T")
-
-
-class State(Document):
-    """The row `state` of the private table. Its version is that of the table's layout.
-
-    Attributes:
-        secret: Identifies the secret that these tables belong to.
-        step: Counts the commits, so that no two states are equal.
-        election: The election id, once the seal is signed.
-        checkpoint: The log's checkpoint, which the public table must have too.
-        documents: The SHA-256 of the row that lists the digests of the record's other files.
-        pending: The SHA-256 of the stage's act while it awaits signatures, with those that it has.
-        amending: That of an amendment, which may await them at the same time.
-        frozen: The latest time of publication whose batch takes no more ballots, or 0.
-        published: The latest one whose batch is all in the log, or 0.
-        after: While a batch is being published, the leaf hash of its last ballot in the log.
-        decrypted: The trustees whose decryption shares have come.
-        amendments: How many amendments are in force. It is absent until one is proposed, so that release 0.5.0
-            refuses only a vote that it would close too early.
-        quorum_at: While minutes that a quorum has signed wait for the other trustees, since when.
-        remarks_closed: Whether the minutes take no more remarks or signatures.
-    """
-
-    type: Literal["evote/board-state"] = "evote/board-state"
-    version: Literal[1] = 1
-    secret: Digest
-    stage: Stage = "new"
-    step: Count = 0
-    election: Bytes = b""
-    checkpoint: Bytes = b""
-    documents: Digest = sha256().digest()
-    pending: Bytes = b""
-    frozen: Time = 0
-    published: Time = 0
-    after: Bytes = b""
-    decrypted: Annotated[tuple[Identifier, ...], Field(max_length=200)] = ()
-    amendments: Count | None = None
-    quorum_at: Time | None = None
-    remarks_closed: Literal[True] | None = None
-    amending: Digest | None = None
-
-    @property
-    def is_opened(self) -> bool:
-        """Whether the vote was opened or cancelled."""
-        return self.stage not in ("new", "seal", "sealed", "open")
-
-    @property
-    def is_counted(self) -> bool:
-        """Whether the result is published."""
-        return self.stage in ("minutes", "ended")
-
-    @property
-    def is_over(self) -> bool:
-        """Whether the log has ended, or the vote is cancelled."""
-        return self.stage in ("ended", "cancelled")
 
 
 class _Stale(Exception):
@@ -190,6 +137,7 @@ class Tables:
         public: All that trustees read.
         record: Its folder `record`.
         private: The rest.
+        url: That of the site for which this process works, or "".
     """
 
     def __init__(
@@ -203,6 +151,7 @@ class Tables:
         self._private = private
         self._transactions = transactions
         self._secret = secret
+        self.url = ""
         self.public = ReadOnlyView(public)
         self.record = ReadOnlyView(public, RECORD)
         self.private = ReadOnlyView(private)
@@ -214,21 +163,27 @@ class Tables:
         """Read the state without the lock; raise `StateError` if it is another election's."""
         if (data := self.private.get(STATE)) is None:
             return State.make(secret=self._secret)
-        try:
-            state = State.from_bytes(data)
-        except EncodingError:
-            raise CouldNotCheck(
-                "The private table is damaged, or a later release of evote has written it.", check="BBD-1"
-            ) from None
+        state = read_state(data, self.private)
         if state.secret != self._secret:
             raise StateError(
                 "These tables belong to another election, or to another secret. Make the secret only once, keep its "
                 "bytes, and read those at every start.",
                 check="BRD-18",
             )
-        if state.stage == "vote" and state.pending:  # an extension, as release 0.6.0 has stored it
-            return state.replace(pending=b"", amending=state.pending)
         return state
+
+    def is_copy(self, state: State) -> bool:
+        """Tell whether another site runs this vote, or has run it."""
+        return state.is_foreign_to(self.url)
+
+    def verify_url(self, state: State) -> None:
+        """Raise `StateError` if so: a copy that went on would give a second result (GAP-1)."""
+        if self.is_copy(state):
+            raise StateError(state.describe_copy(self.url), check="GAP-1")
+
+    def identity(self, row: str) -> Identity:
+        """Return what the database says of itself, and of a private row; the caller holds the lock."""
+        return identity_of_row(self._private, row)
 
     def verify_new(self) -> None:
         """Before anybody signs, check that the public table is empty: without a state, nothing says whose it is."""
@@ -262,6 +217,11 @@ class Tables:
                 if data is not None:
                     table[name] = data
 
+    def add(self, private: Mapping[str, bytes]) -> None:
+        """Write private rows that are known to be new, in half the statements; the caller holds the lock."""
+        for name, data in private.items():
+            insert_into(self._private, name, data)
+
     def commit(
         self, state: State, public: Rows = NO_ROWS, private: Rows = NO_ROWS, **changes: object
     ) -> State:
@@ -275,16 +235,19 @@ class Tables:
             listed = self._listed(state) + added
             private = {**private, _DOCUMENTS: listed}
             changes = {**changes, "documents": sha256(listed).digest()}
-        new = state.replace(**changes, step=state.step + 1, checkpoint=checkpoint)
+        self.verify_url(state)
+        new = state.after_step(private, **changes, checkpoint=checkpoint)
         with self.locked() as current:
             if current != state:
                 raise _Stale
-            self.write(public, {**private, STATE: new.to_bytes()})
+            self.write(public, {**private, **state_rows(new)})
         return new
 
-    def outdate(self, state: State) -> None:
-        """Make every step that is being computed start again; the caller holds the lock, and has read `state`."""
-        self.write(private={STATE: state.replace(step=state.step + 1).to_bytes()})
+    def take_step(self, state: State, private: Rows = NO_ROWS, **changes: object) -> State:
+        """Change the state that the caller has read under the lock. Any step that is being computed starts again."""
+        new = state.after_step(private, **changes)
+        self.write(private={**private, **state_rows(new)})
+        return new
 
     def retrying(self, step: Callable[[State], T]) -> T:
         """Run a step on the current state, and again if it fails after another process has changed that.
@@ -339,6 +302,39 @@ class Tables:
         if (data := self.record.get(name)) is None:
             raise damaged_row(RECORD + name)
         return data
+
+
+def read_state(data: bytes, private: Mapping[str, bytes]) -> State:
+    """Parse the row `state` of a private table. One of an earlier release gets the gaps of its time note."""
+    with suppress(EncodingError):  # the earlier layout is tried next
+        return State.from_bytes(data)
+    try:
+        stored = StoredState.from_bytes(data)
+    except EncodingError:
+        raise CouldNotCheck(
+            "The private table is damaged, or a later release of evote has written it.", check="BBD-1"
+        ) from None
+    note = read_stored_time_note(private)
+    return stored.upgraded(note.gaps() if note else ())
+
+
+def read_stored_time_note(private: Mapping[str, bytes]) -> StoredTimeNote | None:
+    """Return the time note that release 0.7.0 has left, if any."""
+    data = private.get(STORED_TIME_NOTE)
+    try:
+        return None if data is None else StoredTimeNote.from_bytes(data)
+    except EncodingError:  # it vouches for no time
+        return StoredTimeNote.make(time=0)
+
+
+def state_rows(state: State) -> Rows:
+    """Return the private rows that a step leaves."""
+    return {STATE: state.to_bytes(), step_row(state.step): state.history}
+
+
+def step_row(step: int) -> str:
+    """Return the name of the row by which a process finds a step that it remembers."""
+    return f"step/{step}"
 
 
 def _document_lines(public: Rows) -> Iterator[str]:

@@ -14,7 +14,7 @@ from evote._core.record import paths
 from evote.board.context import Context
 from evote.board.count import open_ties, publish_result
 from evote.board.notes import commit_notes, read_notes
-from evote.board.tables import State
+from evote.board.state import State
 
 
 def noted_ties(board: Context, state: State) -> tuple[DrawingSubject, ...]:

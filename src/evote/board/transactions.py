@@ -12,6 +12,7 @@ from io import BytesIO
 from threading import RLock
 from typing import BinaryIO, Final, Protocol, cast
 
+from evote._core.protocol.gaps import Identity
 from evote.errors import CouldNotCheck
 
 Table = MutableMapping[str, bytes]
@@ -47,6 +48,8 @@ class _InDatabase(Protocol):
     def present(self, names: Collection[str]) -> set[str]: ...
     def open(self, name: str) -> BinaryIO: ...
     def delete_all(self, names: Collection[str]) -> None: ...
+    def insert(self, name: str, data: bytes) -> None: ...
+    def identity(self, name: str) -> Identity: ...
 
 
 def names_in(table: Mapping[str, bytes], prefix: str) -> list[str]:
@@ -96,6 +99,19 @@ def delete_from(table: Table, names: Collection[str]) -> None:
     for name in names:
         if name in table:
             del table[name]
+
+
+def insert_into(table: Table, name: str, data: bytes) -> None:
+    """Add a row that the table does not have."""
+    if isinstance(table, dict):
+        table[name] = data
+    else:
+        cast("_InDatabase", table).insert(name, data)
+
+
+def identity_of_row(table: Table, name: str) -> Identity:
+    """Return what a table's database says of itself, and of a row."""
+    return Identity() if isinstance(table, dict) else cast("_InDatabase", table).identity(name)
 
 
 def changed_row_error(name: str) -> CouldNotCheck:

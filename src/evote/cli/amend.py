@@ -127,20 +127,30 @@ def reference_key(directory: Path, cause: Cause, reason: str) -> None:
     default=None,
     help="For a vote in a database: whether earlier data was put back. Voters are then told of possible losses.",
 )
-def continue_(directory: Place, reason: str, *, restored: bool | None) -> None:
+@click.option(
+    "--gap", metavar="ID", help="For a vote in a database: the gap that you answer, if it has several."
+)
+@click.option(
+    "--moved-from",
+    metavar="URL",
+    help="For a vote in a database: the url of its former site, which has stopped.",
+)
+def continue_(
+    directory: Place, reason: str, gap: str | None, moved_from: str | None, *, restored: bool | None
+) -> None:
     """Propose the act that lifts the halt after a restore. Its reason says which ballots are lost.
 
-    For a vote in a database, answer the alert that the server has lost track of it. That needs both options, and no
-    trustee. If a result was ever published, cancel instead.
+    For a vote in a database, answer a gap, or take the vote over from another url. That needs no trustee, and
+    `evote status` says what to type.
 
     Example: evote amend continue election
     """
     directory = locate(directory)
     if isinstance(directory, VoteUrl):
-        decisions.answer_gap(directory, reason, restored=restored)
+        decisions.answer_gap(directory, reason, restored=restored, gap=gap, moved_from=moved_from)
         return
-    if reason or restored is not None:
-        raise usage_error("--reason and --restored are only for a vote in a database.")
+    if reason or gap or moved_from or restored is not None:
+        raise usage_error("These options are only for a vote in a database.")
     _say_proposed(directory, Office(directory).continue_vote())
 
 

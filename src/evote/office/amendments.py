@@ -18,7 +18,7 @@ from datetime import UTC, datetime
 from typing import Final
 
 from evote._core.crypto.signed_notes import NoteSigner
-from evote._core.protocol.gaps import unanswered_gap_error
+from evote._core.protocol.gap_answers import unanswered_gap_error
 from evote._core.protocol.record_building.log import last_slot
 from evote._core.record import paths
 from evote._core.record.amendments import (

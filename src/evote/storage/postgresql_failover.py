@@ -13,6 +13,9 @@ from typing import Any, Final
 
 DURABLE_SETTINGS: Final = ("fsync", "full_page_writes")
 """What must be on, and no session can turn on, for a commit to outlast a power cut."""
+HAS_OWN_STORAGE: Final = """
+    SELECT coalesce(current_setting('neon.safekeepers', true), '') <> '' OR to_regproc('aurora_version') IS NOT NULL"""
+"""Neon and Aurora need neither: a commit waits for their storage service, which builds each page from the log."""
 WAL_MARKER: Final = "SELECT pg_logical_emit_message(true, 'evote', '')"
 """Writes only to the write-ahead log, so that the commit waits until the standby has all earlier data."""
 SET_UP_ERRORS: Final = ("42501", "42883")

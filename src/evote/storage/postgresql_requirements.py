@@ -15,7 +15,7 @@ from typing import Any, Final, Literal, NamedTuple
 import psycopg
 from psycopg.conninfo import conninfo_to_dict
 
-from evote.storage.postgresql_failover import DURABLE_SETTINGS, note_answer
+from evote.storage.postgresql_failover import DURABLE_SETTINGS, HAS_OWN_STORAGE, note_answer
 from evote.storage.shared_connections import SharedConnection, primary_options
 
 _TIMEOUT: Final = 10  # seconds
@@ -104,7 +104,9 @@ def _setting_shortcomings(connection: SharedConnection) -> Iterator[Shortcoming]
     if (version := connection.info.server_version // 10_000) < _OLDEST_VERSION:
         yield Shortcoming(f"version {version} is too old; upgrade to {_OLDEST_VERSION} or later.")
     query = "SELECT name, setting FROM pg_settings WHERE name = ANY(%s) ORDER BY name"
-    for name, value in connection.execute(query, [list(_SETTINGS)]).fetchall():
+    ((has_own_storage,),) = connection.execute(HAS_OWN_STORAGE)
+    names = [name for name in _SETTINGS if not (has_own_storage and name in DURABLE_SETTINGS)]
+    for name, value in connection.execute(query, [names]).fetchall():
         setting = _SETTINGS[name]
         if value.lower() not in setting.allowed:
             sentence = f"{name} is {value}, so {setting.risk}; set it to {setting.allowed[0]}."

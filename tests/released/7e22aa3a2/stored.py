@@ -226,6 +226,7 @@ def answered():
     assert (found := (alerts(votes["answered"]), heard())) == ([], []), found
     refused(StateError, "GAP-3", votes["answered"].continue_vote, reason="Again.", restored=False)
     still_open(votes, "answered"), cast(votes, "answered", "5", "blue")
+    site("answered", SOON + 60)
     remarked(counted(site("answered", SOON + 180), "answered", blue=3, green=2), "A disk was replaced.", "09:01", "11:00", "may have been lost")
 
 

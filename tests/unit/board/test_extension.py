@@ -8,7 +8,6 @@ import json
 import pytest
 
 from evote import EvoteError, NotOpen, ParameterError, StateError, TrusteeDevice, VerificationError
-from evote.errors import InvalidProposal
 from evote.office.trustee.unrecorded_acts import UnrecordedAct
 from evote.storage import MemoryStorage, copy_files
 from support.board_election import CLOSES, OPENS, BoardElection, make_draft
@@ -142,11 +141,11 @@ def test_extension_with_a_quorum_is_put_into_force_before_the_next_is_proposed(v
 def test_repeated_proposal_keeps_its_signatures(vote) -> None:
     proposed = vote.board.extend_vote(LATER, OPENS, reason=REASON)
     vote.board.receive(vote.answers(OPENS)[0])
-    before = vote.backup()
+    before = vote.rows_but_note()
     repeated = vote.board.extend_vote(LATER, OPENS + 60, reason=REASON)
     assert repeated.signed_bytes() == proposed.signed_bytes()
     assert repeated.signers == ("chair",)
-    assert vote.backup() == before
+    assert vote.rows_but_note() == before
 
 
 def test_extension_opens_a_vote_that_nobody_has_visited() -> None:
@@ -154,20 +153,6 @@ def test_extension_opens_a_vote_that_nobody_has_visited() -> None:
     assert vote.ask_trustees(OPENS - 60) == "opening"
     extend(vote, LATER, OPENS + 600)
     assert vote.board.election.timetable.closes == LATER
-
-
-def test_state_has_the_field_amendments_once_an_extension_is_proposed_and_not_before(vote) -> None:
-    """Release 0.5.0 refuses that field, and would otherwise close the vote at the old time."""
-    private = vote.store["private"]
-    with refused(InvalidProposal, "AMD-1"):
-        vote.board.extend_vote(CLOSES, OPENS, reason=REASON)
-    assert "amendments" not in json.loads(private["state"])
-    unextended = vote.backup()
-    vote.board.extend_vote(LATER, OPENS, reason=REASON)
-    assert json.loads(private["state"])["amendments"] == 0
-    vote.use(unextended)
-    vote.finish()
-    assert "amendments" not in json.loads(unextended["private"]["state"])
 
 
 def test_only_an_open_vote_is_extended(vote) -> None:
@@ -209,7 +194,7 @@ def test_worker_forgets_an_extension_that_a_restore_has_undone(vote) -> None:
     vote.board = vote.other_board()
     vote.trustees = [TrusteeDevice(vote.shares[name]) for name in ("chair", "clerk")]
     extend(vote, LATER + HOUR, OPENS)
-    assert stale.advance(LATER) == "voters"
+    assert (stale.election.timetable.closes, stale.advance(LATER)) == (LATER + HOUR, "gap")
 
 
 def test_extension_that_a_wrong_clock_has_dated_in_the_future_is_proposed_again(vote) -> None:

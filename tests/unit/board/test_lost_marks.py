@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""GAP-5: a process that no longer finds the last mark that it wrote stores a gap."""
+"""GAP-1: a process that no longer finds the last mark that it wrote stores a gap."""
 
 # ruff: noqa: F811 - an imported fixture is named as an argument
 from __future__ import annotations

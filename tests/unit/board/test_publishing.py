@@ -3,6 +3,7 @@
 
 from __future__ import annotations
 
+import json
 from contextlib import nullcontext, suppress
 
 import pytest
@@ -44,7 +45,10 @@ def test_rows_are_read_and_deleted_only_all_together_in_the_order_of_their_names
     assert vote.finish()["council"]["blue"] == 12
     assert touched("read", "waiting/") == 3 * waiting
     assert (touched("delete", "waiting/"), touched("delete", "seen/")) == (waiting, seen)
-    assert touched("read", "voted/") == marks
+    last = json.loads(vote.store["private"]["note"])["mark"]  # every pass looks for it (GAP-1)
+    assert [name for name in touched("read", "voted/") if name != last] == [
+        one for one in marks if one != last
+    ]
     assert calls.index(("delete", waiting[0])) > max(
         at for at, call in enumerate(calls) if call == ("read", waiting[-1])
     )
@@ -137,6 +141,8 @@ def test_closing_deletes_the_rows_that_detect_copies() -> None:
     assert {name.partition("/")[0] for name in vote.store["private"]} == {
         "lock",
         "state",
+        "step",
+        "note",
         "documents",
         "voted",
     }

@@ -53,9 +53,9 @@ def test_advance_says_what_the_election_awaits() -> None:
     )
     vote.cast("voter-a")
     assert [vote.ask_once(CLOSES) for _ in range(3)] == ["trustees", "trustees", "ended"]
-    ended = vote.backup()
+    ended = vote.rows_but_note()
     assert vote.board.advance(CLOSES + YEAR) == "ended"
-    assert vote.backup() == ended
+    assert vote.rows_but_note() == ended
     assert all(name.startswith("record/") for name in vote.board.public)
 
 

@@ -34,7 +34,7 @@ def test_tables_of_another_secret_or_a_later_layout_are_refused(vote) -> None:
     with refused(StateError, "BRD-18"):
         Board(BoardElection().secret, **vote.store)
     private = vote.store["private"]
-    private["state"] = private["state"].replace(b'"version":1', b'"version":2')
+    private["state"] = private["state"].replace(b'"version":2', b'"version":3')
     with refused(CouldNotCheck, "BBD-1"):
         vote.board.advance(OPENS)
 

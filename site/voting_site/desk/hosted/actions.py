@@ -209,7 +209,7 @@ def _answer_gap(status: ElectionStatus, form: Form) -> None:
     if form.get("restored") not in ("yes", "no"):
         raise FormError(_("Say whether earlier data was put back."), "restored")
     reason, restored = parse_reason(form, "answer-gap"), form["restored"] == "yes"
-    status.desk_election.exchange.continue_vote(reason=reason, restored=restored)
+    status.desk_election.exchange.continue_vote(reason=reason, restored=restored, gap=form.get("gap") or None)
 
 
 def _cancel(status: ElectionStatus, form: Form) -> None:

@@ -74,16 +74,16 @@ class MailJob(Job):
 
     def run(self, run: JobRun) -> float:
         """Queue what is due, unless the file is closed."""
-        self.is_finished[run.folder] = is_destruction_requested(run.folder)
-        if self.is_finished[run.folder] or not self.host.is_managed(run.folder):
+        self.is_finished[run.vote] = is_destruction_requested(run.vote)
+        if self.is_finished[run.vote] or not self.host.is_managed(run.vote):
             return math.inf
         until = self.next_step_time(run)
         try:
-            self._queue(DeskElection(run.folder))
+            self._queue(DeskElection(run.vote))
         except StateError:  # a new seal may have replaced the record between two reads, which needs no alert
-            self._queue(DeskElection(run.folder))
-        progress = self.host.exchange(run.folder).status()
-        self.is_finished[run.folder] = progress.stage in ("ended", "cancelled") and not progress.alerts
+            self._queue(DeskElection(run.vote))
+        progress = self.host.exchange(run.vote).status()
+        self.is_finished[run.vote] = progress.stage in ("ended", "cancelled") and not progress.alerts
         return until
 
     def _queue(self, desk_election: DeskElection) -> None:
@@ -111,7 +111,7 @@ class Scheduler(VoteScheduler):
         return {folder: jobs for folder, jobs in work.items() if folder not in self._unwatched}
 
     def _are_idle(self, folder: Path, jobs: list[str]) -> bool:
-        versions = (self._shared_watch.version(), *self._versions(folder))
+        versions = self._versions(folder)
         return all(self._is_idle((folder, job), versions) for job in jobs)
 
 

@@ -40,11 +40,12 @@ def _amend(url: VoteUrl, vote: DatabaseVote, propose: Callable[[], object]) -> N
     try:
         propose()
     except StateError as error:
-        if error.check != "GAP-2":
+        gaps = [alert.gap for alert in vote.status().alerts if alert.gap] if error.check == "GAP-2" else []
+        if not gaps:
             raise
         raise Refusal(  # the library's sentence names a method
             "The server has lost track of this vote. First say why: {command}",
-            command=CONTINUE.filled(url=url),
+            command=CONTINUE.filled(url=url, gap=gaps[0]),
         ) from None
     if amendment_number(vote.status().act):
         say("The decision takes effect once a quorum of trustees has signed it through their links.")
@@ -78,18 +79,22 @@ def withdraw(url: VoteUrl, act: str) -> None:
         vote.withdraw_decision()
 
 
-def answer_gap(url: VoteUrl, reason: str, *, restored: bool | None) -> None:
+def answer_gap(
+    url: VoteUrl, reason: str, *, restored: bool | None, gap: str | None, moved_from: str | None
+) -> None:
     """Do `evote amend continue`."""
-    if not reason or restored is None:
+    if not reason or (restored is None and moved_from is None):
         raise usage_error("Say what has happened with --reason, and add --restored or --not-restored.")
     try:
-        _decide(url, lambda vote: vote.continue_vote(reason=reason, restored=restored))
+        _decide(
+            url,
+            lambda vote: vote.continue_vote(reason=reason, restored=restored, gap=gap, moved_from=moved_from),
+        )
     except ParameterError as error:
         if error.argument != "restored":
             raise
         raise Refusal(  # the library's sentence names an argument
-            "The database has lost a ballot that had its receipt. Add --restored, and tell the voters to check that "
-            "they have voted."
+            "The database has lost data. Add --restored, and tell the voters to check that they have voted."
         ) from None
 
 

@@ -50,6 +50,7 @@ def opened_site(url: VoteUrl, *, backups: bool = False) -> Iterator[DatabaseVote
     verify_name(url.name)
     site = Elections(address, url=url.site, sign_in="/", languages=[language_in_use()], backups=backups)
     with closing(cast("DatabaseVotes", site._votes)) as votes:  # noqa: SLF001 - hosting a folder is not public
+        votes.serves_url = False
         yield votes
 
 

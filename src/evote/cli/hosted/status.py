@@ -22,7 +22,7 @@ if TYPE_CHECKING:
     from evote.office.remote.status import Alert, ExchangeStatus
     from evote.web.elections.database.vote import DatabaseVote
 
-CONTINUE: Final = Phrase('evote amend continue {url} --reason "why" --restored|--not-restored')
+CONTINUE: Final = Phrase('evote amend continue {url} --gap {gap} --reason "why" --restored|--not-restored')
 _CANCEL: Final = Phrase('evote cancel {url} --reason "why"')
 _BEFORE_THE_SEAL: Final = ("preparation", "key", "drill", "ready", "seal")
 _WITHOUT_DUE_STEP: Final = ("scheduled", "voting", "tie", "ended", "cancelled")
@@ -157,9 +157,13 @@ def say_awaited(url: VoteUrl, status: ExchangeStatus) -> None:
 
 def _remedies(url: VoteUrl, status: ExchangeStatus, alert: Alert) -> Iterator[Phrase]:
     if alert.kind == "gap":
-        yield CONTINUE.filled(url=url)
+        yield CONTINUE.filled(url=url, gap=alert.gap)
         if status.can_cancel:
             yield _CANCEL.filled(url=url)
+    elif alert.kind == "cancel-only":
+        yield _CANCEL.filled(url=url)
+    elif alert.kind == "copy":
+        yield Phrase('evote amend continue {url} --moved-from FORMER_URL --reason "why"', url=url)
     elif alert.kind == "no-link":
         for person in status.participants:
             if person.id in status.awaited and not person.has_token:

@@ -9,7 +9,7 @@ from __future__ import annotations
 from contextlib import suppress
 from typing import cast
 
-from evote._core.protocol.gaps import unanswered_gap_error
+from evote._core.protocol.gap_answers import unanswered_gap_error
 from evote._core.protocol.record_building.acts import (
     make_closing,
     make_opening,

@@ -17,6 +17,7 @@ from collections.abc import Callable, Iterator, Mapping
 from dataclasses import dataclass, field
 from typing import Final, Literal
 
+from evote._core.protocol.gap_answers import Gap
 from evote._core.record import paths
 from evote._core.record.keys import KEY_ALREADY_USED
 from evote.errors import StateError
@@ -34,6 +35,7 @@ from evote.phrases import Joined, Phrase
 from evote.storage.election.lost_ballots import describe_lost_ballots
 from evote.storage.election.operations_journal import Journal
 from evote.storage.election.restore_marker import read_restored
+from evote.storage.election.time_note import awaits_spare
 
 DIFFERENCES: Final = {
     "software": Phrase(
@@ -89,18 +91,21 @@ class Alert:
             for other trustees than the draft's; or an automatic step ended in `failure`. A restore has left the vote
             `halted`, `cancel-only` or `read-only`, or a `restored-draft`. The scheduler of `Elections` or of the site
             adds the kinds of problem that its jobs find. An amendment that has `lapsed` is an alert for one day.
-            During a `gap`, nothing is published or counted until `Exchange.continue_vote` is called.
+            During a `gap`, nothing is published or counted until `Exchange.continue_vote` is called. A `copy` is a
+            vote that belongs to a site at another url.
             Of the scheduler's kinds, `damaged` (ballots were lost or altered), `replaced` (the vote was restored
             elsewhere), `pooler`, `unavailable` and `disk` keep voters from voting, and `record` withholds the result.
             The others, such as `backup`, `spare`, `disk-low`, `postgresql` and `pdf`, explain themselves in `text`.
         text: A sentence for the organiser and the trustees.
         check: The rule concerned, if any.
+        gap: For the kind `gap`, the id that `continue_vote` takes. Each gap is an alert of its own.
     """
 
     kind: str
     text: Phrase
     check: str
     _details: Mapping[Language, str] = field(default_factory=dict, repr=False, hash=False)
+    gap: str = ""
 
     def detail(self, language: Language = "en") -> str:
         """Return why a step failed, or "". It may name the server's files, so show it to the organiser only."""
@@ -281,8 +286,11 @@ def _alerts(snapshot: Snapshot) -> Iterator[Alert]:
         if loss := describe_lost_ballots(snapshot.folder.private):
             text = Joined(" ", (text, loss))
         yield Alert(kind, text, "BAK-20")
-    if not snapshot.restriction and (text_of_gap := gaps.describe_hold_up(snapshot)):
-        yield Alert("gap", text_of_gap, "GAP-2")
+    if not snapshot.restriction:
+        if gap := gaps.present_gap(snapshot):
+            yield gap_alert(gap)
+        elif awaits_spare(snapshot.directory):
+            yield Alert("gap", gaps.SPARE_AWAY, "GAP-2")
     if state.difference and snapshot.is_sealed and not snapshot.stage.has_reached(ElectionStage.ENDED):
         texts = _SERVER_HELD_DIFFERENCES if snapshot.is_server_held else DIFFERENCES
         yield Alert(state.difference, texts[state.difference], "RMT-15")
@@ -311,6 +319,11 @@ def _alerts(snapshot: Snapshot) -> Iterator[Alert]:
         yield Alert("failure", text, failure.check, {"en": failure.english, "fr": failure.french})
     for known in read_problems(snapshot.directory).values():
         yield from map(alert_of, known.problems)
+
+
+def gap_alert(gap: Gap) -> Alert:
+    """Return an unanswered gap as an alert."""
+    return Alert("gap", gap.describe(), "GAP-2", gap=gap.id)
 
 
 def alert_of(problem: Problem) -> Alert:

@@ -180,7 +180,7 @@ class Steps:
 
     @cached_property
     def _is_held_up(self) -> bool:
-        return gaps.describe_hold_up(self.snapshot) is not None
+        return gaps.is_held_up(self.snapshot)
 
     def _is_software_new(self) -> bool:
         """Tell whether this process has started with other software than the last comparison found."""

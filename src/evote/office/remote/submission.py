@@ -12,7 +12,7 @@ from typing import Final
 
 from evote._core.manifest.draft import Draft
 from evote._core.manifest.voting_options import verify_key_holder
-from evote._core.protocol.gaps import unanswered_gap_error
+from evote._core.protocol.gap_answers import unanswered_gap_error
 from evote._core.protocol.manifest_and_seal_building import verify_sealable_with
 from evote._core.record import paths
 from evote._core.record.roll import Roll

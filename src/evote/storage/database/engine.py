@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import os
 import re
+from time import monotonic, sleep
 from typing import Any, Final
 
 import sqlalchemy as sa
@@ -16,6 +17,8 @@ from evote._internal.host_process import reset_after_fork
 from evote.errors import CouldNotCheck, ParameterError, StorageError
 
 QUEUE_SECONDS: Final = 60
+_REFUSED_SECONDS: Final = 10
+_RETRY_SECONDS: Final = 0.05
 _POOL_SIZE_VARIABLE: Final = "EVOTE_CONNECTIONS"
 _CONNECTIONS: Final = 4
 _FEWEST: Final = 2  # a lock occupies one
@@ -42,6 +45,21 @@ def pool_size() -> int:
     return int(given)
 
 
+class _QueuePool(sa.QueuePool):
+    """If the server allows fewer connections than the pool's size, requests queue for those that it has allowed."""
+
+    def connect(self) -> sa.PoolProxiedConnection:
+        deadline = monotonic() + _REFUSED_SECONDS
+        while True:
+            try:
+                return super().connect()
+            except Exception as error:  # each driver has its own
+                has_others = self.checkedin() + self.checkedout() > 0
+                if not (has_others and _CONNECTION_LIMIT.search(str(error)) and monotonic() < deadline):
+                    raise
+            sleep(_RETRY_SECONDS)
+
+
 def make_engine(url: sa.URL, size: int, **options: Any) -> sa.Engine:
     """Return an engine with at most `size` connections, without connecting; `ImportError` if its driver is missing."""
     is_file = url.get_backend_name() == "sqlite"
@@ -52,7 +70,7 @@ def make_engine(url: sa.URL, size: int, **options: Any) -> sa.Engine:
         pool_timeout=QUEUE_SECONDS,
         pool_use_lifo=is_file,  # the last connection used has a warm cache
         pool_pre_ping=not is_file,  # the server may have been replaced by its standby
-        **{"max_overflow": 0, **options},
+        **{"max_overflow": 0, "poolclass": _QueuePool, **options},
     )
 
 

@@ -17,6 +17,7 @@ from sqlalchemy.util import asbool
 NOW: Final = (
     "SELECT TIMESTAMPDIFF(MICROSECOND, '1970-01-01', UTC_TIMESTAMP(6)) / 1e6"  # whatever the time zone
 )
+TIMELINE: Final = "@@global.server_id"  # a replica must have another than its primary
 _TLS_OPTIONS: Final = ("ssl_ca", "ssl_cert", "ssl_key", "ssl_verify_cert", "ssl_verify_identity")
 OPTIONS: Final = ("charset", "connect_timeout", "unix_socket", "ssl_disabled", *_TLS_OPTIONS)
 """All that an address may have. Others could undo a deadline or a transaction, or silently weaken TLS."""

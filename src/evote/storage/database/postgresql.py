@@ -14,6 +14,7 @@ import sqlalchemy as sa
 
 from evote.storage.postgresql_failover import (
     DURABLE_SETTINGS,
+    HAS_OWN_STORAGE,
     POSTGRESQL_TIMEOUTS,
     WAL_MARKER,
     complete_options,
@@ -23,6 +24,9 @@ from evote.storage.postgresql_failover import (
 )
 
 NOW: Final = "SELECT extract(epoch FROM clock_timestamp())"
+TIMELINE: Final = "left(pg_walfile_name(pg_current_wal_lsn()), 8)"
+TRANSACTION: Final = "mod(txid_current(), 4294967296)"  # as a row's `xmin` will have it
+STANDBYS: Final = "current_setting('synchronous_standby_names')"
 _CONFIRM_LOCK: Final = 0x65766F7463  # "evotc"
 CONFIRM: Final = (
     # A commit goes on waiting for its standby after its client has left. The lock keeps those from filling the server.
@@ -132,6 +136,8 @@ def hides_every_row(connection: sa.Connection, table: str) -> bool:
 
 def missing_settings(connection: sa.Connection) -> list[str]:
     """Return the settings that the server needs, and lacks, to keep its commits through a power cut."""
+    if connection.scalar(sa.text(HAS_OWN_STORAGE)):
+        return []
     query = sa.text("SELECT current_setting(:name)")
     return [f"{name} = on" for name in DURABLE_SETTINGS if connection.scalar(query, {"name": name}) != "on"]
 

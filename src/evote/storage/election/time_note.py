@@ -1,16 +1,20 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """`private/time-note.json`: the note by which a hosted real vote notices a gap. Other elections have none.
 
-Spec: GAP-1, GAP-4
+Spec: GAP-1, GAP-2
 """
 
 from __future__ import annotations
 
-from contextlib import AbstractContextManager
-from typing import Final
+from contextlib import AbstractContextManager, suppress
+from typing import Final, Literal
 
+from evote._core.encoding.canonical_document_base import Document
+from evote._core.encoding.fields import Time
 from evote._core.manifest.timetable import Timetable
-from evote._core.protocol.gaps import Gap, TimeNote
+from evote._core.protocol.gap_answers import Gap, Gaps, unanswered
+from evote._core.protocol.gaps import Look, Note, find_gaps
+from evote._core.protocol.stored_time_note import StoredTimeNote
 from evote._core.record import paths
 from evote.errors import EncodingError, WrongFile
 from evote.storage.election.acts_awaiting_signatures import CLOSE, ActsFolder
@@ -22,6 +26,22 @@ from evote.storage.files import hold_lock, is_file, read_document, write_durably
 _NOTE: Final = "time-note.json"
 WITHOUT_SPARE: Final = "continued-without-spare"
 """In `private/`, from the organiser's answer until the recovery folder is back."""
+
+
+class TimeNote(Document):
+    """The time of the scheduler's last pass, and the vote's gaps."""
+
+    type: Literal["evote/time-note"] = "evote/time-note"
+    version: Literal[2] = 2
+    time: Time
+    gaps: Gaps = ()
+
+    def after_look(self, hours: Timetable, now: float, new_id: str) -> TimeNote:
+        """Return the note as a pass at this time leaves it."""
+        # A note from after the voting vouches for every ballot, however long the closing then takes.
+        is_watched = self.time < hours.grace_ends or bool(unanswered(self.gaps))
+        gaps = find_gaps(self.gaps, Note.make(time=self.time), Look(int(now), hours, is_watched), new_id)
+        return self.replace(time=int(now), gaps=gaps)
 
 
 def note_lock(directory: Location) -> AbstractContextManager[None]:
@@ -37,10 +57,15 @@ def has_note(directory: Location) -> bool:
 def read_note(directory: Location) -> TimeNote | None:
     """Return a vote's note, if it has one."""
     path = ElectionFolder(directory).private / _NOTE
+    if not is_file(path):
+        return None
+    with suppress(EncodingError, WrongFile):  # the earlier layout is tried next
+        return read_document(path, TimeNote)
     try:
-        return read_document(path, TimeNote) if is_file(path) else None
-    except (EncodingError, WrongFile):  # a damaged note vouches for no time, and the answer replaces it
+        stored = read_document(path, StoredTimeNote)
+    except (EncodingError, WrongFile):  # a damaged note vouches for no time, and the next pass replaces it
         return TimeNote.make(time=0)
+    return TimeNote.make(time=stored.last_look, gaps=stored.gaps())
 
 
 def write_note(directory: Location, note: TimeNote) -> None:
@@ -53,7 +78,8 @@ def skip_to(directory: Location, now: float) -> None:
     if has_note(directory):
         with note_lock(directory):
             if note := read_note(directory):
-                write_note(directory, note.replace(time=max(int(now), note.time), noticed=None))
+                answered = tuple(gap for gap in note.gaps if gap not in unanswered(note.gaps))
+                write_note(directory, note.replace(time=int(now), gaps=answered))
 
 
 def is_box_final(directory: Location) -> bool:
@@ -63,10 +89,10 @@ def is_box_final(directory: Location) -> bool:
 
 
 def gap_of(directory: Location, hours: Timetable, now: float) -> Gap | None:
-    """Return the gap that holds a vote up, if any."""
+    """Return the gap that holds a vote up, if any. One that no pass has stored yet has no id."""
     note = read_note(directory)
-    gap = note.gap(hours, now) if note else None
-    return None if gap is None or is_box_final(directory) else gap
+    found = unanswered(note.after_look(hours, now, "").gaps) if note else []
+    return found[0] if found and not is_box_final(directory) else None
 
 
 def awaits_spare(directory: Location) -> bool:

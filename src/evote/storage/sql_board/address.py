@@ -40,6 +40,7 @@ class Pool:
         self.engine = _ENGINES[url.get_backend_name()](url, size)
         # Writers wait for one another, and must leave a connection to the readers.
         self._most_writers = 1 if url.get_backend_name() == "sqlite" else size - 1
+        self.identity_query: sa.TextClause | None = None
         self._admit_writers()
         reconnect_after_fork(self.engine)
         reset_after_fork(self, Pool._admit_writers)

@@ -18,8 +18,9 @@ from evote.board.api import Board, identity_of, verify_secret
 from evote.board.copying import checked_rows
 from evote.board.features import verify_key_has_holder
 from evote.board.sealing import verify_can_propose
+from evote.board.state import State
 from evote.board.steps import Awaited, Pass, run_pass
-from evote.board.tables import LOCK, STATE, State
+from evote.board.tables import LOCK, STATE
 from evote.errors import ParameterError, StateError, StorageError, verify_type
 from evote.keys.sealed_election import SealedElection
 from evote.storage.sql_board.database import Database
@@ -80,6 +81,8 @@ class SqlBoard(Board):
         is_live: bool,
         clock: Clock | None = None,
     ) -> None:
+        if applies_to(secret.election.manifest):
+            database.prepare_identity()
         public = SqlTable(database, origin, "public")
         private = SqlTable(database, origin, "private")
         leases = Leases(database, private, lambda: tables.locked())  # noqa: PLW0108 - they are made below
@@ -99,8 +102,8 @@ class SqlBoard(Board):
     ) -> Self:
         """Make a new board, and open it. Call this once for an election, and never when a service starts.
 
-        To move an `SqlBoard`, stop its workers, and use the database's own dump and restore. After copying other
-        tables, delete them once the new board runs: with the secret, they link voters to ballots.
+        To move an `SqlBoard`, stop its workers, and use the database's own dump and restore, and answer the gap.
+        After copying other tables, delete them once the new board runs: with the secret, they link voters to ballots.
 
         Args:
             secret: From `Office.propose_secret` or `propose_seal`. Save its `to_secret_bytes()`.
@@ -149,9 +152,12 @@ class SqlBoard(Board):
             self._running.leases.note_scheduler()
         return outcome
 
-    def continue_vote(self, now: datetime | float | None = None, *, reason: str, restored: bool) -> None:
+    def continue_vote(
+        self, now: datetime | float | None = None, *, reason: str, restored: bool, gap: str | None = None
+    ) -> None:
         """Answer a gap, as `Board.continue_vote` does; by default at the present time."""
-        super().continue_vote(system_clock() if now is None else now, reason=reason, restored=restored)
+        now = system_clock() if now is None else now
+        super().continue_vote(now, reason=reason, restored=restored, gap=gap)
 
 
 def open_board(secret: SealedElection, database: Database, origin: str, clock: Clock | None) -> SqlBoard:

@@ -14,6 +14,7 @@ from typing import Any, Final
 
 import sqlalchemy as sa
 
+from evote._core.protocol.gaps import Identity
 from evote._internal.host_process import notice_fork, reset_after_fork
 from evote.errors import CouldNotCheck, ParameterError, StorageError
 from evote.phrases import printable
@@ -31,6 +32,16 @@ _CONFIRM: Final = {
         f"DELETE FROM {TABLE} WHERE origin = '' AND part = 'confirm' AND name = :name",  # noqa: S608
     ),
 }
+_IDENTITY: Final = {
+    "postgresql": (
+        postgresql.TIMELINE,
+        f"(SELECT xmin FROM {TABLE} WHERE origin = :of_origin AND part = :of_part AND name = :of_name)",  # noqa: S608
+        postgresql.TRANSACTION,
+        postgresql.STANDBYS,
+    ),
+    "mysql": (mariadb.TIMELINE, "NULL", "NULL", "NULL"),
+}
+"""The fields of an `Identity`."""
 
 
 class Database:
@@ -106,6 +117,34 @@ class Database:
     def now(self) -> float | None:
         """Return the server's present time in POSIX seconds, also within a transaction. SQLite has none."""
         return None if self.is_sqlite else float(self.read(sa.text(self._server.NOW), {})[0][0])
+
+    def prepare_identity(self) -> None:
+        """Find out, once in a process, what `identity` may ask. A refusal would end a transaction, so none is open."""
+        fields = _IDENTITY.get(self._engine.dialect.name)
+        if fields and self._pool.identity_query is None:
+            allowed = (field if self._is_allowed(field) else "NULL" for field in fields)
+            self._pool.identity_query = sa.text(f"SELECT {', '.join(allowed)}")
+
+    def _is_allowed(self, field: str) -> bool:
+        with self._connection() as connection:
+            try:
+                connection.execute(
+                    sa.text(f"SELECT {field}"), {"of_origin": "", "of_part": "", "of_name": ""}
+                )
+            except sa.exc.DBAPIError as error:
+                if error.connection_invalidated:  # that is no refusal
+                    raise
+                return False
+        return True
+
+    def identity(self, row: Mapping[str, object]) -> Identity:
+        """Return what the server says of itself and of a row, within this thread's transaction."""
+        if (query := self._pool.identity_query) is None:
+            return Identity()
+        timeline, writer, transaction, standbys = (
+            "" if value is None else str(value) for value in self.read(query, row)[0]
+        )
+        return Identity(timeline, writer, transaction, is_synchronous=bool(standbys))
 
     def confirm(self) -> None:
         """Return once all that was read is on the disk, and on any synchronous standby. Call it outside `begin`.

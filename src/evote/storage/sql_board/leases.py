@@ -17,6 +17,7 @@ import threading
 import time
 from collections.abc import Callable, Iterator
 from contextlib import AbstractContextManager, contextmanager, suppress
+from functools import partial
 from typing import Final
 
 from evote._internal.clock import system_clock
@@ -61,6 +62,7 @@ class Leases:
         caller: Caller,
         is_wanted: Callable[[], bool] = lambda: True,
         on_renewal: Callable[[int], object] = lambda _age: None,
+        is_in_time: Callable[[int], bool] = lambda age: age < _LONGEST_SECONDS,
     ) -> Iterator[bool]:
         """Hold and renew a lease, or yield False.
 
@@ -68,6 +70,7 @@ class Leases:
             lease: The name of its row.
             is_wanted: Asked under the lock, since the last holder may have just taken this very step.
             on_renewal: Called with the lease's age in seconds.
+            is_in_time: Asked likewise before each renewal. After a no, the lease is left to expire.
         """
         name = secrets.token_bytes(16)
         is_left_to_scheduler = caller == "request" and self._was_scheduled(_SCHEDULER_SECONDS)
@@ -76,9 +79,8 @@ class Leases:
             return
         has_ended = threading.Event()
         try:
-            threading.Thread(
-                target=self._renew, args=(lease, name, on_renewal, has_ended), name="evote-lease", daemon=True
-            ).start()
+            renew = partial(self._renew, lease, name, on_renewal, is_in_time, has_ended)
+            threading.Thread(target=renew, name="evote-lease", daemon=True).start()
             yield True
         finally:
             has_ended.set()
@@ -94,15 +96,20 @@ class Leases:
         return True
 
     def _renew(
-        self, lease: str, name: bytes, on_renewal: Callable[[int], object], has_ended: threading.Event
+        self,
+        lease: str,
+        name: bytes,
+        on_renewal: Callable[[int], object],
+        is_in_time: Callable[[int], bool],
+        has_ended: threading.Event,
     ) -> None:
         started = time.monotonic()
-        while not has_ended.wait(_RENEWAL_SECONDS) and (age := time.monotonic() - started) < _LONGEST_SECONDS:
+        while not has_ended.wait(_RENEWAL_SECONDS) and is_in_time(age := int(time.monotonic() - started)):
             with suppress(EvoteError):  # the step meets the same failure, and raises it
                 with self._locked():
                     if self._holder(lease) == name:
                         self._write(lease, name)
-                on_renewal(int(age))
+                on_renewal(age)
 
     def _release(self, lease: str, name: bytes) -> None:
         try:

@@ -5,8 +5,8 @@ Each vote has a random key, which encrypts all that could name a voter, and is s
 have the origin `vote NAME`, which no election can have, in four parts:
 
     vote       key/ID: the vote key under a site key. Under the vote key: secret, roll, names, draft, accounts, and
-               during the preparation index and file/…. In clear: what was notified, and the last failure.
-    private    the lock and the leases, and the board's private table
+               during the preparation index and file/…. In clear: what was notified, and each job's problems.
+    private    the lock, the leases, the row that wakes the scheduler, and the board's private table
     public     the board's public table
     results    the minutes and tables, once the record has been verified
 
@@ -20,7 +20,7 @@ Spec: BBD-20, BBD-21
 from __future__ import annotations
 
 import secrets
-from collections.abc import Iterator, Sequence
+from collections.abc import Collection, Iterator, Sequence
 from contextlib import contextmanager, suppress
 from functools import cached_property
 from typing import Final, Literal
@@ -28,13 +28,14 @@ from typing import Final, Literal
 from evote._core.crypto.key_wrapping import WrappingKey
 from evote._core.encoding.canonical_document_base import Document
 from evote._core.encoding.fields import Bytes, Digest, Time
-from evote.board.tables import LOCK, damaged_row
+from evote.board.tables import LOCK, STATE, damaged_row
 from evote.errors import CouldNotCheck, EncodingError, StorageError, WrongFile
 from evote.phrases import Phrase
 from evote.storage.sql_board.database import Database
-from evote.storage.sql_board.table import SqlTable
+from evote.storage.sql_board.table import SqlTable, read_of_origins
 
 _KEY: Final = "key/"
+_CHANGED: Final = "changed"
 NO_KEY: Final = Phrase(
     "No key of this site opens the vote. Set EVOTE_KEY to the key that last did, or add that key after a comma."
 )
@@ -94,6 +95,16 @@ def read_entry(database: Database, name: str) -> VoteEntry | None:
         ) from None
 
 
+def read_versions(database: Database, names: Collection[str]) -> dict[str, dict[str, bytes]]:
+    """Return, for each of these votes, rows that change with all that its jobs depend on. A cast changes none."""
+    found = read_of_origins(database, [_origin_of(name) for name in names], "private", (STATE, _CHANGED))
+    return {name: found[_origin_of(name)] for name in names}
+
+
+def _origin_of(name: str) -> str:
+    return f"vote {name}"
+
+
 class VoteRows:
     """The rows of one vote at one stage. Threads can share it.
 
@@ -108,7 +119,7 @@ class VoteRows:
         self.database = database
         self.name = name
         self.entry = entry
-        self.origin = f"vote {name}"
+        self.origin = _origin_of(name)
         self.plain = SqlTable(database, self.origin, "vote")
         self.private = SqlTable(database, self.origin, "private")
         self.public = SqlTable(database, self.origin, "public")
@@ -116,14 +127,23 @@ class VoteRows:
         self._site_keys = site_keys
 
     @contextmanager
-    def locked(self, *, at_any_stage: bool = False) -> Iterator[VoteEntry]:
-        """Hold the lock that the board uses too, in a transaction, and yield the entry; or raise `Superseded`."""
+    def locked(self, *, is_bookkeeping: bool = False) -> Iterator[VoteEntry]:
+        """Hold the lock that the board uses too, in a transaction, and yield the entry; or raise `Superseded`.
+
+        A job's own bookkeeping wakes no job, and is also done after the vote has reached its next stage.
+        """
         with self.database.begin():
             try:
                 self.private[LOCK] = secrets.token_bytes(8)
             except WrongFile:
                 raise Superseded from None
-            yield self.current_entry(at_any_stage=at_any_stage)
+            entry = self.current_entry(at_any_stage=is_bookkeeping)
+            if not is_bookkeeping:
+                self._note_change()
+            yield entry
+
+    def _note_change(self) -> None:
+        self.private[_CHANGED] = secrets.token_bytes(8)
 
     def current_entry(self, *, at_any_stage: bool = False) -> VoteEntry:
         """Read the entry again; raise `Superseded` unless it is this vote's, at this stage."""
@@ -137,6 +157,12 @@ class VoteRows:
     def write_entry(self, entry: VoteEntry) -> None:
         """Replace the entry; the caller holds the lock."""
         vote_list(self.database)[self.name] = entry.to_bytes()
+
+    def wake(self) -> None:
+        """Have the scheduler look at the vote again, even if it is settled; the caller holds the lock."""
+        self._note_change()
+        if (entry := self.current_entry()).is_settled:
+            self.write_entry(entry.replace(is_settled=False))
 
     def begin(self) -> None:
         """Take the name, and store a new vote key, in the caller's transaction. The primary key stops a rival."""

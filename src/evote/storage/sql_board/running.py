@@ -14,11 +14,12 @@ from contextlib import AbstractContextManager
 from time import monotonic
 from typing import Final
 
+from evote._core.protocol.gaps import ARRIVAL_SECONDS
 from evote._internal.clock import Clock, system_clock
 from evote.board import running
 from evote.board.context import Context
 from evote.board.gaps import note_pass
-from evote.board.tables import State
+from evote.board.state import State
 from evote.storage.sql_board.database import Database
 from evote.storage.sql_board.leases import Leases
 
@@ -64,11 +65,11 @@ class SharedRunning(running.Running):
         if now is None or not self._is_live:
             return given if now is None else int(now)
         waited = int(system_clock()) - given
-        return int(now) - min(max(waited, 0), running.ARRIVAL_SECONDS)
+        return int(now) - min(max(waited, 0), ARRIVAL_SECONDS)
 
     def freezing_delay(self, caller: running.Caller) -> int:
         """On a live board a job waits too, since other processes may have ballots in their queues."""
-        return running.ARRIVAL_SECONDS if self._is_live else super().freezing_delay(caller)
+        return ARRIVAL_SECONDS if self._is_live else super().freezing_delay(caller)
 
     def lease(
         self, board: Context, state: State, now: int, caller: running.Caller

@@ -19,6 +19,7 @@ from zlib import crc32
 import sqlalchemy as sa
 from sqlalchemy.dialects.mysql import MEDIUMBLOB, VARCHAR
 
+from evote._core.protocol.gaps import Identity
 from evote._internal.joined_file import join_parts
 from evote.board.tables import LOCK, STATE
 from evote.board.transactions import changed_row_error
@@ -81,6 +82,11 @@ _PIECE: Final = sa.select(ROWS.c.data).where(
     ROWS.c.piece == sa.bindparam("wanted"),
     # Every row has a piece 0, so only the last one's number tells whether it is still the same row.
     sa.exists(sa.select(ROWS.c.piece).where(*_OF_NAME, ROWS.c.piece == sa.bindparam("last")).correlate(None)),
+)
+_OF_ORIGINS: Final = sa.select(ROWS.c.origin, ROWS.c.name, ROWS.c.data).where(
+    ROWS.c.origin.in_(sa.bindparam("origins", expanding=True)),
+    ROWS.c.part == sa.bindparam("of_part"),
+    ROWS.c.name.in_(sa.bindparam("names", expanding=True)),
 )
 _INSERT: Final = sa.insert(ROWS)
 
@@ -187,6 +193,10 @@ class SqlTable(MutableMapping[str, bytes]):
         """Return those of a few names that exist, from one query."""
         return {name for (name,) in self._database.read(_PRESENT, {**self._where, "names": sorted(names)})}
 
+    def identity(self, name: str) -> Identity:
+        """Return what the database says of itself, and of a short row."""
+        return self._database.identity({**self._where, "of_name": name})
+
     def open(self, name: str) -> BinaryIO:
         """Open a row as a seekable file, which holds one piece at a time, and no connection between two.
 
@@ -220,6 +230,18 @@ class SqlTable(MutableMapping[str, bytes]):
     def items(self) -> ItemsView[str, bytes]:
         """Return all rows from one query, so that they are of one moment."""
         return _joined(self._database.read(_ALL, self._where)).items()
+
+
+def read_of_origins(
+    database: Database, origins: Sequence[str], part: str, names: Sequence[str]
+) -> dict[str, dict[str, bytes]]:
+    """Return a few short rows of each of many elections, in few queries."""
+    found: dict[str, dict[str, bytes]] = {origin: {} for origin in origins}
+    for start in range(0, len(origins), _NAMES_AT_ONCE):
+        values = {"origins": origins[start : start + _NAMES_AT_ONCE], "of_part": part, "names": names}
+        for origin, name, data in database.read(_OF_ORIGINS, values):
+            found[origin][name] = bytes(data)
+    return found
 
 
 def _joined(pieces: Sequence[Sequence[Any]]) -> dict[str, bytes]:

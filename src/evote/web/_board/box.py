@@ -21,7 +21,7 @@ from evote.board.api import Board, context_of
 from evote.board.attendance import attendance_note, voted
 from evote.board.casting import mark_name
 from evote.board.grace import connect_voter
-from evote.board.tables import State
+from evote.board.state import State
 from evote.errors import NotEligible
 from evote.keys.sealed_election import roll_of
 from evote.office.box.attendance_and_turnout import VoterStatus, turnout_by_contest, turnout_by_hour
@@ -89,8 +89,8 @@ class BoardBox:
 
     @property
     def is_interrupted(self) -> bool:
-        """A board's vote is never suspended."""
-        return False
+        """Whether the vote can only be cancelled."""
+        return self._context.tables.state().is_cancel_only
 
     def status(self, voter: str) -> dict[str, VoterStatus]:
         """Return whether a voter has voted, in each of their contests that has candidates."""

@@ -6,6 +6,7 @@ Spec: BBD-16, BBD-17
 
 from __future__ import annotations
 
+from evote._core.protocol.gaps import Note
 from evote._core.record.key_share import KeyShareFile
 from evote.board.api import identity_of, verify_secret
 from evote.board.context import Context
@@ -45,12 +46,12 @@ def first_rows(
     board = Context(secret, slot_key_of(secret), tables)
     snapshot = Snapshot(exchange.office.folder, exchange.office.clock())
     rows = {**_tokens(snapshot), **_stored_shares(snapshot, secret), **_choices(board, snapshot)}
-    if note := read_note(snapshot.directory):  # a database may have been put back to the preparation
-        rows.update(note_row(note))
+    note = read_note(snapshot.directory)  # a database may have been put back to the preparation
+    rows.update(note_row(Note.make(time=note.time if note else int(snapshot.now))))
     if is_server_held(board):
         share = open_server_share(snapshot.directory, secret.election.keys, host_key)
         rows.update(server_share_row(board, share))
-    propose_seal(board, tables.state())
+    propose_seal(board, tables.take_step(tables.state(), gaps=note.gaps if note else ()))
     tables.write(private={**rows, LOCK: None})
     return public, private
 

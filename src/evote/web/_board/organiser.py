@@ -14,7 +14,6 @@ from hashlib import sha256
 from evote._core.encoding.times import posix_seconds
 from evote._core.manifest.lot_drawing_model import Drawing, DrawingSubject, drawn_by_hand
 from evote._core.manifest.timetable import PaperVoting
-from evote._core.protocol.gaps import Gap, unanswered_gap_error
 from evote._core.protocol.paper_count import NO_PAPER
 from evote._core.record.amendments import Amendment, CancelChange, HoursChange
 from evote._core.record.operations_audit_log import ChainHead, Event
@@ -23,13 +22,13 @@ from evote.board import amendments, links
 from evote.board.api import Board, context_of
 from evote.board.context import amendment_name
 from evote.board.endings import log_abandonment, read_abandonment
-from evote.board.gaps import answer_gap, last_loss, present_gap
+from evote.board.gaps import answer_gap, last_loss, move_to_url, note_pass, verify_not_held
 from evote.board.last_signatures import end_log, end_of_wait
 from evote.board.notes import commit_notes, read_notes
 from evote.board.remarks import set_organiser_remarks
 from evote.board.server_key import is_server_held
+from evote.board.state import State
 from evote.board.steps import Pass, run_pass
-from evote.board.tables import State
 from evote.board.ties import keep_drawing, noted_ties
 from evote.errors import EvoteError, ParameterError, about_argument
 from evote.languages import zone_by_name
@@ -93,13 +92,9 @@ class BoardOrganiser:
         signed = b"".join(act.signed_bytes() for act in acts.values())
         return sha256(signed).hexdigest()[:16] if acts else ""
 
-    def gap(self) -> Gap | None:
-        """Return the gap that awaits `continue_vote`, if any."""
-        return self._tables.reading(lambda state: present_gap(self._context, state, self._now()))
-
     def last_loss(self) -> str:
         """Return a name for the last loss of which voters must be told, or "". Answering its gap does not change it."""
-        return last_loss(self._context)
+        return last_loss(self._context, self._tables.state())
 
     def last_signatures_end(self) -> int | None:
         """Return until when minutes that a quorum has signed wait for the other trustees, if they do."""
@@ -166,8 +161,7 @@ class BoardOrganiser:
             election = self._context.election_at(state)
             decisions.verify_extension(election.timetable, max(now, state.frozen), seconds)
             verify_not_cancelled(election)
-            if present_gap(self._context, state, now):
-                raise unanswered_gap_error()
+            verify_not_held(state)
             return amendments.later_hours(election.timetable, seconds)
 
         return self._amend(extend, reason, at_once=True)
@@ -187,6 +181,8 @@ class BoardOrganiser:
     def _amend(self, make: _MakeChange, reason: str, *, at_once: bool) -> Amendment:
         """Propose and advance. With `at_once`, an act that a server-held key fails to sign is withdrawn."""
         board = self._context
+
+        note_pass(board, self._now())
 
         def propose(state: State) -> Amendment:
             _verify_sealed(state)
@@ -254,9 +250,25 @@ class BoardOrganiser:
 
         return self._tables.retrying(step)
 
-    def continue_vote(self, *, reason: str = "", restored: bool | None = None) -> None:
-        """Answer a gap, and take every step that is then due."""
-        answer_gap(self._context, self._now(), reason=reason, restored=restored)
+    def continue_vote(
+        self,
+        *,
+        reason: str = "",
+        restored: bool | None = None,
+        gap: str | None = None,
+        moved_from: str | None = None,
+    ) -> None:
+        """Answer a gap, or take the vote over from another url, and take every step that is then due."""
+        if moved_from is None:
+            answer_gap(self._context, self._now(), gap=gap, reason=reason, restored=restored)
+        elif restored is None and gap is None:
+            move_to_url(self._context, self._now(), moved_from=moved_from, reason=reason)
+        else:
+            raise ParameterError(
+                "With moved_from, give only the reason. Answer any gap by another call.",
+                argument="moved_from",
+                check="GAP-3",
+            )
         self._advance()
 
     def end_log(self) -> None:

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Advancing a board when a request comes, and a real one every minute: a mounted application has no lifespan.
+"""Advancing a board when a request comes, and a real one twice a minute: a mounted application has no lifespan.
 
 If all workers may sleep or be recycled, a job must also call `advance` every minute, or there is a gap. An election
 that is not opened by its closing time never opens (ACT-2), and needs a new secret and empty tables. A ballot is dated
@@ -62,7 +62,7 @@ class RequestScheduler:
         self._has_ended = threading.Event()
 
     def keep_ticking(self, board: Board) -> None:
-        """Have this process pass over a real vote every minute, or a quiet quarter of an hour would be a gap."""
+        """Have this process pass over a real vote twice a minute, or a quiet quarter of an hour would be a gap."""
         notice_fork()
         with self._lock:
             if self._is_ticking or not applies_to(context_of(board).secret.election.manifest):

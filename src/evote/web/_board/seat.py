@@ -18,8 +18,8 @@ from evote.board.last_signatures import end_log
 from evote.board.links import receive_file
 from evote.board.notes import read_notes
 from evote.board.remarks import set_remarks
+from evote.board.state import State
 from evote.board.stored_shares import CHECKED, receive_check, share_row
-from evote.board.tables import State
 from evote.errors import CouldNotCheck, EvoteError
 from evote.languages import Language, using_zone
 from evote.office.remote import stored_shares

@@ -10,8 +10,8 @@ from typing import Any
 
 from evote.board.context import Context
 from evote.board.gaps import answer_lines
+from evote.board.state import State
 from evote.board.stored_shares import share_row
-from evote.board.tables import State
 from evote.languages import Language, translate
 from evote.office.remote.seat_state import describe_seat, describe_vote, with_revision
 from evote.office.remote.snapshot import Participant
@@ -28,7 +28,7 @@ def describe_state(
     status = BoardFacts(board, state, now).status()
     notes = [translate(language, STEP_FAILED)] if has_failed else []
     if state.stage not in ("minutes", "ended"):  # which then repeat them
-        notes += answer_lines(board, language)
+        notes += answer_lines(board, state, language)
     is_running = status.stage in ("scheduled", "voting")
     described = describe_seat(status, you, board.secret.election.manifest.policy, language, notes) | {
         "zone": zone,

@@ -6,29 +6,30 @@ Spec: BBD-16, RMT-15, RMT-17
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Mapping
 from functools import cached_property
 from typing import Final
 
+from evote._core.protocol.gap_answers import CANCEL_ONLY
+from evote._core.protocol.gaps import ARRIVAL_SECONDS, WAIT_SECONDS
 from evote._core.record.signatures import SignedAct
 from evote.board.context import Context, amendment_name
 from evote.board.destruction import destroyed_shares
 from evote.board.endings import can_know_result, decrypting_trustees, read_abandonment
 from evote.board.failures import read_failure
-from evote.board.gaps import present_gap
-from evote.board.last_signatures import awaited_signers
+from evote.board.last_signatures import awaited_signers, end_of_wait
 from evote.board.links import linked_ids
 from evote.board.notes import read_notes
 from evote.board.remarks import committee_lines, current_remarks, lines_of
 from evote.board.server_key import is_server_held
+from evote.board.state import Stage, State
 from evote.board.stored_shares import last_check
-from evote.board.tables import Stage, State
 from evote.board.ties import needs_decryptions, noted_ties
 from evote.office import endings
-from evote.office.lifecycle import ExchangeStage, is_share_check_due, is_share_checked
+from evote.office.lifecycle import SHARE_CHECK_SECONDS, ExchangeStage, is_share_check_due, is_share_checked
 from evote.office.remote.lapsed_amendments import describe_recent_lapse
 from evote.office.remote.snapshot import STATION, Participant, RemoteDuty, list_participants
-from evote.office.remote.status import LATE, STEP_FAILED, Alert, ExchangeStatus, passes
+from evote.office.remote.status import LATE, STEP_FAILED, Alert, ExchangeStatus, gap_alert, passes
 
 _STAGES: Final[dict[Stage, ExchangeStage]] = {
     "new": "seal",
@@ -43,6 +44,8 @@ _STAGES: Final[dict[Stage, ExchangeStage]] = {
     "ended": "ended",
     "cancelled": "cancelled",
 }
+STORED_KINDS: Final = ("copy", "cancel-only", "gap", "failure")
+"""The kinds of `stored_alerts`."""
 
 
 def participants_of(board: Context) -> dict[str, Participant]:
@@ -73,6 +76,30 @@ def verify_abandonable(board: Context, state: State, now: int) -> None:
     endings.verify_may_abandon(board.election_at(state), now, is_decrypted=can_know_result(board, state))
 
 
+def status_times(board: Context) -> Iterator[int]:
+    """Yield the times at which a step, a duty or an alert may come without any write."""
+    state = board.tables.state()
+    election = board.election_at(state) if state.election else board.secret.election
+    hours = election.timetable
+    yield from (hours.opens - SHARE_CHECK_SECONDS, hours.opens, hours.closes, hours.grace_ends)
+    yield from (time + ARRIVAL_SECONDS for time in (*election.publication_times, hours.grace_ends))
+    yield hours.grace_ends + WAIT_SECONDS + 1
+    if end := end_of_wait(state):
+        yield end
+
+
+def stored_alerts(state: State, private: Mapping[str, bytes], url: str) -> Iterator[Alert]:
+    """Yield the alerts that need no secret, for the site at a url: why the vote is held, and why a pass has failed."""
+    if state.is_foreign_to(url):
+        yield Alert("copy", state.describe_copy(url), "GAP-1")
+    if state.is_cancel_only:
+        yield Alert("cancel-only", CANCEL_ONLY, "GAP-2")
+    yield from map(gap_alert, state.open_gaps)
+    if not state.is_foreign_to(url) and (failure := read_failure(private)):
+        check, text = failure
+        yield Alert("failure", STEP_FAILED, check, {"en": text, "fr": text})
+
+
 class BoardFacts:
     """A board in one state, at the time `now`. Read it within `Tables.reading`."""
 
@@ -93,7 +120,7 @@ class BoardFacts:
 
     @cached_property
     def _can_end(self) -> bool:
-        return self._has_quorum("minutes") and not self._state.remarks_closed
+        return self._has_quorum("minutes") and not (self._state.remarks_closed or self._state.is_held)
 
     @cached_property
     def _destroyed(self) -> set[str]:
@@ -101,7 +128,8 @@ class BoardFacts:
 
     @cached_property
     def _needs_decryptions(self) -> bool:
-        return self._stage == "decryption" and needs_decryptions(self._board, self._state)
+        is_due = self._stage == "decryption" and not self._state.is_held
+        return is_due and needs_decryptions(self._board, self._state)
 
     def status(self) -> ExchangeStatus:
         """Return where the election stands."""
@@ -143,6 +171,7 @@ class BoardFacts:
             and passes(lambda: verify_abandonable(board, state, self._now)),
             abandoned=abandonment.reason if abandonment else "",
             checking_until=self._checking_until(),
+            restriction="cancel-only" if state.is_cancel_only else "",
             ties=tuple(tie.contest for tie in self._ties),
         )
 
@@ -157,6 +186,8 @@ class BoardFacts:
         if amendment and amendment.change.what == "cancel" and trustee in amendment.signers:
             return  # their share never decrypts (CAN-3)
         for name, act in self._acts.items():
+            if name in ("close", "minutes") and self._state.is_held:
+                continue
             if trustee not in act.signers and (self._can_end or not self._has_quorum(name)):
                 yield RemoteDuty("sign", name)
         if self._stage == "scheduled" and self._owes_share_check(trustee):
@@ -185,13 +216,9 @@ class BoardFacts:
 
     def _alerts(self) -> Iterator[Alert]:
         notes = self._notes
-        if gap := present_gap(self._board, self._state, self._now):
-            yield Alert("gap", gap.describe(), "GAP-2")
+        yield from stored_alerts(self._state, self._board.tables.private, self._board.tables.url)
         if notes.lapsed and (lapse := describe_recent_lapse(notes.lapsed, notes.lapsed_at, self._now)):
             yield Alert("lapsed", lapse, "RMT-15")
         is_due = 0 < notes.submitted_at < self._board.secret.election.timetable.opens <= self._now
         if is_due and self._stage in ("seal", "opening") and not notes.hold:
             yield Alert("late", LATE, "RMT-15")
-        if failure := read_failure(self._board):
-            check, text = failure
-            yield Alert("failure", STEP_FAILED, check, {"en": text, "fr": text})

@@ -34,15 +34,15 @@ def may_close(folder: Path) -> bool:
 
 def propose_closing(host: Host, run: JobRun, exchange: Exchange) -> None:
     """Propose the closing between two backups."""
-    counter, hours = HighWaterMark(run.folder / "private"), exchange.office.election.timetable
+    counter, hours = HighWaterMark(run.vote / "private"), exchange.office.election.timetable
     ballots = counter.read()
 
     def may_propose() -> bool:  # if a voter has finished during the first backup, the next run starts again
-        return phase_of(run.folder) == Phase.OPEN and counter.read() == ballots
+        return phase_of(run.vote) == Phase.OPEN and counter.read() == ballots
 
-    is_retry = any(failure.step == _STEP for failure in read_state(run.folder).failures)
+    is_retry = any(failure.step == _STEP for failure in read_state(run.vote).failures)
     cast_by = hours.closes if is_retry else min(host.clock(), hours.grace_ends)
-    with between_backups(host, run, cast_by=cast_by), advance_lock(run.folder):
+    with between_backups(host, run, cast_by=cast_by), advance_lock(run.vote):
         exchange._advance_with(may_propose).run()  # noqa: SLF001 - only the scheduler may override `may_close`
 
 

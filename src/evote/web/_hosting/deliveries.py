@@ -8,7 +8,7 @@ import json
 import math
 import secrets
 from abc import ABC, abstractmethod
-from collections.abc import Collection, Mapping
+from collections.abc import Callable, Collection, Mapping, Sequence
 from contextlib import suppress
 from pathlib import Path
 from typing import Any, Final, NamedTuple
@@ -24,6 +24,22 @@ _MAX_BYTES: Final = 64 << 20
 _MALFORMED: Final = (ValueError, TypeError, OverflowError, RecursionError)
 
 
+class Progress(NamedTuple):
+    """How far a message has come that is not delivered to all its recipients, who are numbered.
+
+    Attributes:
+        position: How many have been tried.
+        failed: Those of them for whom it has failed.
+        rounds: How often only those were left.
+        retry_at: The POSIX time before which it is not offered again.
+    """
+
+    position: int = 0
+    failed: tuple[int, ...] = ()
+    rounds: int = 0
+    retry_at: float = 0
+
+
 class _Entry(NamedTuple):
     """The history of one key. Of two entries, the greater is the later, so processes can merge theirs."""
 
@@ -31,16 +47,25 @@ class _Entry(NamedTuple):
     is_told: bool = False
     time: float = 0
     is_event: bool = False
+    saves: int = 0
+    progress: Progress = Progress()
 
+    @classmethod
+    def from_row(cls, row: Sequence[Any]) -> _Entry:
+        endings, is_told, time, is_event, *untold = row
+        entry = cls(int(endings), bool(is_told), float(time), bool(is_event))
+        if not untold:
+            return entry
+        saves, (position, failed, rounds, retry_at) = untold
+        progress = Progress(int(position), tuple(map(int, failed)), int(rounds), float(retry_at))
+        return entry._replace(saves=int(saves), progress=progress)
 
-_OFFERED: Final = _Entry(is_event=True)
+    def to_row(self) -> tuple[object, ...]:
+        return self if self.saves else self[:4]
 
 
 def _entries_from(rows: Mapping[str, Any]) -> dict[str, _Entry]:
-    return {
-        key: _Entry(int(endings), bool(is_told), float(time), bool(is_event))
-        for key, (endings, is_told, time, is_event) in dict(rows).items()
-    }
+    return {key: _Entry.from_row(row) for key, row in dict(rows).items()}
 
 
 def _newer(entries: Mapping[str, _Entry], saved: Mapping[str, _Entry]) -> dict[str, _Entry]:
@@ -73,7 +98,8 @@ class StoredDeliveries(ABC):
         self.save()
 
     def _to_bytes(self) -> bytes:
-        return json.dumps([self._salt, self._entries], sort_keys=True).encode()
+        rows = {key: entry.to_row() for key, entry in self._entries.items()}
+        return json.dumps([self._salt, rows], sort_keys=True).encode()
 
     def load(self) -> bool:
         """Take in what other processes have saved, and tell whether `begin` was ever called.
@@ -116,7 +142,7 @@ class StoredDeliveries(ABC):
 
     def unconfirmed_keys(self) -> set[str]:
         """Return the keys of the events that were offered, and may or may not have been delivered."""
-        return {key for key, entry in self._entries.items() if entry == _OFFERED}
+        return {key for key, entry in self._entries.items() if entry.is_event and not entry.is_told}
 
     def id_of(self, message: Message) -> str:
         """Return an id that lasts until the message is delivered and its state has ended."""
@@ -128,20 +154,35 @@ class StoredDeliveries(ABC):
         if self._may_have_changed():
             self.load()
         if key not in self._entries:
-            self._entries[key] = self._unsaved[key] = _OFFERED
+            self._entries[key] = self._unsaved[key] = _Entry(is_event=True)
             self._save_one(key)
 
     def note(self, message: Message, now: float) -> None:
-        """Remember that a message has been delivered, unless the callback has given the name to a new vote."""
+        """Remember that a message has been delivered."""
+        time = 0 if message.is_event else now  # when a voter revoked a proxy must not be kept
+        self._change(
+            message.key, lambda old: _Entry(old.endings, is_told=True, time=time, is_event=message.is_event)
+        )
+
+    def progress(self, message: Message) -> Progress:
+        """Return how far a message has come that is not delivered yet."""
+        return self._entries.get(message.key, _Entry()).progress
+
+    def note_progress(self, message: Message, progress: Progress) -> None:
+        """Remember that."""
+        self._change(
+            message.key,
+            lambda old: old if old.is_told else old._replace(saves=old.saves + 1, progress=progress),
+        )
+
+    def _change(self, key: str, change: Callable[[_Entry], _Entry]) -> None:
+        """Change an entry and save it, unless the callback has given the name to a new vote."""
         salt = self._salt
         if self._may_have_changed():
             self.load()
         if salt == self._salt:
-            endings = self._entries.get(message.key, _Entry()).endings
-            time = 0 if message.is_event else now  # when a voter revoked a proxy must not be kept
-            entry = _Entry(endings, is_told=True, time=time, is_event=message.is_event)
-            self._entries[message.key] = self._unsaved[message.key] = entry
-            self._save_one(message.key)
+            self._entries[key] = self._unsaved[key] = change(self._entries.get(key, _Entry()))
+            self._save_one(key)
 
     def forget_ended(self, present: Collection[str], now: float) -> float:
         """Forget the states that have ended, and return when the next may be forgotten."""
@@ -193,7 +234,7 @@ class Deliveries(StoredDeliveries):
             return
         with suppress(EvoteError):  # it stays in memory
             # The line break comes first, so that a torn line spoils no other.
-            append_durably(self._file, b"\n" + json.dumps({key: self._entries[key]}).encode())
+            append_durably(self._file, b"\n" + json.dumps({key: self._entries[key].to_row()}).encode())
             del self._unsaved[key]
             self._has_appended_lines = True
             self._stamp = change_stamp(self._file)

@@ -15,7 +15,7 @@ from evote.storage.files import is_folder, make_folder, read_bounded, write_dura
 from evote.web._hosting.problems import Problem
 
 _WRITE_SECONDS: Final = 30
-_SILENT_SECONDS: Final = 300
+SILENT_SECONDS: Final = 300
 _SILENT: Final = Problem(
     "clock", Phrase("The scheduler is not running, so no vote opens, closes or is backed up.")
 )
@@ -47,4 +47,4 @@ class Heartbeat:
         times = [self._last]
         with suppress(EvoteError, OSError, ValueError):  # an unreadable heartbeat is none
             times.append(int(self._read()))
-        return [] if any(abs(self._clock() - time) < _SILENT_SECONDS for time in times) else [_SILENT]
+        return [] if any(abs(self._clock() - time) < SILENT_SECONDS for time in times) else [_SILENT]

@@ -18,7 +18,10 @@ from evote.phrases import Phrase
 from evote.storage.election.manifest_draft_file import read_draft
 from evote.storage.files import try_lock
 
-OLDER_KEYS_UNUSED = "Every vote opens with the first key of EVOTE_KEY. The others are no longer needed."
+OLDER_KEYS_UNUSED = (
+    "Every vote opens with the key whose id is %s, the first of this scheduler's EVOTE_KEY. The others are no longer "
+    "needed."
+)
 
 
 def clear_code_warnings(folder: Path, host_key: HostKey) -> Iterator[Phrase]:

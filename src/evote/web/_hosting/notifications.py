@@ -13,7 +13,7 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Final, Literal
 
-from evote._core.protocol.gaps import Gap
+from evote._core.protocol.gap_answers import Gap
 from evote._core.record.amendments import Amendment, SoftwareChange
 from evote.errors import EvoteError
 from evote.office.archive.hold import read_hold
@@ -61,8 +61,8 @@ class Notification:
     """Something that `Elections` asks your site to pass on. It holds no token and no secret.
 
     A condition is told once while it lasts, and at most once an hour if it comes back. A `gap` is told again each day.
-    A notification for voters goes to the whole roll, so that it does not show who has voted, except for proxies and
-    proofs. An extension is not announced. The kinds that need explaining are:
+    A notification for voters has one recipient. Everybody on the roll gets theirs, so that it does not show who has
+    voted, except for proxies and proofs. An extension is not announced. These kinds need explaining:
 
     - `tie`: lots must be drawn, also when a drawing has led to another tie.
     - `link`: a key meeting is open, and a trustee has no token. One that you have revoked is not asked for again.
@@ -107,6 +107,7 @@ class Message:
         is_event: Whether it happens only once. Anything else is a state, which is told again if it ends and comes back.
         cause: Of a failure. Failures with one cause are told once.
         accounts: Given only for people whom the vote no longer knows by their `recipients`.
+        gap: As for `Alert`.
     """
 
     key: str
@@ -117,11 +118,13 @@ class Message:
     is_event: bool = False
     cause: str = ""
     accounts: tuple[str, ...] = ()
+    gap: str = ""
 
 
 UNDELIVERED: Final = Problem(
     "delivery", Phrase("A message about this vote could not be sent. The server keeps trying.")
 )
+TIE: Final = Phrase("The count ended in a tie. Lots must be drawn.")
 RESULT: Final = Message(
     "result", "result", Phrase("The results and the minutes are published."), is_event=True
 )
@@ -150,8 +153,10 @@ def alert_messages(folder: Location, status: ExchangeStatus, now: float) -> Iter
         if alert.kind == status.restriction and (restored := read_restored(folder)):
             key = f"restricted {restored.backup_time}"  # a backup may remember the message about an earlier restore
         if alert.kind == "gap" and (gap := present_gap(Snapshot(folder, now))):
-            key = gap_key(gap, now)
-        elif alert.kind == "gap":
+            if gap.id:  # or else the pass that stores it is still to come
+                yield gap_message(gap, now)
+            continue
+        if alert.kind == "gap":
             key = f"gap {int(now) // _DAY}"
         if alert.kind == "lapsed" and (lapse := Snapshot(folder, now).state.lapse):
             key = f"lapsed {lapse.what}"
@@ -166,14 +171,14 @@ def alert_messages(folder: Location, status: ExchangeStatus, now: float) -> Iter
         yield tie_message("tie" if called == 1 else f"tie {called}")
 
 
-def gap_key(gap: Gap, now: float) -> str:
-    """Return a key that is new each day, so that the message is repeated."""
-    return f"gap {gap.since} {int(now - gap.until) // _DAY}"
+def gap_message(gap: Gap, now: float) -> Message:
+    """Return the message about a gap. Its key is new each day, so that it is repeated."""
+    return Message(f"gap {gap.id} {int(now - gap.until) // _DAY}", "gap", gap.describe(), gap=gap.id)
 
 
 def tie_message(key: str) -> Message:
     """Return the request to draw lots."""
-    return Message(key, "tie", Phrase("The count ended in a tie. Lots must be drawn."))
+    return Message(key, "tie", TIE)
 
 
 def duty_text(duty: RemoteDuty) -> Phrase:

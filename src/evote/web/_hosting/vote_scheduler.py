@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The scheduler that keeps a host's votes safe: its jobs, their locks, and what becomes of one that fails or hangs.
+"""The scheduler's votes in folders: their jobs, the locks of those, and the files that they watch.
 
 Spec: RMT-18, BOX-9
 """
@@ -11,26 +11,24 @@ import math
 from collections.abc import Iterable, Iterator
 from contextlib import ExitStack, contextmanager, suppress
 from dataclasses import replace
-from functools import partial
 from pathlib import Path
-from threading import Lock, Thread
-from time import monotonic
+from threading import Lock
 from typing import Final
 
 from evote.errors import EvoteError
 from evote.phrases import Phrase
 from evote.storage.files import hold_lock, try_lock
 from evote.storage.server_term import NotActive
-from evote.web._hosting import job_runner
 from evote.web._hosting.file_watch import FileWatch
 from evote.web._hosting.heartbeat import Heartbeat
 from evote.web._hosting.host import Host
 from evote.web._hosting.host_key_checks import OLDER_KEYS_UNUSED, are_older_keys_unused
+from evote.web._hosting.job_runner import JobRunner, LockHeldError, Versions
 from evote.web._hosting.jobs.advance import AdvanceJob
 from evote.web._hosting.jobs.backup import BackupJob
 from evote.web._hosting.jobs.check import CheckJob
 from evote.web._hosting.jobs.grace import GraceJob
-from evote.web._hosting.jobs.job import BusyError, Job, JobRun, MissingVoteError
+from evote.web._hosting.jobs.job import Job, JobRun, MissingVoteError
 from evote.web._hosting.jobs.note import NoteJob
 from evote.web._hosting.jobs.notify import NotifyJob
 from evote.web._hosting.jobs.probe import ProbeJob
@@ -49,29 +47,26 @@ JOBS: Final[tuple[type[Job], ...]] = (
     NotifyJob,
 )
 """In the order in which `tick` runs them, and `paused` takes their locks."""
-_HUNG: Final = Phrase("A task has not finished in time. A disk, a database or a process may be hanging.")
 
 
-class VoteScheduler(job_runner.JobRunner):
-    """Runs the jobs of all votes: under `tick` in this thread, and under `start_due` each in its own.
+class VoteScheduler(JobRunner[Path]):
+    """The library's jobs, and the host's `own_jobs`. Those that deliver come last."""
 
-    Attributes:
-        jobs: By name: the library's, and the host's `own_jobs`. Those that deliver come last.
-    """
+    jobs: dict[str, Job]  # type: ignore[assignment]
 
     def __init__(self, host: Host, own_jobs: Iterable[Job] = ()) -> None:
-        super().__init__(host.shared_files, host.clock)
         jobs = sorted(
             [*(job(host) for job in JOBS), *own_jobs], key=lambda job: (job.delivers, not job.delivers_first)
         )
-        self.host, self.jobs = host, {job.name: job for job in jobs}
-        self.problems, self.heartbeat = Problems(), Heartbeat(host.heartbeat_file, host.clock)
+        super().__init__(jobs, Problems(), host.clock)
+        self.host, self.heartbeat = host, Heartbeat(host.heartbeat_file, host.clock)
+        self._shared_watch = FileWatch(*host.shared_files)
+        self._shared_version: object = None
         self._votes: dict[Path, FileWatch] = {}
         self._first_looks: dict[Path, Lock] = {}
         self._seen: set[Path] = set()
         self._units: set[Path] = set()
         self._has_freed_older_keys = False
-        self._deadlines: dict[tuple[Path, str], float] = {}
 
     @contextmanager
     def paused(self, folder: Path) -> Iterator[None]:
@@ -87,21 +82,8 @@ class VoteScheduler(job_runner.JobRunner):
         self._forget(folder)
         self._look_first(folder)
 
-    def start_due(self) -> list[Thread]:
-        """Start the jobs that are due, report those that hang, and return the new threads."""
-        # In threads, since the disk may be what hangs.
-        reports = [
-            self._start((folder, f"{name} hung"), partial(self._fail, folder, name, _HUNG))
-            for folder, name in self._overdue()
-        ]
-        return reports + super().start_due()
-
-    def _overdue(self) -> Iterator[tuple[Path, str]]:
-        for key, deadline in self._deadlines.copy().items():
-            if monotonic() > deadline and self._deadlines.pop(key, 0):
-                yield key
-
     def _work(self) -> dict[Path, list[str]]:
+        self._shared_version = self._shared_watch.version()
         try:
             folders = self.host.folders()
         except NotActive:
@@ -115,7 +97,7 @@ class VoteScheduler(job_runner.JobRunner):
         self.heartbeat.beat()
         if not self._has_freed_older_keys and are_older_keys_unused(folders, self.host.key):
             self._has_freed_older_keys = True
-            log.warning(OLDER_KEYS_UNUSED)
+            log.warning(OLDER_KEYS_UNUSED, self.host.key.keys[0].id)
         for gone in self._votes.keys() - folders:
             self._forget(gone)
         self._votes = {folder: self._votes.get(folder) or FileWatch(folder) for folder in folders}
@@ -134,18 +116,17 @@ class VoteScheduler(job_runner.JobRunner):
             work[folder] = [name for name in self.jobs if name in names or name in work.get(folder, ())]
         return work
 
-    def _versions(self, folder: Path) -> tuple[object, ...]:
-        watch = self._votes.get(folder)
-        return watch.version() if watch else "", self.problems.version(folder)
+    def _versions(self, vote: Path) -> Versions:
+        watch = self._votes.get(vote)
+        return self._shared_version, watch.version() if watch else "", self.problems.version(vote)
 
-    def _forget(self, folder: Path) -> None:
-        self._seen.discard(folder)
-        self._first_looks.pop(folder, None)
-        self.problems.forget(folder)
-        for name, job in self.jobs.items():
-            job.forget(folder)
-            self._idle.pop((folder, name), None)
-            self._deadlines.pop((folder, name), None)
+    def _is_vote(self, vote: Path) -> bool:
+        return vote in self._votes
+
+    def _forget(self, vote: Path) -> None:
+        self._seen.discard(vote)
+        self._first_looks.pop(vote, None)
+        super()._forget(vote)
 
     def _look_first(self, folder: Path) -> None:
         with self._first_looks.setdefault(folder, Lock()):
@@ -154,89 +135,48 @@ class VoteScheduler(job_runner.JobRunner):
                 for job in self.jobs.values():
                     job.first_look(folder)
 
-    def _run_job(self, folder: Path, name: str, *, in_background: bool, is_unchanged: bool) -> float:
-        job, is_held_elsewhere = self.jobs[name], False
-        run = JobRun(folder, name, self.problems, in_background, is_unchanged, folder in self._votes)
-        was_waiting = (folder, name) in self._deadlines
-        self._deadlines.setdefault((folder, name), monotonic() + job.deadline)
-        with ExitStack() as stack:
-            try:
-                retry_at = self.problems.of_job(folder, name).retry_at
-                if in_background and 0 < retry_at - self._clock() <= job_runner.RETRY_SECONDS:
-                    return 0
-                stack.enter_context(self.host.working_on(folder, in_background=in_background))
-                if not self._enter(job, run, stack):
-                    return math.inf
-                self._deadlines[folder, name] = monotonic() + job.time_allowed(folder)
-                until = job.run(run)
-            except MissingVoteError as missing:
-                run.report([missing.problem] if name == ProbeJob.name else ())
-                return math.inf  # its return changes the watched files
-            except _LockHeldError:
-                is_held_elsewhere = True  # the deadline runs on, since the holder may be frozen
-                if not was_waiting:
-                    self._deadlines[folder, name] = monotonic() + job.time_allowed(folder)
-                if not in_background and monotonic() > self._deadlines.get((folder, name), math.inf):
-                    self._fail(folder, name, _HUNG)
-            except BusyError:
-                pass
-            except Exception as error:  # noqa: BLE001 - whatever it is, the organiser is told and other votes go on
-                if _is_lost_lease(error):
-                    return 0
-                self._probe_first(run)
-                waits = in_background and not job.retries_at_once
-                self._fail(
-                    folder,
-                    name,
-                    self.host.describe(error),
-                    self._clock() + job_runner.RETRY_SECONDS if waits else 0,
-                )
-            else:
-                self.problems.set_failure(folder, name, None)
-                return until
-            finally:
-                if not is_held_elsewhere:
-                    self._deadlines.pop((folder, name), None)
-        return 0
+    def _describe(self, error: Exception) -> Phrase:
+        return self.host.describe(error)
+
+    def _excuse(self, run: JobRun, error: Exception) -> float | None:
+        if isinstance(error, MissingVoteError):
+            run.report([error.problem] if run.job == ProbeJob.name else ())
+            return math.inf  # its return changes the watched files
+        if _is_lost_lease(error):
+            return 0
+        self._probe_first(run)
+        return None
 
     def _probe_first(self, failed: JobRun) -> None:
         """Look for the cause of a new failure before `notify` can see it, so that the organiser gets one message."""
         probe = self.jobs.get(ProbeJob.name)
         if not (isinstance(probe, ProbeJob) and failed.is_vote) or failed.job == probe.name:
             return
-        if self.jobs[failed.job].writes and not self.problems.of_job(failed.folder, failed.job).failure:
+        if self.jobs[failed.job].writes and not self.problems.of_job(failed.vote, failed.job).failure:
             with suppress(Exception):  # the failure is then told by itself
                 run = replace(failed, job=probe.name)
                 run.report(probe.find(run, is_failing=True) or ())
 
-    def _enter(self, job: Job, run: JobRun, stack: ExitStack) -> bool:
-        """Take a job's lock, and tell whether there is anything to work on."""
+    def _enter(self, run: JobRun, stack: ExitStack) -> bool:
+        job = self.jobs[run.job]
+        stack.enter_context(self.host.working_on(run.vote, in_background=run.in_background))
         try:
-            if run.is_vote and not self.host.has(run.folder):
+            if run.is_vote and not self.host.has(run.vote):
                 return False
             if (run.is_vote or not job.delivers) and not stack.enter_context(
-                try_lock(job.lock_path(run.folder))
+                try_lock(job.lock_path(run.vote))
             ):
-                raise _LockHeldError
+                raise LockHeldError
             if run.is_vote:
-                if not self.host.has(run.folder):  # the last holder of the lock has deleted it
+                if not self.host.has(run.vote):  # the last holder of the lock has deleted it
                     return False
-                self._look_first(run.folder)
+                self._look_first(run.vote)
         except (EvoteError, OSError) as error:
             if _is_lost_lease(error) or not job.delivers:
                 raise
         return True
 
-    def _fail(self, folder: Path, name: str, cause: Phrase, retry_at: float = 0) -> None:
-        log.error("The job %s of the vote %s failed, and will be tried again: %s", name, folder.name, cause)
-        if failure := self.jobs[name].failure:
-            self.problems.set_failure(folder, name, failure._replace(cause=cause), retry_at)
-
 
 def _is_lost_lease(error: BaseException) -> bool:
     """Tell whether an error is or stems from `NotActive`, which a refused write turns into a `StorageError`."""
     return isinstance(error, NotActive) or bool(error.__context__ and _is_lost_lease(error.__context__))
-
-
-class _LockHeldError(Exception):
-    """Another thread or process holds a job's lock."""

@@ -68,12 +68,12 @@ class AnnounceJob(NotifyJob):
 
     def run(self, run: JobRun) -> float:
         """Deliver what is new. Without a callback it counts as told, so that adding one announces nothing old."""
-        if not (run.is_vote and (served := self.host.served(run.folder))) or served.is_purged:
+        if not (run.is_vote and (served := self.host.served(run.vote))) or served.is_purged:
             return math.inf
-        deliveries = self._deliveries.setdefault(run.folder, Deliveries(run.folder, _FILE))
-        self._begin(run.folder, deliveries)
+        deliveries = self._deliveries.setdefault(run.vote, Deliveries(run.vote, _FILE))
+        self._begin(run.vote, deliveries)
         news, roll = announcements(served), lambda: sorted_voter_ids(served.box)
-        messages = announcement_messages(self._settings, run.folder.name, served, news, deliveries, roll)
+        messages = announcement_messages(self._settings, run.vote.name, served, news, deliveries, roll)
         with voters_locale(self._settings):
             messages += self._about_proxies(served, deliveries)
         if self._has_callback:

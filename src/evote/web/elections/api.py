@@ -59,8 +59,8 @@ class Elections:
     Mount it with `wsgi`, `asgi` or `django`, and have one more process call `run`. Making it starts and opens nothing.
     Any number of servers may share a database, and need no disk. evote never joins your own transactions.
 
-    No callback is awaited: one that returns a coroutine has failed. Under `run`, a `notify` that blocks delays the
-    notifications of that vote only.
+    No callback is awaited: one that returns a coroutine has failed. Under `run`, one that blocks delays that vote's
+    messages only, and `check` reports it. In a database, it counts as failed after two minutes.
 
     These paths below `url/NAME/` are kept from release to release; any other, the markup and the styles may change:
 
@@ -81,7 +81,8 @@ class Elections:
             machine's lasting disk, which proxies, voting codes, paper votes, witnesses, an early closing, `Vote.change`
             and `Vote.second_round` need.
         url: The public address at which it is mounted, such as `https://club.example.org/votes`. A real vote needs
-            `https`, except on localhost. Give every process the same, since receipts and links are made from it.
+            `https`, except on localhost. Give every process the same, since receipts and links are made from it, and a
+            real vote in a database belongs to the one under which it was sealed.
         sign_in: Where a visitor who is not signed in is sent. `{next}` stands for the path to come back to.
         home: The address of the link back to your site.
         site_name: Your site's name, as plain text, at the top of every page; by default the host name of `url`.
@@ -97,7 +98,8 @@ class Elections:
             raises or the process dies. In stage `ended`, `results` is ready. If the status cannot be read, it gets
             the last reported stage with an alert.
         notify: Called by `tick` and `run` with each `Notification` that your site should pass on to the organiser,
-            the trustees or the voters. If it raises, that one is offered again, and the others do not wait.
+            the trustees or the voters. If it raises, that one is offered again, after a delay that doubles from 30
+            seconds to an hour, and the others do not wait.
             With it, voters can ask for their proof of voting by email, so give it to the web workers too.
         key: The site's secret; by default `EVOTE_KEY`. Make it with `openssl rand -hex 32`, and keep it out of the
             votes' backups. **Without it, no vote in a database can go on.** A folder needs it only for a real vote with
@@ -276,7 +278,7 @@ class Elections:
         return {result.contest.id: None if result.is_withheld else result for result in found}
 
     def delete(self, name: str) -> None:
-        """Remove a vote, and free its name. A real vote that no key opens goes from 15 days after its closing time.
+        """Remove a vote, and free its name. A real one that is damaged or keyless goes 15 days after its closing time.
 
         From a folder, its spare, its stores and its backups go too. Stores that it shares with another vote, as a copy
         of its folder does, are kept. If the vote was restored elsewhere, only its folder here is removed.
@@ -316,7 +318,8 @@ class Elections:
               old. Hold a new vote, or restore again with `file` if they turn up.
 
         Raises:
-            StateError: It needs `accept_loss`, no backup can be used, or a newer one is better. Nothing was changed.
+            StateError: It needs `accept_loss`, no backup can be used, a newer one is better, or the vote was running
+                elsewhere less than two minutes ago. Nothing was changed.
             CouldNotCheck: The spare folder, a disk or a database cannot be reached.
         """
         return self._in_folder("restore").restore(name, file, dry_run=dry_run, accept_loss=accept_loss)
@@ -373,9 +376,9 @@ class Elections:
     def check(self) -> list[str]:
         """Return a sentence for each thing that is wrong now; none if all is well. Call it from your monitoring.
 
-        That is a database or disk that fails, a vote that no key opens, the votes' alerts, a `notify` that raises, a
-        scheduler that has been silent for five minutes, and backups that are missing or should be gone. Any process may
-        call it, and it waits at most 20 seconds for a database.
+        That is a database or disk that fails, a vote that no key opens, the votes' alerts, a tie, a job or `notify`
+        that fails or hangs, a scheduler that lacks the key or has been silent for five minutes, and backups that are
+        missing or should be gone. Any process may call it, and it waits at most 20 seconds for a database.
 
         The sentences are in the first of the `languages` and may name files and servers, so do not publish them.
         """
@@ -396,11 +399,11 @@ class Elections:
 
         That is: opening key meetings, sealing, opening, publishing ballots, closing, counting, writing the result
         files, and calling `notify` and `on_change`. A failure is logged to `evote.web`, told to the organiser, and
-        tried again by the next call. Web workers take none of these steps. Unlike `run`, this cannot report a job that
+        tried again by the next call. Web workers take none of these steps. Unlike `run`, this cannot report a step that
         hangs, and puts no time limit on an integrity check.
 
-        Call it every minute, even if the previous call has not ended. Otherwise a step of over 15 minutes, such as a
-        large count, gives each real vote that is open the alert `gap`.
+        Call it every minute, even if the previous call has not ended. Otherwise a long step, such as a large count, can
+        give the other real votes the alert `gap`.
         """
         self._votes.tick()
 

@@ -10,7 +10,7 @@ from collections.abc import Callable, Iterator
 from contextlib import contextmanager, suppress
 from inspect import iscoroutine, iscoroutinefunction
 
-from evote.errors import ParameterError
+from evote.errors import CouldNotCheck, ParameterError
 from evote.languages import translate, using_zone
 from evote.office.remote.status import ExchangeStatus
 from evote.phrases import Joined, Phrase
@@ -57,10 +57,23 @@ def job_context(settings: SiteSettings, *, in_background: bool) -> Iterator[None
                 django.connections.close_all()
 
 
-def with_remedy(kind: str, text: Phrase, name: str) -> Phrase:
-    """Add the call that answers a gap. The alert itself names none, since trustees and the desk show it too."""
-    call = f'votes["{name}"].continue_vote(reason=…, restored=…)'
-    return Joined(" ", (text, Phrase("To continue, call {call}.", call=call))) if kind == "gap" else text
+def with_remedy(kind: str, text: Phrase, name: str, gap: str = "") -> Phrase:
+    """Add the call that an alert asks for. The alert itself names none, since trustees and the desk show it too."""
+    vote = f'votes["{name}"]'
+    if kind == "gap":
+        named = f'gap="{gap}", ' if gap else ""
+        remedy = Phrase(
+            "To continue, call {call}.", call=f"{vote}.continue_vote({named}reason=…, restored=…)"
+        )
+    elif kind == "cancel-only":
+        remedy = Phrase("To cancel, call {call}.", call=f"{vote}.cancel_vote(reason=…)")
+    elif kind == "late":
+        remedy = Phrase("To see whom it waits for, call {call}.", call=f"{vote}.status()")
+    elif kind == "tie":
+        remedy = Phrase("To see between whom, call {call}.", call=f"{vote}.open_ties()")
+    else:
+        return text
+    return Joined(" ", (text, remedy))
 
 
 def make_notification(
@@ -72,7 +85,8 @@ def make_notification(
     read_accounts: Callable[[], TrusteeAccounts],
 ) -> Notification:
     """Word a message of the vote `name` for the host."""
-    text = f"{title}\n\n{translate(settings.language, with_remedy(message.kind, message.text, name))}"
+    sentences = with_remedy(message.kind, message.text, name, message.gap)
+    text = f"{title}\n\n{translate(settings.language, sentences)}"
     if message.kind == "failure":  # the cause may name files and servers, so it stays out of mail
         text += " " + translate(settings.language, Phrase("To see it, call {call}.", call="votes.check()"))
     accounts = message.accounts or message.recipients
@@ -81,13 +95,22 @@ def make_notification(
     return Notification(message_id, name, message.kind, message.audience, message.recipients, text, accounts)
 
 
-def call_notify(notify: Callable[[Notification], object], notification: Notification) -> None:
+def call_notify(notify: Callable[[Notification], object] | None, notification: Notification) -> None:
     """Pass a notification on, or raise."""
     try:
-        notify(notification)
-    except Exception:  # the host's own code, whose author needs the traceback
+        if notify:
+            notify(notification)
+    except Exception as error:  # the host's own code, whose author needs the traceback
         log.exception("notify failed for the vote %s, and will be called again.", notification.vote)
-        raise
+        raise notify_failed_error(error) from error
+
+
+def notify_failed_error(error: Exception) -> CouldNotCheck:
+    """Return what stands for an exception of `notify`, whose text may name a voter, and so is never stored."""
+    return CouldNotCheck(
+        "notify has raised {kind}; the log evote.web says where. For a person who cannot be reached, have it return.",
+        kind=type(error).__name__,
+    )
 
 
 def news_of(status: ExchangeStatus) -> bytes:

@@ -80,18 +80,18 @@ class DatabasesJob(Job):
 
     def run(self, run: JobRun) -> float:
         """Compare the vote's URLs with the host's."""
-        if not (self._urls and _is_outdated(run.folder, self._urls)):
+        if not (self._urls and _is_outdated(run.vote, self._urls)):
             run.report([])
-        elif not are_same_databases(saved_urls(run.folder), self._urls):
+        elif not are_same_databases(saved_urls(run.vote), self._urls):
             run.report([_OTHER_DATABASES])
         else:
             try:
-                _save(run.folder, self._urls)
+                _save(run.vote, self._urls)
             except StorageError as error:  # reported as untested, and tried again
                 run.report([_UNTESTED._replace(cause=error.phrase)])
                 return self.host.clock() + RETRY_SECONDS if run.in_background else 0
             run.report([])
-            run.problems.retry_now(run.folder)
+            run.problems.retry_now(run.vote)
         return math.inf
 
 

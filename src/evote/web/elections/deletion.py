@@ -79,6 +79,6 @@ class DeletionJob(Job):
 
     def run(self, run: JobRun) -> float:
         """Erase one, unless the last holder of the lock has."""
-        if is_folder(run.folder):
-            finish_deletion(self.host, run.folder)
+        if is_folder(run.vote):
+            finish_deletion(self.host, run.vote)
         return 0

@@ -19,7 +19,7 @@ from evote.web._hosting.vote_scheduler import VoteScheduler
 from evote.web.elections.backups import backup_warnings
 from evote.web.elections.databases import database_warnings
 from evote.web.elections.deletion import DeletionJob, unfinished_deletions
-from evote.web.elections.health import HealthCheck, alert_sentences, with_cause
+from evote.web.elections.health import HealthCheck, silent_scheduler_sentences, status_problems, with_cause
 from evote.web.elections.restoring.set_aside import restore_leftovers
 from evote.web.elections.settings import Settings
 from evote.web.elections.setup.staging import setup_warnings
@@ -37,7 +37,7 @@ class FolderHealth(HealthCheck):
         return {folder.name: partial(self._of_vote, folder) for folder in self._scheduler.host.folders()}
 
     def _of_host(self) -> Iterator[Phrase]:
-        yield from map(with_cause, self._scheduler.heartbeat.problems())
+        yield from silent_scheduler_sentences(self._scheduler.heartbeat)
         if notice := restart_notice():
             yield notice
         yield from backup_warnings(self._settings, self._explains_failed_backup)
@@ -75,7 +75,7 @@ class FolderHealth(HealthCheck):
                         yield with_cause(failure)
             yield from wrong_key_warnings(folder, self._settings.key)
             yield from clear_code_warnings(folder, self._settings.key)
-            yield from alert_sentences(folder.name, host.exchange(folder).status())
+            yield from map(with_cause, status_problems(folder.name, host.exchange(folder).status()))
 
 
 def _has_root_cause(problems: list[Problem]) -> bool:

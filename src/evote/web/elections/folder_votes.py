@@ -3,7 +3,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Iterable, Mapping
 from contextlib import suppress
 from pathlib import Path
 from typing import Literal, NoReturn
@@ -16,6 +16,7 @@ from evote.office.box.cast_stop import are_casts_stopped
 from evote.office.box.service import BallotBox
 from evote.office.box.stores.throttled_problem_logging import log_for_operator
 from evote.office.readers.roll.prepared_roll import PreparedRoll
+from evote.office.remote.saved_problems import Problem
 from evote.storage.election.file_closure_markers import is_voter_data_purged
 from evote.storage.election.restore_marker import RestoreOutcome
 from evote.storage.files import hold_lock, is_file, is_folder, make_folder, move, try_lock
@@ -33,6 +34,7 @@ from evote.web.elections.host import EmbeddedHost, run_for_ever
 from evote.web.elections.known_votes import RememberJob
 from evote.web.elections.proof_job import ProofJob
 from evote.web.elections.report_job import ReportJob
+from evote.web.elections.restoring.last_pass import LastPassJob
 from evote.web.elections.restoring.steps import VoteRestore
 from evote.web.elections.settings import Settings
 from evote.web.elections.setup.arguments import verify_name
@@ -60,6 +62,7 @@ class FolderVotes(Votes):
             AnnounceJob(host, has_callback=has_callback),
             TrusteeJob(host, has_callback=has_callback),
             ProofJob(host),
+            LastPassJob(host),
         ]
         own_jobs += [RememberJob(host, host.known), DeletionJob(host), DatabasesJob(host, settings.databases)]
         self.scheduler = VoteScheduler(host, own_jobs)
@@ -183,6 +186,10 @@ class FolderVotes(Votes):
         return False
 
     # The scheduler
+
+    def report(self, name: str, job: str, found: Iterable[Problem]) -> None:
+        """Save what is wrong with a vote."""
+        self.scheduler.problems.report(self.settings.folder_of(name), job, found)
 
     def check(self) -> list[str]:
         """Return what is wrong now."""

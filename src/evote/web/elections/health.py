@@ -5,20 +5,22 @@ from __future__ import annotations
 
 import time
 from abc import ABC, abstractmethod
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterable, Iterator
 from threading import Lock, Thread
 from typing import Final
 
 from evote.errors import EvoteError
 from evote.languages import translate
-from evote.office.remote.status import ExchangeStatus
+from evote.office.remote.status import Alert, ExchangeStatus
 from evote.phrases import Joined, Phrase
+from evote.web._hosting.heartbeat import Heartbeat
 from evote.web._hosting.host import describe_failure
+from evote.web._hosting.job_runner import HUNG
+from evote.web._hosting.notifications import TIE
 from evote.web._hosting.problems import Problem, Translated, exchange_alerts
 from evote.web.elections.callbacks import with_remedy
 
 WAIT_SECONDS: Final = 20
-_HUNG: Final = Phrase("A task has not finished in time. A disk, a database or a process may be hanging.")
 
 
 class _Inquiry(Thread):
@@ -40,7 +42,7 @@ class _Inquiry(Thread):
 
     def answer(self, deadline: float) -> list[Phrase]:
         self.join(max(0, deadline - time.monotonic()))
-        return [*self._found, _HUNG] if self.is_alive() else self._found
+        return [*self._found, HUNG] if self.is_alive() else self._found
 
 
 class HealthCheck(ABC):
@@ -82,13 +84,25 @@ class HealthCheck(ABC):
         return list(dict.fromkeys(found))
 
 
-def alert_sentences(name: str, status: ExchangeStatus) -> Iterator[Phrase]:
-    """Yield a vote's own alerts, each with its remedy and its cause."""
+def alert_problems(name: str, alerts: Iterable[Alert]) -> Iterator[Problem]:
+    """Yield a vote's alerts, each with its remedy and its cause."""
+    for alert in alerts:
+        cause = Translated(alert.detail("en"), alert.detail("fr"))
+        yield Problem(alert.kind, with_remedy(alert.kind, alert.text, name, alert.gap), cause=cause)
+
+
+def status_problems(name: str, status: ExchangeStatus) -> Iterator[Problem]:
+    """Yield what a vote's own status shows to be in its way."""
     if not status.abandoned:
-        for alert in exchange_alerts(status):
-            cause = Translated(alert.detail("en"), alert.detail("fr"))
-            text = with_remedy(alert.kind, alert.text, name)
-            yield with_cause(Problem(alert.kind, text, cause=cause))
+        yield from alert_problems(name, exchange_alerts(status))
+        if status.stage == "tie":
+            yield Problem("tie", with_remedy("tie", TIE, name))
+
+
+def silent_scheduler_sentences(heartbeat: Heartbeat) -> Iterator[Phrase]:
+    """Yield a sentence if no scheduler runs."""
+    remedy = Phrase("Start a process that calls {call}.", call="votes.run()")
+    return (with_cause(problem._replace(cause=remedy)) for problem in heartbeat.problems())
 
 
 def with_cause(problem: Problem) -> Phrase:

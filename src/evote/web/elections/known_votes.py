@@ -69,5 +69,5 @@ class RememberJob(Job):
 
     def run(self, run: JobRun) -> float:
         """Note the vote."""
-        self._known.add(run.folder.name)
+        self._known.add(run.vote.name)
         return math.inf

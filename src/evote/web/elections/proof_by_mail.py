@@ -25,7 +25,7 @@ from evote.web._hosting.notifications import Notification
 from evote.web._hosting.screens.page_locale import gettext as _
 from evote.web._hosting.screens.time_formatting import from_timestamp, time_with_zone
 from evote.web.elections.announce_job import voter_message, voters_locale
-from evote.web.elections.callbacks import make_notification
+from evote.web.elections.callbacks import make_notification, notify_failed_error
 from evote.web.elections.mounted_election import MountedElection
 from evote.web.elections.proof_queue import PREFIX
 from evote.web.elections.site_settings import SiteSettings
@@ -37,10 +37,6 @@ _MAX_BATCHES: Final = 20
 """A folder's whole queue is rewritten after each batch. A crash repeats at most one batch, with the same ids."""
 _MINUTE_BYTES: Final = 4
 _PADDED_BYTES: Final = 256  # so that an entry's length does not tell the lengths of the ids
-
-
-class NotifyFailedError(Exception):
-    """Stands for what `notify` has raised, whose text may name the voter."""
 
 
 class _Entry(NamedTuple):
@@ -109,24 +105,29 @@ class ProofSender:
         served: MountedElection,
         *,
         in_background: bool,
-        holding: Callable[[], AbstractContextManager[bool]] = lambda: nullcontext(enter_result=True),
+        holding: Callable[[], AbstractContextManager[object]] = nullcontext,
+        renew: Callable[[], bool] = lambda: True,
     ) -> bool:
         """Offer every proof that is due, and only then raise the first exception. False if a failed one must wait.
 
         Args:
-            holding: Returns a context that keeps other schedulers out, or yields False; unless the caller does that.
+            holding: Returns a context that keeps other schedulers out, unless the caller does that.
+            renew: That of the job's run.
         """
         self._delete_expired(served)
         if not self._due(served, in_background=in_background):
             return not self._failed_at
         errors: list[Exception] = []
-        with holding() as is_ours:
+        with holding():
             # They are read again, since the last holder may have delivered some.
-            due = self._due(served, in_background=in_background) if is_ours else []
+            due = self._due(served, in_background=in_background)
             size = len(due) // _MAX_BATCHES + 1
             for start in range(0, len(due), size):
                 batch = dict(due[start : start + size])
                 for name, entry in batch.items():
+                    if not renew():
+                        return False
+                    self._failed_at[name] = served.clock()  # already, since the call may never return
                     with self._collecting(served, errors, [name]):
                         self._deliver(served, name, entry)
                 if sent := {name: entry for name, entry in batch.items() if (name, entry) in self._delivered}:
@@ -166,7 +167,8 @@ class ProofSender:
         self._delivered &= waiting.items()
         return [
             (name, entry)
-            for name, entry in waiting.items()
+            # What has failed comes last, since it may hang again.
+            for name, entry in sorted(waiting.items(), key=lambda one: one[0] in self._failed_at)
             if not 0 <= now - self._failed_at.get(name, -math.inf) < pause
         ]
 
@@ -201,7 +203,7 @@ class ProofSender:
                 notification.vote,
                 "".join(traceback.format_tb(error.__traceback__)),
             )
-            raise NotifyFailedError from None
+            raise notify_failed_error(error) from None
 
 
 def _mark_delivered(served: MountedElection, sent: Mapping[str, _Entry]) -> None:

@@ -43,11 +43,11 @@ class ProofJob(Job):
     def run(self, run: JobRun) -> float:
         """Deliver the proofs, or erase a request that has overtaken `close_file` or `delete`."""
         settings = self.host.settings
-        served = self.host.served(run.folder) if self.host.has(run.folder) else None
+        served = self.host.served(run.vote) if self.host.has(run.vote) else None
         if served is None or served.is_purged:
-            settings.proof_queue(run.folder.name).erase()
+            settings.proof_queue(run.vote.name).erase()
             return 0
-        sender = self._senders.setdefault(run.folder, ProofSender(settings))
-        if not sender.run(served, in_background=run.in_background):
+        sender = self._senders.setdefault(run.vote, ProofSender(settings))
+        if not sender.run(served, in_background=run.in_background, renew=run.renew):
             raise BusyError  # so that the failure stands
         return 0

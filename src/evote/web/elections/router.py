@@ -25,6 +25,7 @@ from evote.web._hosting.static_files import static_response
 from evote.web.app import BodyLimits, ResponseGuard
 from evote.web.elections import pages
 from evote.web.elections.mounted_election import VOTER, MountedElection
+from evote.web.elections.public_requests import PublicRequests
 from evote.web.elections.site_settings import STATIC, is_name
 from evote.web.elections.visit import PAGE_HEADERS, Visit
 from evote.web.elections.votes import OVERDUE_SECONDS, Votes
@@ -78,6 +79,7 @@ class Router:
     def __init__(self, votes: Votes) -> None:
         self._votes = votes
         self._settings = votes.settings
+        self._public_requests = PublicRequests(votes)
         self._threads = CapacityLimiter(
             _THREADS
         )  # of its own, so that a vote that hangs leaves the host its threads
@@ -97,7 +99,7 @@ class Router:
             app = RedirectResponse(address, 303, PAGE_HEADERS)
         elif page.startswith("v1/"):
             scope = {**scope, "root_path": f"/{name}"}
-            app = await run_sync(self._web_api, name, scope[VOTER], limiter=self._threads)
+            app = await run_sync(self._web_api, name, scope, limiter=self._threads)
         elif page.startswith("trustee/"):
             scope = {**scope, "root_path": f"/{name}/trustee"}
             app = await run_sync(self._trustee_app, name, page, limiter=self._threads)
@@ -105,9 +107,14 @@ class Router:
             app = ResponseGuard(BodyLimits(self._serve_page, _BODY_SECONDS))
         await app(scope, receive, send)
 
-    def _web_api(self, name: str, voter: str) -> ASGIApp:
+    def _served(self, name: str, scope: Scope) -> MountedElection | None:
+        if served := self._votes.served(name):
+            self._public_requests.verify_allowed(served, scope)
+        return served
+
+    def _web_api(self, name: str, scope: Scope) -> ASGIApp:
         try:
-            served = self._votes.served(name)
+            served, voter = self._served(name, scope), scope[VOTER]
             if served and voter:  # a ballot may have been on the screen for longer than a visit lasts
                 served.note_visit(voter)
             return served.web_api() if served else error_response(NotFound())
@@ -154,7 +161,7 @@ class Router:
             )
         if known.is_personal and not visit.voter:
             return visit.ask_to_sign_in(page if "GET" in known.methods else "")
-        served = self._votes.served(visit.name)
+        served = self._served(visit.name, visit.request.scope)
         if served is None or _may_be_overdue(served):
             self._votes.note_waiting(visit.name)
         visit = replace(visit, served=served)

@@ -47,14 +47,14 @@ class TrusteeJob(NotifyJob):
         """Deliver what is new, and then report the links that are still missing."""
         if not run.is_vote:
             return math.inf
-        deliveries = self._deliveries.setdefault(run.folder, Deliveries(run.folder, TOLD_FILE))
+        deliveries = self._deliveries.setdefault(run.vote, Deliveries(run.vote, TOLD_FILE))
         messages: list[Message] = []
         problems: list[Problem] = []
-        is_readable = collect(messages, lambda: self._messages(run.folder, deliveries))
+        is_readable = collect(messages, lambda: self._messages(run.vote, deliveries))
         try:
             self._deliver(run, deliveries, messages)
         finally:
-            if is_readable and collect(problems, lambda: self._problems(run.folder)):
+            if is_readable and collect(problems, lambda: self._problems(run.vote)):
                 run.report(problems)
         return math.inf if is_readable else self.host.clock() + job_runner.RETRY_SECONDS
 

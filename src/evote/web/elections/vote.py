@@ -15,7 +15,8 @@ from evote._core.manifest.draft import Draft
 from evote._core.manifest.lot_drawing_model import Drawing
 from evote._core.manifest.timetable import Timetable
 from evote._core.record import paths
-from evote.errors import EvoteError
+from evote._core.record.amendments import Amendment
+from evote.errors import EvoteError, ParameterError
 from evote.office.box.proxies import Proxy
 from evote.office.readers.roll.prepared_roll import PreparedRoll
 from evote.office.remote.exchange import Exchange
@@ -64,6 +65,23 @@ class Vote(Exchange):
     def _lock(self) -> AbstractContextManager[object]:
         self._verify_exists()
         return super()._lock()
+
+    def continue_vote(
+        self,
+        *,
+        reason: str = "",
+        restored: bool | None = None,
+        gap: str | None = None,
+        moved_from: str | None = None,
+    ) -> Amendment | None:
+        """Let a vote go on after the alert `gap` or `halted`, as `Exchange.continue_vote` does, or after `copy`.
+
+        A real vote in a database belongs to the `url` under which it was sealed. To move it, stop the former site,
+        and pass its `url` as `moved_from`, with a reason for the minutes.
+        """
+        if moved_from is not None:
+            raise ParameterError("Only a sealed vote in a database is bound to a url.", argument="moved_from")
+        return super().continue_vote(reason=reason, restored=restored, gap=gap)
 
     @property
     def name(self) -> str:

@@ -4,7 +4,7 @@
 from __future__ import annotations
 
 from abc import ABC, abstractmethod
-from collections.abc import Callable, Mapping
+from collections.abc import Callable, Iterable, Mapping
 from typing import TYPE_CHECKING, Final, NoReturn
 
 from starlette.types import ASGIApp
@@ -12,6 +12,7 @@ from starlette.types import ASGIApp
 from evote._core.manifest.draft import Draft
 from evote.errors import StateError, TooEarly
 from evote.office.readers.roll.prepared_roll import PreparedRoll
+from evote.office.remote.saved_problems import Problem
 from evote.web.elections.mounted_election import MountedElection
 from evote.web.elections.site_settings import SiteSettings
 
@@ -90,6 +91,10 @@ class Votes(ABC):
         return served
 
     # The scheduler
+
+    @abstractmethod
+    def report(self, name: str, job: str, found: Iterable[Problem]) -> None:
+        """Save what is wrong with a vote, as a job of that name would. It never raises."""
 
     @abstractmethod
     def check(self) -> list[str]:

@@ -39,12 +39,12 @@ def between_backups(
         cast_by: A backup that began after this time has every ballot that the block publishes, and serves as the first.
         seconds: How long the block can wait for the first.
     """
-    private = run.folder / "private"
+    private = run.vote / "private"
 
     def needs_first(schedule: BackupSchedule) -> bool:
         return bool(schedule.state.failure) or not cast_by < schedule.state.attempted <= host.clock()
 
-    with hold_lock(run.folder / _LOCK):
+    with hold_lock(run.vote / _LOCK):
         _finish(host, run)
         _back_up(host, run, needs_first, min(seconds, WAIT_SECONDS))
         with locks.exclusive_lock(private):
@@ -57,17 +57,17 @@ def between_backups(
 
 def finish_interrupted_publication(host: Host, run: JobRun) -> None:
     """Make the second backup and erase the key, if a process was killed before that or the spare was away."""
-    if is_key_held(run.folder / "private"):
-        with try_lock(run.folder / _LOCK) as is_free:
+    if is_key_held(run.vote / "private"):
+        with try_lock(run.vote / _LOCK) as is_free:
             if is_free:
                 _finish(host, run)
 
 
 def _finish(host: Host, run: JobRun) -> None:
     # Even if the backup fails: with the earlier backups, the key links voters to their published ballots.
-    if is_key_held(run.folder / "private"):
+    if is_key_held(run.vote / "private"):
         _back_up(host, run, lambda schedule: not schedule.due_at(), WAIT_SECONDS)
-        erase_held_key(run.folder / "private")
+        erase_held_key(run.vote / "private")
 
 
 def _back_up(host: Host, run: JobRun, is_needed: Callable[[BackupSchedule], bool], seconds: float) -> None:
@@ -76,15 +76,15 @@ def _back_up(host: Host, run: JobRun, is_needed: Callable[[BackupSchedule], bool
     def attempt(folder: Path) -> None:
         try:
             with host.working_on(folder, in_background=True), hold_lock(BackupJob(host).lock_path(folder)):
-                unit = host.backups(folder) if host.has(run.folder) else None
+                unit = host.backups(folder) if host.has(run.vote) else None
                 if unit and is_needed(schedule := BackupSchedule(unit, host.clock)):
                     # A subprocess has only the system's clock.
                     _write(schedule, may_start_process=run.in_background and host.clock is system_clock)
         except Exception as error:  # noqa: BLE001 - the job `backup` meets it too, and tells the organiser
-            log.error("The vote %s was not backed up: %s", run.folder.name, host.describe(error))  # noqa: TRY400
+            log.error("The vote %s was not backed up: %s", run.vote.name, host.describe(error))  # noqa: TRY400
 
     units = host.backup_units()
-    for folder in [run.folder] if units is None else units:
+    for folder in [run.vote] if units is None else units:
         thread = Thread(target=attempt, args=(folder,), name="backup", daemon=True)
         thread.start()
         thread.join(seconds)

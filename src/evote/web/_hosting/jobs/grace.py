@@ -40,14 +40,14 @@ class GraceJob(Job):
         """Connect whoever is due, and only then have the host erase the sessions that have ended."""
         now, is_over = self.host.clock(), False
         try:
-            served = self.host.served(run.folder)
+            served = self.host.served(run.vote)
             if not served or served.is_finished or served.is_purged:
                 is_over = True
                 return math.inf
             closes = served.public.timetable.closes
             self._connect(served)
         finally:
-            next_end = self.host.erase_sessions(run.folder, ended_by=math.inf if is_over else now)
+            next_end = self.host.erase_sessions(run.vote, ended_by=math.inf if is_over else now)
         times = (closes - self.host.session_seconds + 1, closes)
         return min([next_end, *(time for time in times if time > now)])
 

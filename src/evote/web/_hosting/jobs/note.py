@@ -21,7 +21,7 @@ class NoteJob(Job):
 
     def run(self, run: JobRun) -> float:
         """Make a pass."""
-        if not self.host.is_managed(run.folder):
+        if not self.host.is_managed(run.vote):
             return math.inf
-        gaps.note_pass(run.folder, self.host.clock)
-        return gaps.next_pass(Snapshot(run.folder, self.host.clock()))
+        gaps.note_pass(run.vote, self.host.clock)
+        return gaps.next_pass(Snapshot(run.vote, self.host.clock()))

@@ -21,7 +21,7 @@ from evote.storage.server_term import NotActive
 from evote.web._hosting import job_runner
 from evote.web._hosting.deliveries import Deliveries
 from evote.web._hosting.host import Host
-from evote.web._hosting.jobs.job import BusyError, Job, JobRun
+from evote.web._hosting.jobs.job import Job, JobRun
 from evote.web._hosting.notifications import (
     UNDELIVERED,
     Message,
@@ -77,7 +77,7 @@ class NotifyJob(Job):
 
     def run(self, run: JobRun) -> float:
         """Deliver what is new, and forget the states that have ended."""
-        folder, until = run.folder, math.inf
+        folder, until = run.vote, math.inf
         deliveries = self._deliveries.setdefault(folder, Deliveries(folder))
         messages = list(problem_messages(run.problems.by_job(folder)))
 
@@ -103,9 +103,8 @@ class NotifyJob(Job):
 
     def _deliver(self, run: JobRun, deliveries: Deliveries, messages: list[Message]) -> None:
         """Offer every new message, and only then raise the first exception."""
-        offer = partial(self._offer, run.folder)
-        if not self._outbox.deliver(deliveries, messages, offer, in_background=run.in_background):
-            raise BusyError
+        offer = partial(self._offer, run.vote)
+        self._outbox.deliver(deliveries, messages, offer, in_background=run.in_background, renew=run.renew)
 
 
 def collect(found: list[_Item], source: Callable[[], Iterable[_Item]]) -> bool:

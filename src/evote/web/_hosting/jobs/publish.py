@@ -36,16 +36,16 @@ class PublishJob(Job):
     def run(self, run: JobRun) -> float:
         """Publish what is due."""
         self._jumps.check()
-        served = self.host.served(run.folder)
+        served = self.host.served(run.vote)
         if not served or served.is_finished or served.is_purged:
             return math.inf
         if not served.record.has(paths.OPEN) or served.record.has(paths.CLOSE):
             return math.inf  # the opening changes a file
         now = self.host.clock()  # before publishing, or a time that passes meanwhile would be missed
         coming = min((time for time in served.public.publication_times if time > now), default=math.inf)
-        hung = f"The box of {run.folder.name} does not answer. Does a database hang, or a disk?"
+        hung = f"The box of {run.vote.name} does not answer. Does a database hang, or a disk?"
         with ExitStack() as backups:
-            if configured_spare(run.folder / "private"):
+            if configured_spare(run.vote / "private"):
                 finish_interrupted_publication(self.host, run)
                 if (due := due_publication(served.box)) is not None:
                     seconds = served.public.manifest.publication.delay / 2

@@ -16,7 +16,7 @@ from __future__ import annotations
 from pathlib import Path
 from typing import Literal
 
-from evote._core.protocol.gaps import GapAnswer
+from evote._core.protocol.gap_answers import Gap
 from evote._core.record.sealed_election_data import PublicElection
 from evote.office.box.cast_stop import are_casts_stopped
 from evote.storage.election.restore_marker import last_continuation, read_restored, restriction
@@ -44,10 +44,10 @@ def restore_state(folder: Path, public: PublicElection) -> RestoreState:
     return "continued" if last_continuation(public) or last_stated_loss(folder) else ""
 
 
-def last_stated_loss(folder: Path) -> GapAnswer | None:
+def last_stated_loss(folder: Path) -> Gap | None:
     """Return the organiser's last answer to a gap which says that earlier data was put back."""
     note = read_note(folder)
-    return next((answer for answer in reversed(note.answers) if answer.restored), None) if note else None
+    return next((gap for gap in reversed(note.gaps) if gap.restored), None) if note else None
 
 
 def restore_notice(state: RestoreState, *, is_open: bool, is_signed_in: bool = False) -> str:

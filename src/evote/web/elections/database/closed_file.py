@@ -9,6 +9,7 @@ from __future__ import annotations
 import json
 import secrets
 from collections.abc import Callable, Iterator, Mapping
+from contextlib import suppress
 from functools import cached_property
 from typing import Final, NoReturn
 
@@ -17,8 +18,9 @@ from evote._core.record import paths
 from evote._core.record.signed_acts import Closing
 from evote.board.api import context_of
 from evote.board.running import Caller
-from evote.board.tables import LOCK, RECORD, State
-from evote.errors import StateError
+from evote.board.tables import LOCK, RECORD
+from evote.errors import EncodingError, EvoteError, StateError
+from evote.languages import translate
 from evote.office.archive.purge import closure_delays, two_years_after, verify_time_has_come
 from evote.office.remote.refusal import ExchangeRefusal
 from evote.office.remote.status import ExchangeStatus
@@ -28,14 +30,17 @@ from evote.web._board.record_box import RecordBox
 from evote.web._hosting.deliveries import StoredDeliveries
 from evote.web._hosting.notifications import RESULT, Message
 from evote.web._hosting.screens.restore_notices import RestoreState
+from evote.web.elections.database.damage import closing_time, end_of_appeals, is_damaged, readable_election
 from evote.web.elections.database.erasures import describe_erasure, note_erasure
+from evote.web.elections.database.job_rows import NOTIFIED, REPORTED
 from evote.web.elections.database.on_board import OnBoard, destruction_request
 from evote.web.elections.database.sealed import DatabaseElection, SealedStage
-from evote.web.elections.database.stage import NOTIFIED, REPORTED, Organiser, Stage, T
+from evote.web.elections.database.stage import Organiser, Stage, T
 from evote.web.elections.file_closing import kept_until, not_ended_error
 from evote.web.served_interfaces import ServedExchange
 
 _SHARE_HOLDERS: Final = "share-holders"
+_DAMAGED: Final = Phrase("Its database was damaged.")
 
 
 def close_file(stage: Stage) -> list[Phrase]:
@@ -44,18 +49,14 @@ def close_file(stage: Stage) -> list[Phrase]:
         return describe_erasure(stage.votes, stage.rows)
     if not isinstance(stage, OnBoard):
         raise not_ended_error()
-    state = context_of(stage.board).tables.state()
-    if not (ended := stage.organiser.ended_at()):
-        raise not_ended_error()
-    settings = stage.votes.settings
-    now = settings.clock()
-    closable_at, purgeable_at = closure_delays(stage.plan, ended, lambda: _retention_end(stage, ended))
-    verify_time_has_come(closable_at, now)
-    if now < purgeable_at:
-        with stage.rows.locked() as entry:
-            stage.rows.write_entry(entry.replace(asks_destruction=True, is_settled=False))
-        return [kept_until(purgeable_at, settings.zone)]
-    _erase(stage, state, now)
+    try:
+        kept = _close_ended(stage)
+    except EvoteError:
+        if not is_damaged(stage):
+            raise
+        kept = _close_damaged(stage)
+    if kept:
+        return [kept]
     left = describe_erasure(stage.votes, stage.rows)
     if left and stage.rows.entry.source:
         left.insert(
@@ -64,22 +65,63 @@ def close_file(stage: Stage) -> list[Phrase]:
     return left
 
 
-def _retention_end(stage: OnBoard, ended: int) -> int:
-    closing = stage.rows.public.get(RECORD + paths.CLOSE)
-    return two_years_after(Closing.from_bytes(closing).time if closing else ended)
-
-
-def _erase(stage: OnBoard, state: State, now: float) -> None:
-    rows, status = stage.rows, stage.own_status()
+def _close_ended(stage: OnBoard) -> Phrase | None:
+    """Erase the vote, or say until when it is kept."""
+    tables = context_of(stage.board).tables
+    if not (ended := stage.organiser.ended_at()):
+        raise not_ended_error()
+    state = tables.state()
+    if kept := _keep_for_now(stage, stage.plan, ended):
+        return kept
+    status = stage.own_status()
     holders = {one.recipients[0]: one.accounts[0] for one in stage.destruction_requests(status)}
-    with rows.locked() as entry:
-        if context_of(stage.board).tables.state() != state:  # such as the late count of an abandoned vote
+    with stage.rows.locked() as entry:
+        if tables.state() != state:  # such as the late count of an abandoned vote
             raise Superseded
-        note_erasure(rows, now)
-        rows.plain.delete_all(set(rows.plain.names("")) - {NOTIFIED, REPORTED})
-        rows.private.delete_all(set(rows.private.names("")) - {LOCK})
-        rows.plain[_SHARE_HOLDERS] = json.dumps(holders).encode()
-        rows.write_entry(entry.replace(stage="closed", abandoned=status.abandoned, is_settled=False))
+        _erase(stage, entry, holders, status.abandoned)
+    return None
+
+
+def _close_damaged(stage: OnBoard) -> Phrase | None:
+    """Do the same without the board. The vote counts as ended at its closing time."""
+    rows, settings = stage.rows, stage.votes.settings
+    verify_time_has_come(end_of_appeals(rows), settings.clock())
+    election = readable_election(rows)
+    if election and (kept := _keep_for_now(stage, election.manifest, closing_time(rows))):
+        return kept
+    is_over = RECORD + paths.END in rows.public or bool(election and election.cancellation)
+    with rows.locked() as entry:
+        _erase(stage, entry, {}, "" if is_over else translate(settings.language, _DAMAGED))
+    return None
+
+
+def _keep_for_now(stage: OnBoard, plan: Manifest, ended: int) -> Phrase | None:
+    """Raise if the file cannot be closed yet. While only the shares may go, ask for that, and say so."""
+    settings = stage.votes.settings
+    now = settings.clock()
+    closable_at, purgeable_at = closure_delays(plan, ended, lambda: _retention_end(stage, ended))
+    verify_time_has_come(closable_at, now)
+    if now >= purgeable_at:
+        return None
+    with stage.rows.locked() as entry:
+        stage.rows.write_entry(entry.replace(asks_destruction=True, is_settled=False))
+    return kept_until(purgeable_at, settings.zone)
+
+
+def _retention_end(stage: OnBoard, ended: int) -> int:
+    with suppress(KeyError, EncodingError):  # there is no closing that can be read
+        ended = Closing.from_bytes(stage.rows.public[RECORD + paths.CLOSE]).time
+    return two_years_after(ended)
+
+
+def _erase(stage: OnBoard, entry: VoteEntry, holders: Mapping[str, str], abandoned: str) -> None:
+    """The caller holds the lock."""
+    rows = stage.rows
+    note_erasure(rows, stage.votes.settings.clock())
+    rows.plain.delete_all(set(rows.plain.names("")) - {NOTIFIED, REPORTED})
+    rows.private.delete_all(set(rows.private.names("")) - {LOCK})
+    rows.plain[_SHARE_HOLDERS] = json.dumps(holders).encode()
+    rows.write_entry(entry.replace(stage="closed", abandoned=abandoned, is_settled=False))
 
 
 class ClosedFile(SealedStage):
@@ -150,9 +192,9 @@ class ClosedFile(SealedStage):
         del self.rows.plain[_SHARE_HOLDERS]
         super().settle(entry)
 
-    def advance(self, caller: Caller) -> None:
+    def advance(self, caller: Caller) -> bool:
         """Publish the results, if the file was closed before that."""
-        self._publish_results(caller)
+        return self._publish_results(caller)
 
 
 def file_closed_error(name: str) -> StateError:

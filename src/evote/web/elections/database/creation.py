@@ -28,7 +28,7 @@ from evote.storage.sql_board.database import Database
 from evote.storage.sql_board.named_votes import Superseded, VoteEntry, VoteRows, read_entry
 from evote.storage.sql_board.row_folder import RowFolder
 from evote.web.elections.database.preparation import PreparedVote, roll_bytes
-from evote.web.elections.database.stage import ACCOUNTS, DRAFT, NAMES, ROLL
+from evote.web.elections.database.stage import ACCOUNTS, DRAFT, NAMES, ROLL, log
 from evote.web.elections.trustee_accounts import note_policy, read_accounts
 from evote.web.elections.vote import fill_and_submit
 from evote.web.elections.votes import Prepare, name_taken_error
@@ -67,12 +67,25 @@ def new_rows(votes: DatabaseVotes, name: str, draft: Draft, stage: str, source: 
             argument="key",
             check="BBD-21",
         )
-    votes.scheduler.heartbeat.verify_scheduler_has_key()
+    votes.scheduler.set_clock()
+    if votes.scheduler.heartbeat.lacks_own_key():
+        raise StateError(
+            "This database's scheduler does not have the first key of this EVOTE_KEY, so it could not open the "
+            "vote. Give both the same key. If it has just been changed, restart the scheduler first.",
+            argument="key",
+            check="BBD-21",
+        )
     if draft.mode == "REAL":
         votes.verify_ready()
     database = Database(votes.address, create=True)
-    if draft.mode == "REAL":
+    try:
         database.verify_durable()
+    except ParameterError as error:
+        if draft.mode == "REAL":
+            raise
+        log.warning(
+            "%s This test election is accepted.", error
+        )  # or a trial would promise what is then refused
     entry = VoteEntry.make(
         id=secrets.token_bytes(32), stage=stage, mode=draft.mode, closes=draft.timetable.closes, source=source
     )

@@ -7,19 +7,23 @@ Spec: BBD-20
 from __future__ import annotations
 
 import hmac
-from collections.abc import Callable, Iterator, Mapping
+import math
+from collections.abc import Callable, Iterable, Iterator, Mapping
 from functools import cached_property
 from hashlib import sha256
 from threading import Lock
 from typing import TYPE_CHECKING
 
 from evote._core.manifest.sealed_manifest import Manifest
+from evote._core.protocol.gaps import PASS_SECONDS, applies_to
+from evote._core.record import paths
 from evote._internal.clock import system_clock
 from evote.board.api import context_of
 from evote.board.links import linked_ids
 from evote.board.notes import read_notes
 from evote.board.running import Caller
 from evote.board.steps import Pass, run_pass
+from evote.board.tables import RECORD, STATE, read_state
 from evote.keys.sealed_election import SealedElection
 from evote.office.remote.refusal import ExchangeRefusal
 from evote.office.remote.saved_problems import Problem
@@ -31,14 +35,26 @@ from evote.storage.sql_board.named_votes import VoteRows
 from evote.web._board.box import BoardBox
 from evote.web._board.exchange import BoardExchange
 from evote.web._board.organiser import BoardOrganiser
+from evote.web._board.status import STORED_KINDS, status_times, stored_alerts
 from evote.web._hosting.announcements import Announcement
 from evote.web._hosting.deliveries import StoredDeliveries
-from evote.web._hosting.notifications import RESULT, Message, duty_text, gap_key, tie_message
+from evote.web._hosting.notifications import RESULT, Message, duty_text, gap_message, tie_message
 from evote.web._hosting.page_memo import once_per_page
 from evote.web._hosting.screens.restore_notices import RestoreState
 from evote.web.elections.announce_job import announcement_messages
+from evote.web.elections.database.job_rows import read_problems
 from evote.web.elections.database.sealed import DatabaseElection, SealedStage
-from evote.web.elections.database.stage import SECRET, Organiser, T, try_briefly
+from evote.web.elections.database.stage import (
+    ACCOUNTS,
+    DRAFT,
+    NAMES,
+    SECRET,
+    Organiser,
+    T,
+    try_briefly,
+    unexplained,
+)
+from evote.web.elections.health import alert_problems, status_problems
 from evote.web.elections.link_requests import missing_links
 from evote.web.served_interfaces import ServedExchange
 
@@ -62,8 +78,10 @@ class OnBoard(SealedStage):
             if self._board is None:
                 secret = SealedElection.from_secret_bytes(self.rows.read(SECRET))
                 self._board = open_board(secret, self.rows.database, self.rows.origin, self.votes.given_clock)
-                context_of(self._board).last_marks = self.last_marks
-                context_of(self._board).server_trustee = answer_as_server
+                board = context_of(self._board)
+                board.memory, board.on_news = self.memory, self.rows.wake
+                board.tables.url, board.serves_url = self.votes.settings.url, self.votes.serves_url
+                board.server_trustee = answer_as_server
             return self._board
 
     @cached_property
@@ -89,27 +107,47 @@ class OnBoard(SealedStage):
             self._served = _BoardElection(self)
         return self._served
 
+    def verify_not_a_copy(self) -> None:
+        """Raise `StateError` if the vote belongs to a site at another url."""
+        tables = context_of(self.board).tables
+        tables.verify_url(tables.state())
+
     def organise(self, step: Callable[[Organiser], T]) -> T:
         """Run a step on the board."""
         return step(self.organiser)
 
     def exchange(self, step: Callable[[ServedExchange], T]) -> T:
         """Run a step on the board."""
+        self.verify_not_a_copy()
         try:
             return step(self._exchange)
         except ExchangeRefusal:
             self.rows.current_entry()  # a link is unknown, too, if the file has just been closed
             raise
 
-    def problems(self, status: ExchangeStatus) -> tuple[Problem, ...]:
-        """Add the links that are missing, unless the committee's laptop posts for any trustee."""
+    def _missing_links(self, status: ExchangeStatus) -> Iterable[Problem]:
+        """None is missing if the committee's laptop posts for any trustee."""
         missing = [*missing_links(status, self.accounts)]
-        if missing and STATION in linked_ids(context_of(self.board)):
-            missing = []
-        return (*super().problems(status), *missing)
+        return () if missing and STATION in linked_ids(context_of(self.board)) else missing
 
-    def messages(self, status: ExchangeStatus, deliveries: StoredDeliveries) -> Iterator[Message]:
-        """Yield what the organiser, the trustees and the voters must have been told."""
+    def check(self) -> list[Problem]:
+        """Return what the rows show, and what the scheduler has found with the secret."""
+        private = self.rows.private
+        for row in (SECRET, DRAFT, ACCOUNTS, NAMES):  # every worker that starts needs them
+            self.rows.read(row)
+        state = read_state(private[STATE], private)
+        is_given_up = RECORD + paths.event_path(1) in self.rows.public and not state.is_decrypted
+        alerts = [] if is_given_up else [*stored_alerts(state, private, self.votes.settings.url)]
+        saved = read_problems(self.rows).values()
+        return [*alert_problems(self.name, alerts), *unexplained(saved, [alert.kind for alert in alerts])]
+
+    def problems_for_check(self, status: ExchangeStatus) -> Iterable[Problem]:
+        """Return the alerts that need the secret."""
+        problems = (*status_problems(self.name, status), *self._missing_links(status))
+        return [problem for problem in problems if problem.kind not in STORED_KINDS]
+
+    def messages(self, status: ExchangeStatus, _deliveries: StoredDeliveries) -> Iterator[Message]:
+        """Yield what the organiser and the trustees must have been told."""
         if not status.abandoned:  # or the organiser has given up on what was wrong
             yield from self._alerts(status)
             yield from self._duties(status)
@@ -117,19 +155,29 @@ class OnBoard(SealedStage):
             yield from self.destruction_requests(status)
         if self.is_published:
             yield RESULT
-        if served := self.served():
-            news = [Announcement("loss", loss)] if (loss := self.organiser.last_loss()) else []
-            news = [Announcement(served.ending.kind)] if served.ending else news
-            yield from announcement_messages(
-                self.votes.settings, self.name, served, news, deliveries, lambda: tuple(sorted(self.names))
-            )
+
+    def announcements(self, deliveries: StoredDeliveries) -> list[Message]:
+        """Return the news of an end without a result, or else of the last loss."""
+        board = context_of(self.board)
+        state = board.tables.state()
+        if state.stage == "cancelled" or self.organiser.abandonment():
+            news = Announcement("cancelled" if state.stage == "cancelled" else "abandoned")
+        elif loss := self.organiser.last_loss():
+            news = Announcement("loss", loss)
+        else:
+            return []
+        if not (served := self.served()):
+            return []
+        return announcement_messages(
+            self.votes.settings, self.name, served, [news], deliveries, lambda: tuple(sorted(self.names))
+        )
 
     def _alerts(self, status: ExchangeStatus) -> Iterator[Message]:
+        for gap in context_of(self.board).tables.state().open_gaps:
+            yield gap_message(gap, self.votes.settings.clock())
         for alert in status.alerts:
-            key = f"{alert.kind} {alert.check}"
-            if alert.kind == "gap" and (gap := self.organiser.gap()):
-                key = gap_key(gap, self.votes.settings.clock())
-            yield Message(key, alert.kind, alert.text, cause=alert.detail())
+            if alert.kind != "gap":
+                yield Message(f"{alert.kind} {alert.check}", alert.kind, alert.text, cause=alert.detail())
         if status.ties:  # one drawing may lead to another tie
             subjects = repr([(tie.contest, tie.items) for tie in self.organiser.open_ties()]).encode()
             yield tie_message(f"tie {sha256(subjects).hexdigest()[:16]}")
@@ -154,15 +202,27 @@ class OnBoard(SealedStage):
         """Whether the results are published, or the vote is cancelled, and the step after that is taken."""
         board = context_of(self.board)
         is_over = self.is_published or board.tables.state().stage == "cancelled"
-        return is_over and bool(read_notes(board).ended_at)
+        return is_over and bool(read_notes(board).ended_at) and not board.tables.state().is_held
 
-    def advance(self, caller: Caller) -> None:
+    def advance(self, caller: Caller) -> bool:
         """Take the board's steps, and after the last one publish the results."""
+        is_done = True
         if caller == "request":
             self._exchange.advance()
-        elif try_briefly(self._run_pass) and self.rows.entry.mode == "REAL":
+        elif (is_done := try_briefly(self._run_pass)) and self.rows.entry.mode == "REAL":
             self.leases.note_scheduler()
-        self._publish_results(caller)
+        return self._publish_results(caller) and is_done
+
+    def next_time(self, now: float) -> float:
+        """Return the next of the board's times."""
+        later = (time for time in status_times(context_of(self.board)) if time > now)
+        return min(*later, super().next_time(now), math.inf)
+
+    def next_pass(self, now: float) -> float:
+        """A real vote needs its passes from its opening time. They also keep the web workers from its long steps."""
+        board = context_of(self.board)
+        is_running = now >= self.plan.timetable.opens and not board.tables.state().is_over
+        return now + PASS_SECONDS if applies_to(self.plan) and is_running else math.inf
 
     def _run_pass(self) -> bool:
         now = int(system_clock())  # which the board replaces with its own time
@@ -183,6 +243,7 @@ class _BoardElection(DatabaseElection):
     def __init__(self, stage: OnBoard) -> None:
         super().__init__(stage, BoardBox(stage.board))
         self._organiser = stage.organiser
+        self._tables = context_of(stage.board).tables
 
     @cached_property
     def _secret(self) -> bytes:
@@ -202,8 +263,10 @@ class _BoardElection(DatabaseElection):
     @property
     @once_per_page
     def restore_state(self) -> RestoreState:
+        if self._tables.state().is_cancel_only:
+            return "stopped"
         return "continued" if self._organiser.last_loss() else ""
 
     @property
     def is_held_up(self) -> bool:
-        return self._organiser.gap() is not None
+        return self._tables.state().is_held

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import json
 import secrets
-from collections.abc import Callable, Iterator, Sequence
+from collections.abc import Callable, Iterable, Iterator, Sequence
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, ClassVar
 
@@ -36,6 +36,7 @@ from evote.storage.sql_board.used_keys import claim_key, owner_of
 from evote.web._board.handover import first_rows
 from evote.web._hosting.deliveries import StoredDeliveries
 from evote.web._hosting.notifications import Message, alert_messages, trustee_messages
+from evote.web.elections.database.job_rows import forget_problems
 from evote.web.elections.database.stage import ROLL, SECRET, Organiser, Stage, T
 from evote.web.elections.link_requests import link_messages, missing_links, must_wait_for_link, offer_link
 from evote.web.elections.meeting_choices import repeat_meeting
@@ -159,11 +160,10 @@ class Preparation(Stage):
         """Run a step on the vote's folder."""
         return self.prepare(step)
 
-    def problems(self, status: ExchangeStatus) -> tuple[Problem, ...]:
-        """Add the links that are missing, unless the host is about to be asked for them."""
+    def _missing_links(self, status: ExchangeStatus) -> Iterable[Problem]:
+        """None is missing if the host is about to be asked for it."""
         is_asked = status.meeting == "online" and self.votes.settings.notify
-        missing = () if is_asked or status.meeting == "laptop" else missing_links(status, self.accounts)
-        return (*super().problems(status), *missing)
+        return () if is_asked or status.meeting == "laptop" else missing_links(status, self.accounts)
 
     def messages(self, status: ExchangeStatus, deliveries: StoredDeliveries) -> list[Message]:
         """Return the requests for links, which trustees need before they are asked to open them, and the rest."""
@@ -191,11 +191,18 @@ class Preparation(Stage):
             return offer_link(message, in_folder, deliver)
         return not (message.audience == "trustees" and self.prepare(must_wait)) and deliver()
 
-    def advance(self, caller: Caller) -> None:
+    def advance(self, caller: Caller) -> bool:
         """Make and test the key as far as that needs nobody, and then hand the vote over."""
-        self._under_lease("lease", caller, lambda: bool(self.rows.current_entry()), self._take_steps)
+        is_done = self._under_lease(
+            "lease", caller, lambda: bool(self.rows.current_entry()), self._take_steps
+        )
         if caller == "program" and self.rows.entry.mode == "REAL":
             self.leases.note_scheduler()
+        return is_done
+
+    def next_time(self, _now: float) -> float:
+        """Ask the vote's folder."""
+        return self.prepare(lambda vote: vote.idle_until())
 
     def _take_steps(self) -> tuple[()]:
         def advance(vote: PreparedVote) -> bool:
@@ -231,7 +238,7 @@ class Preparation(Stage):
         board.store(self.rows)
         erase_folder(self.rows)
         del self.rows.plain[ROLL]
-        self.forget_problems()
+        forget_problems(self.rows)
         self.rows.write_entry(
             self.rows.current_entry().replace(stage="board", handover=secrets.token_bytes(16))
         )

@@ -23,7 +23,6 @@ class ProofRows(ProofQueue):
     @contextmanager
     def locked(self) -> Iterator[MutableMapping[str, bytes]]:
         """Hold the vote's lock, and have the scheduler look at a finished vote again."""
-        with self._rows.locked() as entry:
-            if entry.is_settled:
-                self._rows.write_entry(entry.replace(is_settled=False))
+        with self._rows.locked():
+            self._rows.wake()
             yield self._rows.plain

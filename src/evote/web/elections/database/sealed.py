@@ -9,6 +9,7 @@ Spec: BBD-23
 
 from __future__ import annotations
 
+import math
 from abc import abstractmethod
 from collections.abc import Iterator
 from functools import cached_property
@@ -40,13 +41,13 @@ _VERIFY_AGAIN_SECONDS: Final = 600
 class SealedStage(Stage):
     """A stage at which the vote has a public table."""
 
-    @property
-    def is_published(self) -> bool:
-        """Whether the record has been verified, and its results stored. They are committed together."""
-        return "results.json" in self.rows.results
+    def next_time(self, _now: float) -> float:
+        """Return when a record that has not verified is tried again."""
+        saved = self.saved_problems()
+        return saved.retry_at + _VERIFY_AGAIN_SECONDS if saved.found else math.inf
 
-    def _publish_results(self, caller: Caller) -> None:
-        self._under_lease("lease/results", caller, self._are_results_due, self._store_results)
+    def _publish_results(self, caller: Caller) -> bool:
+        return self._under_lease("lease/results", caller, self._are_results_due, self._store_results)
 
     def _are_results_due(self) -> bool:
         if RECORD + paths.END not in self.rows.public or self.is_published:

@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import json
 import logging
+import math
 import time
 from abc import ABC, abstractmethod
 from collections.abc import Callable, Iterable, Mapping
@@ -18,8 +19,8 @@ from typing import TYPE_CHECKING, Final, TypeVar
 
 from evote._core.manifest.draft import Draft
 from evote._core.manifest.model import Election
+from evote._core.protocol.gaps import Memory
 from evote.board.running import Caller
-from evote.errors import EvoteError
 from evote.office.remote.saved_problems import JobProblems, Problem
 from evote.office.remote.status import STEP_FAILED, ExchangeStatus, alert_of
 from evote.storage.sql_board.leases import Leases
@@ -28,8 +29,10 @@ from evote.web._board.background_passes import BackgroundPasses
 from evote.web._board.organiser import BoardOrganiser
 from evote.web._hosting.deliveries import StoredDeliveries
 from evote.web._hosting.host import describe_failure
-from evote.web._hosting.notifications import UNDELIVERED, Message
+from evote.web._hosting.notifications import Message
 from evote.web.elections.callbacks import job_context
+from evote.web.elections.database.job_rows import read_problems, save_problems
+from evote.web.elections.health import status_problems
 from evote.web.elections.mounted_election import MountedElection
 from evote.web.elections.trustee_accounts import TrusteeAccounts
 from evote.web.elections.vote import Vote
@@ -48,10 +51,9 @@ ROLL: Final = "roll"
 NAMES: Final = "names"
 DRAFT: Final = "draft"
 ACCOUNTS: Final = "accounts"
-NOTIFIED: Final = "notified"
-REPORTED: Final = "reported"
-_PROBLEMS: Final = "problems"
-_UNDELIVERED: Final = "undelivered/"
+FOR_CHECK: Final = "status"
+"""The name under which the scheduler saves `problems_for_check`."""
+_STEP: Final = "step"  # that of the problems of a step under a lease, whichever process took it
 _POLL_SECONDS: Final = 0.5
 _PATIENCE_SECONDS: Final = 5
 
@@ -69,7 +71,7 @@ class Stage(ABC):
 
     Attributes:
         last_used: By the monotonic clock.
-        last_marks: Those of `Context`. They pass from stage to stage, since a restore may undo the whole board.
+        memory: That of `Context`. It passes from stage to stage, since a restore may undo the whole board.
     """
 
     def __init__(self, votes: DatabaseVotes, rows: VoteRows) -> None:
@@ -77,9 +79,9 @@ class Stage(ABC):
         self.rows = rows
         self.name = rows.name
         # At any stage, since the step that leads to the next one must release its lease too.
-        self.leases = Leases(rows.database, rows.private, lambda: rows.locked(at_any_stage=True))
+        self.leases = Leases(rows.database, rows.private, lambda: rows.locked(is_bookkeeping=True))
         self.last_used = time.monotonic()
-        self.last_marks: dict[str, int] = {}
+        self.memory: set[Memory] = set()
         self._passes = BackgroundPasses()
 
     # What the vote is
@@ -109,6 +111,9 @@ class Stage(ABC):
     def served(self) -> MountedElection | None:
         """Return the vote as its pages see it, once it is sealed."""
 
+    def verify_not_a_copy(self) -> None:  # noqa: B027 - only a board has a url
+        """Raise `StateError` if the vote belongs to a site at another url."""
+
     # Decisions, and the trustees' requests
 
     @abstractmethod
@@ -126,14 +131,25 @@ class Stage(ABC):
     def status(self) -> ExchangeStatus:
         """Return where the vote stands."""
         status = self.own_status()
-        return replace(
-            status,
-            alerts=(*status.alerts, *map(alert_of, (*self.problems(status), *self.failed_deliveries()))),
-        )
+        problems = self.problems(status, read_problems(self.rows))
+        return replace(status, alerts=(*status.alerts, *map(alert_of, problems)))
 
-    def problems(self, _status: ExchangeStatus) -> tuple[Problem, ...]:
-        """Return what is wrong, besides the alerts of `own_status`."""
-        return self.saved_problems().problems
+    def problems(self, status: ExchangeStatus, by_job: Mapping[str, JobProblems]) -> list[Problem]:
+        """Return what is wrong besides the alerts of `own_status`, given what the jobs have saved."""
+        saved = (known for job, known in by_job.items() if job != FOR_CHECK)
+        return [*unexplained(saved, [alert.kind for alert in status.alerts]), *self._missing_links(status)]
+
+    def _missing_links(self, _status: ExchangeStatus) -> Iterable[Problem]:
+        return ()
+
+    def check(self) -> list[Problem]:
+        """Return all that is wrong, each with its remedy."""
+        status = self.own_status()
+        return [*status_problems(self.name, status), *self.problems(status, read_problems(self.rows))]
+
+    def problems_for_check(self, _status: ExchangeStatus) -> Iterable[Problem]:
+        """Return what `check` could not cheaply find out by itself."""
+        return ()
 
     @abstractmethod
     def messages(self, status: ExchangeStatus, deliveries: StoredDeliveries) -> Iterable[Message]:
@@ -143,19 +159,14 @@ class Stage(ABC):
         """Deliver one of those messages."""
         return deliver()
 
-    def note_delivery(self, job: str, *, has_failed: bool) -> None:
-        """Let every process see whether `notify` fails. Why is only logged, since it may name a voter."""
-        row = _UNDELIVERED + job
-        with suppress(EvoteError):  # `check` then reports the database
-            if has_failed != (row in self.rows.plain):
-                with self.rows.locked():
-                    del self.rows.plain[row]
-                    if has_failed:
-                        self.rows.plain[row] = b""
+    def announcements(self, _deliveries: StoredDeliveries) -> list[Message]:
+        """Return what the voters have not all been told yet."""
+        return []
 
-    def failed_deliveries(self) -> tuple[Problem, ...]:
-        """Return that problem, of which `notify` and `on_change` are not told."""
-        return (UNDELIVERED,) if self.rows.plain.names(_UNDELIVERED) else ()
+    @property
+    def is_published(self) -> bool:
+        """Whether the record has been verified, and its results stored. They are committed together."""
+        return "results.json" in self.rows.results
 
     @property
     def is_finished(self) -> bool:
@@ -169,8 +180,16 @@ class Stage(ABC):
     # Steps
 
     @abstractmethod
-    def advance(self, caller: Caller) -> None:
-        """Take every due step. A web worker leaves one to whoever is taking it; the scheduler waits briefly."""
+    def advance(self, caller: Caller) -> bool:
+        """Take every due step; False if one is left to whoever is taking it. The scheduler waits briefly for that."""
+
+    @abstractmethod
+    def next_time(self, now: float) -> float:
+        """Return when the clock alone may next bring a step, a duty or an alert."""
+
+    def next_pass(self, _now: float) -> float:
+        """Return when the rule on gaps needs the next pass, if `next_time` does not say that."""
+        return math.inf
 
     def advance_soon(self, *, again: bool = False) -> None:
         """Advance in the background, as a web worker, and wait briefly for that."""
@@ -187,7 +206,7 @@ class Stage(ABC):
 
     def _under_lease(
         self, lease: str, caller: Caller, is_due: Callable[[], bool], step: Callable[[], Iterable[Problem]]
-    ) -> None:
+    ) -> bool:
         """Take a step in one process at a time, and save what it finds wrong, or why it has failed."""
 
         def try_step() -> bool:
@@ -198,10 +217,7 @@ class Stage(ABC):
                     self._attempt(step)
             return is_ours
 
-        if caller == "request":
-            try_step()
-        else:
-            try_briefly(try_step)
+        return try_step() if caller == "request" else try_briefly(try_step)
 
     def _attempt(self, step: Callable[[], Iterable[Problem]]) -> None:
         try:
@@ -211,21 +227,20 @@ class Stage(ABC):
         except Exception as error:
             failure = Problem("failure", STEP_FAILED, cause=describe_failure(error))
             with suppress(Exception):  # the database may be what has failed
-                self._save_problems(JobProblems(failure=failure))
+                save_problems(self.rows, _STEP, JobProblems(failure=failure))
             raise
         with suppress(Superseded):  # by this very step
-            self._save_problems(found._replace(retry_at=self.votes.settings.clock() if found.found else 0))
+            save_problems(
+                self.rows, _STEP, found._replace(retry_at=self.votes.settings.clock() if found.found else 0)
+            )
 
     def saved_problems(self) -> JobProblems:
         """Return the outcome of the last step under a lease, with its time if it has found anything."""
-        data = self.rows.plain.get(_PROBLEMS)
-        return JobProblems.from_bytes(data) if data else JobProblems()
+        return read_problems(self.rows).get(_STEP, JobProblems())
 
-    def _save_problems(self, problems: JobProblems) -> None:
-        if problems.to_bytes() != self.saved_problems().to_bytes():
-            with self.rows.locked():
-                self.rows.plain[_PROBLEMS] = problems.to_bytes()
 
-    def forget_problems(self) -> None:
-        """Delete the saved problems; the caller holds the lock."""
-        del self.rows.plain[_PROBLEMS]
+def unexplained(saved: Iterable[JobProblems], alerts: Iterable[str]) -> list[Problem]:
+    """Return one saved problem of each kind, unless an alert of these kinds already tells of it."""
+    known = {"failure" if kind == "copy" else kind for kind in alerts}
+    problems = {problem.kind: problem for its in saved for problem in its.problems}
+    return [problem for kind, problem in problems.items() if kind not in known]

@@ -211,8 +211,17 @@ class DatabaseVote(Vote):
     def set_remarks(self, text: str) -> None:
         self._organise(lambda organiser: organiser.set_remarks(text))
 
-    def continue_vote(self, *, reason: str = "", restored: bool | None = None) -> None:
-        self._organise(lambda organiser: organiser.continue_vote(reason=reason, restored=restored))
+    def continue_vote(
+        self,
+        *,
+        reason: str = "",
+        restored: bool | None = None,
+        gap: str | None = None,
+        moved_from: str | None = None,
+    ) -> None:
+        self._organise(
+            lambda one: one.continue_vote(reason=reason, restored=restored, gap=gap, moved_from=moved_from)
+        )
 
     def extend_vote(
         self, closes: datetime | int, *, reason: str, paper: PaperVoting | None = None

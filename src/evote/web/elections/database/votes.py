@@ -7,7 +7,7 @@ Spec: BBD-20
 from __future__ import annotations
 
 import time
-from collections.abc import Callable, Mapping
+from collections.abc import Callable, Iterable, Mapping
 from contextlib import suppress
 from dataclasses import replace
 from datetime import date
@@ -22,20 +22,20 @@ from evote._internal.clock import Clock, system_clock
 from evote._internal.host_process import notice_fork, reset_after_fork
 from evote.board.running import Caller
 from evote.board.tables import RECORD
-from evote.errors import StateError, WrongFile
-from evote.office.archive.purge import APPEAL_DAYS
+from evote.errors import CouldNotCheck, EncodingError, StateError, WrongFile
 from evote.office.readers.roll.prepared_roll import PreparedRoll
+from evote.office.remote.saved_problems import Problem
 from evote.storage.sql_board.address import checked_address
 from evote.storage.sql_board.database import Database
 from evote.storage.sql_board.named_votes import Superseded, VoteEntry, VoteRows, read_entry, vote_list
 from evote.storage.sql_board.table import ROWS
-from evote.web._board.results import record_of
-from evote.web.elections.database import creation, erasures
+from evote.web._hosting import job_runner
+from evote.web.elections.database import creation, damage, erasures
 from evote.web.elections.database.closed_file import ClosedFile
 from evote.web.elections.database.health import DatabaseHealth
+from evote.web.elections.database.jobs import DatabaseJobs
 from evote.web.elections.database.on_board import OnBoard
 from evote.web.elections.database.preparation import Preparation
-from evote.web.elections.database.scheduler import Scheduler
 from evote.web.elections.database.stage import Stage, T
 from evote.web.elections.database.trustees import VoteExchange
 from evote.web.elections.database.vote import DatabaseVote
@@ -50,7 +50,7 @@ _STAGES: Final[dict[str, type[Stage]]] = {
     "closed": ClosedFile,
 }
 _REVIEW_SECONDS: Final = 60
-_IDLE_SECONDS: Final = GAP_SECONDS  # until then, only a process's memory shows a restore (GAP-5)
+_IDLE_SECONDS: Final = GAP_SECONDS  # until then, only a process's memory shows a restore (GAP-1)
 
 
 class DatabaseVotes(Votes):
@@ -59,6 +59,7 @@ class DatabaseVotes(Votes):
     Attributes:
         address: The database's. It may hold a password.
         given_clock: The host's own, which replaces the database's.
+        serves_url: As for `Context`.
     """
 
     def __init__(self, address: str, settings: SiteSettings) -> None:
@@ -66,12 +67,13 @@ class DatabaseVotes(Votes):
         self.address = address
         self.given_clock: Clock | None = None if settings.clock is system_clock else settings.clock
         self.settings = replace(settings, clock=self.given_clock or self._database_time)
+        self.serves_url = True
         self._database: Database | None = None
         self._has_table = False
         self._trustee_apps: dict[str, ASGIApp] = {}
         self._next_review = time.monotonic() + _REVIEW_SECONDS
         self._open: dict[str, Stage] = {}
-        self.scheduler = Scheduler(self)
+        self.scheduler = DatabaseJobs(self)
         self._health = DatabaseHealth(self)
         reset_after_fork(self, DatabaseVotes._forget_inherited)
 
@@ -144,7 +146,7 @@ class DatabaseVotes(Votes):
         rows = VoteRows(Database(self.address, create=False), name, entry, self.settings.key.keys)
         fresh = _STAGES[entry.stage](self, rows)
         if former and former.rows.entry.id == entry.id:
-            fresh.last_marks = former.last_marks
+            fresh.memory = former.memory
         if former and self._open.get(name) is former:
             self._open.pop(name, None)
         return self._open.setdefault(name, fresh)  # of two threads, one wins
@@ -154,10 +156,15 @@ class DatabaseVotes(Votes):
         if time.monotonic() < self._next_review or not (database := self.database()):
             return
         self._next_review = time.monotonic() + _REVIEW_SECONDS
-        for name in self._open.copy():
-            stage = self._follow(name, entry := read_entry(database, name))
-            if stage and entry and entry.is_settled and time.monotonic() - stage.last_used > _IDLE_SECONDS:
-                self._open.pop(name, None)
+        listed = vote_list(database).rows("")
+        for name, held in self._open.copy().items():
+            with suppress(EncodingError):  # that vote's own requests and jobs report it
+                entry = VoteEntry.from_bytes(listed[name]) if name in listed else None
+                # The list may be older than what another thread has opened since.
+                if not (entry and entry.is_same_stage(held.rows.entry)):
+                    self._follow(name, read_entry(database, name))
+                elif entry.is_settled and time.monotonic() - held.last_used > _IDLE_SECONDS:
+                    self._open.pop(name, None)
 
     def act(self, name: str, step: Callable[[Stage], T]) -> T:
         """Run a step on a vote, and again if the vote reaches its next stage meanwhile."""
@@ -171,14 +178,15 @@ class DatabaseVotes(Votes):
             raise deleted_error(name)
         return stage
 
-    def advance(self, name: str, caller: Caller) -> None:
-        """Take a vote's due steps, through as many stages as they lead."""
+    def advance(self, name: str, caller: Caller) -> bool:
+        """Take a vote's due steps, through as many stages as they lead; False if another process is taking one."""
 
-        def step(stage: Stage) -> None:
-            stage.advance(caller)
+        def step(stage: Stage) -> bool:
+            is_done = stage.advance(caller)
             stage.rows.current_entry()
+            return is_done
 
-        self.act(name, step)
+        return self.act(name, step)
 
     def vote(self, name: str) -> DatabaseVote:
         """Return an existing vote."""
@@ -197,30 +205,31 @@ class DatabaseVotes(Votes):
 
     def delete(self, name: str) -> None:
         """Delete all of a vote's rows. The list of used keys and the note of its erasure stay."""
-        if not self.has(name):
-            raise KeyError(name)
-        self.act(name, self._delete)
+        try:
+            if not self.has(name):
+                raise KeyError(name)
+        except CouldNotCheck as error:
+            if error.check != "BBD-20" or not (database := self.database()):
+                raise
+            damage.delete_unlisted(self, database, name)
+        else:
+            self.act(name, self._delete)
         self._open.pop(name, None)
 
     def _delete(self, stage: Stage) -> None:
         rows, now = stage.rows, self.settings.clock()
+
+        def is_kept(entry: VoteEntry) -> bool:
+            return entry.mode == "REAL" and entry.stage == "board" and RECORD + paths.OPEN in rows.public
+
+        is_lost = is_kept(rows.entry) and (not rows.has_site_key() or damage.is_damaged(stage))
         with rows.locked() as entry:
-            if entry.mode == "REAL" and entry.stage == "board" and RECORD + paths.OPEN in rows.public:
-                if rows.has_site_key():
+            if is_kept(entry):
+                if not is_lost:
                     raise file_kept_error(rows.name)
-                self._verify_appeals_over(rows, now)
+                damage.verify_appeals_over(rows, now)
                 erasures.note_erasure(rows, now)
             rows.delete()
-
-    def _verify_appeals_over(self, rows: VoteRows, now: float) -> None:
-        if now < record_of(rows.public).election().timetable.closes + APPEAL_DAYS * 86_400:
-            raise StateError(
-                "No key of this site opens the vote {name}. It can be deleted from {days} days after its closing "
-                "time; until then, look for its key.",
-                name=rows.name,
-                days=APPEAL_DAYS,
-                check="BBD-21",
-            )
 
     def note_backups_erased(self, before: date | str) -> None:
         """Stop reminding of the backups that were made before a day."""
@@ -231,10 +240,12 @@ class DatabaseVotes(Votes):
 
     def served(self, name: str) -> MountedElection | None:
         """Return a vote as it is sealed now, if it is."""
-        stage = self.stage(name)
+        if (stage := self.stage(name)) is None:
+            return None
+        stage.verify_not_a_copy()
         if isinstance(stage, Preparation):
             stage.rows.key  # noqa: B018 - a vote that no key opens is not "being prepared"
-        return stage.served() if stage else None
+        return stage.served()
 
     def trustee_app(self, name: str) -> ASGIApp:
         """Return an application that follows the vote through its stages."""
@@ -248,6 +259,10 @@ class DatabaseVotes(Votes):
 
     # The scheduler
 
+    def report(self, name: str, job: str, found: Iterable[Problem]) -> None:
+        """Save what is wrong with a vote."""
+        self.scheduler.problems.report(name, job, found)
+
     def check(self) -> list[str]:
         """Return what is wrong now."""
         return self._health.sentences()
@@ -258,7 +273,9 @@ class DatabaseVotes(Votes):
 
     def run(self) -> NoReturn:
         """Do what is due, for ever."""
-        self.scheduler.run()
+        while True:
+            self.scheduler.start_due()
+            time.sleep(job_runner.POLL_SECONDS)
 
     def close(self) -> None:
         """Drop every open vote, and with the last the connections."""

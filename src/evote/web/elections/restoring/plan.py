@@ -2,7 +2,8 @@
 """Decides how to restore a vote, and what that would lose. It changes only temporary copies.
 
 BAK-36: `Elections.restore` tries a backup before it uses it. Without `accept_loss`, it refuses if the vote is still
-there or could not continue, and a refusal changes nothing.
+there or could not continue, and a refusal changes nothing. It always refuses while the vote is seen to be alive
+elsewhere.
 
 Spec: BAK-36, BAK-37
 """
@@ -28,12 +29,14 @@ from evote.office.restore import CONTINUING, mark_read_only
 from evote.office.restore_sources import find_sources
 from evote.phrases import Phrase, printable
 from evote.storage.election.restore_marker import RestoreOutcome
+from evote.storage.election.spare_folder import is_restored_elsewhere
 from evote.storage.files import is_folder
 from evote.web._hosting.backup.folders import real_path
 from evote.web._hosting.backup.rehearsal import Rehearsal, Trial
 from evote.web._hosting.backup.survivors import Outcome, Survivors, ballot_loss, has_ended, is_sealed
 from evote.web.elections.database_urls import Urls, are_same_databases
 from evote.web.elections.restoring.files import VoteFiles
+from evote.web.elections.restoring.last_pass import verify_not_alive
 from evote.web.elections.restoring.set_aside import holds_vote
 from evote.web.elections.settings import Settings
 
@@ -149,6 +152,8 @@ def plan_restore(
             )
         outcome = trial.outcome
         sources = find_sources(trial.folder / "private", rehearsal.survivors.readable)
+        if not (dry_run or _is_served_here(settings.folder_of(name))):
+            verify_not_alive(sources, settings.clock())
         if outcome == "draft" and has_missed_key_change(trial.folder, sources):
             plan.losses.append(_FORMER_KEY_HOLDERS)
         if not dry_run and any(plan.urls) and has_database_owner(trial.folder / "private"):
@@ -160,6 +165,11 @@ def plan_restore(
     elif outcome != "unconfirmed":
         plan.outcome = outcome
     return plan
+
+
+def _is_served_here(folder: Path) -> bool:
+    """Tell whether the scheduler that passes over the vote is one that this restore pauses."""
+    return holds_vote(folder) and not is_restored_elsewhere(folder / "private")
 
 
 def verify_mounted(spare: Path | None, folder: Path) -> None:

@@ -1,0 +1,146 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The rows in which a scheduler leaves what other processes must know: its problems, deliveries and heartbeat."""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Callable
+from contextlib import suppress
+from hashlib import sha256
+from typing import TYPE_CHECKING, Final, NamedTuple
+
+from evote._internal.clock import Clock
+from evote.errors import EvoteError
+from evote.office.remote.saved_problems import JobProblems
+from evote.storage.sql_board.named_votes import VoteRows
+from evote.storage.sql_board.table import SqlTable
+from evote.web._hosting.deliveries import StoredDeliveries
+from evote.web._hosting.heartbeat import SILENT_SECONDS, Heartbeat
+from evote.web._hosting.problems import StoredProblems
+
+if TYPE_CHECKING:
+    from evote.web.elections.database.votes import DatabaseVotes
+
+NOTIFIED: Final = "notified"
+REPORTED: Final = "reported"
+_PROBLEMS: Final = "problems/"
+_REMEMBERED_SECONDS: Final = 7 * 86_400
+_MALFORMED: Final = (ValueError, TypeError, RecursionError)
+
+
+def read_problems(rows: VoteRows) -> dict[str, JobProblems]:
+    """Return a vote's saved problems by job."""
+    saved = {}
+    for row, data in rows.plain.rows(_PROBLEMS).items():
+        with suppress(*_MALFORMED):  # its job will write it again
+            saved[row.removeprefix(_PROBLEMS)] = JobProblems.from_bytes(data)
+    return saved
+
+
+def save_problems(rows: VoteRows, job: str, known: JobProblems) -> None:
+    """Replace a job's saved problems."""
+    data = known.to_bytes() if known.problems else None
+    if data != rows.plain.get(_PROBLEMS + job):
+        with rows.locked():
+            del rows.plain[_PROBLEMS + job]
+            if data:
+                rows.plain.insert(_PROBLEMS + job, data)
+
+
+def forget_problems(rows: VoteRows) -> None:
+    """Delete all of them; the caller holds the lock."""
+    rows.plain.delete_all(rows.plain.names(_PROBLEMS))
+
+
+class RowProblems(StoredProblems[str]):
+    """The problems of the votes in a database. `rows_of` returns a vote's rows, or raises."""
+
+    def __init__(self, rows_of: Callable[[str], VoteRows]) -> None:
+        super().__init__()
+        self._rows_of = rows_of
+
+    def name_of(self, vote: str) -> str:
+        """Return the name."""
+        return vote
+
+    def _read(self, vote: str) -> dict[str, JobProblems]:
+        with suppress(EvoteError):  # the jobs fail on such a vote, and say so
+            return read_problems(self._rows_of(vote))
+        return {}
+
+    def _save(self, vote: str, job: str, known: JobProblems) -> bool:
+        with suppress(EvoteError):  # they stay in memory
+            save_problems(self._rows_of(vote), job, known)
+            return True
+        return False
+
+
+class RowDeliveries(StoredDeliveries):
+    """The deliveries of a vote in a database."""
+
+    def __init__(self, rows: VoteRows) -> None:
+        super().__init__(rows.entry.id.hex())
+        self._rows = rows
+
+    def _read(self) -> bytes:
+        return self._rows.plain.get(NOTIFIED, b"")
+
+    def _write(self) -> bool:
+        with self._rows.locked(is_bookkeeping=True):
+            self.load()  # another job has its messages in the same row
+            self._rows.plain[NOTIFIED] = self._to_bytes()
+        return True
+
+
+class Beat(NamedTuple):
+    """When a scheduler last looked, with the ids of its keys and the names of its callbacks."""
+
+    time: int
+    key_ids: list[str]
+    callbacks: list[str]
+
+
+class RowHeartbeat(Heartbeat):
+    """The heartbeats of one database. Schedulers that have the same keys and callbacks share a row."""
+
+    def __init__(self, votes: DatabaseVotes, clock: Clock) -> None:
+        super().__init__(None, clock)
+        self._votes = votes
+
+    def _write(self, data: bytes) -> None:
+        if not (database := self._votes.database()):
+            return
+        settings, table = self._votes.settings, SqlTable(database, "", "clock")
+        callbacks = [name for name in ("notify", "on_change") if getattr(settings, name)]
+        beat = Beat(int(data), [key.id for key in settings.key.keys], callbacks)
+        own = sha256(json.dumps(beat[1:]).encode()).hexdigest()[:16]
+        with database.begin(takes_lock=False):  # of two at once, one may fail
+            rows = table.rows("")
+            table.delete_all(rows.keys() - self._remembered(rows) | {own})
+            table.insert(own, json.dumps(beat).encode())
+
+    def _read(self) -> bytes:
+        return b"%d" % max(beat.time for beat in self.running())
+
+    def _remembered(self, rows: dict[str, bytes]) -> dict[str, Beat]:
+        beats = {}
+        for name, data in rows.items():
+            with suppress(*_MALFORMED):  # it is no heartbeat
+                beat = Beat(*json.loads(data))
+                if abs(self._clock() - beat.time) < _REMEMBERED_SECONDS:
+                    beats[name] = beat
+        return beats
+
+    def recent(self) -> list[Beat]:
+        """Return the beats of the last week."""
+        database = self._votes.database()
+        return list(self._remembered(SqlTable(database, "", "clock").rows("")).values()) if database else []
+
+    def running(self) -> list[Beat]:
+        """Return those of the schedulers that run now."""
+        return [beat for beat in self.recent() if abs(self._clock() - beat.time) < SILENT_SECONDS]
+
+    def lacks_own_key(self) -> bool:
+        """Tell whether schedulers run, and none could open a vote that this process creates."""
+        keys, running = self._votes.settings.key.keys, self.running()
+        return bool(keys and running) and not any(keys[0].id in beat.key_ids for beat in running)
