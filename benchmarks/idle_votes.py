@@ -45,7 +45,7 @@ def serve(checkout: Path, address: str, count: int) -> None:
     draft = draft.replace(timetable=hours, policy=KeyPolicy.server_held("The club"))
     for number in range(count):
         roll = {str(voter): f"Member {voter}" for voter in range(30)}
-        votes.create(f"vote-{number}", draft.replace(origin=f"example.org/{number}"), voters=roll)
+        votes.create(f"vote-{number}", draft.replace(origin=f"example.org/{number}-agm"), voters=roll)
     votes.tick()
     statements = []
     sa.event.listen(sa.Engine, "before_cursor_execute", lambda *_: statements.append(None))
