@@ -102,11 +102,12 @@ def test_gap_is_shown_with_the_command_that_answers_it(site) -> None:
     site.move_to(OPENS - 60)
     site.open()
     site.move_to(OPENS + 3600)
-    remedy = f"evote amend continue {URL} --reason"
-    assert remedy in succeed("status", URL)
-    assert remedy in refused("amend", URL, "--closes", LATER, "--reason", "An outage.")
+    refusal = refused("amend", URL, "--closes", LATER, "--reason", "An outage.")
+    (gap,) = (alert.gap for alert in site.vote.status().alerts)
+    remedy = f"evote amend continue {URL} --gap {gap} --reason"
+    assert (remedy in refusal, remedy in succeed("status", URL)) == (True, True)
     assert "--not-restored" in refused("amend", "continue", URL, "--reason", "An outage.")
-    succeed("amend", "continue", URL, "--reason", "An outage.", "--not-restored")
+    succeed("amend", "continue", URL, "--gap", gap, "--reason", "An outage.", "--not-restored")
     assert not status()["alerts"]
 
 

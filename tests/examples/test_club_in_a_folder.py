@@ -29,6 +29,7 @@ from evote.web import Notification, Vote
 from support.club_example import close_boxes, club_in_django, copy_of_club, imported_voting
 from support.guide_blocks import DOCS, block
 from support.hosted import OPENS
+from support.passing_time import outlast_last_pass
 
 pytestmark = pytest.mark.e2e
 GUIDE = DOCS / "embed.md"
@@ -230,6 +231,7 @@ def test_open_vote_is_restored_after_the_loss_of_its_folder(reader: Reader) -> N
     reader.cast("agm", "2", board=["ben"])
     close_boxes(reader.voting)
     shutil.rmtree(reader.voting.club.VOTES_PLACE)
+    outlast_last_pass(reader.votes._votes.settings.spare)
 
     assert "agm" in reader.run("votes.check()")
     reader.run("votes.restore(")

@@ -4,11 +4,12 @@
 from __future__ import annotations
 
 from contextlib import suppress
+from hashlib import sha256
 from random import Random
 
 import pytest
 
-from evote import NotOpen, StateError, verify_record
+from evote import EvoteError, NotOpen, StateError, verify_record
 from support.gaps import HOUR, LOSS, MINUTE, VOTERS, YEAR, BoardVote, FolderVote, as_if_real, remarks_of, run  # noqa: F401
 
 pytestmark = [pytest.mark.usefixtures("as_if_real"), pytest.mark.on_disk]
@@ -117,4 +118,45 @@ def test_no_result_hides_a_loss_and_every_vote_can_end(kind, seed, tmp_path) -> 
         verify_record(vote.record())
         assert all(vote.look_up(one, machine.now) == "found" for one in machine.kept.values())
         assert LOSS in remarks_of(vote) or not machine.lost
+    vote.stop()
+
+
+class MachineWithBackups(Machine):
+    """A folder with backups and a recovery folder, whose machine may be lost. Its restore halts the vote."""
+
+    halts = 0
+
+    def halt(self) -> None:
+        if self.now + 5 * MINUTE >= self.vote.closes:
+            return
+        self.now += self.random.choice([3, 20]) * MINUTE
+        assert self.vote.restore_backup(self.now) == "halted"
+        self.vote.tick(self.now)
+        with pytest.raises(EvoteError):
+            self.vote.cast(VOTERS[-1], self.now)
+        self.vote.vote.continue_vote()  # its amendment stands for the answer to any gap
+        self.kept = {
+            voter: one for voter, one in self.kept.items() if self.vote.vote.state_of(voter) == "voted"
+        }
+        self.doubt, self.halts = "", self.halts + 1
+
+
+@pytest.mark.parametrize("seed", [0, *(pytest.param(n, marks=pytest.mark.exhaustive) for n in range(1, 12))])
+def test_each_halt_is_in_the_record_and_the_vote_ends(seed, tmp_path) -> None:
+    disks = {"spare": tmp_path / "spare", "backup_to": tmp_path / "backups"}
+    for disk in disks.values():
+        disk.mkdir()
+    vote = FolderVote(tmp_path, **disks, backup_key=sha256(b"a backup key").hexdigest())
+    machine = MachineWithBackups(vote, random := Random(seed))
+    steps = ["wait", "cast", "cast", "answer", "extend", "outage", "leap", "halt"]
+    for step in ["cast", "wait", "halt", *random.choices(steps, k=12)]:
+        if machine.state != "ended":
+            getattr(machine, step)()
+            machine.tick()
+    machine.answer()
+    assert run(vote, machine.now, max(machine.now, vote.closes + 10 * MINUTE)) == "ended"
+    verify_record(vote.record())
+    assert all(vote.look_up(one, machine.now) == "found" for one in machine.kept.values())
+    amendments = vote.vote.office.election.amendments
+    assert sum(one.change.what != "hours" for one in amendments) == machine.halts > 0
     vote.stop()

@@ -72,6 +72,21 @@ def test_synchronous_failover_and_a_restart_of_the_server_hold_nothing(servers, 
     assert (after_a_restart(vote, address), vote.board.advance(time.time())) == ([], "voters")
 
 
+@resilience
+def test_promotion_is_a_gap_if_another_standby_may_have_been_the_synchronous_one(servers, as_if_real) -> None:
+    primary = servers.new("primary")
+    database = primary.fresh_database()["dbname"]
+    servers.standby_of(primary)
+    lagging = servers.copy_of(primary, "lagging")
+    wait_until(lambda: len(primary.sql("SELECT FROM pg_stat_replication WHERE state = 'streaming'")) == 2)
+    vote = opened(url_of("evote_box", database, primary))
+    primary.stop()
+    lagging.promote()
+    lagging.sql("ALTER SYSTEM RESET synchronous_standby_names")
+    lagging.sql("SELECT pg_reload_conf()")
+    assert len(after_a_restart(vote, url_of("evote_box", database, lagging))) == 1
+
+
 @pytest.mark.e2e
 @pytest.mark.parametrize("may_read_timeline", [True, False])
 def test_restored_rows_are_a_gap_whatever_else_the_role_may_ask(

@@ -88,6 +88,13 @@ class FolderVote:
         shutil.copytree(self.root / "saved", self.root / "votes")
         self._start()
 
+    def restore_backup(self, now: int) -> str:
+        self.stop()
+        shutil.rmtree(self.root / "votes")
+        self._start()
+        self.host.clock.now = now
+        return self.host.votes.restore("agm")
+
     def record(self) -> dict[str, bytes]:
         return read_files(self.vote.office.folder / "record")
 

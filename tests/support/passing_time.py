@@ -12,3 +12,9 @@ def skip_votes_to(site_folder: Path, moment: float) -> None:
     """Note that the scheduler has run until a moment. Call it before the clock moves, or the scheduler sees a gap."""
     for election in site_folder.glob("elections/[!.]*"):
         skip_to(election, moment)
+
+
+def outlast_last_pass(root: Path) -> None:
+    """Let a restore follow the loss of a machine at once, as if the two minutes that it waits for had passed."""
+    for trace in root.rglob("last-pass"):
+        trace.unlink()

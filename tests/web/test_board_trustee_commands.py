@@ -119,6 +119,7 @@ def drop_ballot(served: ServedBoard) -> Receipt:
     for table, rows in before.items():
         served.vote.store[table].clear()
         served.vote.store[table].update(rows)
+    served.board._context.memory.clear()  # a dishonest server reports no loss
     close_with_devices(served)
     return receipt
 

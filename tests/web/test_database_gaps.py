@@ -9,7 +9,9 @@ from pathlib import Path
 
 import pytest
 
-from evote import ParameterError, StateError
+from evote import Choice, NotOpen, ParameterError, StateError, encrypt_ballot
+from evote.board.api import context_of
+from evote.board.casting import cast_ballot
 from evote.errors import TooEarly
 from evote.manifest import Timetable
 from evote.testing.simulated_trustees import SimulatedTrustees
@@ -204,3 +206,68 @@ def test_damaged_note_is_a_gap_that_can_be_answered(host) -> None:
     answer_all(host, restored=False)
     host.at(CLOSES + 3 * MINUTE)
     assert "no trace of the vote" in remarks(host)
+
+
+def test_process_keeps_its_memory_while_a_restore_empties_the_table(host) -> None:
+    backup = dump(host.address)
+    host.cast("2", "renewal")
+    load(host.address, [row for row in backup if row["part"] == "keys"])
+    assert host.browser("3").get("/agm/").status_code == 404
+    load(host.address, backup)
+    host.votes.tick()
+    assert "has lost data" in host.votes.check()[0]
+
+
+def test_restore_of_an_extension_after_the_former_end_gives_no_second_result(host) -> None:
+    host.votes["agm"].extend_vote(CLOSES + 24 * HOUR, reason="More time.")
+    host.at(CLOSES - HOUR)
+    (new := host.another()).clock.now = CLOSES + HOUR  # older data may have been counted in between
+    new.votes.tick()
+    answer_all(new, restored=True)
+    assert alerts(new) == ["cancel-only"]
+
+
+def test_better_restore_lifts_cancel_only_although_the_scheduler_lives_on(host) -> None:
+    too_old = dump(host.address)
+    host.another().cast("2", "together")
+    host.at(CLOSES + MINUTE)
+    complete = dump(host.address)
+    load(host.address, too_old)
+    host.clock.now += 10 * MINUTE
+    host.votes.tick()
+    assert alerts(host) == ["cancel-only"]
+    load(host.address, complete)
+    host.votes.tick()
+    answer_all(host, restored=False)
+    host.votes.tick()
+    assert host.votes.results("agm")["council"].questions[0].outcome.votes == (2, 0)
+
+
+def test_cast_that_finds_an_undone_cancellation_stores_that(host) -> None:
+    backup, board = dump(host.address), host.stage().board
+    ballot = encrypt_ballot(board.election, board.slot("2", "council"), Choice.list("together")).to_bytes()
+    host.votes["agm"].cancel_vote(reason="A candidate is missing.")
+    load(host.address, backup)
+    with pytest.raises(NotOpen):
+        board.cast("2", ballot, OPENS)
+    assert (alerts(host.another()), board.has_voted("2", "council")) == (["cancel-only"], False)
+
+
+def test_held_vote_takes_no_ballot_after_the_note_that_vouches_for_all(host) -> None:
+    board = host.stage().board
+    ballot = encrypt_ballot(board.election, board.slot("2", "council"), Choice.list("together")).to_bytes()
+    host.clock.now = CLOSES + 30
+    host.votes.tick()
+    with pytest.raises(NotOpen):
+        cast_ballot(context_of(board), "2", ballot, CLOSES - 1)
+
+
+def test_damaged_mark_is_one_loss_that_can_be_answered(host) -> None:
+    host.votes.tick()
+    rows = dump(host.address)
+    load(host.address, [row | {"data": b"1"} if row["name"].startswith("voted/") else row for row in rows])
+    for _ in range(2):
+        host.votes.tick()
+    answer_all(host, restored=True)
+    host.votes.tick()
+    assert (alerts(host), host.kinds("voters")) == ([], ["loss"] * len(MEMBERS))

@@ -250,3 +250,23 @@ def test_real_vote_on_localhost_is_not_served_under_a_public_name(host, open_rea
     assert "Set the url to the public address" in host.another(**local).votes.check()[0]
     host.another(**local).browser().get("/agm/proof/")
     assert host.votes.check() == []
+    host.browser(**public).get("/agm/proof/")
+    assert host.votes.check()
+
+
+def test_real_vote_that_vanishes_with_its_ballots_is_named_until_it_is_given_up(host, open_real_vote) -> None:
+    host = restored(host.address, open_real_vote, OPENS, languages=["en"])
+    host.votes.tick()
+    load(host.address, [row for row in dump(host.address) if row["part"] in ("keys", "clock")])
+    host.votes._votes._next_review = 0
+    host.votes.tick()
+    (sentence,) = host.another(languages=["en"]).votes.check()
+    assert sentence.startswith("The vote agm had ballots, and is no longer in the database.")
+    host.votes.delete("agm")
+    assert host.votes.check() == []
+
+
+def test_real_vote_over_which_a_running_scheduler_makes_no_pass_is_named(host, open_real_vote) -> None:
+    host = restored(host.address, open_real_vote, OPENS + 300, languages=["en"])
+    host.votes._votes.scheduler.heartbeat.beat()
+    assert "restart the scheduler" in host.votes.check()[0]

@@ -4,6 +4,7 @@
 from __future__ import annotations
 
 import re
+from asyncio import CancelledError
 from collections import Counter
 from contextlib import contextmanager
 from pathlib import Path
@@ -286,3 +287,27 @@ def test_damaged_entry_of_one_vote_is_no_trouble_of_another(host) -> None:
         ["agm: "],
         "ended",
     )
+
+
+def test_vote_whose_lock_cannot_be_taken_is_named(host) -> None:
+    host.open()
+    with host.stage().rows.database.begin() as connection:
+        connection.exec_driver_sql(
+            "CREATE TRIGGER is_stuck BEFORE UPDATE ON evote_board BEGIN SELECT raise(ABORT, 'no'); END"
+        )
+    assert [sentence[:5] for sentence in host.another().votes.check()] == ["agm: "]
+
+
+@pytest.mark.parametrize("interruption", [CancelledError, SystemExit])
+def test_notify_that_is_interrupted_has_failed_like_any_other(host, interruption) -> None:
+    roll, mail = cancelled(host, 5), Mail()
+
+    def notify(notification) -> None:
+        if notification.accounts == (roll[2],):
+            raise interruption
+        mail(notification)
+
+    scheduler = host.another(notify=notify)
+    for _ in range(3):
+        one_round(scheduler)
+    assert (mail.sent, len(host.votes.check())) == (Counter(set(roll) - {roll[2]}), 1)

@@ -57,11 +57,11 @@ def test_each_change_is_told_once_to_those_concerned(tmp_path: Path) -> None:
         host.clock.now = OPENS
         host.cast("4", "together")
         vote.close_early(OPENS + 900, reason="100% {present}")
-        (closing,) = told_at(tmp_path, OPENS)
-        assert (closing.kind, closing.recipients) == ("early-closing", tuple(MEMBERS))
+        closing, *_ = each = told_at(tmp_path, OPENS)
+        assert summary(each) == [f"early-closing {member}" for member in MEMBERS]
         assert all(part in closing.text for part in ("100% {present}", "Voting closes on", f"{URL}/agm/"))
         vote.cancel_vote(reason="A list was missing.")
-        assert summary(told_at(tmp_path, OPENS)) == ["cancelled 1 2 3 4"]
+        assert summary(told_at(tmp_path, OPENS)) == [f"cancelled {member}" for member in MEMBERS]
         assert told_at(tmp_path, OPENS) == []
         assert str(OPENS) not in (vote.office.folder / "private/announced.json").read_text()
 

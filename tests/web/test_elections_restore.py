@@ -26,6 +26,7 @@ from evote.web._hosting.backup.schedule import BackupSchedule
 from evote.web.elections.backups import back_up_now
 from support.embedded import MEMBERS, URL, Host, hosting
 from support.hosted import GRACE_ENDS, OPENS, START, hosted_draft
+from support.passing_time import outlast_last_pass
 from support.postgres import Cluster
 
 KEY = sha256(b"a backup key").hexdigest()
@@ -60,10 +61,8 @@ class Machines:
         return max(self.root.glob("backups/agm/*"))
 
     def lose_folder(self) -> None:
-        """Lose it, and with it the trace of its scheduler, as two minutes would."""
         shutil.rmtree(self.root / "votes")
-        for trace in self.spare.glob("*/last-pass"):
-            trace.unlink()
+        outlast_last_pass(self.root)
 
     def damage_box(self) -> None:
         with closing(sqlite3.connect(self.vote / "private/box.db")) as box, box:
@@ -108,7 +107,8 @@ def test_sound_backup_is_tried_only_once(machines: Machines, dry_run: bool) -> N
 
 def test_live_vote_is_untouched_by_a_dry_run_and_by_refusals(machines: Machines) -> None:
     host, before = machines.voting(), machines.files()
-    for one in (host, machines.host("scratch")):
+    (scratch := machines.host("scratch")).clock.now += 120
+    for one in (host, scratch):
         assert one.votes.restore("agm", dry_run=True) == "halted"
         machines.refuses(one, "is still there")
     assert machines.files() == before

@@ -97,7 +97,7 @@ def test_restore_needs_no_former_key_and_encrypts_the_code_again(tmp_path: Path,
     assert not any(code in data for data in read_files(tmp_path / "votes").values())
     shutil.rmtree(tmp_path / "votes")
     with hosting(tmp_path / "new", key=NEW, **options) as host:
-        host.clock.now = OPENS + 60
+        host.clock.now = OPENS + 120
         assert host.votes.restore("agm") == "halted"
         assert not any(code in data for data in read_files(tmp_path / "new").values())
         host.votes["agm"].continue_vote()

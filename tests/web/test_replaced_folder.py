@@ -13,6 +13,7 @@ from evote.office.box.stores.schema_removal import drop_shared_stores
 from evote.storage.election import spare_folder
 from support.embedded import Host
 from support.hosted import START
+from support.passing_time import outlast_last_pass
 from support.postgres import Cluster, files_under
 from web.test_elections_restore import Machines, counted, machines  # noqa: F401
 
@@ -23,6 +24,7 @@ def restored_elsewhere(machines: Machines, **options: object) -> Host:
     """Restore on a machine that cannot see the first one's disk."""
     hidden = (machines.root / "votes").rename(machines.root / "hidden")
     new = machines.host("new", **options)
+    outlast_last_pass(machines.root)
     new.votes.restore("agm")
     hidden.rename(machines.root / "votes")
     return new

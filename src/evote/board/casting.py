@@ -170,21 +170,24 @@ def _store(board: Context, voter: str, ballot: Ballot, data: bytes, square: byte
         if find_copy(board, square, data):
             raise copied_ballot_error()
 
-        # The look may find that the vote can only be cancelled (GAP-1).
+        # The rule on gaps (GAP-1). A held vote is not frozen, but its note may already vouch for every ballot.
         looked = look(board, state, now).with_mark(mark)
-        if looked.state != state:
-            _verify_open(board, looked.state, voter, now)
+        if looked.is_complete:
+            raise NotOpen("The vote is closed.", check="BOX-8")
 
         # The three rows of a cast (BBD-3), and the note.
         due = publication_slot(board.election_at(state), now, state.frozen)
-        tables.add(
-            {
-                mark: b"%d" % looked.note.minute,
-                f"{WAITING}{due}/{sealed.key.hex()}": sealed.sealed,
-                **seen_row(board, Stored(square, data, due)),
-            }
-        )
-        tables.write(private=note_row(looked.note))
+        if not looked.state.is_cancel_only:
+            tables.add(
+                {
+                    mark: b"%d" % looked.note.minute,
+                    f"{WAITING}{due}/{sealed.key.hex()}": sealed.sealed,
+                    **seen_row(board, Stored(square, data, due)),
+                }
+            )
+            tables.write(private=note_row(looked.note))
+    if looked.state.is_cancel_only:  # only now, so that the gap which says so is committed
+        raise NotOpen(CANCEL_ONLY, check="GAP-2")
     remember(board, looked)
     return due
 

@@ -6,6 +6,8 @@ Spec: GAP-1 to GAP-3
 
 from __future__ import annotations
 
+from collections.abc import Mapping
+from contextlib import suppress
 from typing import Final, NamedTuple
 
 from evote._core.protocol.casting_rules import floor_to_minute
@@ -26,8 +28,10 @@ from evote._core.protocol.gaps import (
     Recalled,
     applies_to,
     find_gaps,
+    is_box_complete,
     may_have_counted,
 )
+from evote._core.record.amendments import HoursChange
 from evote.board.context import Context
 from evote.board.state import State
 from evote.board.tables import STORED_TIME_NOTE, VOTED, Rows, read_stored_time_note, step_row
@@ -42,11 +46,13 @@ class Looked(NamedTuple):
     Attributes:
         state: With the gaps that it has found.
         checked: The memories that it has accounted for.
+        is_complete: Whether the note that it has found vouches for every ballot.
     """
 
     state: State
     note: Note
     checked: frozenset[Memory]
+    is_complete: bool
 
     def with_mark(self, name: str) -> Looked:
         """Return it as a cast at its time leaves it."""
@@ -73,8 +79,8 @@ def look(board: Context, state: State, now: int, *, is_simulated: bool = False) 
     if is_simulated:
         note = note.replace(time=now)
 
-    # A cancelled vote has nothing left to lose.
-    if state.stage != "cancelled":
+    # A vote that will never be counted has nothing left to lose.
+    if not (state.stage == "cancelled" or state.is_cancel_only):
         gaps = find_gaps(state.gaps, note, found, new_gap_id())
         if gaps != state.gaps:
             state = tables.take_step(state, gaps=gaps)
@@ -83,6 +89,12 @@ def look(board: Context, state: State, now: int, *, is_simulated: bool = False) 
     if board.serves_url and state.election and not state.url and applies_to(board.secret.election.manifest):
         state = tables.take_step(state, url=tables.url)
 
+    # A mark that is gone has been reported. To remember it again would raise the same loss for ever.
+    if (note.mark, note.minute) in [
+        (one.memory.mark, one.memory.minute) for one in found.recalled if not one.has_mark
+    ]:
+        note = note.replace(mark="", minute=0)
+
     identity = found.identity
     moved = note.replace(
         time=now,
@@ -90,14 +102,16 @@ def look(board: Context, state: State, now: int, *, is_simulated: bool = False) 
         transaction=identity.transaction,
         is_synchronous=identity.is_synchronous,
     )
-    return Looked(state, moved, checked)
+    return Looked(state, moved, checked, is_box_complete(note, found))
 
 
 def remember(board: Context, looked: Looked) -> None:
     """Keep a note in memory once it is committed, in place of those that its look has accounted for."""
     state, note = looked.state, looked.note
+    if state.is_cancel_only:  # the older memories must judge a better restore
+        return
     memory = Memory(note.time, state.step, state.history, note.ballots, note.mark, note.minute, "")
-    if state.stage == "cancelled" or state.is_cancel_only:
+    if state.stage == "cancelled":
         memory = memory._replace(ending="cancellation")
     elif state.is_decrypted:
         memory = memory._replace(ending="count")
@@ -116,13 +130,16 @@ def note_pass(board: Context, now: int, *, is_simulated: bool = False) -> State:
 
 def _read_look(board: Context, state: State, now: int, memories: frozenset[Memory]) -> Look:
     election = board.election_at(state) if state.amendments else board.secret.election
-    is_frozen = state.frozen >= election.timetable.grace_ends
-    is_watched = applies_to(election.manifest) and not (is_frozen or state.stage == "cancelled")
+    is_watched = applies_to(election.manifest) and not (state.is_decrypted or state.stage == "cancelled")
+    changes = [act.change for act in election.amendments if isinstance(act.change, HoursChange)]
+    ends = [election.manifest.timetable.grace_ends, *(change.grace_ends for change in changes)]
     return Look(
         now,
         election.timetable,
         is_watched,
+        is_frozen=state.frozen >= election.timetable.grace_ends,
         counts_unaided=election.manifest.policy.is_server_held,
+        former_ends=ends[:-1],
         identity=board.tables.identity(_NOTE) if is_watched else Identity(),
         recalled=[_recall(board, state, memory) for memory in memories],
     )
@@ -201,6 +218,13 @@ def move_to_url(board: Context, now: int, *, moved_from: str, reason: str) -> No
 def answer_lines(board: Context, state: State, language: str = "") -> list[str]:
     """Return the lines that the answers put into the minutes; by default in the language of the minutes."""
     return remarks_of(state.gaps, language or board.secret.election.manifest.languages[0])
+
+
+def last_look(private: Mapping[str, bytes]) -> int | None:
+    """Return the time of the last cast or pass, if it is known. That needs no secret."""
+    with suppress(KeyError, EncodingError):  # the next look replaces it
+        return Note.from_bytes(private[_NOTE]).time
+    return None
 
 
 def last_loss(board: Context, state: State) -> str:

@@ -13,8 +13,8 @@ from evote._core.record.amendments import CANCELLED
 from evote._core.record.signatures import SignedAct
 from evote.board.context import Context
 from evote.board.count import end_record
-from evote.board.destruction import destroyed_shares
-from evote.board.gaps import verify_not_held
+from evote.board.destruction import can_be_signed_again, destroyed_shares
+from evote.board.gaps import answer_lines, verify_not_held
 from evote.board.links import linked_ids
 from evote.board.server_key import SERVER_SHARE
 from evote.board.state import State
@@ -52,6 +52,15 @@ def start_waiting(board: Context, state: State, now: int) -> bool:
     return True
 
 
+def late_answers(board: Context, state: State) -> list[str]:
+    """Return the answers to gaps that proposed minutes lack, as long as those can be signed again (GAP-3)."""
+    if state.stage != "minutes" or state.remarks_closed or not state.gaps:
+        return []
+    act = board.pending_minutes(state)
+    missing = [line for line in answer_lines(board, state) if line not in act.remarks.splitlines()]
+    return missing if missing and can_be_signed_again(board, act) else []
+
+
 def end_log(board: Context, state: State) -> None:
     """Close the remarks, and end the log. Raises `StateError` until a quorum has signed the minutes."""
     if state.stage == "ended":
@@ -68,7 +77,7 @@ def end_log(board: Context, state: State) -> None:
     if state.stage != "minutes":
         raise _unsigned_minutes()
     act = board.pending(state)
-    if not board.has_quorum(act):
+    if not board.has_quorum(act) or late_answers(board, state):
         raise _unsigned_minutes()
 
     if not state.remarks_closed:

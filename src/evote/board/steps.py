@@ -34,11 +34,11 @@ from evote.board.count import (
     verify_lots_taken,
     verify_not_drawn_otherwise,
 )
-from evote.board.destruction import can_be_signed_again, verify_can_be_signed_again
+from evote.board.destruction import verify_can_be_signed_again
 from evote.board.endings import finish_ending
 from evote.board.failures import clear_failure, note_failure
-from evote.board.gaps import answer_lines, note_pass
-from evote.board.last_signatures import end_log, is_waiting, start_waiting
+from evote.board.gaps import note_pass
+from evote.board.last_signatures import end_log, is_waiting, late_answers, start_waiting
 from evote.board.log import log_documents
 from evote.board.notes import commit_notes, read_notes
 from evote.board.publishing import publish_frozen
@@ -74,8 +74,10 @@ def run_pass(board: Context, given: Pass) -> Outcome:
         # After the state is read. With an earlier time, a process that was frozen would take the others' acts for
         # those of a clock that ran ahead, and date them again.
         this = given._replace(now=clock())
-        if note_pass(board, this.now) != state:
+        looked = note_pass(board, this.now)
+        if looked != state and not looked.is_held:
             return "advanced"
+        state = looked
         verify_not_drawn_otherwise(board, this.drawings)
         outcome = _take_step(board, state, this)
         if outcome not in ("advanced", "busy"):
@@ -152,7 +154,10 @@ def _follow_stage(board: Context, state: State, this: Pass) -> _Progress:
     if state.is_held and (state.is_opened or (state.election and state.is_cancel_only)):
         return "gap"
 
-    if _note_time(board, state, this.now) or _add_late_answers(board, state):
+    if _note_time(board, state, this.now):
+        return "advanced"
+    if missing := late_answers(board, state):
+        _add_remarks(board, state, board.pending_minutes(state), "\n".join(missing))
         return "advanced"
     if state.stage in ACTS:
         return _follow_act(board, state, this.now, this.remarks)
@@ -184,18 +189,6 @@ def _note_time(board: Context, state: State, now: int) -> bool:
         if not notes.closed_at:
             return commit_notes(board, state, closed_at=now)
     return False
-
-
-def _add_late_answers(board: Context, state: State) -> bool:
-    """Put an answer into minutes that were proposed before it, while those can still be signed again."""
-    if state.stage != "minutes" or state.remarks_closed or not state.gaps:
-        return False
-    act = board.pending_minutes(state)
-    missing = [line for line in answer_lines(board, state) if not _has_remarks(act, line)]
-    if not (missing and can_be_signed_again(board, act)):
-        return False
-    _add_remarks(board, state, act, "\n".join(missing))
-    return True
 
 
 def _under_lease(board: Context, state: State, this: Pass, step: Callable[[], object]) -> _Progress:

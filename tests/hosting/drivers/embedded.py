@@ -34,6 +34,7 @@ from hosting.drivers.host import (
 from support.embedded import ORIGIN, URL, host_site, member_of
 from support.hosted import hosted_draft
 from support.hosted_desk import CLOSES, OPENS
+from support.passing_time import outlast_last_pass
 
 
 class EmbeddedHost(Host):
@@ -108,6 +109,7 @@ class EmbeddedHost(Host):
         return self._client().get(httpx.URL(f"{URL}/{vote}/").join(path))
 
     def _restore_into(self, folder: Path, *, accept_loss: bool = False) -> None:
+        outlast_last_pass(self.root)
         with self._worker(folder) as votes:
             try:
                 votes.restore(VOTE, accept_loss=accept_loss)

@@ -207,6 +207,7 @@ def held_up(name, url):
     votes = site(name, SAVED + 60, url=url)
     assert (found := (alerts(votes[name]), heard())) == (["gap"], []), found
     still_open(votes, name), cast(votes, name, "5", "green")
+    site(name, SOON + 60, url=url)  # or the stop across the closing would be a further gap
     votes = site(name, SOON + 180, url=url)
     assert votes[name].status().stage == "voting", "it was closed without an answer"
     votes[name].continue_vote(reason="A flood.", restored=False), votes.tick()

@@ -33,10 +33,12 @@ _ALERTS: Final = {
     "silence": Phrase(
         "The server has no trace of the vote from {since} to {until}: it was stopped, its clock has leapt, or "
         "earlier data was put back. This stops no voting, but nothing is published or counted until the organiser "
-        "says which, and continues the vote. If a result was ever published, cancel instead: two counts reveal "
-        "votes."
+        "says which, and continues the vote."
     ),
 }
+_IF_COUNTED: Final = Phrase(
+    "If the vote was ever counted or cancelled, cancel it instead: two counts reveal votes."
+)
 _IF_RESTORED: Final = Phrase("If earlier data was put back, the vote can then only be cancelled.")
 CANCEL_ONLY: Final = Phrase(
     "Earlier data was put back, and this vote may have been counted or cancelled since that data was saved. Two "
@@ -101,7 +103,7 @@ class Gap(Part):
     def describe(self) -> Phrase:
         """Say what has happened, and what the organiser must decide."""
         text = _ALERTS[self.kind].filled(**self._times())
-        return Joined(" ", (text, _IF_RESTORED)) if self.is_final and not self.has_loss else text
+        return Joined(" ", (text, _IF_RESTORED if self.is_final and not self.has_loss else _IF_COUNTED))
 
     def remark(self, language: str) -> str:
         """Return its line in the minutes."""

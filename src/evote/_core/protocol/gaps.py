@@ -87,14 +87,18 @@ class Look(NamedTuple):
     """What a cast or a pass finds, besides the note.
 
     Attributes:
-        is_watched: Whether the vote is real, and its last batch is not frozen.
+        is_watched: Whether the vote is real, and could still be cancelled.
+        is_frozen: Whether its last batch is.
         counts_unaided: Whether the server holds the key, and has no memory of a count outside this database.
+        former_ends: Each `grace_ends` that an extension has replaced.
     """
 
     now: int
     hours: Timetable
     is_watched: bool
+    is_frozen: bool = False
     counts_unaided: bool = False
+    former_ends: Sequence[int] = ()
     identity: Identity = Identity()
     recalled: Sequence[Recalled] = ()
 
@@ -111,6 +115,10 @@ def find_gaps(gaps: Gaps, note: Note, look: Look, new_id: str) -> Gaps:
     unrecorded = [one.memory for one in lost if not _is_recorded(gaps, one.memory, look.now)]
     if undone or unrecorded:
         since = min(note.time, *(one.memory.time for one in lost))
+        told = [gap for gap in unanswered(gaps) if gap.kind == "loss"]
+        if told and not undone and all(one.time < told[0].until <= look.now for one in unrecorded):
+            # It is the loss that another process has reported, and began earlier. Nobody is told again.
+            return tuple(gap.replace(since=since) if gap in told else gap for gap in gaps)
         return _with_gap(gaps, new_id, "loss", since, look.now, is_final=is_final or bool(undone))
     if not look.is_watched:
         return gaps
@@ -119,8 +127,8 @@ def find_gaps(gaps: Gaps, note: Note, look: Look, new_id: str) -> Gaps:
     if _is_moved(note, look):
         return _with_gap(gaps, new_id, "moved", note.time, look.now, is_final=is_final)
 
-    # 3. The clock is far from the note.
-    if not _is_silence(note.time, look):
+    # 3. The clock is far from the note. Trustees remember a frozen box, and may take days to count it.
+    if (look.is_frozen and not look.counts_unaided) or not _is_silence(note.time, look):
         return gaps
     for gap in unanswered(gaps):
         if gap.kind == "silence" and not _is_silence(gap.since, look):  # a wrong clock is right again
@@ -136,8 +144,17 @@ def may_decrypt(hours: Timetable, now: int) -> bool:
 
 def may_have_counted(since: int, until: int, look: Look) -> bool:
     """Tell whether, between two times, the server may have taken more ballots, and then counted them."""
-    could_cast = since < look.hours.grace_ends + ARRIVAL_SECONDS
-    return look.is_watched and look.counts_unaided and could_cast and may_decrypt(look.hours, until)
+    if look.is_frozen or not (look.is_watched and look.counts_unaided):
+        return False
+    # Data from before an extension may have been restored meanwhile, and counted at its own time.
+    ends = (*look.former_ends, look.hours.grace_ends)
+    return any(since < end + ARRIVAL_SECONDS and until > end + WAIT_SECONDS for end in ends)
+
+
+def is_box_complete(note: Note, look: Look) -> bool:
+    """Tell whether a note already vouches for every ballot, so that none may follow it, however long it has queued."""
+    is_clock_right = abs(note.time - look.now) <= GAP_SECONDS
+    return look.is_watched and is_clock_right and note.time >= look.hours.grace_ends + ARRIVAL_SECONDS
 
 
 def _lacks(note: Note, recalled: Recalled) -> bool:
@@ -152,7 +169,7 @@ def _lacks_ballots(note: Note, recalled: Recalled) -> bool:
 def _undoes_ending(note: Note, recalled: Recalled, look: Look) -> bool:
     """Tell whether going on would count a cancelled vote, or another box than the one that was counted."""
     if recalled.memory.ending == "count":
-        return look.is_watched or _lacks_ballots(note, recalled)
+        return not look.is_frozen or _lacks_ballots(note, recalled)
     return recalled.memory.ending == "cancellation"
 
 

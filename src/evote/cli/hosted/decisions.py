@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING
 from evote._core.record.operations_audit_log import ABANDONED
 from evote.cli.hosted.address import VoteUrl
 from evote.cli.hosted.site import no_votes_error, opened_site, opened_vote
-from evote.cli.hosted.status import CONTINUE, say_awaited, say_stage
+from evote.cli.hosted.status import CONTINUE, say_alerts, say_awaited, say_stage
 from evote.cli.terminal.console import format_time, say
 from evote.cli.terminal.i18n import Refusal, usage_error
 from evote.cli.terminal.prompts import confirm, show_command, tell
@@ -34,6 +34,7 @@ def _decide(url: VoteUrl, decision: Callable[[DatabaseVote], object]) -> None:
         decision(vote)
         say_stage(url, vote, status := vote.status())
         say_awaited(url, status)
+        say_alerts(url, status)
 
 
 def _amend(url: VoteUrl, vote: DatabaseVote, propose: Callable[[], object]) -> None:

@@ -43,8 +43,9 @@ def show_hosted_folder(directory: Path, url: VoteUrl, *, as_json: bool) -> None:
 
 
 def show_status(url: VoteUrl, *, as_json: bool) -> None:
-    """Print where a vote stands. This takes no step."""
+    """Print where a vote stands."""
     with opened_vote(url) as vote:
+        vote.look_for_gaps()
         status = vote.status()
         if as_json:
             say_json(_as_json(url, vote, status))
@@ -55,14 +56,17 @@ def show_status(url: VoteUrl, *, as_json: bool) -> None:
             say("Election id: {id}", id=vote.election_id)
         say_stage(url, vote, status)
         say_awaited(url, status)
-        for alert in status.alerts:
-            tell("Alert: {what}", what=alert.text)
-            if alert.kind != "no-link" and (
-                detail := alert.detail(language_in_use())
-            ):  # that one names a method
-                tell(Phrase("{text}", text=detail))
-            for command in _remedies(url, status, alert):
-                show_command(command)
+        say_alerts(url, status)
+
+
+def say_alerts(url: VoteUrl, status: ExchangeStatus) -> None:
+    """Print each alert, with the commands that answer it."""
+    for alert in status.alerts:
+        tell("Alert: {what}", what=alert.text)
+        if alert.kind != "no-link" and (detail := alert.detail(language_in_use())):  # that one names a method
+            tell(Phrase("{text}", text=detail))
+        for command in _remedies(url, status, alert):
+            show_command(command)
 
 
 def _as_json(url: VoteUrl, vote: DatabaseVote, status: ExchangeStatus) -> dict[str, object]:

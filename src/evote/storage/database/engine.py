@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import os
 import re
-from time import monotonic, sleep
+import time
 from typing import Any, Final
 
 import sqlalchemy as sa
@@ -49,15 +49,15 @@ class _QueuePool(sa.QueuePool):
     """If the server allows fewer connections than the pool's size, requests queue for those that it has allowed."""
 
     def connect(self) -> sa.PoolProxiedConnection:
-        deadline = monotonic() + _REFUSED_SECONDS
+        deadline = time.monotonic() + _REFUSED_SECONDS
         while True:
             try:
                 return super().connect()
             except Exception as error:  # each driver has its own
                 has_others = self.checkedin() + self.checkedout() > 0
-                if not (has_others and _CONNECTION_LIMIT.search(str(error)) and monotonic() < deadline):
+                if not (has_others and _CONNECTION_LIMIT.search(str(error)) and time.monotonic() < deadline):
                     raise
-            sleep(_RETRY_SECONDS)
+            time.sleep(_RETRY_SECONDS)
 
 
 def make_engine(url: sa.URL, size: int, **options: Any) -> sa.Engine:

@@ -26,7 +26,10 @@ from evote.storage.postgresql_failover import (
 NOW: Final = "SELECT extract(epoch FROM clock_timestamp())"
 TIMELINE: Final = "left(pg_walfile_name(pg_current_wal_lsn()), 8)"
 TRANSACTION: Final = "mod(txid_current(), 4294967296)"  # as a row's `xmin` will have it
-STANDBYS: Final = "current_setting('synchronous_standby_names')"
+IS_SYNCHRONOUS: Final = """
+    CASE WHEN current_setting('synchronous_standby_names') <> ''
+    THEN nullif((SELECT count(*) FROM pg_stat_get_wal_senders()) = 1, false) END"""
+"""True or null. Of two standbys, the one that is promoted may not be the one that was waited for."""
 _CONFIRM_LOCK: Final = 0x65766F7463  # "evotc"
 CONFIRM: Final = (
     # A commit goes on waiting for its standby after its client has left. The lock keeps those from filling the server.
@@ -105,6 +108,11 @@ def begin_statement(*, idle_seconds: float, lock_seconds: float) -> str:
         f"SET LOCAL idle_in_transaction_session_timeout = {idle_seconds * 1000:.0f}; "
         f"SET LOCAL lock_timeout = {lock_seconds * 1000:.0f}; {synchronous_commit(is_local=True)}"
     )
+
+
+def is_refusal(error: sa.exc.DBAPIError) -> bool:
+    """Tell whether the server will never run a statement for this role: it lacks a right, a function or a setting."""
+    return str(getattr(error.orig, "sqlstate", "")).startswith(("42", "0A", "55000", "XX000"))
 
 
 def is_lock_timeout(error: sa.exc.DBAPIError) -> bool:

@@ -6,6 +6,7 @@ Spec: BBD-2, BBD-11
 
 from __future__ import annotations
 
+import logging
 import secrets
 from collections.abc import Iterator, Mapping, Sequence
 from contextlib import contextmanager, nullcontext, suppress
@@ -23,6 +24,7 @@ from evote.storage.database.engine import shortage_error
 from evote.storage.postgresql_failover import SET_UP_ERRORS
 from evote.storage.sql_board.address import IDLE_SECONDS, LOCK_SECONDS, find_pool
 
+log = logging.getLogger("evote.board")
 TABLE: Final = "evote_board"
 _TURN_SECONDS: Final = 2
 _CONFIRM: Final = {
@@ -37,7 +39,7 @@ _IDENTITY: Final = {
         postgresql.TIMELINE,
         f"(SELECT xmin FROM {TABLE} WHERE origin = :of_origin AND part = :of_part AND name = :of_name)",  # noqa: S608
         postgresql.TRANSACTION,
-        postgresql.STANDBYS,
+        postgresql.IS_SYNCHRONOUS,
     ),
     "mysql": (mariadb.TIMELINE, "NULL", "NULL", "NULL"),
 }
@@ -132,8 +134,11 @@ class Database:
                     sa.text(f"SELECT {field}"), {"of_origin": "", "of_part": "", "of_name": ""}
                 )
             except sa.exc.DBAPIError as error:
-                if error.connection_invalidated:  # that is no refusal
+                if not postgresql.is_refusal(error):
                     raise
+                log.warning(
+                    "A failover or a restore may pass unseen, since the database says: %s", _reason(error)
+                )
                 return False
         return True
 
@@ -141,10 +146,10 @@ class Database:
         """Return what the server says of itself and of a row, within this thread's transaction."""
         if (query := self._pool.identity_query) is None:
             return Identity()
-        timeline, writer, transaction, standbys = (
+        timeline, writer, transaction, is_synchronous = (
             "" if value is None else str(value) for value in self.read(query, row)[0]
         )
-        return Identity(timeline, writer, transaction, is_synchronous=bool(standbys))
+        return Identity(timeline, writer, transaction, is_synchronous=bool(is_synchronous))
 
     def confirm(self) -> None:
         """Return once all that was read is on the disk, and on any synchronous standby. Call it outside `begin`.

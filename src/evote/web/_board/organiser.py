@@ -111,6 +111,10 @@ class BoardOrganiser:
             self._take_due_steps()
         return read_notes(self._context).ended_at
 
+    def look_for_gaps(self) -> None:
+        """Apply the rule on gaps, and take no other step."""
+        note_pass(self._context, self._now())
+
     # Participants
 
     def issue_token(self, participant: str) -> str:
@@ -182,7 +186,7 @@ class BoardOrganiser:
         """Propose and advance. With `at_once`, an act that a server-held key fails to sign is withdrawn."""
         board = self._context
 
-        note_pass(board, self._now())
+        self.look_for_gaps()
 
         def propose(state: State) -> Amendment:
             _verify_sealed(state)

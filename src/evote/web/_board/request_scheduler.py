@@ -101,7 +101,7 @@ class RequestScheduler:
         else:
             if awaited == "gap" != self.awaited:
                 log.error(
-                    "The board has a gap. Nothing is published or counted until continue_vote is called."
+                    "The board has a gap, so nothing is published or counted. Its alerts say what to do."
                 )
             self.awaited, self.failure = awaited, ""
             if awaited == "ended":

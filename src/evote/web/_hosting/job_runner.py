@@ -132,7 +132,7 @@ class JobRunner(ABC, Generic[V]):
         ]
 
     def _report_hung(self, vote: V, job: str) -> None:
-        self._fail(vote, job, HUNG)
+        self._fail(vote, job, self.jobs[job].when_hung or HUNG)
         self._give_up(vote, job)
 
     def _start(self, key: tuple[V, str], work: Callable[[], object]) -> Thread:

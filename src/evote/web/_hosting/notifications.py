@@ -68,7 +68,7 @@ class Notification:
     - `link`: a key meeting is open, and a trustee has no token. One that you have revoked is not asked for again.
     - `removed`: the submitted draft no longer names this trustee.
     - `destroy`: the file is closed, and there is no hold, so this trustee should destroy their share.
-    - `loss`: the vote continues after a restore, or after a gap in which data was put back.
+    - `loss`: ballots may be lost, as the vote has found, or as the organiser has stated after a restore or a gap.
     - `proxy-recorded`, `proxy-revoked`: from the sealing to the end of voting, a proxy differs from what was
       announced. The giver and the holder each get their own.
     - `proof-of-voting`: at most hourly for each voter and contest. It holds no reference and no tracking code.

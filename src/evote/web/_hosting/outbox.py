@@ -11,6 +11,7 @@ import math
 from collections import deque
 from collections.abc import Callable
 from dataclasses import replace
+from itertools import chain
 from typing import Final
 
 from evote._internal.clock import Clock
@@ -77,6 +78,9 @@ class _Delivery:
         """Save the progress. The delay doubles once nobody is left but those for whom it has failed."""
         rounds = self.saved.rounds
         delay = min(job_runner.RETRY_SECONDS << min(rounds, 20), _LONGEST_DELAY)
+        # Each run may reach only a few of them.
+        runs = math.ceil(len(self._failed) / _MOST_FAILURES_IN_A_ROW) or 1
+        delay = max(delay // runs, job_runner.RETRY_SECONDS)
         self._save(rounds + (self._position >= self.size), retry_at=self._clock() + delay)
 
     def _note_late_return(self, number: int, *, has_failed: bool) -> None:
@@ -118,8 +122,15 @@ class Outbox:
         """
         errors: list[Exception] = []
         news, waits = self._news(deliveries, messages)
-        # What has failed comes last, since it may hang again.
-        for message in sorted(news, key=lambda one: deliveries.progress(one).rounds):
+        # What has failed comes after the rest, since it may hang again. Some of the rest may have waited for it.
+        fresh = [one for one in news if not deliveries.progress(one).rounds]
+        failed = [one for one in news if deliveries.progress(one).rounds]
+        waiting = (
+            one
+            for one in fresh
+            if failed and not (deliveries.is_told(one) or deliveries.progress(one).failed)
+        )
+        for message in chain(fresh, failed, waiting):
             delivery = _Delivery(deliveries, message, self._clock)
             saved = delivery.saved
             is_delayed = saved.failed and 0 < saved.retry_at - self._clock() <= _LONGEST_DELAY

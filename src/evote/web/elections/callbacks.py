@@ -6,9 +6,11 @@ from __future__ import annotations
 import json
 import logging
 import sys
+from asyncio import CancelledError
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager, suppress
 from inspect import iscoroutine, iscoroutinefunction
+from threading import current_thread, main_thread
 
 from evote.errors import CouldNotCheck, ParameterError
 from evote.languages import translate, using_zone
@@ -28,10 +30,18 @@ def verify_callback(argument: str, callback: object) -> None:
 
 
 def synchronous(argument: str, callback: Callable[..., object]) -> Callable[..., None]:
-    """Return the callback, changed to raise if it returns a coroutine."""
+    """Return the callback, changed to raise an `Exception` if it returns a coroutine or is interrupted."""
 
     def call(*values: object) -> None:
-        if iscoroutine(result := callback(*values)):
+        try:
+            result = callback(*values)
+        except (CancelledError, SystemExit) as error:  # these would end a job's thread in silence
+            if (
+                isinstance(error, SystemExit) and current_thread() is main_thread()
+            ):  # a signal may stop a tick
+                raise
+            raise RuntimeError(f"{argument} was interrupted.") from error
+        if iscoroutine(result):
             result.close()
             raise _refusal(argument)
 
@@ -65,6 +75,8 @@ def with_remedy(kind: str, text: Phrase, name: str, gap: str = "") -> Phrase:
         remedy = Phrase(
             "To continue, call {call}.", call=f"{vote}.continue_vote({named}reason=…, restored=…)"
         )
+    elif kind == "halted":
+        remedy = Phrase("To continue, call {call}.", call=f"{vote}.continue_vote()")
     elif kind == "cancel-only":
         remedy = Phrase("To cancel, call {call}.", call=f"{vote}.cancel_vote(reason=…)")
     elif kind == "late":

@@ -27,21 +27,21 @@ _REFUSED: Final = Problem(
 
 
 class PublicRequests:
-    """What one process has stored about such requests."""
+    """Refuses the requests under another name."""
 
     def __init__(self, votes: Votes) -> None:
         self._votes = votes
         # A `Sandbox` is served under any name that a test's client has.
         self._is_local = is_localhost(votes.settings.url) and not votes.settings.adapt_draft
-        self._has_refused: dict[str, bool] = {}
+        self._asked_for: set[str] = set()
 
     def verify_allowed(self, served: MountedElection, scope: Scope) -> None:
-        """Raise `StateError` for such a request, and have `check` say so until a process starts without meeting one."""
+        """Raise `StateError` for such a request, and have `check` say so until a new process serves the vote."""
         if served.manifest.mode != "REAL":
             return
         name, is_refused = served.vote_name, self._is_local and _is_public(Headers(scope=scope))
-        if name not in self._has_refused or (is_refused and not self._has_refused[name]):
-            self._has_refused[name] = is_refused
+        if is_refused or name not in self._asked_for:
+            self._asked_for.add(name)
             self._votes.report(name, _JOB, [_REFUSED] if is_refused else [])
         if is_refused:
             raise StateError(_REFUSED.text, check=_REFUSED.check)

@@ -76,6 +76,9 @@ class Vote(Exchange):
     ) -> Amendment | None:
         """Let a vote go on after the alert `gap` or `halted`, as `Exchange.continue_vote` does, or after `copy`.
 
+        For a gap, give the `gap` of its alert, a `reason` for the minutes, and whether earlier data was `restored`. The
+        answer cannot be changed. If the alert says so, `restored=True` leaves only a cancellation.
+
         A real vote in a database belongs to the `url` under which it was sealed. To move it, stop the former site,
         and pass its `url` as `moved_from`, with a reason for the minutes.
         """

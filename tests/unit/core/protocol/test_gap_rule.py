@@ -116,18 +116,18 @@ def test_recorded_loss_covers_the_memories_of_its_time(time, is_new) -> None:
 
 
 @pytest.mark.parametrize(
-    ("ending", "is_watched", "has_mark", "is_final"),
+    ("ending", "is_frozen", "has_mark", "is_final"),
     [
-        ("cancellation", False, True, True),
-        ("count", True, True, True),
-        ("count", False, False, True),
-        ("count", False, True, False),
-        ("", True, False, False),
+        ("cancellation", True, True, True),
+        ("count", False, True, True),
+        ("count", True, False, True),
+        ("count", True, True, False),
+        ("", False, False, False),
     ],
 )
-def test_loss_is_final_if_it_undoes_a_cancellation_or_a_counted_box(ending, is_watched, has_mark, is_final):
+def test_loss_is_final_if_it_undoes_a_cancellation_or_a_counted_box(ending, is_frozen, has_mark, is_final):
     memory = recalled(ending=ending, has_step=False, has_mark=has_mark)
-    assert found(NOW, NOW, is_watched=is_watched, recalled=memory)[0].is_final == is_final
+    assert found(NOW, NOW, is_frozen=is_frozen, recalled=memory)[0].is_final == is_final
 
 
 def test_answer_without_an_id_is_only_for_the_one_gap_that_could_be_read() -> None:
@@ -152,3 +152,25 @@ def test_time_note_of_release_0_7_keeps_its_answers_and_its_loss() -> None:
         ("spare", 30, 30, "A disk.", False),
         ("loss", 35, 60, None, True),
     ]
+
+
+def test_earlier_memory_of_the_same_loss_only_moves_its_start() -> None:
+    told = gap("loss", NOW - 100, NOW - 10)
+    assert found(NOW, NOW, told, recalled=recalled(NOW - 300, has_mark=False)) == (
+        told.replace(since=NOW - 300),
+    )
+    assert found(NOW, NOW, told, recalled=recalled(NOW - 5, has_mark=False))[0].id == "new"
+
+
+@pytest.mark.parametrize("counts_unaided", [True, False])
+def test_frozen_box_is_still_watched_since_a_restore_could_undo_its_cancellation(counts_unaided) -> None:
+    note, look = (
+        Note.make(time=ENDS + 60, transaction="50"),
+        {"is_frozen": True, "counts_unaided": counts_unaided},
+    )
+    assert found(note, ENDS + 90, identity=Identity("", "51"), **look) == (
+        gap("moved", ENDS + 60, ENDS + 90, id="new"),
+    )
+    assert [(one.kind, one.is_final) for one in found(note, ENDS + 9000, **look)] == [
+        ("silence", False)
+    ] * counts_unaided

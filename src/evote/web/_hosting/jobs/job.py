@@ -13,6 +13,7 @@ from pathlib import Path
 from typing import Generic
 
 from evote.office.remote.status import STEP_FAILED
+from evote.phrases import Phrase
 from evote.web._hosting.host import Host
 from evote.web._hosting.problems import Problem, StoredProblems, V
 
@@ -71,12 +72,14 @@ class BaseJob(ABC, Generic[V]):
         deadline: After how many seconds a run counts as hung.
         retries_at_once: Whether it runs at the next look after a failure, and not after `RETRY_SECONDS`.
         failure: What an exception or a missed deadline becomes; None if it is only logged.
+        when_hung: The cause to give for a missed deadline, if it is known.
     """
 
     name: str
     deadline: float = 600
     retries_at_once = False
     failure: Problem | None = Problem("failure", STEP_FAILED)
+    when_hung: Phrase | None = None
 
     def time_allowed(self, vote: V, /) -> float:  # noqa: ARG002
         """Return the deadline of a run that starts now. It never raises."""

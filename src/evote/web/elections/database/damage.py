@@ -39,7 +39,7 @@ def is_damaged(stage: Stage) -> bool:
         if isinstance(stage, OnBoard) and stage.votes.settings.clock() >= end_of_appeals(stage.rows):
             verify_whole(context_of(stage.board))
             stage.advance("program")
-    except EvoteError as error:
+    except EvoteError as error:  # the caller raises its own refusal unless this is damage
         return error.check not in _NO_DAMAGE
     return False
 

@@ -47,6 +47,11 @@ def note_erasure(rows: VoteRows, now: float) -> None:
         _erasures(rows.database)[rows.entry.id.hex()] = erasure.to_bytes()
 
 
+def is_erased(database: Database, vote_id: bytes) -> bool:
+    """Tell whether a real vote's erasure is noted."""
+    return vote_id.hex() in _erasures(database)
+
+
 def describe_erasure(votes: DatabaseVotes, rows: VoteRows) -> list[Phrase]:
     """Say what backups still reveal of this vote, if anything."""
     data = _erasures(rows.database).get(rows.entry.id.hex())

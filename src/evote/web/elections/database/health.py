@@ -16,6 +16,7 @@ from evote.storage.sql_board.table import SqlTable
 from evote.web._hosting.host import describe_failure
 from evote.web._hosting.installation import restart_notice
 from evote.web.elections.database.erasures import overdue_erasures
+from evote.web.elections.database.memories import vanished_votes
 from evote.web.elections.database.stage import Stage
 from evote.web.elections.health import HealthCheck, silent_scheduler_sentences, with_cause
 
@@ -39,12 +40,12 @@ class DatabaseHealth(HealthCheck):
         self._votes = votes
 
     def _sources(self) -> dict[str, Callable[[], Iterator[Phrase]]]:
+        self._votes.scheduler.set_clock()
         return {name: partial(self._of_vote, name) for name in self._votes.names()}
 
     def _of_host(self) -> Iterator[Phrase]:
         if notice := restart_notice():
             yield notice
-        self._votes.scheduler.set_clock()
         heartbeat, database = self._votes.scheduler.heartbeat, self._votes.database()
         if database is None:  # where no scheduler can leave a trace
             if heartbeat.problems():
@@ -52,14 +53,15 @@ class DatabaseHealth(HealthCheck):
                     "No vote was ever created in this database. If you expect one, check its address."
                 )
             return
-        yield from silent_scheduler_sentences(heartbeat)
+        # A scheduler cannot show that it runs while no write succeeds.
+        yield from [*_try_a_write(database)] or silent_scheduler_sentences(heartbeat)
         if heartbeat.lacks_own_key():
             yield _OTHER_KEY
         running = heartbeat.running()
         if self._votes.settings.notify and running and not any("notify" in one.callbacks for one in running):
             yield _NO_NOTIFY
+        yield from vanished_votes(database)
         yield from overdue_erasures(self._votes, database)
-        yield from _try_a_write(database)
 
     def _of_vote(self, name: str) -> Iterator[Phrase]:
         if self._votes.has(name):

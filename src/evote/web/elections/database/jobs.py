@@ -15,6 +15,7 @@ from typing import TYPE_CHECKING, Final
 
 from evote._internal.clock import system_clock
 from evote.errors import EvoteError, StorageError
+from evote.phrases import Phrase
 from evote.storage.sql_board.named_votes import Superseded, VoteEntry, read_versions, vote_list
 from evote.web._hosting.job_runner import JobRunner, Versions
 from evote.web._hosting.jobs.job import BaseJob, BusyError, Run
@@ -176,6 +177,10 @@ class DatabaseJobs(JobRunner[str]):
     def _enter(self, run: Run[str], stack: ExitStack) -> bool:
         stack.enter_context(job_context(self.votes.settings, in_background=run.in_background))
         return True
+
+    def _describe(self, error: Exception) -> Phrase:
+        """`check` shows it in other processes, whose key or url may be right."""
+        return Phrase("In the scheduler: {cause}", cause=super()._describe(error))
 
     def _excuse(self, run: Run[str], error: Exception) -> float | None:
         with suppress(EvoteError):  # the error is then a failure

@@ -17,6 +17,7 @@ from typing import TYPE_CHECKING, Final
 from evote.errors import EvoteError
 from evote.office.remote.saved_problems import Problem
 from evote.office.remote.status import ExchangeStatus, alert_of
+from evote.phrases import Phrase
 from evote.storage.sql_board.named_votes import Superseded
 from evote.web._hosting import job_runner
 from evote.web._hosting.deliveries import Progress
@@ -43,6 +44,10 @@ class MessageJob(BaseJob[str]):
     deadline: float = _CALL_SECONDS
     retries_at_once = True  # each message has its own delay
     failure: Problem | None = UNDELIVERED
+    when_hung = Phrase(
+        "A call of notify or on_change has not finished in time, and will be made again. Give its connections a "
+        "timeout."
+    )
 
     def __init__(self, runner: DatabaseJobs) -> None:
         self._runner = runner

@@ -19,16 +19,18 @@ from evote._core.protocol.gaps import PASS_SECONDS, applies_to
 from evote._core.record import paths
 from evote._internal.clock import system_clock
 from evote.board.api import context_of
+from evote.board.gaps import last_look
 from evote.board.links import linked_ids
 from evote.board.notes import read_notes
 from evote.board.running import Caller
+from evote.board.state import State
 from evote.board.steps import Pass, run_pass
 from evote.board.tables import RECORD, STATE, read_state
 from evote.keys.sealed_election import SealedElection
 from evote.office.remote.refusal import ExchangeRefusal
 from evote.office.remote.saved_problems import Problem
 from evote.office.remote.snapshot import STATION, RemoteDuty
-from evote.office.remote.status import ExchangeStatus
+from evote.office.remote.status import STEP_FAILED, ExchangeStatus
 from evote.office.trustee.server_answer import answer_as_server
 from evote.storage.sql_board.api import SqlBoard, open_board
 from evote.storage.sql_board.named_votes import VoteRows
@@ -38,11 +40,12 @@ from evote.web._board.organiser import BoardOrganiser
 from evote.web._board.status import STORED_KINDS, status_times, stored_alerts
 from evote.web._hosting.announcements import Announcement
 from evote.web._hosting.deliveries import StoredDeliveries
+from evote.web._hosting.heartbeat import SILENT_SECONDS
+from evote.web._hosting.job_runner import HUNG
 from evote.web._hosting.notifications import RESULT, Message, duty_text, gap_message, tie_message
 from evote.web._hosting.page_memo import once_per_page
 from evote.web._hosting.screens.restore_notices import RestoreState
 from evote.web.elections.announce_job import announcement_messages
-from evote.web.elections.database.job_rows import read_problems
 from evote.web.elections.database.sealed import DatabaseElection, SealedStage
 from evote.web.elections.database.stage import (
     ACCOUNTS,
@@ -79,7 +82,7 @@ class OnBoard(SealedStage):
                 secret = SealedElection.from_secret_bytes(self.rows.read(SECRET))
                 self._board = open_board(secret, self.rows.database, self.rows.origin, self.votes.given_clock)
                 board = context_of(self._board)
-                board.memory, board.on_news = self.memory, self.rows.wake
+                board.memory, board.on_news = self.votes.memories.of(self.rows), self.rows.wake
                 board.tables.url, board.serves_url = self.votes.settings.url, self.votes.serves_url
                 board.server_trustee = answer_as_server
             return self._board
@@ -138,8 +141,21 @@ class OnBoard(SealedStage):
         state = read_state(private[STATE], private)
         is_given_up = RECORD + paths.event_path(1) in self.rows.public and not state.is_decrypted
         alerts = [] if is_given_up else [*stored_alerts(state, private, self.votes.settings.url)]
-        saved = read_problems(self.rows).values()
-        return [*alert_problems(self.name, alerts), *unexplained(saved, [alert.kind for alert in alerts])]
+        if state.stage == "vote":
+            with self.rows.locked(is_bookkeeping=True):  # as every cast must
+                pass
+        saved = self.votes.scheduler.problems.by_job(self.name).values()
+        problems = [*alert_problems(self.name, alerts), *unexplained(saved, [alert.kind for alert in alerts])]
+        if not problems and self._is_passed_over(state):
+            problems.append(Problem("failure", STEP_FAILED, cause=HUNG))
+        return problems
+
+    def _is_passed_over(self, state: State) -> bool:
+        """Tell whether a scheduler runs, but has made no pass over this real vote for as long as a silent one."""
+        scheduler, last = self.votes.scheduler, last_look(self.rows.private)
+        if self.rows.entry.mode != "REAL" or not state.is_opened or state.is_over or last is None:
+            return False
+        return self.votes.settings.clock() - last >= SILENT_SECONDS and not scheduler.heartbeat.problems()
 
     def problems_for_check(self, status: ExchangeStatus) -> Iterable[Problem]:
         """Return the alerts that need the secret."""

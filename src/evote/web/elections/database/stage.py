@@ -19,7 +19,6 @@ from typing import TYPE_CHECKING, Final, TypeVar
 
 from evote._core.manifest.draft import Draft
 from evote._core.manifest.model import Election
-from evote._core.protocol.gaps import Memory
 from evote.board.running import Caller
 from evote.office.remote.saved_problems import JobProblems, Problem
 from evote.office.remote.status import STEP_FAILED, ExchangeStatus, alert_of
@@ -71,7 +70,6 @@ class Stage(ABC):
 
     Attributes:
         last_used: By the monotonic clock.
-        memory: That of `Context`. It passes from stage to stage, since a restore may undo the whole board.
     """
 
     def __init__(self, votes: DatabaseVotes, rows: VoteRows) -> None:
@@ -81,7 +79,6 @@ class Stage(ABC):
         # At any stage, since the step that leads to the next one must release its lease too.
         self.leases = Leases(rows.database, rows.private, lambda: rows.locked(is_bookkeeping=True))
         self.last_used = time.monotonic()
-        self.memory: set[Memory] = set()
         self._passes = BackgroundPasses()
 
     # What the vote is

@@ -142,6 +142,11 @@ class DatabaseVote(Vote):
     def status(self) -> ExchangeStatus:
         return self._act(lambda stage: stage.status())
 
+    def look_for_gaps(self) -> None:
+        """Have `status` show the gaps that there are now, even if no scheduler runs."""
+        with suppress(EvoteError):  # `status` shows why
+            self._on_board(lambda board: board.look_for_gaps())
+
     def grace_end(self) -> int | None:
         """Return when the grace period ends, if the closing time has passed and the vote is not closed yet."""
         hours = self._hours()

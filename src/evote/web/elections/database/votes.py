@@ -16,13 +16,12 @@ from typing import Final, NoReturn
 from starlette.types import ASGIApp
 
 from evote._core.manifest.draft import Draft
-from evote._core.protocol.gaps import GAP_SECONDS
 from evote._core.record import paths
 from evote._internal.clock import Clock, system_clock
 from evote._internal.host_process import notice_fork, reset_after_fork
 from evote.board.running import Caller
 from evote.board.tables import RECORD
-from evote.errors import CouldNotCheck, EncodingError, StateError, WrongFile
+from evote.errors import CouldNotCheck, EncodingError, EvoteError, StateError, WrongFile
 from evote.office.readers.roll.prepared_roll import PreparedRoll
 from evote.office.remote.saved_problems import Problem
 from evote.storage.sql_board.address import checked_address
@@ -34,6 +33,7 @@ from evote.web.elections.database import creation, damage, erasures
 from evote.web.elections.database.closed_file import ClosedFile
 from evote.web.elections.database.health import DatabaseHealth
 from evote.web.elections.database.jobs import DatabaseJobs
+from evote.web.elections.database.memories import Memories, give_up_vanished
 from evote.web.elections.database.on_board import OnBoard
 from evote.web.elections.database.preparation import Preparation
 from evote.web.elections.database.stage import Stage, T
@@ -50,7 +50,7 @@ _STAGES: Final[dict[str, type[Stage]]] = {
     "closed": ClosedFile,
 }
 _REVIEW_SECONDS: Final = 60
-_IDLE_SECONDS: Final = GAP_SECONDS  # until then, only a process's memory shows a restore (GAP-1)
+_IDLE_SECONDS: Final = 15 * 60
 
 
 class DatabaseVotes(Votes):
@@ -68,6 +68,7 @@ class DatabaseVotes(Votes):
         self.given_clock: Clock | None = None if settings.clock is system_clock else settings.clock
         self.settings = replace(settings, clock=self.given_clock or self._database_time)
         self.serves_url = True
+        self.memories = Memories()
         self._database: Database | None = None
         self._has_table = False
         self._trustee_apps: dict[str, ASGIApp] = {}
@@ -145,8 +146,6 @@ class DatabaseVotes(Votes):
         # With a `Database` of its own, in which only this vote's writers queue.
         rows = VoteRows(Database(self.address, create=False), name, entry, self.settings.key.keys)
         fresh = _STAGES[entry.stage](self, rows)
-        if former and former.rows.entry.id == entry.id:
-            fresh.memory = former.memory
         if former and self._open.get(name) is former:
             self._open.pop(name, None)
         return self._open.setdefault(name, fresh)  # of two threads, one wins
@@ -165,6 +164,8 @@ class DatabaseVotes(Votes):
                     self._follow(name, read_entry(database, name))
                 elif entry.is_settled and time.monotonic() - held.last_used > _IDLE_SECONDS:
                     self._open.pop(name, None)
+        with suppress(EvoteError):  # the next review tries again
+            self.memories.review(database, listed)
 
     def act(self, name: str, step: Callable[[Stage], T]) -> T:
         """Run a step on a vote, and again if the vote reaches its next stage meanwhile."""
@@ -205,15 +206,20 @@ class DatabaseVotes(Votes):
 
     def delete(self, name: str) -> None:
         """Delete all of a vote's rows. The list of used keys and the note of its erasure stay."""
+        if not (is_name(name) and (database := self.database())):
+            raise KeyError(name)
+        was_missed = give_up_vanished(database, name)
         try:
-            if not self.has(name):
-                raise KeyError(name)
+            is_there = self.has(name)
         except CouldNotCheck as error:
-            if error.check != "BBD-20" or not (database := self.database()):
+            if error.check != "BBD-20":
                 raise
             damage.delete_unlisted(self, database, name)
         else:
-            self.act(name, self._delete)
+            if is_there:
+                self.act(name, self._delete)
+            elif not was_missed:
+                raise KeyError(name)
         self._open.pop(name, None)
 
     def _delete(self, stage: Stage) -> None:
