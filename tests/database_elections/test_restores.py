@@ -31,7 +31,12 @@ def vote(site: Site) -> Vote:
 
 
 def has_gap(vote: Vote) -> bool:
-    return [alert.kind for alert in vote.status().alerts] == ["gap"]
+    return {alert.kind for alert in vote.status().alerts} == {"gap"}
+
+
+def answer_each(vote: Vote, reason: str) -> None:
+    for alert in vote.status().alerts:
+        vote.continue_vote(gap=alert.gap, reason=reason, restored=True)
 
 
 def verify_nothing_is_counted(site: Site, vote: Vote) -> None:
@@ -39,7 +44,7 @@ def verify_nothing_is_counted(site: Site, vote: Vote) -> None:
     for _ in site.servers:
         assert "record.tar" not in site.get("agm/results/").raise_for_status().text
     assert has_gap(vote)
-    assert any("no trace of the vote" in sentence for sentence in site.votes.check())
+    assert any("continue_vote(gap=" in sentence for sentence in site.votes.check())
     assert not site.has("record/close.json")
     with pytest.raises(TooEarly):
         site.votes.results("agm")
@@ -51,7 +56,7 @@ def remarks_in(site: Site) -> str:
 
 
 def test_a_database_that_is_put_back_by_two_hours(site: Site, vote: Vote):
-    """Both servers are new, so only the time tells."""
+    """Both servers are new, so only the database and the time tell."""
     site.sql(BACK_UP)
     site.live_until(CLOSES - 300)
     site.cast("agm", "6", "renewal")
@@ -63,7 +68,8 @@ def test_a_database_that_is_put_back_by_two_hours(site: Site, vote: Vote):
     site.live_until(GRACE_ENDS + 60)
     verify_nothing_is_counted(site, vote)
 
-    vote.continue_vote(reason="Last backup", restored=True)
+    answer_each(vote, "Last backup")
+    site.live_until(GRACE_ENDS + 180)
     site.votes.tick()
     assert site.votes_for("agm") == {"together": 6, "renewal": 0}
     assert LOSS in remarks_in(site)
@@ -71,7 +77,7 @@ def test_a_database_that_is_put_back_by_two_hours(site: Site, vote: Vote):
 
 @pytest.mark.exhaustive
 def test_a_database_that_is_put_back_by_one_commit(site: Site, vote: Vote):
-    """Only the worker that took the ballot can tell, at its next request."""
+    """The worker that took the ballot can tell, at its next request."""
     site.live_until(CLOSES - 900)
     server = site.servers[0]
     with site.device("agm", "6", server) as device:
@@ -84,7 +90,8 @@ def test_a_database_that_is_put_back_by_one_commit(site: Site, vote: Vote):
     site.live_until(GRACE_ENDS + 60)
     verify_nothing_is_counted(site, vote)
 
-    vote.continue_vote(reason="Failover", restored=True)
+    answer_each(vote, "Failover")
+    site.live_until(GRACE_ENDS + 180)
     site.votes.tick()
     assert site.votes_for("agm") == {"together": 6, "renewal": 0}
     assert LOSS in remarks_in(site)

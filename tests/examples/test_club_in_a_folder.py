@@ -236,7 +236,9 @@ def test_open_vote_is_restored_after_the_loss_of_its_folder(reader: Reader) -> N
     assert "agm" in reader.run("votes.check()")
     reader.run("votes.restore(")
     reader.wait()
-    reader.expect(*[("halted",)] * reader.has_trustees, ("loss", *EVERYBODY), trustees=["sign"])
+    reader.expect(
+        *[("halted",)] * reader.has_trustees, *[("loss", one) for one in EVERYBODY], trustees=["sign"]
+    )
     reader.try_links("agm", mail)
     assert vote.yet_to_vote() == list(EVERYBODY[1:])
     reader.cast("agm", "2", board=["ben"])
@@ -269,7 +271,7 @@ def test_missed_quorum_leads_to_a_second_round(reader: Reader) -> None:
     assert (second.state_of(1), second.status().server_held) == ("can-vote", not reader.has_trustees)
     second.cancel_vote(reason="Withdrawn.")
     reader.wait()
-    reader.expect(("cancelled", *EVERYBODY), trustees=["sign"])
+    reader.expect(*[("cancelled", one) for one in EVERYBODY], trustees=["sign"])
 
 
 @pytest.mark.sample("server")
