@@ -102,15 +102,22 @@ def test_visit_is_not_noted_in_the_vote_and_no_cast_causes_a_backup(host: Host) 
             rows = sorted(register.execute("SELECT * FROM entitlements").fetchall())
         return rows, set(host.folder().rglob("*"))
 
-    before, elsewhere = kept(), (files_under(host.spare), files_under(host.backups))
+    def on_other_disks() -> tuple[dict[str, bytes], dict[str, bytes]]:
+        """The time of the scheduler's last pass moves on whether or not anybody votes."""
+        spare = {
+            name: data for name, data in files_under(host.spare).items() if not name.endswith("last-pass")
+        }
+        return spare, files_under(host.backups)
+
+    before, elsewhere = kept(), on_other_disks()
     browser = host.visit(CLEO)
     assert kept() == before
     host.cast(browser)
-    assert (files_under(host.spare), files_under(host.backups)) == elsewhere
+    assert on_other_disks() == elsewhere
     host.wait(MINUTE)
     (counter,) = host.spare.glob("*/ballot-count")
     elsewhere[0][str(counter.relative_to(host.spare))] = b"%d " % len(host.observed.receipts)
-    assert (files_under(host.spare), files_under(host.backups)) == elsewhere
+    assert on_other_disks() == elsewhere
     os.utime(counter, (0, 0))
     host.wait(MINUTE)
     assert counter.stat().st_mtime, "The file's time is that of the last cast (BAK-35)."

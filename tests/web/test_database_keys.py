@@ -270,3 +270,20 @@ def test_real_vote_over_which_a_running_scheduler_makes_no_pass_is_named(host, o
     host = restored(host.address, open_real_vote, OPENS + 300, languages=["en"])
     host.votes._votes.scheduler.heartbeat.beat()
     assert "restart the scheduler" in host.votes.check()[0]
+
+
+def test_real_vote_that_is_closed_and_deleted_has_not_vanished(host, open_real_vote) -> None:
+    host = restored(host.address, open_real_vote, OPENS)
+    host.votes["agm"].cancel_vote(reason="A mistake.")
+    for step in (
+        lambda: host.votes["agm"].close_file(by="Ada"),
+        lambda: host.votes.note_backups_erased(
+            before=datetime.fromtimestamp(host.clock.now - DAY, UTC).date()
+        ),
+        lambda: host.votes.delete("agm"),
+    ):
+        host.clock.now += 16 * DAY
+        step()
+        host.votes._votes._next_review = 0
+        host.votes.tick()
+    assert host.votes.check() == []

@@ -9,13 +9,15 @@ Spec: GAP-1
 from __future__ import annotations
 
 import logging
-from collections.abc import Collection, Iterator
+from collections.abc import Iterator, Mapping
+from contextlib import suppress
 from typing import Final, NamedTuple
 
 from evote._core.protocol.gaps import Memory
+from evote.errors import EncodingError
 from evote.phrases import Phrase
 from evote.storage.sql_board.database import Database
-from evote.storage.sql_board.named_votes import VoteRows, read_entry
+from evote.storage.sql_board.named_votes import VoteEntry, VoteRows, read_entry
 from evote.storage.sql_board.table import SqlTable
 from evote.web.elections.database.erasures import is_erased
 
@@ -37,7 +39,7 @@ class Memories:
 
     def __init__(self) -> None:
         self._known: dict[bytes, _Known] = {}
-        self._reported: set[bytes] = set()
+        self._may_vanish: set[bytes] = set()  # closed, or reported already
 
     def of(self, rows: VoteRows) -> set[Memory]:
         """Return a vote's memory, which all its stages share."""
@@ -45,10 +47,12 @@ class Memories:
             rows.entry.id, _Known(rows.name, rows.entry.mode == "REAL", set())
         ).memory
 
-    def review(self, database: Database, listed: Collection[str]) -> None:
+    def review(self, database: Database, listed: Mapping[str, bytes]) -> None:
         """Forget the unlisted votes that may have been deleted, and have `check` name the others."""
         for vote_id, known in self._known.copy().items():
-            if known.name in listed or vote_id in self._reported:
+            if known.name in listed and _is_closed(listed[known.name]):  # its erasure is not noted for ever
+                self._may_vanish.add(vote_id)
+            if known.name in listed or vote_id in self._may_vanish:
                 continue
             has_ballots = any(memory.ballots for memory in known.memory.copy())
             if not (known.is_real and has_ballots) or is_erased(database, vote_id):
@@ -57,7 +61,13 @@ class Memories:
             log.error("%s", _sentence(known.name))
             with database.begin():
                 _vanished(database)[known.name] = vote_id
-            self._reported.add(vote_id)
+            self._may_vanish.add(vote_id)
+
+
+def _is_closed(entry: bytes) -> bool:
+    with suppress(EncodingError):  # that vote's own requests and jobs report it
+        return VoteEntry.from_bytes(entry).stage == "closed"
+    return False
 
 
 def _vanished(database: Database) -> SqlTable:
