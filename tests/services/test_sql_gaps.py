@@ -78,7 +78,7 @@ def test_promotion_is_a_gap_if_another_standby_may_have_been_the_synchronous_one
     database = primary.fresh_database()["dbname"]
     servers.standby_of(primary)
     lagging = servers.copy_of(primary, "lagging")
-    wait_until(lambda: len(primary.sql("SELECT FROM pg_stat_replication WHERE state = 'streaming'")) == 2)
+    wait_until(lambda: len(primary.sql("SELECT pid FROM pg_stat_replication WHERE state = 'streaming'")) == 2)
     vote = opened(url_of("evote_box", database, primary))
     primary.stop()
     lagging.promote()
@@ -135,7 +135,7 @@ def test_requests_queue_for_the_two_connections_that_a_role_may_have(servers) ->
     server = servers.new("primary")
     database = Database(address_on(server, "postgresql"), create=True)
     server.sql("ALTER ROLE evote_box CONNECTION LIMIT 2")
-    wait_until(lambda: not server.sql("SELECT FROM pg_stat_activity WHERE usename = 'evote_box'"))
+    wait_until(lambda: not server.sql("SELECT pid FROM pg_stat_activity WHERE usename = 'evote_box'"))
 
     def ask(_: int) -> None:
         with database._connection() as connection:
