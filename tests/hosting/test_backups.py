@@ -90,7 +90,7 @@ def test_rehearsal_and_restore_beside_the_live_folder_leave_the_vote_alone(host:
     host.vote(CLEO)
     before = files_under(host.spare), files_under(host.backups)
     assert "halted" in host.rehearse()
-    with pytest.raises(Refused, match=r"accept_loss|still running"):
+    with pytest.raises(Refused, match="running"):
         host.restore_beside()
     assert (files_under(host.spare), files_under(host.backups)) == before
     host.vote(DAN)

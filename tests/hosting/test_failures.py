@@ -15,7 +15,7 @@ from evote.errors import CouldNotCheck
 from evote.office.box.store_consistency import BallotScan
 from evote.storage.election.record_folder import ElectionFolder
 from evote.storage.election.spare_folder import claim_spares, configured_spare
-from evote.web._hosting import result_publishing, vote_scheduler
+from evote.web._hosting import result_publishing
 from evote.web._hosting.jobs import advance
 from evote.web._hosting.result_publishing import results_folder
 from hosting import faults
@@ -142,7 +142,7 @@ def test_stopped_database(busy_host: Host, cluster: Cluster) -> None:
 def test_hung_database(busy_host: Host, cluster: Cluster, monkeypatch: pytest.MonkeyPatch) -> None:
     """The jobs have threads, as on a server. Their deadlines pass at each look, unless they have ended."""
     host, threads, looks = busy_host, [], 0
-    monkeypatch.setattr(vote_scheduler, "monotonic", lambda: looks * DAY)
+    monkeypatch.setattr(job_runner, "monotonic", lambda: looks * DAY)
 
     def look() -> list[str]:
         nonlocal looks

@@ -109,7 +109,6 @@ class EmbeddedHost(Host):
         return self._client().get(httpx.URL(f"{URL}/{vote}/").join(path))
 
     def _restore_into(self, folder: Path, *, accept_loss: bool = False) -> None:
-        outlast_last_pass(self.root)
         with self._worker(folder) as votes:
             try:
                 votes.restore(VOTE, accept_loss=accept_loss)
@@ -117,6 +116,7 @@ class EmbeddedHost(Host):
                 raise Refused(error) from error
 
     def restore(self, *, accept_loss: bool = False) -> None:
+        outlast_last_pass(self.root)
         self._restore_into(self.home, accept_loss=accept_loss)
 
     def restore_beside(self) -> None:
