@@ -15,7 +15,7 @@ from evote.errors import CouldNotCheck
 from evote.office.box.store_consistency import BallotScan
 from evote.storage.election.record_folder import ElectionFolder
 from evote.storage.election.spare_folder import claim_spares, configured_spare
-from evote.web._hosting import result_publishing
+from evote.web._hosting import job_runner, result_publishing
 from evote.web._hosting.jobs import advance
 from evote.web._hosting.result_publishing import results_folder
 from hosting import faults
