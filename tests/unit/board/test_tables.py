@@ -65,7 +65,9 @@ def test_one_restored_table_is_refused_and_both_are_noticed_by_trustees(vote) ->
 @pytest.mark.parametrize("prefix", ["waiting/", "voted/"])
 def test_vote_does_not_close_until_a_lost_row_is_put_back(vote, prefix) -> None:
     vote.cast("voter-b")
-    private, name = vote.store["private"], vote.rows(prefix)[0]
+    private = vote.store["private"]
+    # Not the last mark, whose loss is a gap (GAP-1).
+    name = next(row for row in vote.rows(prefix) if row.encode() not in private["note"])
     data = private.pop(name)
     with refused(StateError, "ACT-4"):
         vote.board.advance(CLOSES)
