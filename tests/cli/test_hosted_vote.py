@@ -111,6 +111,31 @@ def test_gap_is_shown_with_the_command_that_answers_it(site) -> None:
     assert not status()["alerts"]
 
 
+@pytest.mark.usefixtures("as_if_real")
+def test_vote_is_taken_over_from_another_url(site) -> None:
+    succeed("host", site.folder(SERVER_HELD), URL)
+    site.move_to(OPENS - 60)
+    site.open()
+    moved = "https://new.example.org/votes/agm"
+    assert f"evote amend continue {moved} --moved-from" in succeed("status", moved)
+    assert "Alert" not in succeed("amend", "continue", moved, "--moved-from", SITE, "--reason", "A new name.")
+    assert [alert.kind for alert in site.vote.status().alerts] == ["copy"]
+
+
+@pytest.mark.usefixtures("as_if_real")
+def test_held_vote_is_not_called_open_after_its_closing(site) -> None:
+    succeed("host", site.folder(SERVER_HELD), URL)
+    site.move_to(OPENS - 60)
+    site.open()
+    site.move_to(GRACE_ENDS + 3600)
+    said = succeed("status", URL)
+    assert ("no trace of the vote" in said, "is open" in said, "The vote closes" in said) == (
+        True,
+        False,
+        False,
+    )
+
+
 def test_missing_link_is_shown_with_the_command_that_makes_one(at, site) -> None:
     succeed("host", at("ready"), URL)
     site.vote.revoke_token("roux")

@@ -128,7 +128,12 @@ def test_organiser_is_mailed_of_a_gap_and_answers_it_on_the_desk(sealed: Site, m
         "Say whether earlier data"
         in desk.fill({"answer-gap-reason": "Power cut"}).press("Continue the vote").text
     )
-    desk.fill({"restored": "no"}).press("Continue the vote")
+    # Another silence, too short to end the session, replaces the gap that the form is about.
+    with patch("evote._core.protocol.gaps.GAP_SECONDS", 60):
+        sealed.move_to(CLOSES + HOUR + 120)
+    assert "which gap you answer" in desk.fill({"restored": "no"}).press("Continue the vote").text
+    desk = sealed.look()
+    desk.fill({"answer-gap-reason": "Power cut", "restored": "no"}).press("Continue the vote")
     assert "The results and the minutes are published" in sealed.look().text
 
 

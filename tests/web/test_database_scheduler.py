@@ -151,12 +151,15 @@ def notified(host: DatabaseHost) -> bytes:
 
 
 @pytest.mark.smoke
-def test_hung_on_change_delays_no_notification(host) -> None:
+def test_hung_on_change_shows_in_check_and_delays_no_notification(host) -> None:
     cancelled(host, 5)
     entered, release = Event(), Event()
     scheduler = host.another(on_change=lambda *_: entered.set() or release.wait(DEADLINE))
     threads = scheduler_of(scheduler).start_due()
     wait_until(lambda: entered.is_set() and len(scheduler.told) == 5)
+    scheduler_of(scheduler)._deadlines["agm", "report"] = 0
+    one_round(scheduler)
+    assert "on_change has not finished in time" in host.votes.check()[0]
     release.set()
     for thread in threads:
         thread.join()

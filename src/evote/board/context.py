@@ -38,12 +38,10 @@ class PublishedCopy(NamedTuple):
 
     Attributes:
         digest: The SHA-256 of the row.
-        step: That of the state before the row was read. A first copy has none, and so serves for one search.
         lines: The row's lines, sorted.
     """
 
     digest: bytes
-    step: int | None
     lines: bytes
 
 

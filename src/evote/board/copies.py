@@ -116,13 +116,9 @@ def _published_line(board: Context, square: bytes) -> bytes:
     private = board.tables.private
     kept = board.published_copy
 
-    # The copy serves while the state and the row's digest are unchanged (BBD-3). The digest alone would not do, since
-    # a worker of 0.6.0 extends the row and leaves its digest as it was.
-    step = None
-    if kept:
-        step = board.tables.state().step
-        if step == kept.step and private.get(_PUBLISHED_DIGEST) == kept.digest:
-            return _line_of_sorted(kept.lines, square)
+    # The copy serves while the row's digest is unchanged (BBD-3).
+    if kept and private.get(_PUBLISHED_DIGEST) == kept.digest:
+        return _line_of_sorted(kept.lines, square)
 
     row = private.get(_PUBLISHED, b"")
     if len(row) < _KEPT_FROM:
@@ -134,7 +130,7 @@ def _published_line(board: Context, square: bytes) -> bytes:
         lines = kept.lines
     else:
         lines = b"".join(sorted(row[start : start + _LINE] for start in range(0, len(row), _LINE)))
-    board.published_copy = PublishedCopy(digest, step, lines)
+    board.published_copy = PublishedCopy(digest, lines)
     return _line_of_sorted(lines, square)
 
 

@@ -68,3 +68,10 @@ def test_gap_that_is_stored_just_before_the_last_freeze_stops_it(vote) -> None:
         return nullcontext()
 
     assert vote.other_board(transaction=transaction).advance(CLOSES) == "gap"
+
+
+def test_board_lists_its_gaps_by_the_id_that_answers_them(vote) -> None:
+    vote.board.advance(OPENS + 10)
+    ((gap, text),) = vote.board.gaps.items()
+    vote.board.continue_vote(OPENS + 20, gap=gap, reason="A failover.", restored=True)
+    assert ("has lost data" in text, vote.board.gaps) == (True, {})

@@ -118,14 +118,11 @@ def test_long_row_of_published_ballots_is_read_once_for_each_publication(monkeyp
     receipts = {}
     for time, batch in ((HOUR, voters[:3]), (HOUR + 3600, voters[3:6])):
         receipts |= {voter: vote.board.cast(voter, ballots[voter], time - 1) for voter in batch}
-        digest = private.get("published-digest")
         vote.other_board().advance(time)
-        if digest:  # as a worker of 0.6.0 publishes
-            private["published-digest"] = digest
         private.asked.clear()
         assert {voter: vote.board.receipt(ballots[voter]) for voter in receipts} == receipts
         assert set(private.asked) == {"state", "published", "published-digest"}
-        assert digest or private.asked.count("published") == 2  # once to find it long, and once with its step
+        assert private.asked.count("published") == 1
     with refused(StateError, "BOX-6"):
         vote.board.receipt(ballots["voter-6"])
     del private["published-digest"]  # as an earlier release has left it

@@ -116,10 +116,11 @@ def find_gaps(gaps: Gaps, note: Note, look: Look, new_id: str) -> Gaps:
     if undone or unrecorded:
         since = min(note.time, *(one.memory.time for one in lost))
         told = [gap for gap in unanswered(gaps) if gap.kind == "loss"]
-        if told and not undone and all(one.time < told[0].until <= look.now for one in unrecorded):
-            # It is the loss that another process has reported, and began earlier. Nobody is told again.
-            return tuple(gap.replace(since=since) if gap in told else gap for gap in gaps)
-        return _with_gap(gaps, new_id, "loss", since, look.now, is_final=is_final or bool(undone))
+        is_told = told and all(one.time < told[0].until <= look.now for one in unrecorded)
+        if undone or not is_told:
+            return _with_gap(gaps, new_id, "loss", since, look.now, is_final=is_final or bool(undone))
+        # It is the loss that another process has reported, and began earlier. That explains nothing else.
+        gaps = tuple(gap.replace(since=since) if gap in told else gap for gap in gaps)
     if not look.is_watched:
         return gaps
 

@@ -97,11 +97,14 @@ def _as_json(url: VoteUrl, vote: DatabaseVote, status: ExchangeStatus) -> dict[s
 
 def say_stage(url: VoteUrl, vote: DatabaseVote, status: ExchangeStatus) -> None:
     """Print a vote's stage, and what the organiser can do at it."""
+    is_past = status.stage == "voting" and vote.is_past_grace()  # a held vote keeps that stage
     if status.abandoned:
         tell(ABANDONED.filled(reason=status.abandoned))
     elif status.stage == "voting" and (ends := vote.grace_end()):
         tell("The vote is over; only voters who were connected before the closing time may finish.")
         tell("Come back for the count, which can begin by {time}.", time=format_time(ends))
+    elif is_past:
+        tell("The vote is over.")
     elif status.stage == "voting":
         tell("The vote is open.")
     elif status.stage == "cancelled":
@@ -110,7 +113,7 @@ def say_stage(url: VoteUrl, vote: DatabaseVote, status: ExchangeStatus) -> None:
         tell(STAGE_TEXTS[status.stage])
     if status.stage in (*_BEFORE_THE_SEAL, "opening", "scheduled"):
         tell("The vote opens {time}.", time=format_time(int(vote.opens.timestamp())))
-    if status.stage in (*_BEFORE_THE_SEAL, "opening", "scheduled", "voting"):
+    if status.stage in (*_BEFORE_THE_SEAL, "opening", "scheduled", "voting") and not is_past:
         tell("The vote closes {time}.", time=format_time(int(vote.closes.timestamp())))
     if status.hold:
         tell("The organiser is holding back the opening.")

@@ -74,7 +74,7 @@ class Notification:
     - `proof-of-voting`: at most hourly for each voter and contest. It holds no reference and no tracking code.
 
     Attributes:
-        id: The same if it is repeated, which happens only after an exception, a crash or a restore.
+        id: The same if it is repeated, which happens only after an exception, a hang, a crash or a restore.
         vote: The vote's name.
         kind: For the organiser, `result`, `tie`, or the kind of an `Alert`. For trustees, `link` (add a link
             from `Vote.issue_token` to the text), `removed`, or the step of a `RemoteDuty`. For voters, `loss`,

@@ -174,3 +174,13 @@ def test_frozen_box_is_still_watched_since_a_restore_could_undo_its_cancellation
     assert [(one.kind, one.is_final) for one in found(note, ENDS + 9000, **look)] == [
         ("silence", False)
     ] * counts_unaided
+
+
+@pytest.mark.parametrize(
+    ("now", "look", "kind"),
+    [(ENDS + 121, {"counts_unaided": True}, "silence"), (ENDS, {"identity": Identity("", "51")}, "moved")],
+)
+def test_earlier_memory_of_a_reported_loss_hides_no_other_gap(now, look, kind) -> None:
+    note, told = Note.make(time=ENDS - 60, ballots=5, transaction="50"), gap("loss", NOW - 100, NOW)
+    gaps = found(note, now, told, recalled=recalled(NOW - 300, has_mark=False), **look)
+    assert [(one.kind, one.is_final) for one in gaps] == [("loss", False), (kind, kind == "silence")]

@@ -96,13 +96,13 @@ class _NotifyJob(MessageJob):
         except Superseded:
             raise
         except EvoteError:  # the vote fails to advance for the same reason, and that is what is told
-            self._deliver(run, stage, list(map(_message_of, _failures(run))))
+            self._deliver(run, stage, deliveries, list(map(_message_of, _failures(run))))
             raise self._wait() from None
         if copied := [message for message in messages if message.kind == "copy"]:
             messages = copied  # anything else is for the vote's own site to tell
         else:
             until = min(until, deliveries.forget_ended({message.key for message in messages}, now))
-        self._deliver(run, stage, messages)
+        self._deliver(run, stage, deliveries, messages)
         return until
 
     def _read(self, run: Run[str], stage: Stage, deliveries: RowDeliveries) -> list[Message]:
@@ -115,8 +115,9 @@ class _NotifyJob(MessageJob):
             *(_message_of(problem) for problem in problems if problem.kind != "delivery"),
         ]
 
-    def _deliver(self, run: Run[str], stage: Stage, messages: list[Message]) -> None:
-        deliveries = self._deliveries[run.vote]
+    def _deliver(
+        self, run: Run[str], stage: Stage, deliveries: RowDeliveries, messages: list[Message]
+    ) -> None:
         untold = [message for message in messages if not deliveries.is_told(message)]
         if not (untold and self._settings.notify):
             self._leave(deliveries, untold)
@@ -181,14 +182,12 @@ class _AnnounceJob(_NotifyJob):
             self._titles[run.vote] = stage.plan.event if messages else ""
         except EvoteError:  # the job `advance` reports it
             raise self._wait() from None
-        self._deliver(run, stage, messages)
+        self._deliver(run, stage, deliveries, messages)
         return math.inf
 
 
 class _ReportJob(MessageJob, BaseReportJob[str]):
-    """Calls `on_change`."""
-
-    failure = None
+    """Calls `on_change`. Only a call that hangs is a failure, of which `on_change` itself is not told."""
 
     def __init__(self, runner: DatabaseJobs) -> None:
         MessageJob.__init__(self, runner)

@@ -152,6 +152,10 @@ class DatabaseVote(Vote):
         hours = self._hours()
         return hours.grace_ends if hours.closes <= self._votes.settings.clock() < hours.grace_ends else None
 
+    def is_past_grace(self) -> bool:
+        """Tell whether the time for any ballot is over."""
+        return self._votes.settings.clock() >= self._hours().grace_ends
+
     def last_signatures_end(self) -> int | None:
         """Return until when minutes that a quorum has signed wait for the other trustees, if they do."""
         return self._act(
