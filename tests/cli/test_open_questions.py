@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""BOX-24: the commands ask about an unread column of numbers at a terminal, and otherwise name the options."""
+"""BOX-24: the commands ask about unread columns at a terminal, and otherwise name the options."""
 
 from __future__ import annotations
 
@@ -11,6 +11,7 @@ import pytest
 from evote import Office
 from evote._core.manifest.templates import small_list_election
 from support.hosted_commands import URL, refused, site  # noqa: F401 - a fixture
+from support.stored_questions import store_question
 
 from .conftest import run, succeed
 
@@ -36,30 +37,40 @@ def votes(office: Office) -> int:
     return sum(voter.slots[0].weight for voter in office.voters())
 
 
-def answer(monkeypatch: pytest.MonkeyPatch, entry: int) -> None:
-    monkeypatch.setattr(
-        "evote.office.wizard.table_questions.choose", lambda _text, entries: range(len(entries))[entry]
-    )
+def answer(monkeypatch: pytest.MonkeyPatch, *entries: str) -> list[str]:
+    """Choose the first entry of each menu that begins like one of these; return what the menus show."""
+    shown: list[str] = []
+
+    def choose(_text, menu) -> int:
+        shown.extend(map(str, menu))
+        return next(place for place, entry in enumerate(menu) if str(entry).startswith(entries))
+
+    monkeypatch.setattr("evote.office.wizard.table_questions.choose", choose)
+    monkeypatch.setattr("evote.office.wizard.table_questions.confirm", lambda text: "no (" in str(text))
     for module in ("roll", "lists", "setup_files"):
         monkeypatch.setattr(import_module(f"evote.cli.{module}"), "is_interactive", lambda: True)
+    return shown
 
 
 @pytest.mark.parametrize(("option", "total"), [("--column=weight=C", 62), ("--ignore-other-columns", 4)])
-def test_script_is_told_the_options_and_cannot_seal(
+def test_script_is_told_the_options_and_nothing_is_imported(
     office: Office, tmp_path: Path, option: str, total: int
 ) -> None:
     importing = ("roll", "import", office.folder, tmp_path / "roll.csv")
-    for said in (run(*importing, "--dry-run"), run(*importing), run("seal", office.folder, "--check")):
-        assert "--column weight=C" in " ".join(said.output.split())
-    assert "[BOX-24]" in refused("seal", office.folder)
+    for said in (refused(*importing, "--dry-run"), refused(*importing)):
+        assert all(words in " ".join(said.split()) for words in ("--column weight=C", "[BOX-24]"))
+        assert not any(words in said for words in ("TableReader", "40"))
+    assert not office.voters()
     succeed(*importing, option)
     assert (votes(office), is_open(office)) == (total, False)
 
 
-@pytest.mark.parametrize(("entry", "total", "head"), [(0, 62, "Bo Duc"), (-1, 4, "Ada Roy")])
+@pytest.mark.parametrize(
+    ("entry", "total", "head"), [(("[", "Read it"), 62, "Bo Duc"), (("None",), 4, "Ada Roy")]
+)
 @pytest.mark.parametrize("is_setup", [False, True])
 def test_terminal_asks(office: Office, tmp_path: Path, monkeypatch, *, entry, total, head, is_setup) -> None:
-    answer(monkeypatch, entry)
+    shown = answer(monkeypatch, *entry)
     if is_setup:
         run("setup", office.folder, "--roll", tmp_path / "roll.csv", "--candidates", tmp_path / "lists.csv")
     else:
@@ -70,12 +81,33 @@ def test_terminal_asks(office: Office, tmp_path: Path, monkeypatch, *, entry, to
         head,
         False,
     )
+    assert (shown[0], "[C] Nombre de mandats: 12, 40, 7, …" in shown) == ("None of them", True)
+
+
+def test_terminal_leaves_people_out_by_a_value(office: Office, tmp_path: Path, monkeypatch) -> None:
+    (tmp_path / "roll.csv").write_text(
+        "Number,Name,Can vote\n100,Ada Roy,yes\n101,Bo Duc,no\n102,Cy Lys,yes\n"
+    )
+    answer(monkeypatch, "[C]", "Leave some")
+    succeed("roll", "import", office.folder, tmp_path / "roll.csv")
+    assert [voter.name for voter in office.voters()] == ["Ada Roy", "Cy Lys"]
+
+
+def test_terminal_says_what_to_do_about_a_column_that_it_cannot_use(
+    office: Office, tmp_path: Path, monkeypatch
+) -> None:
+    (tmp_path / "lists.csv").write_text("List,Slot,Name\nAvenir,B,Ada Roy\nAvenir,A,Bo Duc\n")
+    answer(monkeypatch, "[B]", "Something else")
+    assert "add a column “position”" in " ".join(
+        refused("lists", "import", office.folder, tmp_path / "lists.csv").split()
+    )
 
 
 @pytest.mark.usefixtures("site")
-@pytest.mark.parametrize(("kind", "file"), [("roll", "roll.csv"), ("lists", "lists.csv")])
-def test_folder_with_a_question_is_not_hosted(office: Office, tmp_path: Path, kind: str, file: str) -> None:
-    succeed(kind, "import", office.folder, tmp_path / file)
+@pytest.mark.parametrize("source", ["roll", "candidates"])
+def test_folder_with_a_stored_question_is_not_hosted(office: Office, tmp_path: Path, source: str) -> None:
+    succeed("roll", "import", office.folder, tmp_path / "roll.csv", "--ignore-other-columns")
+    store_question(office, source)
     assert "[BOX-24]" in refused("host", office.folder, URL)
 
 
@@ -101,7 +133,9 @@ def test_setup_refuses_a_column_of_no_given_table(office: Office, tmp_path: Path
     assert "--column takes" in said.output
 
 
-def test_status_tells_of_an_open_question(office: Office, tmp_path: Path) -> None:
-    for options, is_told in (((), True), (("--ignore-other-columns",), False)):
-        succeed("roll", "import", office.folder, tmp_path / "roll.csv", *options)
-        assert ("import's question" in run("status", office.folder).output) == is_told
+def test_status_tells_of_a_stored_question(office: Office, tmp_path: Path) -> None:
+    office.import_roll([{"voter_id": "A"}])
+    store_question(office, "roll")
+    assert "import's question" in run("status", office.folder).output
+    succeed("roll", "import", office.folder, tmp_path / "roll.csv", "--ignore-other-columns")
+    assert "import's question" not in run("status", office.folder).output

@@ -13,6 +13,8 @@ from pathlib import Path
 
 from openpyxl import Workbook
 
+from evote.storage.tables.reading import TableReader
+
 TABLES = Path(__file__).parents[1] / "tables"
 ENCODINGS = ("utf-8", "utf-8-sig", "utf-16", "utf-16-be", "utf-32")
 
@@ -71,3 +73,11 @@ def saved(rows) -> Iterator[tuple[str, bytes]]:
         yield f"{habit}, xlsx", as_xlsx(change(rows))
     yield "sep=", b"sep=;\n" + as_csv(rows, ";").encode().rstrip()
     yield "accents apart", unicodedata.normalize("NFD", as_csv(rows)).encode()
+
+
+def answered(table: Path | str | bytes, **options) -> TableReader:
+    """Return a reader with the answer "none of them" to the question on a table's other columns (BOX-24)."""
+    data = (
+        table.read_bytes() if isinstance(table, Path) else table.encode() if isinstance(table, str) else table
+    )
+    return TableReader(data, ignore_other_columns=True, **options)

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""BOX-24: neither form of `Elections` makes or changes a vote on an import that has left a question open."""
+"""BOX-24: neither form of `Elections` makes or changes a vote on an import that has a question."""
 
 from __future__ import annotations
 
@@ -27,7 +27,7 @@ def votes(request: pytest.FixtureRequest, tmp_path: Path) -> Elections:
 
 
 def test_voters_with_an_unread_key_of_numbers_are_refused(votes: Elections) -> None:
-    with pytest.raises(ParameterError, match="name the key weight") as caught:
+    with pytest.raises(ParameterError, match=r"vote_weight.*documented name") as caught:
         votes.create("agm", hosted_draft(SERVER_HELD), voters=ROWS)
     assert (caught.value.check, caught.value.argument, list(votes)) == ("BOX-24", "voters", [])
 

@@ -96,7 +96,7 @@ class TablePreview:
             [column.name for column in reader.columns],
             header.headings,
             header.positions,
-            open_questions.column_doubts(reader),
+            header.doubts,
             header.missing,
             [[*row, *[""] * width][:width] for row in reader.preview],
             header.line,
@@ -181,6 +181,7 @@ class TablePreview:
         chosen = dict.fromkeys(self.name_parts, _PART_OF_NAME) | chosen
         doubts = (self.doubts, *(question["columns"] for question in self.questions))
         doubted = {place for columns in doubts for places in columns.values() for place in places}
+        doubted |= {place for question in self.questions for place, _values in question.get("samples", ())}
         return [
             Menu(place, column_letter(place), heading, chosen.get(place, ""), place in doubted)
             for place, heading in enumerate(self.headings)
@@ -240,6 +241,7 @@ class TablePreview:
             return self.options | {"encoding": form["encoding"]}
         options = self._options_from_menus(form)
         if options["choices"]:
+            options["skip_values"] = self.ticked_values(form)
             return open_questions.with_answers(options, self.questions, form)
         # The columns are looked for afresh, so an answer about them no longer applies.
         return options | {"ignore_other_columns": False}
@@ -282,9 +284,10 @@ class TablePreview:
             shown = self.menus[place].chosen
             if shown != "email" and choices.get(shown) == place:
                 del choices["email"]
-        # A menu that was left on "Ignore" answers no question of the library's, which may not even be asked yet.
-        for name in set(_ASKED_BY_LIBRARY).difference(self.positions, self.doubts, self.missing):
-            if choices.get(name) == "" and self.options["choices"].get(name) != "":
+        # A menu that was left as it was answers no question of the library's, which may not even be asked yet.
+        for name in set(_ASKED_BY_LIBRARY).difference(self.doubts, self.missing, self.options["choices"]):
+            is_unchanged = choices.get(name) == self.positions.get(name, "")
+            if is_unchanged and (name != "voter_id" or name not in self.positions):
                 del choices[name]
         if parts:
             main = choices[self.name_column]

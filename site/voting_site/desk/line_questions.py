@@ -12,9 +12,7 @@ from evote.errors import ParameterError
 from evote.storage.tables.line_report import LineReason, NotedLine, format_lines, group_by_reason, parse_lines
 from voting_site.form_validation import FormError, translated
 
-_MOSTLY_PEOPLE: Final = frozenset(
-    {LineReason.UNLIKE, LineReason.NAMESAKE, LineReason.SEVERAL_ADDRESSES, LineReason.REMARK}
-)
+_MOSTLY_PEOPLE: Final = frozenset({LineReason.UNLIKE, LineReason.NAMESAKE, LineReason.SEVERAL_ADDRESSES})
 
 
 class Box(NamedTuple):

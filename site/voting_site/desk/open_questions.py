@@ -9,59 +9,74 @@ from typing import Any, Final, NamedTuple
 from django.utils.translation import gettext as _
 
 from evote.office.readers.doubts import in_all_languages
-from evote.phrases import Translated
+from evote.phrases import Phrase, Translated
 from evote.storage.tables.header import column_letter
 from evote.storage.tables.open_questions import OpenQuestion
 from evote.storage.tables.reading import TableReader
 from voting_site.form_validation import translated
 
 _NONE: Final = "none"
+_HIDDEN: Final = "hidden"
 Stored = Mapping[str, Any]
 
 
 class ShownQuestion(NamedTuple):
-    """A question, with the value and the label of each radio button of the field `answer-columns`."""
+    """A question, in the page's language.
+
+    Attributes:
+        answers: The value and the label of each radio button of the field `answer-columns`, but for "none".
+        columns: Each column that is asked about: its heading, and a few values.
+    """
 
     text: str
     answers: list[tuple[str, str]]
+    columns: list[tuple[str, str]]
+    otherwise: str
 
 
 def as_stored(questions: Iterable[OpenQuestion]) -> list[Stored]:
-    """Return the questions on columns, for JSON. An encoding is asked before them, and a bonus with its ballot."""
+    """Return the questions on columns, for JSON. An encoding is asked before them."""
     return [
-        {"text": in_all_languages(each.text), "columns": dict(each.columns)}
+        {
+            "text": in_all_languages(each.text),
+            "columns": dict(each.columns),
+            "samples": [(place, in_all_languages(values)) for place, values in each.samples.items()],
+            "otherwise": in_all_languages(Phrase("{text}", text=each.otherwise)),
+            "has_hidden_rows": each.has_hidden_rows,
+        }
         for each in questions
-        if each.columns
+        if each.kind == "columns"
     ]
-
-
-def column_doubts(reader: TableReader) -> dict[str, list[int]]:
-    """Return the header's doubts, without those that the library settles by the cells, or by an open question."""
-    header, judged = reader.header, {"weight", "position", *["voter_id"] * reader.ignore_other_columns}
-    return {
-        name: places for name, places in header.doubts.items() if name not in judged or name in header.twice
-    }
 
 
 def needs_columns(reader: TableReader) -> bool:
     """Tell whether the sheet, the first line or a column must be chosen before the rows can be read."""
     header = reader.header
-    return reader.is_sheet_unclear or header.is_start_unclear or bool(header.missing or column_doubts(reader))
+    return reader.is_sheet_unclear or header.is_start_unclear or bool(header.missing or header.doubts)
 
 
 def shown(question: Stored, headings: Sequence[str], labels: Mapping[str, object]) -> ShownQuestion:
     """Word a question and its answers; `labels` has the name to show for each column."""
-    answers = []
-    for name, places in question["columns"].items():
-        for place in places:
-            heading = f"{headings[place]} ({column_letter(place)})".lstrip()
-            words = _("Read “%(heading)s” as “%(meaning)s”")
-            answers.append(
-                (f"{name}={place}", words % {"heading": heading, "meaning": labels.get(name, name)})
-            )
-    answers.append((_NONE, _("None of them: ignore these columns")))
-    text = Translated(question["text"]["en"], question["text"]["fr"])
-    return ShownQuestion(translated(text), answers)
+
+    def heading(place: int) -> str:
+        return f"{headings[place]} ({column_letter(place)})".lstrip()
+
+    words = _("Read “%(heading)s” as “%(meaning)s”")
+    answers = [
+        (f"{name}={place}", words % {"heading": heading(place), "meaning": labels.get(name, name)})
+        for name, places in question["columns"].items()
+        for place in places
+    ]
+    if question.get("has_hidden_rows"):
+        answers.append((_HIDDEN, _("Leave the hidden rows out")))
+    # A preview that 0.7.0 stored has only the text and the columns.
+    columns = [(heading(place), _worded(values)) for place, values in question.get("samples", ())]
+    otherwise = _worded(question["otherwise"]) if columns else ""
+    return ShownQuestion(_worded(question["text"]), answers, columns, otherwise)
+
+
+def _worded(text: Mapping[str, str]) -> str:
+    return translated(Translated(text["en"], text["fr"]))
 
 
 def with_answers(
@@ -70,6 +85,8 @@ def with_answers(
     """Return the keyword arguments of `TableReader` with the submitted answers. A question without one stays open."""
     if (answer := form.get("answer-columns")) == _NONE:
         return options | {"ignore_other_columns": True}
+    if answer == _HIDDEN:
+        return options | {"skip_hidden": True}
     chosen = {
         name: place
         for question in questions

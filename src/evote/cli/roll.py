@@ -45,6 +45,7 @@ from evote.storage.election.manifest_draft_file import read_draft
 from evote.storage.election.record_folder import ElectionFolder
 from evote.storage.election.unsealed_key_record_reader import is_key_dealt
 from evote.storage.files import read_bounded, write_durably
+from evote.storage.tables.open_questions import OpenQuestionError
 from evote.storage.tables.reading import TableReader
 
 _MAX_EXCLUDED_SHOWN: Final = 20
@@ -139,7 +140,6 @@ def import_(
     for written in filter(None, (excluded, save, post)):
         say("Wrote {path}", path=written)
     if dry_run:
-        say_each(question.describe() for question in prepared.questions)
         say("Nothing was imported.")
         return
     with spinner("Saving the roll"):
@@ -156,8 +156,6 @@ def import_(
             "Voters without one: {number:,}. Have their letters made, then import again with --keys.",
             number=len(lacking),
         )
-    elif prepared.questions:
-        say("A question is open, so the election cannot be sealed yet.")
     elif sealed:
         say(
             'The roll now differs from the sealed one. Next: evote seal {directory} --reason "why"',
@@ -177,10 +175,11 @@ def _read(
         try:
             with collect_notices(alone=True) as notices, progress_bar("Reading the table") as progress:
                 reader.progress = progress
-                prepared = read_roll(reader, draft, labels.rules, numbering=True, month_first=month_first)
+                return read_roll(reader, draft, labels.rules, numbering=True, month_first=month_first)
+        except OpenQuestionError:
+            notices.sentences.clear()  # the question says the same
             if not (labels.asks and ask_open_questions(reader)):
-                return prepared
-            notices.sentences.clear()
+                raise
         except UnknownLabelsError as error:
             labels.settle(error)
             notices.sentences.clear()  # they may be about people whom the answers exclude

@@ -4,7 +4,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterator
-from contextlib import contextmanager, suppress
+from contextlib import contextmanager
 from dataclasses import dataclass, field, replace
 from pathlib import Path
 
@@ -51,11 +51,11 @@ from evote.office.wizard.table_questions import (
     answer_open_questions,
     ask_about_columns,
     ask_about_lines,
-    ask_about_remarks,
 )
 from evote.phrases import Phrase
 from evote.storage.files import write_durably
 from evote.storage.tables.flag_hints import choice_hints
+from evote.storage.tables.open_questions import OpenQuestionError
 from evote.storage.tables.reading import TableReader
 
 
@@ -170,17 +170,14 @@ class SetUpFiles:
             return answers[str(twice)]
 
         while True:
-            if is_interactive():  # scripts that pipe their answers get notices instead
+            if is_interactive():  # scripts answer by options
                 answer_open_questions(reader, lambda: read_lists(reader, self.draft))
-                trial = replace(reader)
-                with collect_notices(alone=True), suppress(ParameterError):  # the reading reports both
-                    read_lists(trial, self.draft)
-                if not trial.header.missing:
-                    ask_about_remarks(reader, trial)
             try:
                 return read_lists(
                     reader, self.draft, second_round=is_second_round, two_people=two_people, professions=files
                 )
+            except OpenQuestionError:
+                raise
             except ParameterError:
                 if not (ask_about_columns(reader) or ask_about_lines(reader)):
                     raise

@@ -109,10 +109,6 @@ def propose_seal(
     files = {} if attachments is None else _checked_attachments(draft, attachments)
     roll = voters if isinstance(voters, Roll) else Roll.of(draft, voters)
 
-    # BOX-24. The reading of the roll has left no question open.
-    if roll.open_questions:
-        raise ParameterError("{text}", text=roll.open_questions[0], check="BOX-24", argument="voters")
-
     salt = secrets.token_bytes(_ROLL_SALT_BYTES)
     verify_roll_keys(draft, roll)
     planned, commitments = commit_to_roll(draft, roll, salt)

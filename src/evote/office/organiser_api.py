@@ -296,8 +296,8 @@ class Office(Generic[LocationT_co]):
 
         The columns are `voter_id`, `name` and, with several colleges, `contests` or `college`. A bad row imports
         nothing (BOX-1); errors in a file count the header as line 1. To apply eligibility rules, or to see the effect
-        first, pass the result of `evote.office.read_roll`. An unread column or key of small numbers stops the sealing
-        until the table is imported again with the answer, which the review names (BOX-24).
+        first, pass the result of `evote.office.read_roll`. Hidden rows, a guessed encoding, or an unread column or key
+        that could decide a seat import nothing either, until a `TableReader` has the answer (BOX-24).
 
         Dictionaries escape the checks made on spreadsheets, and their errors name the voter. An id is a text, an
         integer or a UUID, and its letter case counts. The name is optional, and is cleaned but never refused.
@@ -406,8 +406,7 @@ class Office(Generic[LocationT_co]):
     ) -> ImportedLists:
         """Import candidate lists from a table, making the contests that it gives seats and the draft lacks (MAN-16).
 
-        A question that the import leaves open (BOX-24) is kept in the election's folder, and not in its `Draft`. So
-        import the candidates of a vote of `Elections` in its `prepare`, with `vote.office.import_lists`.
+        As with `import_roll`, nothing is imported while a question is open (BOX-24).
 
         Args:
             namesakes: Called for a repeated name; returns whether these are two different people.

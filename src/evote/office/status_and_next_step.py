@@ -32,7 +32,7 @@ from evote.office.election_facts import ElectionFacts
 from evote.office.lifecycle import PROJECTIONS, ElectionStage, Milestone, NextStep, stage_of, stage_of_draft
 from evote.office.lots.commit_reveal import DrawingTable, next_step
 from evote.office.setup.election_folder_creation import count_roll, roll_commitments
-from evote.office.setup.open_questions import titled_questions
+from evote.office.setup.open_questions import stored_questions
 from evote.phrases import Phrase
 from evote.storage.election.acts_awaiting_signatures import (
     CLOSE,
@@ -276,7 +276,7 @@ def _setup_step(facts: ElectionFacts, stage: ElectionStage) -> Agenda:
         text = Phrase("the order of the lists of {contest}, to be drawn", contest=name)
         wait = Wait("lots", text, (), table.subject.contest, table.subject.items)
         found = Agenda("draw", next_step(facts.directory, table), (wait,))
-    if any(titled_questions(facts.directory, draft)):  # not their texts, which may hold names
+    if any(stored_questions(facts.directory, draft)):  # not their texts, which may hold names
         wait = Wait("question", Phrase("the answer to an import's question, which the review shows"))
         found = replace(found, waits=(wait, *found.waits))
     return replace(found, done=done)

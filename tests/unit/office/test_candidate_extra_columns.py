@@ -11,6 +11,7 @@ from evote.errors import ParameterError
 from evote.notices import collect_notices
 from evote.storage import MemoryStorage
 from evote.storage.tables.reading import TableReader
+from support.spreadsheets import answered
 
 
 def table(heading: str, first: str, second: str) -> str:
@@ -49,7 +50,7 @@ def test_extra_column_is_ignored_and_named(
     heading: str, first: str, second: str, *, is_council: bool
 ) -> None:
     with collect_notices() as told:
-        found = imported(table(heading, first, second), is_council=is_council)
+        found = imported(answered(table(heading, first, second)), is_council=is_council)
     assert found == imported(table("Notes", "", ""), is_council=is_council)
     assert f"These columns were ignored: {heading.replace(';', ', ')}." in told.sentences
 

@@ -22,7 +22,7 @@ from evote.office.readers.table_input import table_reader
 from evote.storage import MemoryStorage
 from evote.storage.tables.reading import TableReader
 from evote.storage.tables.row_errors import Faults
-from support.spreadsheets import TABLES
+from support.spreadsheets import TABLES, answered
 
 NOW = 1_900_000_000
 MOTION = QUESTION_TEMPLATES["referendum"](NOW)
@@ -37,9 +37,8 @@ def table(name_or_content):
 
 def names(roll, rules=None, **options):
     rules = rules and EligibilityRules.read(table(rules))
-    return [
-        voter.name for voter in read_roll(table(roll), MOTION, rules, numbering=True, **options).roll.entries
-    ]
+    reader = roll if isinstance(roll, TableReader) else answered(table(roll))
+    return [voter.name for voter in read_roll(reader, MOTION, rules, numbering=True, **options).roll.entries]
 
 
 def office_of(template):
@@ -47,7 +46,7 @@ def office_of(template):
 
 
 def options_of(content):
-    (options,) = office_of("ranking").import_lists(table(content)).contests.values()
+    (options,) = office_of("ranking").import_lists(answered(table(content))).contests.values()
     return [option.name for option in options]
 
 
@@ -329,7 +328,7 @@ def test_table_may_make_hundreds_of_contests_up_to_the_limit():
 
 def test_title_with_commas_is_no_header_when_columns_are_chosen_by_letter():
     data = b"AG, 12 juin, Brest\n\nQui;Quoi\nRoy;a\nRey;b\n"
-    assert names(TableReader(data, {"name": "A"})) == ["Roy", "Rey"]
+    assert names(answered(data, choices={"name": "A"})) == ["Roy", "Rey"]
 
 
 def test_heading_with_a_subtotal_of_votes_is_named(said):

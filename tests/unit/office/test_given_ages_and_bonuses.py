@@ -12,6 +12,7 @@ from evote import Contest, Office, keys, toy_draft
 from evote._core.manifest.candidate_ages import without_numbering
 from evote.errors import EncodingError, ParameterError
 from evote.manifest import Draft, Manifest
+from support.spreadsheets import answered
 
 LISTS = {"Blue": ["Ada Roy", "Bo Duc"], "Green": ["Cy Lys", "Di Fay"]}
 COUNCIL = Contest.of_lists("Council", LISTS, seats=2)
@@ -52,7 +53,7 @@ def seal(draft: Draft) -> Manifest:
 )
 def test_tie_by_age_set_after_an_import_without_ages_blocks_the_review(tmp_path: Path, table: str) -> None:
     office = Office.create(tmp_path / "election", toy_draft(COUNCIL))
-    office.import_lists(table.encode())
+    office.import_lists(answered(table))
     assert set(ranks(office.draft)) == {None}
     assert not lacks_ages(office)
     file = tmp_path / "election" / "manifest.json"

@@ -15,6 +15,7 @@ from evote.languages import translate
 from evote.notices import collect_notices
 from evote.office.setup.import_changes import report_changes
 from evote.storage import MemoryStorage
+from support.spreadsheets import answered
 
 
 def office_of(template: Callable) -> Office:
@@ -103,19 +104,19 @@ def test_column_of_roles_is_refused(column: tuple[str, str, str]) -> None:
     ],
 )
 def test_column_that_marks_no_substitute_is_accepted(column: tuple[str, str, str]) -> None:
-    assert len(office_of(hospital_draft).import_lists(doctors(*column)).contests) == 1
+    assert len(office_of(hospital_draft).import_lists(answered(doctors(*column))).contests) == 1
 
 
 @pytest.mark.parametrize(("cell", "is_name"), [("Jo Lys", True), ("non", False), ("2", False)])
 def test_column_of_substitutes_names_is_pointed_out(cell: str, is_name: bool) -> None:
-    notes = " ".join(told(office_of(hospital_draft).import_lists, doctors("Suppléant", cell, "")))
+    notes = " ".join(told(office_of(hospital_draft).import_lists, answered(doctors("Suppléant", cell, ""))))
     assert ("'Suppléant' seems to name substitutes" in notes) == is_name
 
 
 def test_roles_must_agree_with_a_councils_contests() -> None:
     office = office_of(works_council)
     table = "Scrutin;Liste;Nom;Age;Qualité\nTitulaires;A;Roy;1;Titulaire\nSuppléants;A;Duc;1;Suppléant\n"
-    assert len(office.import_lists(table).contests) == 2
+    assert len(office.import_lists(answered(table)).contests) == 2
     with pytest.raises(ParameterError, match="a contest of their own"):
         office.import_lists(table.replace("Suppléants", "Titulaires"))
 

@@ -1,33 +1,31 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""BOX-24: an unread column of numbers is asked about, and nothing is sealed until that is answered."""
+"""BOX-24: a roll is not imported while an unread column or a hidden row could decide a seat."""
 
 from __future__ import annotations
 
-import random
-import re
+import io
+from contextlib import suppress
 from pathlib import Path
 
+import openpyxl
 import pytest
 
 from evote._core.manifest.templates import small_list_election
 from evote.errors import ParameterError
-from evote.keys import deal_keys, propose_seal, run_drill
-from evote.manifest import Draft
 from evote.notices import collect_notices
 from evote.office import read_roll
 from evote.office.organiser_api import Office
-from evote.office.readers.candidates.reading import read_lists
-from evote.office.setup.election_folder_creation import create_from_rehearsal
-from evote.office.setup.sealing import seal_election
+from evote.office.readers.roll.reading import parse_roll
+from evote.storage.tables.open_questions import OpenQuestionError
+from evote.storage.tables.people.unread_columns import DOCUMENTED_DETAILS
 from evote.storage.tables.reading import TableReader
 from support.small_election import OPENS
 
-_TEMPLATE = small_list_election(OPENS)
-DRAFT = _TEMPLATE.replace(parameters="toy-512", contests=[_TEMPLATE.contests[0].replace(tie_rule=["lot"])])
+DRAFT = small_list_election(OPENS).replace(parameters="toy-512")
 WEIGHTED = (
     b"member_number,first_name,last_name,vote_weight\nM1,Ada,Roy,9\nM2,Bo,Duc,9\nM3,Cy,Lys,1\nM4,Di,Fay,1\n"
 )
-PLACED = b"List,List position,Name\nAvenir,3,Ada Roy\nAvenir,1,Bo Duc\nAvenir,2,Cy Lys\nDemain,2,Di Fay\nDemain,1,Ed Gal\n"
+TOWNS = "Arles|Brest|Caen|Dijon|Épinal|Foix|Gap|Hyères|Issy|Joigny|Kourou|Lille"
 
 
 def name_of(number: int) -> str:
@@ -35,19 +33,29 @@ def name_of(number: int) -> str:
     return f"Ada{letters} Roy{letters}"
 
 
-def asked(cells: str | list[object], heading: str = "Autre", *, ids: bool = True, **options) -> dict:
-    """Return the columns that a roll with one more column is asked about."""
+def roll_with(cells: str | list[object], heading: str = "Autre", *, ids: bool = True) -> bytes:
     cells = cells.split("|") if isinstance(cells, str) else cells
     rows = [f"{name_of(number)};{cell}" + f";M{number}" * ids for number, cell in enumerate(cells)]
-    table = "\n".join([f"name;{heading}" + ";voter_id" * ids, *rows])
-    with collect_notices():
-        questions = read_roll(TableReader(table.encode(), **options), DRAFT, numbering=True).questions
-    assert len(questions) <= 1
-    return dict(questions[0].columns) if questions else {}
+    return "\n".join([f"name;{heading}" + ";voter_id" * ids, *rows]).encode()
 
 
-def open_questions(office: Office) -> list[str]:
-    return [str(finding.text) for finding in office.review() if finding.kind == "open-question"]
+def question_on(table: bytes, **options):
+    """Return the one question on a roll, or None if it is read."""
+    reader = TableReader(table, **options)
+    with collect_notices(), suppress(OpenQuestionError):
+        read_roll(reader, DRAFT, numbering=True)
+        return None
+    (question,) = reader.questions
+    return question
+
+
+def workbook_with_hidden_rows() -> bytes:
+    book, file = openpyxl.Workbook(), io.BytesIO()
+    for line in roll_with(["Paris"] * 6, "Ville").decode().splitlines():
+        book.active.append(line.split(";"))
+    book.active.row_dimensions[3].hidden = book.active.row_dimensions[4].hidden = True
+    book.save(file)
+    return file.getvalue()
 
 
 @pytest.fixture
@@ -56,244 +64,170 @@ def office(tmp_path: Path):
         yield Office.create(tmp_path / "vote", DRAFT)
 
 
-@pytest.mark.parametrize("heading", ["Nombre de mandats", "Stimmen", "Głosy", "票数", "Name count", "Ville"])
+@pytest.mark.parametrize(
+    "heading", ["Voting power at record date", "Mobile homes", "Name count", "Salaire", "票数"]
+)
 @pytest.mark.parametrize(
     "cells",
     [
         "12|40|7|3",
-        "3|7|12|40",
-        "4|3|2|1",
-        "1|2|3|5",
-        "5|6|7",
         "1|1|1|2",
         "|2||",
         "1,5|1|1|2",
-        "9.0|9.0|1.0|1.0",
         "3 voix|1 voix|1 voix|n/a",
         "125/1000|375/1000|250/1000|250/1000",
         "1 250|830|2 400|5 520",
-    ],
-)
-def test_small_numbers_are_asked_about_under_any_heading(heading: str, cells: str) -> None:
-    assert asked(cells, heading) == {"weight": (1,)}
-
-
-def test_one_weight_at_the_end_of_a_long_roll_is_asked_about() -> None:
-    assert asked([1] * 2600 + [9]) == {"weight": (1,)}
-
-
-def test_large_numbers_are_asked_about_under_a_heading_that_hints_at_weights() -> None:
-    assert asked("1200|3400|2100|3300", "Tantièmes") == {"weight": (1,)}
-
-
-@pytest.mark.parametrize("heading", ["Shares", "Number of shares", "Número de acciones", "Głosy", "票数"])
-@pytest.mark.parametrize(
-    "cells",
-    [
-        "1200|3400|2100|3300",
-        "12000|25000|0|40000",
         "2000|2000|1950|2050",
-        "1 500|2 500 000|40 000",
-        "1|2|3|4",
+        "0000001200|0000003400|0000000050",
+        "1200 ordinary shares|3400 ordinary shares|50 ordinary shares",
+        range(1, 13),
         range(1000, 2500, 10),
     ],
 )
-def test_weights_like_postcodes_years_or_line_numbers_are_asked_about(heading: str, cells) -> None:
-    assert asked(cells, heading) == {"weight": (1,)}
+def test_numbers_that_differ_are_asked_about_under_any_heading(heading: str, cells) -> None:
+    assert question_on(roll_with(cells, heading)).columns == {"weight": [1]}
 
 
+@pytest.mark.parametrize("heading", ["Can vote", "Member name status", "Date de sortie", "Членство"])
 @pytest.mark.parametrize(
-    ("heading", "cells"),
+    "cells",
     [
-        ("Postcode", "75011|69002|01000|1000"),
-        ("Code postal", "75011|0|0|69002"),
-        ("Business Postal Code", "75011|69002"),
-        ("Member since", "1998|2004|2021|"),
-        ("Année d’entrée", "1998|2004|2021|"),
-        ("Code UF", "4410|4410|5120"),
-        ("Salaire", "2400|3100|1850"),
-        ("N°", "1|2|3|4"),
-        *[(heading, "75011|69002|69002") for heading in ("PostalCode", "ZipCode", "C.P.", "CP domicile")],
-        *[(heading, "1998|2004|2021") for heading in ("HireYear", "Joined", "Embauche", "Né(e) en")],
-        *[(heading, "36526|41002|44927") for heading in ("DateEntree", "DOB", "Née le")],
-        *[(heading, "2400|3100|1850") for heading in ("AnnualSalary", "Brut mensuel", "Base pay", "Wage")],
-        *[(heading, "4410|4410|5120") for heading in ("UF", "Centre de coût", "Department", "ManagerID")],
+        "yes|yes|no|yes",
+        "Active|Lapsed|Honorary",
+        "Full Member|Lapsed Member|Junior Member",
+        "Paid up|Not paid|Left the club",
+        "да|нет|да",
+        "x||x|x",
+        "|2026-03-01||",
+        "01/02/2020|03/04/2021|05/06/2027|07/08/2019",
+        [f"{day} March {2020 + day}" for day in range(1, 13)],
+        TOWNS.replace("Gap", ""),
+        [*["Lapsed"] * 6, *TOWNS.split("|")],
+        [f"Grade {name_of(number % 30)}" for number in range(300)],
+        [*["yes"] * 2600, "no"],
+        [*(f"Via {name_of(number + 5000)[::-1].title()}" for number in range(1500)), ""],
     ],
 )
-def test_heading_tells_postcodes_years_and_line_numbers_from_weights(heading: str, cells: str) -> None:
-    assert asked(cells, heading) == {}
+def test_groups_dates_and_gaps_are_asked_about_under_any_heading(heading: str, cells) -> None:
+    assert list(question_on(roll_with(cells, heading)).samples) == [1]
 
 
 @pytest.mark.parametrize(
-    "heading", ["SharesAtRecordDate", "Gross area", "Produit brut", "Population INSEE", "Service charge"]
+    "cells",
+    [
+        "0612345678|06 98 76 54 32|+33 6 11 22 33 44||(555) 123-4567",
+        "ada@work.example||bo@work.example",
+        "12 rue Haute|3 place du Marché|7 Mill Lane",
+        "Eva Blanc|Tom Vidal|Ida Marin",
+        [name_of(number).upper() for number in range(3)],
+        TOWNS,
+        "Paid|PAID| paid ",
+        "1|1|1|1",
+        "|n/a|-|",
+        range(1, 41),
+    ],
 )
-def test_heading_that_only_resembles_a_harmless_one_hides_no_weights(heading: str) -> None:
-    assert asked("1200|3400|2100|3300", heading) == {"weight": (1,)}
+def test_names_addresses_phones_line_numbers_and_equal_cells_meet_no_question(cells) -> None:
+    assert question_on(roll_with(cells)) is None
 
 
 def test_first_column_that_counts_a_few_lines_meets_no_question() -> None:
+    assert question_on(b"Autre;name\n1;Ada Roy\n2;Bo Duc\n4;Cy Lys\n3;Di Fay\n") is not None
+    assert question_on(b"Autre;name\n1;Ada Roy\n2;Bo Duc\n3;Cy Lys\n4;Di Fay\n", skip_lines=[3]) is None
+
+
+@pytest.mark.parametrize("heading", DOCUMENTED_DETAILS[2:])
+def test_whole_documented_heading_counts_as_read(heading: str) -> None:
+    pages = (Path(__file__).parents[3] / "docs" / name for name in ("files.md", "fr/fichiers.md"))
+    assert any(f"`{heading}`" in page.read_text(encoding="utf-8") for page in pages)
+    assert question_on(roll_with("1|2|2|", heading)) is None
+    assert question_on(roll_with("1|2|2|", f"{heading} fee")) is not None
+
+
+def test_column_beyond_those_that_are_judged_is_asked_about() -> None:
+    headings = ";".join(f"c{number}" for number in range(300))
+    assert question_on(roll_with([";" * 299 + "no", ";" * 299 + "yes"], headings)) is not None
+
+
+@pytest.mark.parametrize(
+    "cells", ["48213|10977|33020", "2001|2002|2003", "s1234|s2931|s0077", "aroy|bduc|clys"]
+)
+def test_distinct_values_of_a_roll_without_ids_are_offered_as_ids(cells: str) -> None:
+    table = roll_with(cells, "Mitglied", ids=False)
+    assert question_on(table).columns["voter_id"] == [1]
+    assert question_on(table, choices={"voter_id": "B"}) is None
+    assert question_on(table, ignore_other_columns=True) is None
+
+
+def test_heading_that_may_be_the_ids_joins_the_one_question() -> None:
+    question = question_on(b"Ref;name;Dues\n1;Ada Roy;paid\n2;Bo Duc;due\n3;Cy Lys;paid\n")
+    assert (list(question.samples), question.columns["voter_id"]) == ([0, 2], [0])
+
+
+@pytest.mark.parametrize(
+    ("headings", "name"),
+    [
+        ("Identifiant PP,Nom d'exercice,Prénom d'exercice", "Maëlle AUBERT"),
+        ("Student number,Name,Prénom", "Maëlle AUBERT"),
+    ],
+)
+def test_ids_of_directories_and_schools_are_recognised(headings: str, name: str) -> None:
     with collect_notices():
-        assert not read_roll(b"Autre;name\n1;Ada Roy\n2;Bo Duc\n3;Cy Lys\n", DRAFT, numbering=True).questions
+        roll = read_roll(f"{headings}\n99900001000,AUBERT,Maëlle\n99900001037,GARNIER,Noé\n", DRAFT).roll
+    assert (roll.entries[0].id, roll.entries[0].name) == ("99900001000", name)
 
 
-@pytest.mark.parametrize("heading", ["Mitglied", "PayNo", "EmployeeID"])
-@pytest.mark.parametrize("cells", ["48213|10977|33020", "2001|2002|2003"])
-def test_ids_like_postcodes_or_years_are_asked_about(cells: str, heading: str) -> None:
-    assert asked(cells, heading, ids=False)["voter_id"] == (1,)
-
-
-@pytest.mark.parametrize(
-    "cells",
-    [
-        "0612345678|06 98 76 54 32|+33 6 11 22 33 44|612345678",
-        "01/02/2020|3.4.2021|2020-01-05|",
-        "12 rue Haute|3 place du Marché|7 Mill Lane|",
-        [*range(1, 8), *range(9, 14)],
-        "1|1|1|1",
-        "1||1|",
-        [*range(1, 8), *range(1, 7)],
-        random.Random(0).sample(range(1, 31), 30),
-    ],
-)
-def test_harmless_column_meets_no_question(cells: str | list[object]) -> None:
-    assert asked(cells) == {}
+def test_import_with_a_question_stores_nothing_and_its_error_has_no_cell(office: Office, caplog) -> None:
+    office.import_roll(b"voter_id,name\nA,Ada Roy\n")
+    reader = TableReader(roll_with("Lapsed|Active|Lapsed", "Dues"))
+    with pytest.raises(ParameterError, match=r"\[B\] Dues.*ignore_other_columns=True") as caught:
+        office.import_roll(reader)
+    assert (caught.value.check, [voter.id for voter in office.voters()]) == ("BOX-24", ["A"])
+    assert "Lapsed" not in f"{caught.value} {vars(caught.value)} {caught.value.for_commands} {caplog.text}"
+    assert str(reader.questions[0].samples[1]) == "Lapsed (2), Active (1)"
+    assert not list((office.folder / "private").glob("questions-*"))
 
 
 @pytest.mark.parametrize(
-    "cells",
+    ("answer", "weights"),
     [
-        "20231457|20229981|20240012",
-        "1001|1002|1003",
-        "2001|2002|2003",
-        "48213|10977|33020",
-        "s1234|s2931|s0077",
+        ({"choices": {"weight": "D"}}, [9, 9, 1, 1]),
+        ({"choices": {"weight": ""}}, [1, 1, 1, 1]),
+        ({"ignore_other_columns": True}, [1, 1, 1, 1]),
+        ({"skip_values": [("vote_weight", "9")]}, [1, 1]),
     ],
 )
-def test_distinct_numbers_of_a_roll_without_ids_are_asked_about(cells: str) -> None:
-    assert asked(cells, "Student number", ids=False) == {"voter_id": (1,)}
-    assert asked(cells, "Student number") == {}
-    assert asked(cells, "Student number", ids=False, choices={"voter_id": "B"}) == {}
-    assert asked(cells, "Student number", ids=False, ignore_other_columns=True) == {}
+def test_answer_lets_the_roll_in(office: Office, answer: dict, weights: list[int]) -> None:
+    roll = office.import_roll(TableReader(WEIGHTED, **answer))
+    assert [voter.slots[0].weight for voter in roll.entries] == weights
 
 
-@pytest.mark.parametrize(
-    ("heading", "cells"),
-    [
-        ("Postcode", "75011|69002|13008"),
-        ("PLZ", "10115|80331|20095"),
-        ("Jahr", "1998|2004|2021"),
-        ("Telefon", "0612345678|0698765432|0611223344"),
-        ("Zeile", "1|2|3"),
-    ],
-)
-def test_harmless_column_is_not_taken_for_ids(heading: str, cells: str) -> None:
-    assert asked(cells, heading, ids=False) == {}
+@pytest.mark.parametrize(("other", "is_asked"), [("52|48|31", False), ("1|0|1", True), ("yes|no|yes", True)])
+def test_column_of_votes_answers_for_other_quantities_only(other: str, *, is_asked: bool) -> None:
+    cells = [f"{votes};{cell}" for votes, cell in zip((9, 4, 1), other.split("|"), strict=True)]
+    question = question_on(roll_with(cells, "Stimmen;Autre"), choices={"weight": "Stimmen"})
+    assert (question is not None) == is_asked
 
 
-def test_roll_is_not_sealed_until_its_question_is_answered(office: Office) -> None:
-    office.import_roll(WEIGHTED)
-    with pytest.raises(ParameterError, match=r"--column weight=D.*ignore_other_columns=True") as caught:
-        seal_election(office.folder)
+def test_hidden_rows_are_asked_about(office: Office) -> None:
+    data = workbook_with_hidden_rows()
+    with pytest.raises(ParameterError, match="2 hidden rows"):
+        office.import_roll(data)
+    assert office.import_roll(TableReader(data, skip_hidden=True)).voters == 4
+    assert office.import_roll(TableReader(data, ignore_other_columns=True)).voters == 6
+
+
+@pytest.mark.parametrize("values", [(9, 9, 1), (True, False, True), (None, "2026-03-01", None)])
+def test_dictionaries_follow_the_same_rule(office: Office, values: tuple) -> None:
+    rows = [{"voter_id": number, "email": f"m{number}@example.org", "club": "Tennis"} for number in range(3)]
+    assert office.import_roll(rows).voters == 3
+    with pytest.raises(ParameterError, match=r"not read: \[D\] other\.") as caught:
+        office.import_roll(row | {"other": value} for row, value in zip(rows, values, strict=True))
     assert caught.value.check == "BOX-24"
-    assert office.check_list()[0].failure.check == "BOX-24"
-    roll = office.import_roll(TableReader(WEIGHTED, choices={"weight": "D"}))
-    assert ([voter.slots[0].weight for voter in roll.entries], open_questions(office)) == ([9, 9, 1, 1], [])
-    office.import_roll(WEIGHTED)
-    assert open_questions(office)
-    office.import_roll(TableReader(WEIGHTED, ignore_other_columns=True))
-    assert not open_questions(office)
 
 
-def test_unread_key_of_dictionaries_is_asked_about(office: Office) -> None:
-    office.import_roll({"voter_id": f"M{n}", "vote_weight": votes} for n, votes in enumerate([9, 9, 1]))
-    assert "vote_weight" in open_questions(office)[0]
-
-
-def test_roll_with_a_question_is_not_sealed_without_a_folder() -> None:
+@pytest.mark.parametrize("verbatim", [False, True])
+def test_comparison_with_a_roll_asks_nothing(*, verbatim: bool) -> None:
     with collect_notices():
-        roll = read_roll(WEIGHTED, DRAFT).roll.with_keys({})
-    deal = deal_keys(DRAFT)
-    with pytest.raises(ParameterError) as caught:
-        propose_seal(DRAFT, deal.record, run_drill(deal), roll)
-    assert caught.value.check == "BOX-24"
-
-
-def test_question_on_candidates_lasts_until_their_table_is_read_again(office: Office) -> None:
-    office.import_lists(PLACED)
-    office.import_lists(b"List,Name\nEnsemble,Flo Ito\n", add=True)
-    assert "List position" in open_questions(office)[0]
-    office.import_lists(TableReader(PLACED, choices={"position": "B"}))
-    assert (office.draft.options[0].candidates[0].name, open_questions(office)) == ("Bo Duc", [])
-
-
-def test_question_on_candidates_ends_when_they_leave_the_ballot(office: Office) -> None:
-    office.import_lists(PLACED)
-    office.declare_no_candidates(DRAFT.contests[0].id)
-    assert not open_questions(office)
-
-
-def test_real_election_inherits_the_questions_on_its_rehearsals_candidates(
-    office: Office, tmp_path: Path
-) -> None:
-    office.import_lists(PLACED)
-    office.import_roll(WEIGHTED)
-    create_from_rehearsal(tmp_path / "real", office.folder)
-    (question,) = open_questions(Office(tmp_path / "real"))
-    assert "List position" in question
-
-
-def test_damaged_questions_stay_open_until_the_next_import(office: Office) -> None:
-    office.import_roll(WEIGHTED)
-    (office.folder / "private" / "questions-roll.json").write_text("[{")
-    assert "damaged" in open_questions(office)[0]
-    office.import_roll(TableReader(WEIGHTED, choices={"weight": ""}))
-    assert not open_questions(office)
-
-
-@pytest.mark.parametrize("heading", ["Listenplatz", "Miejsce", "順位"])
-def test_places_are_asked_about_under_any_heading(heading: str) -> None:
-    with collect_notices():
-        (question,) = read_lists(PLACED.replace(b"List position", heading.encode()), DRAFT).open_questions
-    assert question.columns == {"position": (1,)}
-
-
-@pytest.mark.parametrize(
-    ("places", "is_asked"),
-    [("C A B B A", True), ("III I II ii i", True), ("A B C A B", False), ("B A B A B", False), ("H F H F H", False)],
-)  # fmt: skip
-def test_places_in_letters_are_asked_about_unless_they_follow_the_lines(places: str, is_asked: bool) -> None:
-    table = re.sub(r"\d", "{}", PLACED.decode()).format(*places.split()).replace("List position", "Platz")
-    with collect_notices():
-        questions = read_lists(table.encode(), DRAFT).open_questions
-    assert [question.columns for question in questions] == [{"position": (1,)}] * is_asked
-
-
-def test_question_on_candidates_outlasts_a_new_id_of_their_contest(tmp_path: Path) -> None:
-    def draft_of(*ids: str) -> Draft:
-        contests = [office.draft.contests[0].replace(id=name, title=name) for name in ids]
-        return DRAFT.replace(contests=contests, counting=Draft.usual({"contests": contests})["counting"])
-
-    with collect_notices():
-        office = Office.create(tmp_path / "vote", DRAFT)
-        office.import_lists(PLACED)
-        office.revise(draft_of("council", "other"))
-        office.import_lists(b"contest,List,Name\nother,Ensemble,Flo Ito\n")
-        assert open_questions(office)
-        office.import_lists(b"contest,List,Name\ncouncil,Avenir,Bo Duc\n")
-        assert not open_questions(office)
-
-
-def test_program_that_collects_no_notices_is_warned_without_names(tmp_path: Path, caplog) -> None:
-    Office.create(tmp_path / "vote", DRAFT).import_lists(PLACED)
-    assert "BOX-24" in caplog.text
-    assert "Ada" not in caplog.text
-
-
-def test_interrupted_import_leaves_no_candidates_without_their_question(office: Office, monkeypatch) -> None:
-    def interrupt(*_arguments, **_options) -> None:
-        raise KeyboardInterrupt
-
-    monkeypatch.setattr("evote.office.setup.list_import.save_doubts", interrupt)
-    with pytest.raises(KeyboardInterrupt):
-        office.import_lists(PLACED)
-    assert open_questions(office)
+        assert parse_roll(roll_with("yes|no|yes"), DRAFT, verbatim=verbatim).voters == 3
+        assert parse_roll(workbook_with_hidden_rows(), DRAFT, verbatim=verbatim).voters == 6

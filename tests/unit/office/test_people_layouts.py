@@ -36,6 +36,7 @@ seeds = pytest.mark.parametrize(
 @seeds
 def test_roll_has_exactly_the_people_or_names_the_lines(seeds):
     def names(reader):
+        reader.ignore_other_columns = True
         return [voter.name for voter in read_roll(reader, MOTION, numbering=True).roll.entries]
 
     for seed in seeds:
@@ -55,8 +56,7 @@ def test_candidates_are_exactly_the_people_or_the_lines_are_named(seeds, kind):
         return [person.name for contest in table.values() for person in contest.candidates]
 
     for seed in seeds:
-        # A remark beside a candidate is doubted on purpose: it may say that they have withdrawn.
-        layout = random_layout(random.Random(seed), notes=("", ""), extra=extra)
+        layout = random_layout(random.Random(seed), extra=extra)
         assert_exactly_or_named(layout, names, name="candidate", number="")
 
 
@@ -75,7 +75,7 @@ def test_letters_go_to_the_people_of_the_roll(seeds):
     def names(reader):
         letters = {voter: recipient.name for voter, recipient in read_voters(reader, {}, ()).items()}
         with collect_notices(alone=True):
-            roll = read_roll(replace(reader), MOTION, numbering=True).roll
+            roll = read_roll(replace(reader, ignore_other_columns=True), MOTION, numbering=True).roll
         assert letters == {voter.id: voter.name for voter in roll.entries}
         return letters.values()
 

@@ -62,7 +62,7 @@ def test_rows_that_a_file_may_hold_give_the_same_roll():
     rows = [
         {"Matricule": " 7 ", "Nom": "  Roy\u200b ", "Prénom": "Zoe\u0301", "Poids": 2.0, "Âge": 30},
         {"Matricule": None},
-        {"Matricule": "'0012", "Nom": "N/A", "Prénom": "Ada", "Poids": "1"},
+        {"Matricule": "'0012", "Nom": "N/A", "Prénom": "Ada", "Poids": "1", "Âge": 30},
     ]
     with collect_notices() as notices:
         roll = read_roll(rows, DRAFT).roll

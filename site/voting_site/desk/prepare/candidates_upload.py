@@ -63,11 +63,7 @@ class CandidatesUpload:
     @property
     def has_questions(self) -> bool:
         """Whether the organiser must say how the file is read."""
-        return bool(
-            needs_columns(self.reader)
-            or self.reader.lines.doubts
-            or any(question.kind in ("columns", "encoding") for question in self.reader.questions)
-        )
+        return bool(needs_columns(self.reader) or self.reader.lines.doubts or self.reader.questions)
 
     def context(self, *, has_filled: bool, unused: Collection[str] = ()) -> dict[str, Any]:
         """Return what the page shows of how the file was read; nothing if it is no table. No menu offers `unused`."""

@@ -3,7 +3,6 @@
 
 from __future__ import annotations
 
-from dataclasses import replace
 from typing import Any, Final
 
 from django.http import HttpRequest
@@ -19,7 +18,6 @@ from evote.office.review.checks import ReviewFinding
 from evote.office.review.key_coalition_check import key_coalition_warnings
 from evote.office.setup.body_rules import body_rules
 from evote.office.setup.first_round_winners import with_regime
-from evote.office.setup.open_questions import titled_questions
 from evote.office.setup.works_council import WorksCouncil
 from voting_site.desk.prepare import (
     ballot_summary,
@@ -105,15 +103,7 @@ review_page = setup_step(review)  # on the laptop; a server adds the submission
 def _findings(status: ElectionStatus, draft: Draft) -> list[ReviewFinding]:
     """Return the review's findings. The library does not know yet which key meeting the desk will open."""
     office = status.desk_election.office
-    # The library's text goes on to name an option and an argument, which are of no use here.
-    texts = {str(each.describe()): each.text for each in titled_questions(office.folder, draft)}
-    findings = [
-        replace(finding, text=texts.get(str(finding.text), finding.text))
-        if finding.kind == "open-question"
-        else finding
-        for finding in office.review(draft)
-        if finding.kind != "key-coalition"
-    ]
+    findings = [finding for finding in office.review(draft) if finding.kind != "key-coalition"]
     warnings = key_coalition_warnings(office.folder, draft, status.notes.intended_meeting)
     return findings + [ReviewFinding("bureau", text, blocks=False, kind="key-coalition") for text in warnings]
 

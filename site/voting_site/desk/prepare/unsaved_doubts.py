@@ -15,7 +15,7 @@ from django.core import signing
 
 from evote.manifest import Draft
 from evote.office.setup.doubts import save_doubts
-from evote.office.setup.open_questions import candidates_by_question, save_questions
+from evote.office.setup.open_questions import candidates_by_question, settle_candidate_questions
 
 
 def with_table(
@@ -31,15 +31,13 @@ def with_table(
 def save(folder: Path, draft: Draft, field: str) -> None:
     """Store the doubts that a saved form has carried, for the review.
 
-    The desk has asked its tables' questions, so those that a command left open on the same people are settled.
+    The desk has asked its tables' questions, so those that an earlier release left open on the same people are settled.
     """
     standing = candidates_by_question(draft)
     for table in _tables_in(field):
         save_doubts(folder, "candidates", table["doubts"], about=table["about"], present=table["present"])
         read = set(table["about"])
-        save_questions(
-            folder, "candidates", (), about=[each for each in standing if each[1] in read], present=standing
-        )
+        settle_candidate_questions(folder, draft, (each for each in standing if each[1] in read))
 
 
 def _tables_in(field: str) -> list[dict[str, Any]]:

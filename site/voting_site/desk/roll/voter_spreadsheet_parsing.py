@@ -20,13 +20,14 @@ from evote.office.readers.roll.numbering import FIRST_VOTER_NUMBER
 from evote.office.readers.roll.reading import MAX_ROLL_BYTES
 from evote.office.readers.swapped_tables import note_swap
 from evote.storage.tables.common_columns import EMAIL, PHONE
+from evote.storage.tables.formats.sheet import Rows
 from evote.storage.tables.header import Column, Header
 from evote.storage.tables.people.email_addresses import mail_address
 from evote.storage.tables.people.names import whole_name
 from evote.storage.tables.people.personal_columns import PersonalColumns
 from evote.storage.tables.people.reader import PeopleReader
 from evote.storage.tables.people.rpps import ORDRE_HEADING, rpps_place
-from evote.storage.tables.people.unread_values import counting_unread_values
+from evote.storage.tables.people.unread_columns import UnreadRollColumns
 from evote.storage.tables.postal_columns import (
     POSTAL_COLUMNS,
     POSTAL_NAMES,
@@ -38,7 +39,6 @@ from evote.storage.tables.writing import write_table
 from voting_site.accounts.account_numbers import RPPS
 from voting_site.accounts.contact_validation import without_decimals
 from voting_site.desk.election_templates import LICENCES, MEMBERS, STAFF
-from voting_site.desk.open_questions import needs_columns
 from voting_site.desk.roll.voter_row_checks import check_rows
 from voting_site.desk.roll.voter_table import VoterTable, tidy_cell
 from voting_site.desk.spreadsheet_headings import VOTER_HEADINGS, FaultsWithHeadings
@@ -82,10 +82,18 @@ def read_table(
     header.missing += ["email"] * {"email", "phone"}.isdisjoint([*header.positions, *reader.choices])
     postal = find_postal_columns(reader, postal_choices, always_country=True)
     ordre = _ordre_places(header, ordre_choice)
-    if not needs_columns(reader):
-        _read_rows(table, reader, people, postal, ordre)
+    # «Land» is taken for the country, and may as well be hectares.
+    in_letters = [
+        place for name, place in postal.items() if name != "postal_country" or name in postal_choices
+    ]
+    unread = UnreadRollColumns(
+        reader, [*in_letters, *ordre, language_column(header.headings), rpps_place(header)]
+    )
+    if not (reader.is_sheet_unclear or header.is_start_unclear or header.missing or header.twice):
+        _read_rows(table, header, unread.watching(people.rows()), postal, ordre)
         faults.refuse_if_any()
-        if people.settle(_excluded_lines(table, election)).doubts or reader.questions:
+        unread.ask_about_roll()
+        if people.settle(_excluded_lines(table, election)).doubts or header.doubts or reader.questions:
             table.rows.clear()
         table.box_lines = {str(row): line for row, line in reader.source_lines.items()}
         table.asks_weights = any(row.get("weight", "1") != "1" for row in table.rows.values())
@@ -119,9 +127,8 @@ def _excluded_lines(table: VoterTable, election: Election) -> Iterator[int]:
 
 
 def _read_rows(
-    table: VoterTable, reader: TableReader, people: PeopleReader, postal: Mapping[str, int], ordre: list[int]
+    table: VoterTable, header: Header, rows: Rows, postal: Mapping[str, int], ordre: list[int]
 ) -> None:
-    header = people.header
     if table.rules:
         table.headings = {name: header.heading_of(name) for name in header.positions}
     table.numbered = "voter_id" not in header.positions
@@ -129,7 +136,6 @@ def _read_rows(
     table.number_name = next((_NUMBER_NAMES[word] for word in _NUMBER_NAMES if word in heading), "")
     language = language_column(header.headings)
     personal, rpps = PersonalColumns(header), rpps_place(header)
-    rows = counting_unread_values(reader, people.rows(), [*postal.values(), *ordre, language, rpps])
     for number, (line, cells) in enumerate(personal.watching(rows), FIRST_VOTER_NUMBER):
         row = {
             column: tidy_cell(cells[index], column) if index < len(cells) else ""

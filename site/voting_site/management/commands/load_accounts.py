@@ -97,7 +97,9 @@ class Command(VoteCommand):
             ) from None
         except (ImportRefused, EvoteError) as error:
             raise CommandError(
-                " ".join([translated("{error} Nothing was loaded.", error=error), *_hints(reader)])
+                " ".join(
+                    [translated("{error} Nothing was loaded.", error=translated(error)), *_hints(reader)]
+                )
             ) from error
         if interrupted and interrupted.voters:
             self.stdout.write(

@@ -9,7 +9,7 @@ from __future__ import annotations
 import hmac
 from collections import Counter
 from collections.abc import Iterable, Iterator, Mapping
-from dataclasses import dataclass, field, replace
+from dataclasses import dataclass, replace
 from types import MappingProxyType
 from typing import Self
 
@@ -27,7 +27,6 @@ from evote._core.record.ballot import Slot
 from evote._core.record.issuer_note import stored_note
 from evote._core.record.roll_hashing import commitments_of, hash_units
 from evote.errors import ParameterError
-from evote.phrases import Phrase
 
 
 @dataclass(frozen=True, slots=True)
@@ -51,11 +50,9 @@ class Roll:
 
     Attributes:
         entries: The voters, in any order; each id once.
-        open_questions: What the reading of its table could not tell. It cannot be sealed with any (BOX-24).
     """
 
     entries: tuple[RegisteredVoter, ...]
-    open_questions: tuple[Phrase, ...] = field(default=(), compare=False, repr=False)
 
     @classmethod
     def of(cls, election: Election, voters: Iterable[str] | Mapping[str, int]) -> Self:

@@ -28,6 +28,7 @@ import click
 from evote.errors import EvoteError
 from evote.languages import CATALOGUES, DOMAIN, LANGUAGES, Language, language_of_locale, translate
 from evote.phrases import Phrase, printable
+from evote.storage.tables.open_questions import OpenQuestionError
 
 _NO_BREAK_SPACES = ("\u00a0", "\u202f")
 _SEGMENTS = re.compile("[\u00a0\u202f]|[^\u00a0\u202f]+")
@@ -117,7 +118,9 @@ def translated(
 ) -> str:
     """Translate a template, phrase or error into the output language; `number` selects `text` or `plural`."""
     phrase = Phrase(text, plural, number, **values) if isinstance(text, str) else text
-    return translate(language_in_use(), phrase)
+    return translate(
+        language_in_use(), phrase.for_commands if isinstance(phrase, OpenQuestionError) else phrase
+    )
 
 
 def _on_lang_option(_context: click.Context, _option: click.Parameter, value: str | None) -> None:

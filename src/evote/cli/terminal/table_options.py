@@ -13,12 +13,12 @@ import click
 from evote.cli.terminal.console import say
 from evote.cli.terminal.i18n import translated, usage_error
 from evote.cli.terminal.options import combined
+from evote.cli.terminal.raw_keyboard_input import is_interactive
 from evote.errors import ParameterError
 from evote.notices import notice
 from evote.office.readers.table_input import read_table_file
-from evote.phrases import Joined, Phrase, printable, quote_argument
+from evote.phrases import Joined, Phrase
 from evote.storage.tables.flag_hints import flag_hints
-from evote.storage.tables.header import column_letter
 from evote.storage.tables.line_report import parse_lines
 from evote.storage.tables.reading import TableReader
 
@@ -64,7 +64,7 @@ number_options = combined(
 ignore_option = click.option(
     "--ignore-other-columns",
     is_flag=True,
-    help="Confirm that no unread column of numbers gives votes, places on a list or ids.",
+    help="Confirm that no unread column and no hidden row decides ids, electors, votes or the candidates' order.",
 )
 
 table_options = combined(
@@ -100,9 +100,11 @@ def reading_table(file: Path, limit: int, **options: Any) -> Iterator[TableReade
         if question := reader.encoding_question:
             guess = Phrase(
                 "it was read as {encoding}, which is a guess; name its encoding with --encoding",
-                encoding=question.values[0],
+                encoding=next(iter(question.spellings)),
             )
             hints.insert(0, guess)
+            for encoding, names in question.spellings.items() if is_interactive() else ():
+                say("With --encoding {encoding}, it has: {names}", encoding=encoding, names=names)
         if hints and (reason := error.phrase.values.get("reason")):
             phrase = error.phrase.filled(reason=Joined("; ", (reason, *hints)))
             raise ParameterError(phrase, check=error.check, subject=error.subject) from None
@@ -114,12 +116,3 @@ def reading_table(file: Path, limit: int, **options: Any) -> Iterator[TableReade
         say(reader.lines.describe_people())
     for hint in flag_hints(reader):
         notice("{remark}", remark=hint)
-    if reader.lines.unread_values:
-        place, value, _people = reader.lines.unread_values[-1]
-        example = quote_argument(printable(f"{column_letter(place)}={value}"))
-        notice(
-            "If a value marks people who must be left out, name it like this: --skip-value {example}",
-            example=example,
-        )
-    if reader.hidden_rows and not reader.skip_hidden:
-        notice("To leave hidden rows out, add: --skip-hidden")

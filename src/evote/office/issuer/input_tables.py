@@ -27,7 +27,7 @@ from evote.storage.tables.common_columns import FIRST_NAME, LAST_NAME, VOTER_ID
 from evote.storage.tables.header import Column, heading_key
 from evote.storage.tables.people.names import without_form_of_address
 from evote.storage.tables.people.reader import PeopleReader
-from evote.storage.tables.people.unread_values import UnreadColumns
+from evote.storage.tables.people.unread_columns import UnreadColumns
 from evote.storage.tables.postal_columns import POSTAL_COLUMNS, find_postal_columns, postal_address
 from evote.storage.tables.reading import TableReader
 from evote.storage.tables.row_errors import BadLine, Faults, RepeatedId
@@ -156,13 +156,10 @@ def _people(
         reader, {column.name: header.positions.get(column.name, "") for column in chosen}
     )
     header.positions |= postal  # so that they are reported as read
-    unread = UnreadColumns(reader)
-    for cells in rows.values():
-        unread.add(cells)
-    unread.note(
-        Phrase("The column “{heading}” was not read, so it keeps nobody from getting a letter: {values}.")
+    sentence = Phrase(
+        "These columns were not read, so they keep nobody from getting a letter: {columns}.", columns=""
     )
-    header.doubts.pop("weight", None)  # no letter depends on it
+    rows = dict(UnreadColumns(reader).noting(rows.items(), sentence))
     is_numbered = "voter_id" not in header.positions
     if is_numbered and "voter_id" in header.doubts and "voter_id" not in header.missing:
         header.missing.append("voter_id")

@@ -24,7 +24,7 @@ from evote.storage.tables.common_columns import EMAIL, FIRST_NAME, LAST_NAME
 from evote.storage.tables.header import Column, heading_words
 from evote.storage.tables.people.names import whole_name
 from evote.storage.tables.people.reader import PeopleReader
-from evote.storage.tables.people.unread_values import CHANGES_NO_RIGHT, UnreadColumns
+from evote.storage.tables.people.unread_columns import CHANGES_NO_RIGHT, UnreadColumns
 from evote.storage.tables.reading import TableReader
 from evote.storage.tables.row_errors import BadLine, Faults
 
@@ -161,7 +161,7 @@ def _read_entries(reader: TableReader, columns: Sequence[Column], faults: Faults
     headings = list(enumerate(map(heading_words, people.header.headings)))
     of_replaced = [place for place, heading in headings if _REPLACED_HEADING.search(heading)]
     of_unions = [place for place, heading in headings if _LIST_HEADING.search(heading)]
-    cells = dict(UnreadColumns(reader, of_replaced + of_unions).watching(people.rows(), CHANGES_NO_RIGHT))
+    cells = dict(UnreadColumns(reader, of_replaced + of_unions).noting(people.rows(), CHANGES_NO_RIGHT))
     entries: list[_Entry] = []
     lines: dict[tuple[str, ...], int] = {}
     rows = list(islice(reader.clean_rows(iter(cells.items()), faults), _MAX_MEMBERS + 1))

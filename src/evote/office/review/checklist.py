@@ -45,7 +45,7 @@ from evote.office.documents.question_text import contest_name
 from evote.office.review.checks import ReviewFinding, Step, review_set_up
 from evote.office.review.set_up import SetUp
 from evote.office.setup.first_round_winners import verify_none_barred
-from evote.office.setup.open_questions import titled_questions, verify_no_open_question
+from evote.office.setup.open_questions import stored_questions, verify_no_open_question
 from evote.office.setup.validation import (
     StoredRoll,
     are_in_one_database,
@@ -153,7 +153,7 @@ def _run_checks(context: BoxContext, draft: Draft, findings: list[ReviewFinding]
         (Phrase("Box and attendance list"), _check_empty, ()),
         (Phrase("Register and box separate"), _check_separate_databases, shared_database_warnings(context)),
     ]
-    if any(titled_questions(context.directory, draft)):
+    if any(stored_questions(context.directory, draft)):
         checks.insert(0, (Phrase("Open questions"), _check_questions, ()))
     if substitutions := Joined(" ", describe_substitutions(draft.policy)):
         checks.append((Phrase("Substitute trustees"), lambda *_: substitutions, ()))

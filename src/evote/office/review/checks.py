@@ -74,7 +74,7 @@ from evote.office.setup.first_round_winners import (
     round_errors,
 )
 from evote.office.setup.list_composition import list_length_warnings, list_parity_warnings
-from evote.office.setup.open_questions import Source, titled_questions
+from evote.office.setup.open_questions import Source, stored_questions
 from evote.office.setup.weight_consent import unaccepted_weights
 from evote.phrases import Phrase, Sentence
 from evote.storage.election.manifest_draft_file import odd_hours
@@ -127,14 +127,12 @@ def review_set_up(set_up: SetUp, step: Step | None = None) -> tuple[ReviewFindin
 
 
 def _open_questions(source: Source) -> Callable[[SetUp], Iterable[Phrase]]:
-    return lambda set_up: (
-        question.describe() for question in titled_questions(set_up.directory, set_up.draft, source)
-    )
+    return lambda set_up: stored_questions(set_up.directory, set_up.draft, source)
 
 
 CHECKS: Final = (
     Check("open-question", "ballots", _open_questions("candidates"), blocks=True,
-          when="the import of the candidates has left a question open (BOX-24)"),
+          when="an earlier release's import of the candidates has left a question open (BOX-24)"),
     Check("elected-member", "ballots", elected_members, blocks=True,
           when="a first round's winner stands for a seat that they cannot take (BOX-21)"),
     Check("candidates", "ballots", unusable_candidates, blocks=True,
@@ -229,7 +227,7 @@ CHECKS: Final = (
     Check("small-batches", "hours", lambda set_up: small_publication_warnings(set_up.draft, set_up.voters),
           when="the smallest contest has fewer than 30 voters per publication, the closing included"),
     Check("open-question", "electors", _open_questions("roll"), blocks=True,
-          when="the import of the roll has left a question open (BOX-24)"),
+          when="an earlier release's import of the roll has left a question open (BOX-24)"),
     Check("weights", "electors", forbidden_weights, blocks=True,
           when="weights meet a ranking or strike-outs (QST-5)"),
     Check("paper-weights", "electors", paper_weights, blocks=True,

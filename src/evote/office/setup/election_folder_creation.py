@@ -33,7 +33,7 @@ from evote.office.setup.candidate_list_editing import profession_files
 from evote.office.setup.candidates_on_roll import ineligibility_warnings
 from evote.office.setup.import_changes import report_roll_changes
 from evote.office.setup.list_details import carry_list_details
-from evote.office.setup.open_questions import carry_questions, report_questions, save_questions
+from evote.office.setup.open_questions import carry_questions, settle_roll_questions
 from evote.office.setup.roll_details import forget_details, save_details
 from evote.office.setup.sealing import verify_not_opened
 from evote.office.setup.validation import (
@@ -144,7 +144,7 @@ def import_roll(
         clock: Dates the operation.
 
     Raises:
-        ParameterError: There are bad lines, which the message names; nothing is imported (BOX-1).
+        ParameterError: There are bad lines, which the message names (BOX-1), or a question is open (BOX-24).
         StateError: The vote was opened (BOX-3).
 
     Spec: BOX-1, BOX-3
@@ -180,17 +180,14 @@ def import_roll(
         if given:
             remember_numbers(directory, given, prepared.people())
         forget_details(directory)
-        if prepared.questions:  # first, so that no interruption leaves the roll without them
-            save_questions(directory, "roll", prepared.questions)
         kept = context.register.roll_salt() if keep_salt else b""
         store_roll(context, roll, kept or secrets.token_bytes(_SALT_BYTES), keys)
-        if not prepared.questions:
-            save_questions(directory, "roll", ())
+        if not prepared.is_copy:
+            settle_roll_questions(directory)
         save_details(directory, prepared)
     report_roll_changes(before, roll.entries)
     for doubt in doubts:  # they hold names, and the review repeats them
         unlogged_notice(Phrase("{doubt}.", doubt=doubt))
-    report_questions(prepared.questions)
     if not isinstance(data, PreparedRoll) and (weights := prepared.describe_weights()):
         notice("{remark}", remark=weights)
     return roll

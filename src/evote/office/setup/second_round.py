@@ -65,7 +65,7 @@ from evote.office.setup.first_round_winners import (
     follows_first_round,
     standing_again,
 )
-from evote.office.setup.open_questions import carry_questions, read_questions
+from evote.office.setup.open_questions import carry_questions
 from evote.office.setup.roll_details import read_applied_rules, read_sexes
 from evote.office.setup.voter_keys import carry_keys
 from evote.office.setup.voter_numbers import carry_numbers
@@ -192,7 +192,7 @@ def create_second_round(directory: Location, first: Location) -> Draft:
     carry_details(first, directory)
     carry_consent(first, directory)
     carry_numbers(first, directory)
-    carry_questions(first, directory, "candidates")  # those on the roll come with it
+    carry_questions(first, directory)
     import_roll(directory, roll, keys=carry_keys(first, directory))
     for remark in plan.remarks:
         notice("{remark}", remark=remark)
@@ -372,7 +372,6 @@ def _remaining_roll(first: Location, draft: Draft) -> PreparedRoll:
     sexes = {key: electors for key, electors in read_sexes(first).items() if key[0] in contests}
     known = read_last_names(ElectionFolder(first).private)
     last_names = {voter.id: known[voter.id] for voter in voters if voter.id in known}
-    questions = tuple(read_questions(first, "roll", draft))
     return PreparedRoll(
-        Roll(tuple(voters)), (), read_applied_rules(first), sexes, last_names=last_names, questions=questions
+        Roll(tuple(voters)), (), read_applied_rules(first), sexes, last_names=last_names, is_copy=True
     )

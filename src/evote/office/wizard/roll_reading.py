@@ -19,6 +19,7 @@ from evote.office.wizard.number_questions import with_earlier_numbers
 from evote.office.wizard.prompts import choose, tell, tell_each
 from evote.office.wizard.table_questions import ask_about_columns, ask_about_lines, ask_open_questions
 from evote.phrases import Phrase
+from evote.storage.tables.open_questions import OpenQuestionError
 from evote.storage.tables.reading import TableReader
 
 
@@ -37,6 +38,12 @@ def read_roll_for_draft(reader: TableReader, draft: Draft, labels: LabelQuestion
         try:
             with collect_notices(alone=True) as notices:  # those of a reading that is given up would mislead
                 prepared = read_roll(reader, draft, labels.rules, numbering=True, month_first=month_first)
+        except OpenQuestionError:
+            if not labels.asks:
+                raise
+            if not (ask_about_columns(reader) or ask_about_lines(reader)):
+                ask_open_questions(reader)
+            continue
         except ParameterError as error:
             if ask_about_columns(reader) or ask_about_lines(reader):
                 continue
@@ -48,7 +55,7 @@ def read_roll_for_draft(reader: TableReader, draft: Draft, labels: LabelQuestion
                 _pass_on(notices)  # so that one correction of the file is enough
                 raise
             continue
-        if ask_about_lines(reader) or (labels.asks and ask_open_questions(reader)):
+        if ask_about_lines(reader):
             continue
         if dates := prepared.describe_dates():
             tell(dates)

@@ -11,11 +11,11 @@ from evote.notices import collect_notices
 from evote.office.readers.swapped_tables import swap_hint
 from evote.office.wizard.encoding_question import ask_about_encoding
 from evote.office.wizard.prompts import choose, confirm, tell
-from evote.phrases import Phrase, printable
+from evote.phrases import Joined, Phrase, printable
 from evote.storage.tables.column_names import documented_name
-from evote.storage.tables.header import column_letter
-from evote.storage.tables.line_report import LineReason, NotedLine, group_by_reason, listed
+from evote.storage.tables.line_report import NotedLine, group_by_reason, listed
 from evote.storage.tables.open_questions import OpenQuestion
+from evote.storage.tables.people.column_cells import describe_group
 from evote.storage.tables.reading import TableReader
 
 
@@ -70,11 +70,6 @@ def ask_about_lines(reader: TableReader) -> bool:
     return bool(doubts)
 
 
-def ask_about_remarks(reader: TableReader, trial: TableReader) -> None:
-    """Ask about the remarks that a `trial` reading of the same candidates left unread."""
-    _settle_lines(reader, [noted for noted in trial.lines.doubts if noted.reason is LineReason.REMARK])
-
-
 def answer_open_questions(reader: TableReader, read: Callable[[], object]) -> None:
     """Try a reading that stores nothing, and again after each answer, until it leaves nothing to ask."""
     while True:
@@ -88,29 +83,44 @@ def ask_open_questions(reader: TableReader) -> bool:
     """Ask the first question that the last reading left open; return whether there is an answer to try."""
     if ask_about_encoding(reader):
         return True
-    for question in reader.questions:
-        if question.kind == "columns":
-            _ask_about_numbers(reader, question)
-            return True
-    return False
-
-
-def _ask_about_numbers(reader: TableReader, question: OpenQuestion) -> None:
-    answers = [(name, place) for name, places in question.columns.items() for place in places]
-    entries = [
-        Phrase(
-            "Read {found} as {column}",
-            found=reader.list_headings([place]) or column_letter(place),
-            column=documented_name(reader.columns, name),
-        )
-        for name, place in answers
-    ]
-    chosen = choose(question.text, [*entries, Phrase("None of them")])
-    if chosen < len(answers):
-        name, place = answers[chosen]
-        reader.choices = {**reader.choices, name: place}
-    else:
+    if not reader.questions:
+        return False
+    question, label = reader.questions[0], reader.header.label
+    places = list(question.samples)
+    entries = [Phrase("None of them")]
+    entries += (
+        Phrase("{column}: {values}", column=label(place), values=question.samples[place]) for place in places
+    )
+    if question.has_hidden_rows:
+        entries.append(Phrase("The hidden rows: leave them out"))
+    chosen = choose(question.text, entries)
+    if chosen == 0:
         reader.ignore_other_columns = True
+    elif chosen > len(places):
+        reader.skip_hidden = True
+    else:
+        _ask_what_it_decides(reader, question, places[chosen - 1])
+    return True
+
+
+def _ask_what_it_decides(reader: TableReader, question: OpenQuestion, place: int) -> None:
+    names = [name for name, places in question.columns.items() if place in places]
+    groups = [(value, people) for own, value, people in reader.lines.unread_values if own == place]
+    entries = [Phrase("Read it as {column}", column=documented_name(reader.columns, name)) for name in names]
+    if groups:
+        entries.append(Phrase("Leave some people out by it"))
+    asked = Phrase("What is to be done with {column}?", column=reader.header.label(place))
+    chosen = choose(asked, [*entries, Phrase("Something else")]) if entries else 0
+    if chosen == len(entries):
+        raise ParameterError(
+            Joined(" ", [Phrase("The table was not imported."), question.otherwise]), check="BOX-24"
+        )
+    if chosen < len(names):
+        reader.choices = {**reader.choices, names[chosen]: place}
+        return
+    for value, people in groups:
+        if confirm(Phrase("Leave out: {group}?", group=describe_group(value, people))):
+            reader.skip_values = [*reader.skip_values, (place, value)]
 
 
 def _settle_lines(reader: TableReader, doubts: Sequence[NotedLine]) -> None:

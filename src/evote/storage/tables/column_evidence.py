@@ -167,7 +167,6 @@ class _Judge:
         tests: dict[str, Callable[[ColumnSample], bool]] = {
             "id": lambda cells: cells.is_full and cells.is_distinct,
             "email": lambda cells: cells.shape in (Shape.ADDRESS, Shape.EMPTY),
-            "weight": lambda cells: any(any(map(str.isdigit, cell)) for cell in cells.cells),
         }
         # A title or a footer among the first rows leaves every column with an empty cell.
         filled = [sum(bool(cell.strip()) for cell in row) for row in self._sample]
@@ -195,8 +194,6 @@ class _Judge:
         numbers = self._free(Shape.NUMBER, Shape.CODE)
         # Small numbers are ids in the first column; further right, they may be votes.
         weights = [place for place in numbers if place > 0 and may_be_weights(self._cells[place])]
-        if self._is_open("weight") and weights:
-            header.doubts[self._columns["weight"].name] = weights
         if self._is_open("id"):
             ids = [
                 place for place in numbers if self._cells[place].is_distinct and self._is_mostly_filled(place)

@@ -9,7 +9,8 @@ from evote.storage.tables.cell_text_cleaning import clean_name
 from evote.storage.tables.header import Column, heading_words
 
 _PERSON: Final = (
-    "(adherent|membre|salarie|agent|collaborateur|employe|electeur|licencie|candidat|praticien)( ?e)?"
+    "(adherent|membre|salarie|agent|collaborateur|employe|electeur|licencie|candidat|praticien|etudiant)"
+    "( ?e)?"
 )
 _OF: Final = "( (de l|du|de|d))?"
 _NUMBER: Final = f"(n|no|num|numero){_OF}"
@@ -58,7 +59,7 @@ VOTER_ID: Final = Column(
         (
             f"({_NUMBER} )?(matricule( rh| paie|{_OF} {_PERSON})?|rpps)"
             f"|({_NUMBER}|code|id|identifiant) (licence|{_PERSON})"
-            "|(staff|employee|member|membership|licence|voter) (number|no|id)"
+            "|(staff|employee|member|membership|licence|voter|student) (number|no|id)|identifiant pp"
         ),
         "licence|membre",
         "number|numero",
@@ -73,7 +74,7 @@ LAST_NAME: Final = Column(
     "name",
     ("last name", "full name", "nom complet", "nom et prénom", "nom"),
     similar=(
-        "nom (d ?usage|usuel)",
+        "nom (d ?usage|usuel|d exercice)",
         f"(noms?( (et )?prenoms?( s)?)?|prenom (et )?nom)({_OF} {_PERSON})?|surname|(family|employee|member) ?name",
         _BIRTH_NAME,
         f"{OTHER_LAST_NAMES}|naam|nome( completo)?|nombre (completo|y apellidos)",
@@ -90,7 +91,10 @@ FIRST_NAME: Final = Column(
     ("prénom", "prénoms"),
     optional=True,
     similar=(
-        f"prenoms?( s)? (usuel|d usage)|prenom{_OF} {_PERSON}|(given|first|christian) ?names?( s)?|f ?name|forenames?",
+        (
+            f"prenoms?( s)? (usuel|d usage|d exercice)|prenom{_OF} {_PERSON}"
+            "|(given|first|christian) ?names?( s)?|f ?name|forenames?"
+        ),
         "vorname|roepnaam",
         "voornaam",
     ),

@@ -9,16 +9,16 @@ from __future__ import annotations
 import re
 from collections.abc import Collection, Iterable, Sequence
 from contextlib import suppress
-from itertools import islice
 from typing import Final
 
 from evote._core.encoding.text_decoding import CODE_PAGES, Decoded, decode
-from evote.notices import notice, plain_notice
-from evote.phrases import Joined, Phrase, printable
+from evote.notices import plain_notice
+from evote.phrases import Phrase, printable
 from evote.storage.tables.formats.sheet import Unreadable
 from evote.storage.tables.open_questions import OpenQuestion
 
-_FRENCH_SIGNS: Final = frozenset("àâäçéèêëîïôöùûüÿœ«»“”‘’–—…°€")
+_USUAL_SIGNS: Final = frozenset("áàâãäçéèêëíîïñóôöúùûüÿœßºª«»“”‘’–—…°€")
+"""Those of French, German, Spanish and Portuguese. The others mostly come from misreading, as in «Vìra Køížová»."""
 _ASCII: Final = bytes(range(128))
 _WORD_END: Final = re.compile(r"[^\w\x80-\U0010ffff]")
 """Only ASCII ends a word, since a wrong reading turns letters into signs."""
@@ -44,27 +44,22 @@ def decode_table(data: bytes, named: str) -> Decoded:
         raise Unreadable(reason) from None
 
 
-def note_windows_1252(text: str) -> None:
-    """Show accents of a file that was read as Windows-1252, which is not asked about, and yet may be wrong."""
+def accept_windows_1252(text: str) -> bool:
+    """Tell whether a file that was read as Windows-1252 needs no question; if so, show its accents in a notice."""
     signs = {
         sign for sign in text.encode("cp1252").translate(None, _ASCII).decode("cp1252") if sign.isprintable()
     }
-    if not (unusual := "".join(sign for sign in signs if sign.lower() not in _FRENCH_SIGNS)):
-        plain_notice(_read_as_windows_1252(" ".join(sorted(signs))))
-        return
-    # By itself a wrong letter looks harmless, unlike «Vìra».
-    words = re.finditer(rf"\b\w{{0,30}}[{unusual}]\w{{0,30}}|[{unusual}]", text)
-    samples = _most_telling({frozenset([word[0]]): word[0] for word in islice(words, _MAX_SAMPLES)})
-    notice("{remark}", remark=_read_as_windows_1252(_shown(samples)))
-
-
-def _read_as_windows_1252(accents: str) -> Phrase:
-    return Phrase(
-        "The file was read as {encoding}, with these accents: {signs}. If they are wrong, save it as "
-        "'CSV UTF-8' and load it again.",
-        encoding="Windows-1252",
-        signs=accents,
+    if any(sign.isalnum() and sign.lower() not in _USUAL_SIGNS for sign in signs):
+        return False
+    plain_notice(
+        Phrase(
+            "The file was read as {encoding}, with these accents: {signs}. If they are wrong, save it as "
+            "'CSV UTF-8' and load it again.",
+            encoding="Windows-1252",
+            signs=" ".join(sorted(signs)),
+        )
     )
+    return True
 
 
 def question_on_guess(
@@ -83,26 +78,17 @@ def question_on_guess(
                 _add_sample(others, cell)
     for line in above:
         _add_sample(others, line)
-    spellings = _spellings(guess, _most_telling(names or others))
-    options = (
-        Phrase("--encoding {encoding} for “{samples}”", encoding=encoding, samples=samples)
-        for encoding, samples in spellings.items()
-    )
     return OpenQuestion(
         "encoding",
         Phrase(
-            "The file does not say how its accents are encoded. Read as {encoding}, it has “{samples}”. Is that "
-            "spelt correctly?",
+            "The file does not say how its accents are encoded. The guess is {encoding}.",
             encoding=guess.encoding,
-            samples=spellings[guess.encoding],
         ),
         Phrase(
-            "Save the file as 'CSV UTF-8', or import it again with the option that gives the right spelling: "
-            "{options}. In Python, use TableReader(encoding=…).",
-            options=Joined("; ", options),
+            "Save the file as 'CSV UTF-8', or name its encoding in evote.office.TableReader(data, encoding=…)."
         ),
-        values=(guess.encoding,),
-        spellings=spellings,
+        Phrase("Save the file as 'CSV UTF-8', or name its encoding with --encoding."),
+        spellings=_spellings(guess, _most_telling(names or others)),
     )
 
 

@@ -298,6 +298,10 @@ class Header:
             if (heading or not self.has_headings) and place not in read
         ]
 
+    def label(self, place: int) -> str:
+        """Return a column's letter and heading."""
+        return f"[{column_letter(place)}] {self.headings[place]}".rstrip()
+
     def heading_of(self, column: str) -> str:
         """Return a column's heading as the file spells it, or "" if the file lacks the column."""
         if (place := self.positions.get(column)) is None:

@@ -48,7 +48,6 @@ class LineReason(StrEnum):
     NAMESAKE = auto()
     SAME_BIRTH = auto()
     SEVERAL_ADDRESSES = auto()
-    REMARK = auto()
 
     def describe(self, lines: int) -> Phrase:
         """Give the reason in words, to stand before a list of so many lines."""
@@ -124,11 +123,6 @@ class LineReason(StrEnum):
                 "if they are different people's, give each person a line",
                 lines,
             ),
-            LineReason.REMARK: Phrase(
-                "This line has a remark in a column that is not read; check that this person still stands",
-                "These lines have a remark in a column that is not read; check that these people still stand",
-                lines,
-            ),
         }[self]
 
 
@@ -141,7 +135,6 @@ READ_IN_DOUBT: Final = frozenset(
         LineReason.SAME_BIRTH,
         LineReason.SEVERAL_ADDRESSES,
         LineReason.UNLIKE,
-        LineReason.REMARK,
     }
 )
 """Such a line may well be a person, so it is read until somebody decides otherwise."""

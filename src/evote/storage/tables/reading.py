@@ -17,7 +17,7 @@ from evote.notices import collect_notices, notice, plain_notice
 from evote.phrases import ENGLISH, Joined, Phrase, printable
 from evote.storage.tables.cell_shapes import cell_at
 from evote.storage.tables.column_names import ColumnName, documented_name, names_in_file
-from evote.storage.tables.encoding_question import decode_table, note_windows_1252, question_on_guess
+from evote.storage.tables.encoding_question import accept_windows_1252, decode_table, question_on_guess
 from evote.storage.tables.formats.delimited_text import read_csv
 from evote.storage.tables.formats.detection import read_workbook
 from evote.storage.tables.formats.merged_cells import Covered
@@ -73,7 +73,7 @@ class TableReader:
         keep_lines: Lines to read as people, although they are in doubt.
         no_header: Whether the table has no headings, so that its first line is a person; by default that is inferred.
         skip_values: Pairs of a column, named as in `choices`, and a value. The rows that have one are left out.
-        ignore_other_columns: Answers "none of them" to the question on the columns of numbers that are not read.
+        ignore_other_columns: Answers "none of them" to the question on the unread columns and the hidden rows.
         encoding: The encoding of a text file, such as "cp1250". It answers the question on one that was guessed.
         columns: The columns that the import looked for.
         header: The header that was found.
@@ -86,7 +86,7 @@ class TableReader:
         source_lines: In a list of addresses, each person counts as a line. Where that number differs from the line
             of the text, this gives the latter.
         open_choices: What the import leaves a person to settle, each with the college that it concerns, if any.
-        questions: What the import could not tell. Nothing can be sealed until it is made again with the answers.
+        questions: What the import could not tell. It is refused until it is made again with the answers.
     """
 
     data: bytes = field(repr=False)
@@ -147,8 +147,8 @@ class TableReader:
             )
         except Unreadable as error:
             raise faults.error(error.phrase) from None
-        for name in ("weight", "position") if self.ignore_other_columns else ():
-            self.header.doubts.pop(name, None)
+        for name in {"weight", "position"}.difference(self.header.twice):
+            self.header.doubts.pop(name, None)  # such columns are judged by their cells (BOX-24)
         faults.column_names = names_in_file(columns, self.header)
         self.source_lines = sheet.source_lines
         self._note_start()
@@ -161,18 +161,18 @@ class TableReader:
             self._note_missing_names()
         return chain(first, rows)
 
-    def is_answered(self, name: str) -> bool:
+    def has_chosen(self, name: str) -> bool:
         """Tell whether a person has said which column this is, or that it is none."""
         also = (heading for column in self.columns if column.name == name for heading in column.also)
         keys = set(map(heading_key, (name, *also)))
-        return self.ignore_other_columns or not keys.isdisjoint(map(heading_key, self.choices))
+        return not keys.isdisjoint(map(heading_key, self.choices))
 
     def _read_text(
         self, find: Callable[[Rows], Header], faults: Faults, *, may_be_list: bool
     ) -> tuple[Header, Sheet]:
         decoded = decode_table(self.data, self.encoding)
         text, encoding, is_guess = decoded
-        if is_guess:
+        if is_guess or (encoding == "cp1252" and not self.encoding and not accept_windows_1252(text)):
             # The question needs all the rows, and is asked even if the import stops at the header.
             with collect_notices(alone=True):
                 header, sheet = read_csv(text, find, replace(faults, found=[]), may_be_list=may_be_list)
@@ -181,8 +181,6 @@ class TableReader:
             rows = (cells for _line, cells in sheet.rows)
             above = text.split("\n", header.line)[:-1]
             self.questions.append(question_on_guess(decoded, rows, places, above))
-        elif encoding == "cp1252" and not self.encoding:
-            note_windows_1252(text)
         return read_csv(text, find, faults, may_be_list=may_be_list)
 
     @property
@@ -191,7 +189,7 @@ class TableReader:
         return next((question for question in self.questions if question.kind == "encoding"), None)
 
     def verify_encoding(self, faults: Faults, *, has_option: bool) -> None:
-        """Refuse an opened table whose encoding is a guess. It is for the imports that keep no open question.
+        """Refuse an opened table whose encoding is a guess. It is for the imports that ask nothing else.
 
         `has_option` tells whether the person can name the encoding, or can only save the file again.
         """
@@ -199,7 +197,7 @@ class TableReader:
             return
         if not has_option:
             raise faults.error(Phrase("its encoding is unclear; in the spreadsheet, save it as 'CSV UTF-8'"))
-        verify_answered([question], faults.subject)
+        verify_answered([question])
 
     def verify_size(self, faults: Faults, limit: int) -> None:
         """Refuse a file of more than `limit` bytes."""

@@ -31,6 +31,7 @@ class SkippedValues:
                 raise Unreadable(Phrase("no single column is called {heading!r}", heading=column))
             self._unused[place, value_key(value)] = value
         self._values = set(self._unused)
+        self.places = {place for place, _ in self._values}
 
     def matches(self, cells: Sequence[str]) -> bool:
         """Tell whether a row has one of the values."""

@@ -4,7 +4,6 @@
 from __future__ import annotations
 
 import io
-import re
 import subprocess
 import sys
 from unittest.mock import Mock
@@ -47,31 +46,44 @@ def office(tmp_path):
     return Office.create(tmp_path / "vote", small_list_election(OPENS))
 
 
-def questions(office):
-    return [str(finding.text) for finding in office.review() if finding.kind == "open-question"]
+def spellings(read, data: bytes) -> dict[str, str]:
+    """Return what the screen would show. The refusal has none of it."""
+    with pytest.raises(ParameterError, match="does not say how its accents") as refused:
+        read(reader := TableReader(data))
+    assert (refused.value.check, str(refused.value).replace("…", "").isascii()) == ("BOX-24", True)
+    return reader.encoding_question.spellings
 
 
 def test_guess_is_asked_about_by_three_names_until_it_is_confirmed(office, caplog):
-    office.import_roll(CZECH)
-    (question,) = questions(office)
-    assert sum(name in question for name in NAMES) == 3
-    assert "Plzeň" not in question
-    assert "ř" not in caplog.text
+    shown = spellings(office.import_roll, CZECH)["cp1250"]
+    assert sum(name in shown for name in NAMES) == 3
+    assert ("Plzeň" in shown, "ř" in caplog.text, office.voters()) == (False, False, [])
     office.import_roll(TableReader(CZECH, encoding="Windows-1250"))
-    assert ([voter.name for voter in office.voters()], questions(office)) == (NAMES, [])
+    assert [voter.name for voter in office.voters()] == NAMES
 
 
 def test_other_cells_are_shown_where_no_name_has_an_accent(office):
-    office.import_roll("Number;Name;City\n1;Ada Roy;Plzeň\n2;Bo Duc;Přerov\n".encode("cp1250"))
-    assert "Přerov" in questions(office)[0]
+    data = "Number;Name;Town\n1;Ada Roy;Plzeň\n2;Bo Duc;Přerov\n".encode("cp1250")
+    assert "Přerov" in spellings(office.import_roll, data)["cp1250"]
 
 
 def test_command_names_and_takes_the_option(office, tmp_path):
     (file := tmp_path / "roll.csv").write_bytes(CZECH)
     command = ["roll", "import", str(office.folder), str(file)]
-    assert "--encoding cp1250" in " ".join(CliRunner().invoke(main, command).output.split())
+    said = " ".join(CliRunner().invoke(main, command).output.split())
+    assert ("with --encoding" in said, "TableReader" in said, "ř" in said) == (True, False, False)
     assert CliRunner().invoke(main, [*command, "--encoding", "cp1250"]).exit_code == 0
-    assert questions(office) == []
+    assert len(office.voters()) == len(NAMES)
+
+
+def test_command_that_cannot_ask_shows_the_spellings_at_a_terminal(office, tmp_path, monkeypatch):
+    monkeypatch.setattr("evote.cli.terminal.table_options.is_interactive", lambda: True)
+    office.import_roll(ROLL)
+    office.allow_proxies(1)
+    (file := tmp_path / "proxies.csv").write_bytes("giver;holder\nJiří Dvořák;Anna Černá\n".encode("cp1250"))
+    said = CliRunner().invoke(main, ["proxies", "import", str(office.folder), str(file)])
+    assert "With --encoding cp1250, it has: " in said.stdout
+    assert ("Dvořák" in said.stdout, "Dvořák" in said.stderr) == (True, False)
 
 
 def test_guided_session_offers_the_spellings(office, tmp_path, monkeypatch):
@@ -80,18 +92,16 @@ def test_guided_session_offers_the_spellings(office, tmp_path, monkeypatch):
     monkeypatch.setattr("evote.office.wizard.encoding_question.choose", lambda _question, _entries: 0)
     with using_ui(ui):
         prepared = read_roll_asking(office, file)
-    assert ([voter.name for voter in prepared.roll.entries], prepared.questions) == (NAMES, ())
+    assert [voter.name for voter in prepared.roll.entries] == NAMES
 
 
-def test_encodings_that_give_the_same_text_are_one_choice_and_a_script_is_shown_each():
+def test_encodings_that_give_the_same_text_are_one_choice():
     table = (
         "Nom;Prénom;Fonction;Syndicat;Code postal;Année\nLECŒUR;Agnès;Présidente;;1000;2027\n"
         "PETIT;Noël;Secrétaire;;69003;2027\nROUX;Inès;Déléguée;CGT;1100;2027\nVIDAL;Marc;Suppléant;CGT;1100;2027\n"
         "BRUN;Léa;Déléguée;CFDT;38200;2027\nNOËL;Paul;Délégué;Sud Santé;69003;2027\nÉTIENNE;Sara;Déléguée;;69003;2027\n"
     )
-    with pytest.raises(ParameterError) as refused:
-        read_bureau(table.encode("cp1252"))
-    options = dict(re.findall(r"--encoding (\S+) for “(.*?)”", str(refused.value)))
+    options = spellings(read_bureau, table.encode("cp1252"))
     assert "LECŚUR Agnčs" in options["cp1250"]
     assert "LECŒUR Agnès" in options["cp1252"]
     assert "cp1254" not in options
@@ -112,11 +122,11 @@ def test_encoding_that_cannot_read_the_whole_file_is_not_offered():
 
 
 def test_guess_in_a_table_of_candidates_is_asked_about(office):
-    office.import_lists("list;candidate;age\nA;Jiří Dvořák;1\nB;Anna Černá;2\n".encode("cp1250"))
-    assert "Jiří Dvořák" in questions(office)[0]
+    data = "list;candidate;age\nA;Jiří Dvořák;1\nB;Anna Černá;2\n".encode("cp1250")
+    assert "Jiří Dvořák" in spellings(office.import_lists, data)["cp1250"]
 
 
-def test_tables_that_keep_no_question_are_refused_until_it_is_answered(tmp_path):
+def test_other_tables_are_refused_until_it_is_answered(tmp_path):
     office = Office.create(tmp_path / "vote", QUESTION_TEMPLATES["referendum"](OPENS))
     office.import_roll(ROLL)
     office.allow_proxies(1)
@@ -152,13 +162,22 @@ def test_file_that_was_saved_again_as_unicode_ignores_the_named_code_page(encodi
 @pytest.mark.parametrize("encoding", ["mac-roman", "cp850", "cp1252", "latin-1"])
 def test_named_code_page_prevails_over_the_detected_one(office, encoding):
     office.import_roll(TableReader("Number;Name\n1;Zoé Lefèvre\n".encode(encoding), encoding=encoding))
-    assert ([voter.name for voter in office.voters()], questions(office)) == (["Zoé Lefèvre"], [])
+    assert [voter.name for voter in office.voters()] == ["Zoé Lefèvre"]
 
 
-def test_unusual_letters_of_windows_1252_are_shown_in_their_words(office):
+def test_usual_letters_of_windows_1252_meet_no_question(office):
     with collect_notices() as noticed:
         office.import_roll("Number;Name\n1;Ada Muñoz\n2;João Roy\n".encode("cp1252"))
-    assert "with these accents: Muñoz, João." in " ".join(noticed.sentences)
+    assert "with these accents: ã ñ." in " ".join(noticed.sentences)
+
+
+def test_file_that_is_taken_for_windows_1252_with_unusual_letters_is_asked_about(office):
+    names = ["Jana KŘÍŽOVÁ", "Martin SEDLÁČEK", "Eva POKORNÁ", "David KUČERA", "Lenka MAŠKOVÁ", "Petr ZEMAN"]
+    data = ("Number;Name\r\n" + "".join(f"{500 + n};{name}\r\n" for n, name in enumerate(names))).encode(
+        "cp1250"
+    )
+    shown = spellings(office.import_roll, data)
+    assert (next(iter(shown)), "KŘÍŽOVÁ" in shown["cp1250"]) == ("cp1252", True)
 
 
 def test_late_first_accent_is_read_as_utf8():
@@ -195,7 +214,7 @@ def test_question_mark_of_a_title_is_kept(title):
 
 
 def test_lost_letters_in_an_unread_column_are_harmless(office):
-    office.import_roll("Number;Name;City\n1;Ada Roy;?ód?\n2;Bo Duc;Wroc?aw\n")
+    office.import_roll("Number;Name;Town\n1;Ada Roy;?ód?\n2;Bo Duc;Wroc?aw\n")
     assert len(office.voters()) == 2
 
 

@@ -20,13 +20,13 @@ from evote.storage.tables.flag_hints import flag_hints
 from evote.storage.tables.formats import xls
 from evote.storage.tables.line_report import format_lines, parse_lines
 from evote.storage.tables.reading import TableReader
-from support.spreadsheets import TABLES, as_xlsx
+from support.spreadsheets import TABLES, answered, as_xlsx
 
 MOTION = QUESTION_TEMPLATES["referendum"](1_900_000_000)
 
 
 def read(content, rules=None, **options):
-    reader = TableReader(content.encode() if isinstance(content, str) else content, **options)
+    reader = answered(content, **options)
     voters = read_roll(reader, MOTION, rules, numbering=True).roll.entries
     return [(voter.id, voter.name, voter.slots[0].weight) for voter in voters], reader
 
@@ -89,7 +89,9 @@ def test_weight_far_down_a_list_of_addresses_is_read():
 
 
 def test_small_numbers_beside_addresses_are_not_taken_for_logins():
-    assert read("a@x.org;3\nb@x.org;1\n")[1].header.doubts == {"weight": [1]}
+    with pytest.raises(ParameterError, match=r"not read: \[B\]"):
+        read_roll(reader := TableReader(b"a@x.org;3\nb@x.org;1\n"), MOTION, numbering=True)
+    assert reader.questions[0].columns["weight"] == [1]
 
 
 @pytest.mark.parametrize(
@@ -189,11 +191,11 @@ def test_review_warns_of_a_double_until_it_is_decided():
         Office.create(MemoryStorage(), MOTION),
         (TABLES / "roll-one-line-per-purchase.csv").read_bytes(),
     )
-    office.import_roll(data)
+    office.import_roll(answered(data))
     (finding,) = (finding for finding in office.review() if finding.kind == "doubtful-lines")
     assert "no people: 5." in str(finding.text)
     assert [each.kind for each in office.review() if "line 5" in str(each.text)] == ["doubtful-lines"]
-    assert office.import_roll(TableReader(data, skip_lines=[5])).voters == 3
+    assert office.import_roll(answered(data, skip_lines=[5])).voters == 3
     assert "doubtful-lines" not in [finding.kind for finding in office.review()]
 
 
@@ -398,5 +400,5 @@ def test_only_columns_that_the_file_has_are_said_to_be_read():
 @pytest.mark.parametrize("above", ["", "c@x.org", "Cy Li <c@x.org>", "Cy Li c@x.org"])
 def test_address_above_the_headings_is_a_doubt_but_french_accents_are_none(above):
     text = f"{above}\nId;Nom;Prénom;Mail\n1;Roy;Hélène;a@x.org\n2;Duc;Ève;b@x.org"
-    found = read_roll(text.encode("cp1252"), MOTION).doubts
+    found = read_roll(TableReader(text.encode("cp1252"), encoding="cp1252"), MOTION).doubts
     assert [above in doubt["en"] for doubt in found] == ([True] if above else [])

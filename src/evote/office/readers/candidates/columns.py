@@ -74,7 +74,6 @@ LIST_COLUMNS: Final = (
         similar=(
             "(rang|ordre|position|place) (sur la liste|dans la liste|de presentation)|(n|no|numero) d ordre",
         ),
-        possible=r"\b(rang|ordre|place)\b",
     ),
     Column("age", ("age rank", "rang d'âge"), optional=True),
     Column(

@@ -39,7 +39,7 @@ from evote.office.readers.candidates.targets import CandidateTarget
 from evote.office.readers.doubts import collect_doubts
 from evote.phrases import Phrase
 from evote.storage.tables.line_report import LineReason
-from evote.storage.tables.open_questions import OpenQuestion
+from evote.storage.tables.open_questions import verify_answered
 from evote.storage.tables.reading import TableReader
 from evote.storage.tables.row_errors import WHOLE_TABLE, BadLine, Faults
 
@@ -57,7 +57,6 @@ class PreparedLists:
         questions: The questions that it gives lists, as they would become, by name.
         kept: For those questions, the lists that stay although the table omits them.
         doubts: As `collect_doubts` gives them.
-        open_questions: What the reading could not tell. `save_lists` keeps them, and they stop the sealing.
     """
 
     before: Draft
@@ -67,7 +66,6 @@ class PreparedLists:
     kept: Mapping[str, tuple[str, ...]]
     professions: ProfessionFiles | None
     doubts: tuple[Mapping[str, str], ...] = ()
-    open_questions: tuple[OpenQuestion, ...] = ()
 
     @property
     def independents(self) -> dict[str, bool]:
@@ -146,8 +144,8 @@ def read_lists(
     for name, question in prepared.questions.items():
         changed = changed.with_question(name, question)
     verify_election(changed)
-    doubts = (*column_doubts, *reading_doubts)
-    return replace(prepared, draft=changed, doubts=doubts, open_questions=tuple(reader.questions))
+    verify_answered(reader.questions)
+    return replace(prepared, draft=changed, doubts=(*column_doubts, *reading_doubts))
 
 
 def _name_for_options(target: CandidateTarget) -> str:

@@ -43,7 +43,7 @@ from evote.office.readers.candidates.roles import verify_no_ignored_roles
 from evote.office.readers.candidates.size import TOO_MANY, verify_can_be_sealed
 from evote.office.readers.candidates.targets import PROPOSALS, CandidateTarget, TargetFinder, TooManyContests
 from evote.office.readers.candidates.typed_files import agenda_rows
-from evote.office.readers.candidates.unread_columns import ask_about_order, doubt_unread_values
+from evote.office.readers.candidates.unread_columns import ask_about_candidates
 from evote.office.readers.contest_names import id_from_cell
 from evote.office.readers.swapped_tables import note_swap
 from evote.phrases import Phrase
@@ -200,10 +200,7 @@ def read_all_lines(
         ) from None
     by_line = dict(cells)
     verify_no_ignored_roles(people.header, by_line, known, faults)
-    ask_about_order(reader, by_line, known)
-    doubt_unread_values(
-        reader, people, by_line, {target: own for target, own in known.items() if target not in of_proposals}
-    )
+    ask_about_candidates(reader, by_line, known)
     for target, own in known.items():
         contest = found[target]
         if target not in of_proposals:

@@ -19,7 +19,7 @@ from evote.office.readers.proxies.voter_index import Found, VoterIndex
 from evote.phrases import Phrase
 from evote.storage.tables.line_report import LineReason
 from evote.storage.tables.people.reader import PeopleReader
-from evote.storage.tables.people.unread_values import CHANGES_NO_RIGHT, UnreadColumns
+from evote.storage.tables.people.unread_columns import CHANGES_NO_RIGHT, UnreadColumns
 from evote.storage.tables.reading import TableReader
 from evote.storage.tables.row_errors import BadLine, Faults
 
@@ -106,7 +106,7 @@ class _ProxyTable:
             if (number := positions.get(f"{who}_number")) not in (None, positions.get(who))
             for name in (who, f"{who}_first_name")
         }
-        for line, cells in UnreadColumns(self._reader).watching(self._people.rows(), CHANGES_NO_RIGHT):
+        for line, cells in UnreadColumns(self._reader).noting(self._people.rows(), CHANGES_NO_RIGHT):
             self._cells = cells
             yield (
                 line,

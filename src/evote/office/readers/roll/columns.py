@@ -37,7 +37,6 @@ ROLL_COLUMNS: Final = (
         optional=True,
         filled=True,
         similar=("(nombre|nb|nbre)( de)? voix|number of votes|voting weight",),
-        possible=r"\b(voix|votes|tantiemes?|milliemes?|parts|ponderation|poids)\b|weight",
         holds="weight",
     ),
     SEX,

@@ -18,7 +18,6 @@ from evote.office.readers.roll.eligibility_rules import EligibilityRules
 from evote.office.readers.roll.numbering import Person
 from evote.office.readers.roll.unknown_labels import UnknownLabel
 from evote.phrases import Joined, Phrase
-from evote.storage.tables.open_questions import OpenQuestion
 from evote.storage.tables.writing import write_table
 
 _MAX_REASONS_SHOWN: Final = 30
@@ -63,7 +62,7 @@ class PreparedRoll:
         numbered: Voter id -> their line, email address, college and whole row, if the table has no ids.
         has_kept_numbers: Whether such voters have their earlier numbers back. Until then, the ids count the rows.
         is_renumbered: Whether that has given anybody another number than their row's.
-        questions: What the reading could not tell. The import keeps them, and they stop the sealing.
+        is_copy: Whether this is a stored roll again, and no new reading. It then answers no stored question.
     """
 
     roll: Roll
@@ -79,7 +78,7 @@ class PreparedRoll:
     numbered: Mapping[str, tuple[int, str, str, str]] = field(default_factory=dict, compare=False, repr=False)
     has_kept_numbers: bool = field(default=False, compare=False)
     is_renumbered: bool = field(default=False, compare=False)
-    questions: tuple[OpenQuestion, ...] = field(default=(), compare=False)
+    is_copy: bool = field(default=False, compare=False)
 
     def people(self) -> dict[str, Person]:
         """Return who each numbered voter is. It is made on demand, since it would slow the reading of a large roll."""

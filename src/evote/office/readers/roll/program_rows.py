@@ -19,9 +19,8 @@ from evote.notices import notice, plain_notice
 from evote.phrases import Joined, Phrase
 from evote.storage.tables.cell_text_cleaning import Verbatim, clean_cell, read_id
 from evote.storage.tables.header import Column, Header
-from evote.storage.tables.open_questions import OpenQuestion
-from evote.storage.tables.people.number_columns import NumberColumns
-from evote.storage.tables.people.unread_values import ask_about_roll_numbers
+from evote.storage.tables.open_questions import verify_answered
+from evote.storage.tables.people.unread_columns import UnreadRollColumns
 from evote.storage.tables.reading import TableReader
 from evote.storage.tables.row_errors import BadLine, Faults
 
@@ -46,6 +45,7 @@ class ProgramRows:
         ]
         self.reader = TableReader(b"")
         self.reader.header = self._header = Header(1, list(map(_text, keys)), self._columns)
+        self._header.doubts.pop("weight", None)  # as in a file, such keys are judged by their values
         self._values = [[row.get(key) for key in keys] for row in rows]
         place = self._header.positions.get("voter_id")
         self.given_ids = ["" if place is None else _text(values[place]) for values in self._values]
@@ -121,13 +121,13 @@ class ProgramRows:
             return Phrase("voter {voter!r}: {fault}", voter=voter[:MAX_VOTER_ID_LENGTH], fault=fault.phrase)
         return Phrase("row {number}: {fault}", number=number, fault=fault.phrase)
 
-    def questions(self) -> list[OpenQuestion]:
-        """Return the question on the unread keys whose values are numbers, if there is one."""
-        numbers = NumberColumns(self._header)
-        if numbers.columns:
-            numbers.add([list(map(_text, values)) for values in self._values])
-            ask_about_roll_numbers(self.reader, numbers)
-        return self.reader.questions
+    def verify_no_question(self) -> None:
+        """Raise `ParameterError` if an unread key could decide a seat (BOX-24)."""
+        unread = UnreadRollColumns(self.reader)
+        if unread.cells:
+            unread.add([list(map(_text, self._values[number - 1])) for number in self.numbers()])
+            unread.ask_about_roll()
+        verify_answered(self.reader.questions)
 
     def note_changed_ids(self) -> None:
         """Issue a notice if some ids are not on the roll as they were given, since voters are looked up by them."""

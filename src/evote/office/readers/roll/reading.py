@@ -35,10 +35,11 @@ from evote.office.readers.table_input import Table, is_program_rows, list_rows, 
 from evote.phrases import Joined, Phrase
 from evote.storage.tables.cell_shapes import cell_at
 from evote.storage.tables.cell_text_cleaning import Verbatim
+from evote.storage.tables.open_questions import verify_answered
 from evote.storage.tables.people.personal_columns import PersonalColumns
 from evote.storage.tables.people.reader import PeopleReader
 from evote.storage.tables.people.rpps import RepeatedRpps, rpps_place
-from evote.storage.tables.people.unread_values import counting_unread_values
+from evote.storage.tables.people.unread_columns import UnreadRollColumns
 from evote.storage.tables.reading import TableReader
 from evote.storage.tables.row_errors import BadLine, Faults, RepeatedId
 
@@ -62,20 +63,19 @@ def read_roll(
         rules: Decide who is an elector, and for which ballots.
         numbering: Number the voters from 1001 if no column even resembles their ids, or none is chosen. At the
             import, those of an earlier roll get their numbers back.
-        verbatim: Leave ids and names untidied, to compare them with a roll imported that way.
+        verbatim: Leave ids and names untidied, to compare them with a roll imported that way. Nothing is asked.
         month_first: Whether 9/3/2026 in the table is 3 September. By default it is 9 March, and a notice names those
             for whom that matters, unless another date proves it.
 
     Raises:
-        ParameterError: There are bad lines; all are named (BOX-1).
+        ParameterError: There are bad lines, which are all named (BOX-1), or a question is open (BOX-24).
 
     Spec: BOX-1
     """
     builder = RollBuilder(election, rules, month_first=month_first)
     with collect_doubts() as doubts:
         prepared = _read_table(table, election, builder, numbering=numbering, verbatim=verbatim)
-    roll = replace(prepared.roll, open_questions=tuple(each.describe() for each in prepared.questions))
-    return replace(prepared, roll=roll, doubts=tuple(doubts))
+    return replace(prepared, doubts=tuple(doubts))
 
 
 def _read_table(
@@ -91,7 +91,7 @@ def _read_table(
     reader, faults = table_reader(table, MAX_ROLL_BYTES), roll_faults()
     try:
         people = None if verbatim else _open(reader, builder, election, faults)
-        return _read_file(reader, people, builder, faults, numbering=numbering)
+        prepared = _read_file(reader, people, builder, faults, numbering=numbering)
     except ParameterError as error:
         if not (labels := builder.unknown_labels()):
             raise
@@ -100,6 +100,9 @@ def _read_table(
         refusal.labels = labels
         refusal.brief = faults.error(Joined("; ", [*faults.describe(but=builder.is_unknown_label), advice]))
         raise refusal from None
+    if not verbatim:
+        verify_answered(reader.questions)
+    return prepared
 
 
 def _open(reader: TableReader, builder: RollBuilder, election: Election, faults: Faults) -> PeopleReader:
@@ -136,7 +139,8 @@ def _read_program_rows(rows: ProgramRows, builder: RollBuilder) -> PreparedRoll:
     prepared = builder.result()
     _verify_result(prepared, faults, rows.reader)
     rows.note_changed_ids()
-    return replace(prepared, questions=tuple(rows.questions()))
+    rows.verify_no_question()
+    return prepared
 
 
 def _read_file(
@@ -144,17 +148,19 @@ def _read_file(
 ) -> PreparedRoll:
     """Read the rows of a file; verbatim, without `people`."""
     verbatim, personal, rpps = people is None, PersonalColumns(reader.header), dict[int, str]()
+    unread = None
     if people is None:
         columns = [replace(column, tidy=lambda cell: Verbatim(cell.strip())) for column in builder.columns]
         cells = reader.open(columns, faults, MAX_ROLL_BYTES)
     else:
-        rows = counting_unread_values(reader, people.rows(), [rpps_place(reader.header)])
+        rows = people.rows()
+        if numbering or "voter_id" in reader.header.positions:  # otherwise the refusal names the possible ids
+            unread = UnreadRollColumns(reader, [rpps_place(reader.header)])
+            rows = unread.watching(rows)
         cells = _noting(personal.watching(rows), rpps_place(reader.header), rpps)
     header = reader.header
     builder.headings = {name: header.heading_of(name) for name in header.positions}
     is_numbered = "voter_id" not in header.positions
-    if reader.ignore_other_columns and "voter_id" not in header.twice:
-        header.doubts.pop("voter_id", None)
     raw, numbered = dict[int, list[str]](), dict[str, tuple[int, str, str, str]]()
     if is_numbered:
         cells = _keeping(cells, raw)
@@ -189,6 +195,8 @@ def _read_file(
         )
         _note_personal_columns(personal, reader, prepared)
     _verify_result(prepared, faults, reader)
+    if unread:
+        unread.ask_about_roll()
     if is_numbered:
         plain_notice(
             Phrase(
@@ -196,7 +204,7 @@ def _read_file(
                 first=str(FIRST_VOTER_NUMBER),
             )
         )
-    return replace(prepared, questions=tuple(reader.questions))
+    return prepared
 
 
 def _noting(
@@ -241,8 +249,11 @@ def _verify_result(prepared: PreparedRoll, faults: Faults, reader: TableReader) 
 
 
 def parse_roll(data: bytes, election: Election, *, verbatim: bool = False) -> Roll:
-    """Return the roll that `read_roll` reads without rules."""
-    return read_roll(data, election, verbatim=verbatim).roll
+    """Return the roll that `read_roll` reads without rules, to compare it with a list. It asks nothing (BOX-24)."""
+    reader, builder, faults = TableReader(data), RollBuilder(election), roll_faults()
+    with collect_doubts():
+        people = None if verbatim else _open(reader, builder, election, faults)
+        return _read_file(reader, people, builder, faults, numbering=False).roll
 
 
 def roll_faults() -> Faults:

@@ -22,7 +22,6 @@ from evote.phrases import Phrase
 from evote.storage.election.record_folder import ElectionFolder
 from evote.storage.file_location_type import Location
 from evote.storage.files import is_file
-from evote.storage.tables.open_questions import verify_answered
 from evote.web.elections.callbacks import synchronous
 from evote.web.elections.site_settings import SiteSettings, is_name
 
@@ -80,7 +79,6 @@ def checked_roll(voters: Voters, draft: Draft) -> PreparedRoll:
                 "Give the voters as a dictionary of names by id, or as one dictionary for each."
             )
         prepared = read_roll(rows, draft)
-        verify_answered(prepared.questions)
         on_roll = {voter.id for voter in prepared.roll.entries}
         for given in ProgramRows(rows, ROLL_COLUMNS).given_ids:
             if given not in on_roll:

@@ -30,7 +30,7 @@ from evote.office.remote.seat import advance_lock
 from evote.office.remote.snapshot import Snapshot
 from evote.office.setup.candidate_list_editing import profession_files
 from evote.office.setup.first_round_winners import FIRST_ROUND_FILE
-from evote.office.setup.open_questions import carry_questions, read_questions
+from evote.office.setup.open_questions import carry_questions
 from evote.office.setup.weight_consent import carry_consent
 from evote.storage.election.manifest_draft_file import as_version_2
 from evote.storage.election.replaced_folder import verify_no_known_successor
@@ -224,7 +224,7 @@ def _present_roll(office: Office[Location], draft: Draft) -> PreparedRoll:
         if {contest.id for contest in draft.contests} != {contest.id for contest in office.draft.contests}:
             raise ParameterError("The contests have changed, so give the voters again.", check="BOX-1")
         roll = roll_with_units(office.voters(), draft)
-    return PreparedRoll(roll, questions=tuple(read_questions(office.folder, "roll", draft)))
+    return PreparedRoll(roll, is_copy=True)
 
 
 def _trial_copy(

@@ -1,0 +1,202 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The one question on a table of people: on its hidden rows, and the unread columns that could decide a seat.
+
+Spec: BOX-24
+"""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
+from itertools import filterfalse, islice, zip_longest
+from typing import Final
+
+from evote.notices import notice
+from evote.phrases import Joined, Phrase
+from evote.storage.tables.cell_shapes import cell_at
+from evote.storage.tables.common_columns import EMAIL, PHONE, SEX
+from evote.storage.tables.formats.sheet import MAX_COLUMNS
+from evote.storage.tables.header import column_letter, heading_key
+from evote.storage.tables.open_questions import OpenQuestion
+from evote.storage.tables.people.column_cells import FEW, SAMPLE, ColumnCells
+from evote.storage.tables.reading import TableReader
+from evote.storage.tables.skipped_values import SkippedValues
+
+DOCUMENTED_DETAILS: Final = (
+    "voter_id", "Matricule", "RPPS", "N° RPPS", "N° ordinal", "Civilité", "language", "Langue",
+    "college", "Collège", "section", "Address", "Address line 2", "Address line 3", "Postcode", "Town", "Country",
+    "Adresse", "Adresse ligne 2", "Adresse ligne 3", "Code postal", "Ville", "Pays",
+)  # fmt: skip
+"""The manual's headings for a person's details. Such a column counts as read, also by an import that needs none."""
+_VARIANTS: Final = [heading for column in (EMAIL, PHONE, SEX) for heading in (column.name, *column.also)]
+_DETAILS: Final = frozenset(map(heading_key, (*DOCUMENTED_DETAILS, *_VARIANTS)))
+CHANGES_NO_RIGHT: Final = Phrase(
+    "These columns were not read, so they change nobody’s rights: {columns}.", columns=""
+)
+_ASKED: Final = ("weight", "position", "voter_id")
+"""A second column under one of their headings may be the right one."""
+_BATCH: Final = 200
+_MAX_NAMED: Final = 60
+_Rows = Iterable[tuple[int, list[str]]]
+
+
+class UnreadColumns:
+    """Collects the unread columns of an opened table. Pass its people through `watching`, and then `ask`.
+
+    Args:
+        also_read: The indices that the caller reads by itself.
+
+    Attributes:
+        cells: By index.
+    """
+
+    def __init__(self, reader: TableReader, also_read: Collection[int | None] = ()) -> None:
+        self._reader = reader
+        self._names: list[str] = []
+        header = reader.header
+        read = {*header.places_read, *header.fallbacks.values(), header.address_place, *also_read}
+        read |= header.places_known_as_other_than(*filterfalse(reader.has_chosen, _ASKED))
+        read |= SkippedValues(header, reader.skip_values).places
+        self.cells = {
+            place: ColumnCells()
+            for place, heading in enumerate(() if header.program else header.headings)
+            if place not in read and heading_key(heading) not in _DETAILS
+        }
+
+    def watching(self, rows: _Rows) -> Iterator[tuple[int, list[str]]]:
+        """Yield the rows while collecting them. Batches keep the work for each cell out of Python."""
+        batch: list[Sequence[str]] = []
+        for row in rows:
+            batch.append(row[1])
+            if len(batch) == _BATCH:
+                self.add(batch)
+                batch = []
+            yield row
+        self.add(batch)
+
+    def add(self, rows: Sequence[Sequence[str]]) -> None:
+        """Take the cells of some people."""
+        last, first = map(self._reader.header.place_of, ("name", "first_name"))
+        self._names += (
+            f"{cell_at(row, first)} {cell_at(row, last)}" for row in rows[: SAMPLE - len(self._names)]
+        )
+        by_place = list(islice(zip_longest(*rows, fillvalue=""), MAX_COLUMNS)) if self.cells else []
+        for place, cells in islice(self.cells.items(), MAX_COLUMNS):
+            cells.add(by_place[place] if place < len(by_place) else [""] * len(rows))
+
+    def suspects(self, few: int = FEW) -> list[int]:
+        """Return the indices of the columns that could decide something, and of those that are too many to judge."""
+        left_out = len(self._reader.lines.left_out)
+        return [
+            place
+            for place, cells in self.cells.items()
+            if place >= MAX_COLUMNS
+            or not (
+                cells.numbers_lines(left_out, is_first=place == 0) or cells.decide_nothing(self._names, few)
+            )
+        ]
+
+    def noting(self, rows: _Rows, sentence: Phrase) -> Iterator[tuple[int, list[str]]]:
+        """Like `watching`, and then name the suspects in a notice. That is for the tables that meet no question."""
+        yield from self.watching(rows)
+        if suspects := self.suspects():
+            notice("{remark}", remark=sentence.filled(columns=self._list(suspects)))
+
+    def ask(
+        self,
+        question: Phrase,
+        otherwise: Phrase,
+        suspects: Sequence[int],
+        meanings: Mapping[str, Sequence[int]],
+    ) -> None:
+        """Leave the table's question in `reader.questions`, unless it has been answered.
+
+        Args:
+            otherwise: As in `OpenQuestion`.
+            meanings: The name of a column that is not read -> the suspects that may be it.
+        """
+        reader = self._reader
+        reader.lines.unread_values = [
+            (place, *group) for place in suspects for group in self.cells[place].groups
+        ]
+        hidden_rows = 0 if reader.skip_hidden else reader.hidden_rows
+        if reader.ignore_other_columns or not (suspects or hidden_rows):
+            return
+        facts = []
+        if suspects:
+            facts.append(
+                Phrase(
+                    "This column was not read: {columns}.",
+                    "These columns were not read: {columns}.",
+                    len(suspects),
+                    columns=self._list(suspects),
+                )
+            )
+        if hidden_rows:
+            facts.append(reader.describe_hidden_rows())
+        meanings = {name: places for name, places in meanings.items() if places}
+        reader.questions.append(
+            OpenQuestion(
+                "columns",
+                Joined(" ", [*facts, question]),
+                *_ways_to_answer(meanings),
+                columns=meanings,
+                samples={place: self.cells[place].describe() for place in suspects[:_MAX_NAMED]},
+                otherwise=otherwise,
+                has_hidden_rows=bool(hidden_rows),
+            )
+        )
+
+    def _list(self, places: Sequence[int]) -> str:
+        labels = [self._reader.header.label(place) for place in places[:_MAX_NAMED]]
+        return ", ".join(labels) + f" (+{len(places) - _MAX_NAMED})" * (len(places) > _MAX_NAMED)
+
+
+class UnreadRollColumns(UnreadColumns):
+    """The same for a roll. Its question includes the columns whose heading may be that of the ids."""
+
+    def __init__(self, reader: TableReader, also_read: Collection[int | None] = ()) -> None:
+        super().__init__(reader, also_read)
+        header = reader.header
+        self._hinted = [] if "voter_id" in header.twice else header.doubts.pop("voter_id", [])
+        self.cells |= {place: ColumnCells() for place in self._hinted}
+
+    def ask_about_roll(self) -> None:
+        """Call `ask`, once all the people have been added."""
+        reader, ids, weights = self._reader, [], []
+        suspects = sorted({*self.suspects(), *self._hinted})
+        if "voter_id" not in reader.header.positions and not reader.has_chosen("voter_id"):
+            ids = [place for place in suspects if self.cells[place].are_distinct or place in self._hinted]
+        if reader.has_chosen("weight"):  # that answers for the other quantities too
+            suspects = [place for place in suspects if place in ids or not self.cells[place].are_quantities]
+        else:
+            weights = [place for place in suspects if self.cells[place].are_numbers]
+        question = Phrase(
+            "Does any of this give the voters’ ids, or decide who may vote or how many votes they have?"
+        )
+        otherwise = Phrase(
+            "If a date or another column says who may vote, write eligibility rules on it. Votes must be whole numbers."
+        )
+        self.ask(question, otherwise, suspects, {"weight": weights, "voter_id": ids})
+
+
+def _ways_to_answer(meanings: Mapping[str, Sequence[int]]) -> tuple[Phrase, Phrase]:
+    """Return the advice for a program, and for a command."""
+    name, places = next(iter(meanings.items()), ("", ()))
+    arguments = ['skip_values=[("HEADING", "VALUE")]', "skip_hidden=True"]
+    options = ["--skip-value HEADING=VALUE", "--skip-hidden"]
+    if places:
+        arguments.insert(0, f'choices={{"{name}": "{column_letter(places[0])}"}}')
+        options.insert(0, f"--column {name}={column_letter(places[0])}")
+    return (
+        Phrase(
+            "If not, pass evote.office.TableReader(data, ignore_other_columns=True), or leave those keys out of "
+            "dictionaries. If so, give such a key its documented name, or give the reader arguments such as "
+            "{arguments}.",
+            arguments=", ".join(arguments),
+        ),
+        Phrase(
+            "If not, add --ignore-other-columns. If so, answer at a terminal, which shows the values, or give "
+            "evote roll import or evote lists import options such as {options}.",
+            options=", ".join(options),
+        ),
+    )
