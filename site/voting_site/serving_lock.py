@@ -36,8 +36,17 @@ def marked_as_running(site: Path | None) -> Iterator[Callable[[], None]]:
 
 def is_running(site: Path) -> bool:
     """Tell whether a process of this machine serves the site in a folder."""
+    return _is_free(site) is False
+
+
+def has_stopped(site: Path) -> bool:
+    """Tell whether the site in a folder has been served, and is known not to be now."""
+    return _is_free(site) is True
+
+
+def _is_free(site: Path) -> bool | None:
     with suppress(EvoteError, OSError):  # a dead disk must not stop the restore
         if is_file(site / _FILE):
             with try_lock(site / _FILE) as is_free:
-                return not is_free
-    return False
+                return is_free
+    return None

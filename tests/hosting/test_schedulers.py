@@ -3,6 +3,7 @@
 
 from __future__ import annotations
 
+import shutil
 from collections.abc import Callable
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import suppress
@@ -71,6 +72,22 @@ def lost_machine_is_restored(host: Host) -> None:
     continue_halted_votes(host)
 
 
+def live_vote_is_not_restored_on_another_machine(host: Host) -> None:
+    host.wait(11 * MINUTE)
+    refusal = ""
+    with host.stopped():
+        live = host.home.rename(host.root / "out-of-sight")
+        try:
+            host.restore_at_once()
+        except Refused as error:
+            refusal = str(error)
+        assert refusal, "A live vote is stopped."
+        assert "less than two minutes ago" in refusal
+        shutil.rmtree(host.home, ignore_errors=True)
+        live.rename(host.home)
+    host.vote(CLEO)
+
+
 def long_step_causes_no_gap(host: Host) -> None:
     with mock.patch("evote._core.protocol.gaps._MODES", ("REAL", "TEST")):
         note_pass(host.folder(), lambda: host.now)  # a real vote has a note from its submission on
@@ -90,6 +107,7 @@ DUTIES = {
     "probe": (missing_spare_is_told_at_once, "Nobody is told"),
     "check": (altered_ballots_are_told, "Nobody is told"),
     "backup": (lost_machine_is_restored, "There is no backup"),
+    "last-pass": (live_vote_is_not_restored_on_another_machine, "A live vote is stopped"),
     "notify": (missing_spare_is_told_at_once, "Nobody is told"),
 }
 """For each job, a case that needs it, and how the case fails without it."""
@@ -106,6 +124,12 @@ def test_case_fails_without_its_job(job: str, start: Callable[..., Host]) -> Non
     host = start("open", without=job)
     with pytest.raises(AssertionError, match=failure):
         case(host)
+
+
+@setups("site-sqlite-server", only="sqlite-server")
+def test_restore_on_another_machine_leaves_a_live_vote_alone(host: Host) -> None:
+    live_vote_is_not_restored_on_another_machine(host)
+    finish(host)
 
 
 class DyingWorkers:

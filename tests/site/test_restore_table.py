@@ -46,6 +46,7 @@ from support.second_verifier import second_report
 from support.site_commands import environment, evote_site
 from support.waiting import DEADLINE
 from voting_site.configuration import FOLDER
+from voting_site.serving_lock import marked_as_running
 
 # ruff: noqa: F811 - that fixture
 
@@ -580,3 +581,40 @@ def test_election_that_a_restore_left_behind_is_backed_up_and_restored_alone(hos
     assert not (third / "desk/election").exists()
     assert str(file.path.parent) in (third / "settings.toml").read_text()
     assert not is_restored_elsewhere(machine.new / "desk/election/private")
+
+
+def pass_over(machine: Machine) -> None:
+    """Serve the old site for one pass of its scheduler, although its desk did not make the election."""
+    environ = {FOLDER: str(machine.old), "DJANGO_SETTINGS_MODULE": "voting_site.settings"}
+    with configured(environ), time_machine.travel(machine.hosted.clock.now, tick=False):
+        from voting_site.desk.hosted.scheduler import Scheduler
+
+        scheduler = Scheduler()
+        scheduler.jobs = {"last-pass": scheduler.jobs["last-pass"]}
+        with marked_as_running(machine.old), patch.object(scheduler.host, "has", return_value=True):
+            scheduler.tick()
+
+
+@pytest.mark.parametrize("sees", ["nothing", "a copy"])
+def test_vote_that_is_alive_on_another_machine_is_not_restored(sees, hosted_at, tmp_path) -> None:
+    pass_over(machine := Machine(tmp_path, hosted_at("voting")).back_up())
+    live = machine.old.rename(tmp_path / "out-of-sight")
+    if sees == "a copy":
+        shutil.copytree(live, machine.old)
+    command = ("restore", machine.file, machine.new, "--accept-loss")
+    machine.hosted.clock.now += 119
+    assert "dry run passed" in machine.run(*command, "--dry-run")
+    assert "less than two minutes ago" in machine.run(*command, status=1)
+    assert not is_restored_elsewhere(live / "desk/election/private")
+    machine.hosted.clock.now += 1
+    assert "halted" in machine.run(*command)
+
+
+@pytest.mark.parametrize("is_moved", [False, True])
+def test_restore_does_not_wait_for_a_site_that_is_seen_to_have_stopped(is_moved, hosted_at, tmp_path) -> None:
+    pass_over(machine := Machine(tmp_path, hosted_at("voting")).back_up())
+    old = machine.old.rename(tmp_path / "moved") if is_moved else machine.old
+    command = ("restore", machine.file, machine.new, *(("--spare", old) if is_moved else ()))
+    with marked_as_running(old):
+        assert "running" in machine.run(*command, status=1)
+    assert "halted" in machine.run(*command)

@@ -39,7 +39,6 @@ from voting_site.command.sharing.creation import as_first_server, shared_site
 from voting_site.command.sharing.databases import verify_empty_databases
 from voting_site.configuration import FILE
 from voting_site.management.terminal_progress import showing_progress
-from voting_site.serving_lock import is_running
 from voting_site.standby.supervisor_lock import is_served
 
 if TYPE_CHECKING:
@@ -157,11 +156,7 @@ def restore_site(file: Path, site: Path, set_up: _SetUp, options: RestoreOptions
         others = OtherFiles(file, key, _beside(site) if service else site / WORK_FOLDER)
         with unpacked(backup, key, site, lambda found: others.replace_damaged(old(found)), service) as index:
             _introduce(index)
-            if is_running(Path(index.site)):
-                raise BackupError(
-                    f"The site in {index.site} is still running, and a restore would end its votes. Stop it and repeat "
-                    f"this command, or erase {site}, which holds secret keys. To test a backup, use --dry-run."
-                )
+            old(index).verify_stopped()
             if service:
                 django.enter_context(as_first_server(site, service))
             django.enter_context(set_up(site))

@@ -18,6 +18,7 @@ from support.django_in_process import HOST, SECRET
 from support.hosted_desk import START, Site, hosting
 from support.openid_provider import ISSUER, Crooked
 from support.outbox import send_due
+from support.passing_time import outlast_last_pass
 from support.site_commands import evote_site
 
 _BACKUP_KEY = "5" * 64
@@ -76,6 +77,7 @@ class Server:
         now, sent = time.time(), mail.outbox
         self._running.close()
         shutil.rmtree(self._folder)
+        outlast_last_pass(self._folder.parent)
         with time_machine.travel(now, tick=False):
             said = evote_site("restore", self._backup, self._folder, typed=_BACKUP_KEY)
         self.site = self._running.enter_context(hosting(self._folder, now, **self._settings))

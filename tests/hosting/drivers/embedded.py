@@ -34,7 +34,6 @@ from hosting.drivers.host import (
 from support.embedded import ORIGIN, URL, host_site, member_of
 from support.hosted import hosted_draft
 from support.hosted_desk import CLOSES, OPENS
-from support.passing_time import outlast_last_pass
 
 
 class EmbeddedHost(Host):
@@ -115,8 +114,7 @@ class EmbeddedHost(Host):
             except StateError as error:
                 raise Refused(error) from error
 
-    def restore(self, *, accept_loss: bool = False) -> None:
-        outlast_last_pass(self.root)
+    def restore_at_once(self, *, accept_loss: bool = False) -> None:
         self._restore_into(self.home, accept_loss=accept_loss)
 
     def restore_beside(self) -> None:

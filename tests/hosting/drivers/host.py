@@ -19,6 +19,7 @@ from evote.office.remote.snapshot import RemoteDuty
 from evote.web._hosting.vote_scheduler import VoteScheduler
 from support.hosted import HostedElection
 from support.hosted_desk import HOUR, OPENS, START
+from support.passing_time import outlast_last_pass
 
 MINUTE = 60
 PUBLISHES = OPENS + 12 * HOUR
@@ -119,8 +120,13 @@ class Host(ABC):
         """Fetch a public page; a relative path starts at the vote's address."""
 
     @abstractmethod
+    def restore_at_once(self, *, accept_loss: bool = False) -> None:
+        """Restore from the scheduled backups while the server is stopped, or raise `Refused`."""
+
     def restore(self, *, accept_loss: bool = False) -> None:
-        """Restore from the scheduled backups, as the guide says, while the server is stopped; or raise `Refused`."""
+        """Do that after the wait that the guide asks for."""
+        outlast_last_pass(self.root)
+        self.restore_at_once(accept_loss=accept_loss)
 
     @abstractmethod
     def restore_beside(self) -> None:

@@ -138,7 +138,7 @@ class SiteHost(Host):
             except AssertionError as error:  # its exit status
                 raise Refused(error) from error
 
-    def restore(self, *, accept_loss: bool = False) -> None:
+    def restore_at_once(self, *, accept_loss: bool = False) -> None:
         if accept_loss:  # the command overwrites neither a folder nor a database (BAK-16, BAK-17)
             Stores(self.folder()).drop()
             self.home.rename(self.root / "set-aside")

@@ -29,6 +29,7 @@ from evote.web._hosting.jobs.backup import BackupJob
 from evote.web._hosting.jobs.check import CheckJob
 from evote.web._hosting.jobs.grace import GraceJob
 from evote.web._hosting.jobs.job import Job, JobRun, MissingVoteError
+from evote.web._hosting.jobs.last_pass import LastPassJob
 from evote.web._hosting.jobs.note import NoteJob
 from evote.web._hosting.jobs.notify import NotifyJob
 from evote.web._hosting.jobs.probe import ProbeJob
@@ -44,6 +45,7 @@ JOBS: Final[tuple[type[Job], ...]] = (
     ProbeJob,
     CheckJob,
     BackupJob,
+    LastPassJob,
     NotifyJob,
 )
 """In the order in which `tick` runs them, and `paused` takes their locks."""

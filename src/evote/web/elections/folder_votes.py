@@ -34,7 +34,6 @@ from evote.web.elections.host import EmbeddedHost, run_for_ever
 from evote.web.elections.known_votes import RememberJob
 from evote.web.elections.proof_job import ProofJob
 from evote.web.elections.report_job import ReportJob
-from evote.web.elections.restoring.last_pass import LastPassJob
 from evote.web.elections.restoring.steps import VoteRestore
 from evote.web.elections.settings import Settings
 from evote.web.elections.setup.arguments import verify_name
@@ -62,7 +61,6 @@ class FolderVotes(Votes):
             AnnounceJob(host, has_callback=has_callback),
             TrusteeJob(host, has_callback=has_callback),
             ProofJob(host),
-            LastPassJob(host),
         ]
         own_jobs += [RememberJob(host, host.known), DeletionJob(host), DatabasesJob(host, settings.databases)]
         self.scheduler = VoteScheduler(host, own_jobs)

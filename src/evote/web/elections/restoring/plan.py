@@ -34,9 +34,9 @@ from evote.storage.files import is_folder
 from evote.web._hosting.backup.folders import real_path
 from evote.web._hosting.backup.rehearsal import Rehearsal, Trial
 from evote.web._hosting.backup.survivors import Outcome, Survivors, ballot_loss, has_ended, is_sealed
+from evote.web._hosting.jobs.last_pass import verify_not_alive
 from evote.web.elections.database_urls import Urls, are_same_databases
 from evote.web.elections.restoring.files import VoteFiles
-from evote.web.elections.restoring.last_pass import verify_not_alive
 from evote.web.elections.restoring.set_aside import holds_vote
 from evote.web.elections.settings import Settings
 
