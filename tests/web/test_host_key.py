@@ -168,3 +168,13 @@ def test_variable_is_the_default_and_is_never_shown(tmp_path: Path, monkeypatch)
     shown = repr(local(tmp_path)._votes.settings)
     assert OLD not in shown
     assert repr(bytes.fromhex(OLD)) not in shown
+
+
+def test_scheduler_that_has_missed_a_step_of_a_keys_replacement_frees_no_key(tmp_path: Path, caplog) -> None:
+    opened(tmp_path / "votes", key=OLD)
+    for key in (f"{OLD},{NEW}", f"{NEW},{OLD}"):
+        assert "no longer needed" not in caplog.text
+        with hosting(tmp_path / "votes", key=key) as host:
+            host.at(OPENS + 60)
+            host.votes.tick()
+    assert "no longer needed" in caplog.text

@@ -82,6 +82,10 @@ class ShareCode:
             return None
         return key.decrypt(read_bounded(self._folder / _name_under(key), _MAX_BYTES), _PURPOSE)
 
+    def key_ids(self, host_key: HostKey) -> set[str]:
+        """Return the ids of those of the host's keys under which the code is stored."""
+        return {key.id for key in host_key.keys if self._under(key)}
+
     def read(self, host_key: HostKey) -> bytes:
         """Return the code, or raise `CouldNotCheck`."""
         if (code := self.find(host_key)) is None:

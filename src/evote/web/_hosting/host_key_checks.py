@@ -6,7 +6,7 @@ Spec: RMT-28
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator
+from collections.abc import Container, Iterable, Iterator, Sequence
 from contextlib import suppress
 from pathlib import Path
 
@@ -48,8 +48,24 @@ def wrong_key_warnings(folder: Path, host_key: HostKey) -> Iterator[Phrase]:
 
 
 def are_older_keys_unused(folders: Iterable[Path], host_key: HostKey) -> bool:
-    """Tell whether the host has several keys, and the newest is enough for all these votes."""
+    """Tell whether the host has several keys, and may be told that the first is enough for all these votes."""
     if len(host_key.keys) > 1:
         with suppress(EvoteError, OSError):  # a vote that cannot be read may need any of them
-            return not any(ShareCode(server_key_folder(folder)).is_outdated(host_key) for folder in folders)
+            codes = [ShareCode(server_key_folder(folder)) for folder in folders]
+            if not any(code.is_outdated(host_key) for code in codes):
+                return are_others_older(host_key, [ids for code in codes if (ids := code.key_ids(host_key))])
     return False
+
+
+def are_others_older(host_key: HostKey, opened_by: Sequence[set[str]], former: Container[str] = ()) -> bool:
+    """Tell whether the keys after the first are on their way out, or else whether any of them would do as well.
+
+    A scheduler that still has OLD,NEW must not seem to say that NEW is enough, while some vote lacks it.
+
+    Args:
+        opened_by: For each vote that needs a key, the ids of those that open it.
+        former: The ids of the keys that are known to have been a scheduler's first.
+    """
+    used = {key.id for key in host_key.keys[1:] if any(key.id in ids for ids in opened_by)}
+    is_safe = all(key in former or all(key in ids for ids in opened_by) for key in used)
+    return is_safe and bool(used or not opened_by)

@@ -12,7 +12,7 @@ from contextlib import suppress
 from typing import TYPE_CHECKING
 
 from evote.errors import EvoteError
-from evote.web._hosting.host_key_checks import OLDER_KEYS_UNUSED
+from evote.web._hosting.host_key_checks import OLDER_KEYS_UNUSED, are_others_older
 from evote.web.elections.database.job_rows import RowHeartbeat
 
 if TYPE_CHECKING:
@@ -42,7 +42,9 @@ class KeyRenewal:
         if self._has_freed_older_keys or not all(entry in self._renewed for entry in entries.values()):
             return
         opened_by = [set(ids) for entry in entries.values() if (ids := self._renewed[entry])]
-        if (new or not entries) and self._are_older({key.id for key in keys[1:]}, opened_by):
+        if (new or not entries) and are_others_older(
+            self._votes.settings.key, opened_by, self._former_keys()
+        ):
             self._has_freed_older_keys = True
             log.warning(OLDER_KEYS_UNUSED, keys[0].id)
 
@@ -54,12 +56,5 @@ class KeyRenewal:
         stage.rows.renew_key()
         return stage.rows.key_ids()
 
-    def _are_older(self, others: set[str], opened_by: list[set[str]]) -> bool:
-        """Tell whether the other keys are on their way out, or else whether any of them would do as well.
-
-        A scheduler that still has OLD,NEW must not seem to say that NEW is enough, while some vote lacks it.
-        """
-        used = {key for key in others if any(key in ids for ids in opened_by)}
-        former = {key for beat in self._heartbeat.recent() for key in beat.key_ids[:1]}
-        is_safe = all(key in former or all(key in ids for ids in opened_by) for key in used)
-        return is_safe and bool(used or not opened_by)
+    def _former_keys(self) -> set[str]:
+        return {key for beat in self._heartbeat.recent() for key in beat.key_ids[:1]}
