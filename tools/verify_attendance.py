@@ -54,7 +54,7 @@ LIST = {
     "number": NUMBER,
     "signature": "([A-Za-z0-9_-]{85}[AQgw])?",
 }
-ESCAPE = "^'(?=[-=+@])"  # «Tables»: what keeps a spreadsheet from running a cell
+ESCAPE = "^'(?='* *[-=+@\t\r])"  # ATT-7: what keeps a spreadsheet from running a cell
 KEYS = {"voter_id": ".+", "key": BYTES32, "issuer": ".+"}
 NOTES = {"voter_id": ".*", "number": ".*", "note": "[A-Za-z0-9_-]+"}
 
@@ -71,6 +71,7 @@ def table(data: bytes, columns: dict[str, str], about: str) -> list[Object]:
     except (ValueError, csv.Error):
         raise Refused(f"{about} (no CSV in UTF-8)") from None
     check(header == [*columns], f"{about} (columns)")
+    rows = [[re.sub(ESCAPE, "", cell) for cell in row] for row in rows]
     for number, row in enumerate(rows, 2):
         check(
             len(row) == len(columns) and all(map(re.fullmatch, columns.values(), row)),
@@ -98,7 +99,7 @@ def read_list(data: bytes) -> list[Object]:
 def read_keys(data: bytes, issuer: str) -> dict[str, bytes]:
     """ELG-3, ELG-5: the key of each voter's first letter, if the file is this issuer's."""
     rows = table(data, KEYS, "ELG-3 keys.csv")
-    keys = {re.sub(ESCAPE, "", row.voter_id): decode(row.key) for row in rows}
+    keys = {row.voter_id: decode(row.key) for row in rows}
     check(len(keys) == len(rows) and len({row.issuer for row in rows}) == 1, "ELG-3 keys.csv")
     check(rows[0].issuer == issuer, "ELG-5 keys.csv (not of the sealed issuer)")
     return keys

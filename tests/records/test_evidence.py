@@ -11,6 +11,8 @@ from pathlib import Path
 import pytest
 from click.testing import CliRunner
 
+from evote._core.record.attendance import AttendanceLine
+from evote._core.record.attendance_list import write_attendance_list
 from evote.cli import main
 from evote.cli.verify.selftest import Judgement, run_evidence_check
 from evote.cli.verify.selftest_evidence import EVIDENCE, EVIDENCE_SENTENCES
@@ -135,3 +137,12 @@ def test_inspect_shows_the_sealed_issuer() -> None:
     status, said = run("inspect", unpacked()[0] / "letters" / "manifest.json")
     assert (status, "eligibility: letters" in said) == (0, True)
     assert f"issuer:{ISSUER.note_key.to_text()}" in said.replace(" ", "")
+
+
+def test_second_program_undoes_the_apostrophes_of_the_list_and_the_keys() -> None:
+    """ATT-7, ELG-3"""
+    ids, key = ["=1+1", "'@ada", "'t Hart"], b"\xf8" * 32  # in base64url, it begins with a hyphen
+    listed = write_attendance_list(AttendanceLine(id_, id_, "one", "all", 1, 0, key, key) for id_ in ids)
+    assert [line.voter_id for line in LIST_CHECK.read_list(listed)] == ids
+    keys = dict.fromkeys(ids, key)
+    assert LIST_CHECK.read_keys(VoterKeys("issuer", keys).to_csv(), "issuer") == keys

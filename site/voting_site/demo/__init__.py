@@ -23,6 +23,7 @@ import time
 from pathlib import Path
 
 from evote import Office
+from evote._core.encoding.csv_writing import write_table
 from evote._core.manifest.hospital_election_drafts import invented_demonstration_draft
 from evote._core.manifest.templates import QUESTION_TEMPLATES, sample_key_policy
 from evote.box import BallotBox
@@ -116,8 +117,8 @@ def make_election(
     bind_professions(folder, draft)
     hold_ceremony(folder)
     rows = list(csv.DictReader(io.StringIO(voters)))
-    roll = "".join(f"{row['voter']},{row['name']},{row['contests']}\n" for row in rows)
-    import_roll(folder, _roll_by_rules(staff, crowd, draft) if staff else crowd.roll() + roll.encode())
+    roll = write_table(((row["voter"], row["name"], row["contests"]) for row in rows), newline="\n")
+    import_roll(folder, _roll_by_rules(staff, crowd, draft) if staff else crowd.roll() + roll)
     issuer = (
         DemoIssuer(draft.origin, (row["voter"] for row in rows), [*crowd.choices, *crowd.absent])
         if credentials
@@ -154,7 +155,7 @@ def make_from_draft(
     """
     contests = ";".join(contest.id for contest in draft.contests)
     rows = [row | {"contests": contests} for row in csv.DictReader(io.StringIO(VOTERS))]
-    voters = "\n".join([HEADER, *(",".join(row.values()) for row in rows), ""])
+    voters = write_table([HEADER.split(","), *(row.values() for row in rows)], newline="\n").decode()
     make_election(
         folder / "election",
         draft.parameters,

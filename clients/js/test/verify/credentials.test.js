@@ -45,6 +45,15 @@ for (const [name, inputs, expected] of [
     assert.deepEqual(report, { voters: 3, marks: 2, replaced: 0, byProxy: 0, toAsk: [], rollCompared: false, ...expected });
   });
 
+for (const [voter, cell] of [["=1+1", "'=1+1"], ["=1+1", "=1+1"], ["'@ada", "''@ada"], ["'t Hart", "'t Hart"]])
+  test(`the list may write ${voter} as ${cell}`, async () => {
+    const inputs = closedElection([{ voter, signer: ada, issued: ada }]);
+    const [keys, notes] = inputs.issuerFiles;
+    const list = utf8(readText(await inputs.readList()).replaceAll(voter, cell));
+    const report = await check({ ...inputs, readList: async () => list, issuerFiles: [edit(keys, voter, `'${voter}`), notes] });
+    assert.equal(report.marks, 1);
+  });
+
 const other = issuerOf("rehearsal");
 const listWith = (from, to) => ({ ...HONEST, readList: async () => edit(LIST, from, to) });
 for (const [name, inputs, rule, code, voters = []] of [

@@ -26,6 +26,7 @@ const COLUMNS = ["voter_id", "name", "contest", "section", "weight", "minute", "
 const CREDENTIAL_COLUMNS = ["key", "number", "signature"];
 const SIGNATURE = bytes(64);
 const MAX_VOTER_ID_LENGTH = 100;
+const ESCAPE = /^'(?='* *[-=+@\t\r])/; // keeps a spreadsheet from running a cell
 const DIFFERS = "list-differs";
 
 /**
@@ -95,7 +96,8 @@ function readList(list, manifest) {
   const hasLastNames = manifest.paper && header?.includes("last_name");
   const columns = [...required, ...(hasHolders ? ["holder"] : []), ...(hasLastNames ? ["last_name"] : [])];
   ensure(header?.length === columns.length && header.join() === columns.join(), "ATT-7", "", DIFFERS);
-  return rows.map((row, i) => {
+  return rows.map((cells, i) => {
+    const row = cells.map((cell) => cell.replace(ESCAPE, ""));
     const [voter, name, contest, section, weight, minute, salt, key = "", number = "1", signature = ""] = row.slice(0, required.length);
     const holder = hasHolders ? row[required.length] : "";
     const lastName = hasLastNames ? row[row.length - 1] : "";

@@ -9,14 +9,15 @@ from __future__ import annotations
 import csv
 import io
 import re
-from collections.abc import Iterable
+from collections.abc import Iterable, Iterator
 from contextlib import suppress
 from datetime import UTC, datetime
 from functools import lru_cache
 from typing import Final, LiteralString
 
 from evote._core.crypto.signing import KEY_BYTES, SIGNATURE_BYTES
-from evote._core.encoding.base64url import decode_base64url, encode_base64url
+from evote._core.encoding.base64url import decode_base64url
+from evote._core.encoding.csv_writing import unescape_cell, write_table
 from evote._core.manifest.model import Election
 from evote._core.record.attendance import MAX_VOTER_ID_LENGTH, AttendanceLine
 from evote.errors import EncodingError, ParameterError
@@ -42,20 +43,21 @@ def write_attendance_list(lines: Iterable[AttendanceLine]) -> bytes:
 
     Spec: ATT-7
     """
-    text = io.StringIO(newline="")
-    writer = csv.writer(text, lineterminator="\n")
-    lines = list(lines)
+    return write_table(_rows(list(lines)), newline="\n")
+
+
+def _rows(lines: list[AttendanceLine]) -> Iterator[Iterable[object]]:
     has_keys = any(line.key for line in lines)
     optional = [name for name in _OPTIONAL_COLUMNS if any(getattr(line, name) for line in lines)]
-    writer.writerow((_CREDENTIAL_COLUMNS if has_keys else _COLUMNS) + optional)
+    yield (_CREDENTIAL_COLUMNS if has_keys else _COLUMNS) + optional
     for line in lines:
         minute = datetime.fromtimestamp(line.minute, UTC).strftime(_MINUTE) if line.minute else ""
-        salt = encode_base64url(line.salt)
-        row = [line.voter, line.name, line.contest, line.section, line.weight, minute, salt]
+        # As bytes, base64url gets no apostrophe. Trustees keep their page for as long as the key, and older pages
+        # would refuse a salt that has one.
+        row = [line.voter, line.name, line.contest, line.section, line.weight, minute, line.salt]
         if has_keys:
-            row += [encode_base64url(line.key), line.number, encode_base64url(line.signature)]
-        writer.writerow(row + [getattr(line, name) for name in optional])
-    return text.getvalue().encode()
+            row += [line.key, line.number, line.signature]
+        yield row + [getattr(line, name) for name in optional]
 
 
 def read_attendance_list(data: bytes) -> tuple[AttendanceLine, ...]:
@@ -82,7 +84,7 @@ def read_attendance_list(data: bytes) -> tuple[AttendanceLine, ...]:
         if header not in (_COLUMNS + optional, _CREDENTIAL_COLUMNS + optional):
             raise ParameterError("the first line must be {columns}", columns=",".join(_COLUMNS))
         kept: dict[str, str] = {}  # ids and names recur on many lines, which share one copy
-        return tuple(_read_row(row, header, kept) for row in reader)
+        return tuple(_read_row([*map(unescape_cell, row)], header, kept) for row in reader)
     except (ValueError, csv.Error) as error:
         raise _refuse(
             "Not an attendance list: line {line}: {error}.", line=max(reader.line_num, 1), error=error

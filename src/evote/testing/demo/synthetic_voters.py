@@ -10,6 +10,7 @@ from dataclasses import dataclass, field
 from functools import lru_cache
 from pathlib import Path
 
+from evote._core.encoding.csv_writing import write_table
 from evote._core.manifest.answers import Answer
 from evote._core.manifest.ballot_encoding_plan import QuestionCount
 from evote._core.manifest.contests import AnyContest
@@ -59,8 +60,8 @@ class VotingPlan:
         """Return the electoral roll of the simulated voters as CSV."""
         everybody = {**self.choices, **self.absent}
         names = {voter: self.names.get(voter, f"Voter {voter}") for voter in everybody}
-        lines = [f"{voter},{names[voter]},{';'.join(everybody[voter])}\n" for voter in sorted(everybody)]
-        return ("voter_id,name,contests\n" + "".join(lines)).encode()
+        rows = [(voter, names[voter], ";".join(everybody[voter])) for voter in sorted(everybody)]
+        return write_table([("voter_id", "name", "contests"), *rows], newline="\n")
 
     def counts(self, contest: AnyContest) -> tuple[int, ...]:
         """Return the expected vote counts of a contest: blank votes first, then each candidate list's votes."""

@@ -137,6 +137,29 @@ def test_attendance_list_round_trips_even_with_bom_and_crlf(lines: list[Attendan
     assert read_attendance_list(b"\xef\xbb\xbf" + data.replace(b"\n", b"\r\n")) == tuple(lines)
 
 
+@pytest.mark.parametrize("text", ["=1+1", "+33612345678", "-x", "@ada", " =1", "'=1+1", "''@ada"])
+def test_attendance_list_escapes_formulas_and_reads_them_back(text: str) -> None:
+    line = replace(ADA, voter=text, name=text, holder=text, last_name=text)
+    data = write_attendance_list([line])
+    (row,) = csv.DictReader(io.StringIO(data.decode()))
+    assert {row[column] for column in ("voter_id", "name", "holder", "last_name")} == {f"'{text}"}
+    assert read_attendance_list(data) == (line,)
+
+
+@pytest.mark.parametrize("text", ["=1+1", "+33612345678", "'t Hart", "'007"])
+def test_attendance_list_without_escapes_is_read_as_it_is(text: str) -> None:
+    data = write_attendance_list([replace(ADA, voter="TEXT", name="TEXT")]).replace(b"TEXT", text.encode())
+    assert read_attendance_list(data) == (replace(ADA, voter=text, name=text),)
+
+
+def test_salt_gets_no_apostrophe_which_trustees_older_pages_would_refuse() -> None:
+    assert b",-Pj4" in write_attendance_list([replace(ADA, salt=b"\xf8" * 32)])
+
+
+def test_name_stays_whole_in_a_spreadsheet_that_splits_at_semicolons_too() -> None:
+    assert b',"Ada;=1+1",' in write_attendance_list([replace(ADA, name="Ada;=1+1")])
+
+
 GOOD = next(csv.reader(io.StringIO(write_attendance_list([ADA]).decode().splitlines()[1])))
 
 
