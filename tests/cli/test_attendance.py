@@ -9,6 +9,8 @@ import json
 import re
 import stat
 from base64 import urlsafe_b64decode
+from email.message import EmailMessage
+from email.policy import SMTP
 from pathlib import Path
 
 import pytest
@@ -18,6 +20,7 @@ from evote._core.crypto.merkle import leaf_hash, root_of
 from evote.box import BallotBox
 from evote.office.box.shared_box_resources import BoxContext
 from evote.storage.election.record_folder import RecordFolder
+from evote.verify.claims.saved_attendance import MAX_SAVED_BYTES
 from support.honest_server import ROLL, encrypt
 
 from .conftest import contents, run, succeed
@@ -83,11 +86,64 @@ def test_attendance_check_accepts_signed_proof_of_voting_and_rejects_altered_one
     refused("BRD-6", "attendance", "check", file, "--record", folder / "record")
 
 
+def mail(text: str, *, html: bool = False, **options: str) -> EmailMessage:
+    message = EmailMessage()
+    message["Subject"] = "Votre preuve d’émargement"
+    message.set_content(text, **options)
+    if html:
+        message.add_alternative(f"<p>{text.replace(chr(10), '<br>')}</p>", subtype="html")
+        message.add_attachment(bytes(100_000), maintype="image", subtype="png")
+    return message
+
+
+def test_attendance_check_reads_saved_mail_and_gives_no_verdict_on_unreadable_file(at, tmp_path) -> None:
+    """ATT-12, ANS-1"""
+    folder, file = at("opened"), tmp_path / "proof.txt"
+    with BallotBox.open(folder) as box:
+        box.cast("ada", encrypt(box, "ada", "one", "blank").to_bytes())
+        note = box.attendance_note("ada", "one").decode()
+    text = f"Voici votre preuve d’émargement.\n\nNom\u00a0: Ada Lefèvre\n\n{note}\nLe club"
+    forwarded = mail("See below.")
+    forwarded.add_attachment(mail(text, cte="base64"))
+    attached = mail("See below.")
+    attached.add_attachment(note, filename="attendance.txt")
+    arguments = ("attendance", "check", file, "--record", folder / "record")
+    for saved in (
+        *(text.encode(encoding) for encoding in ("utf-8-sig", "utf-16", "cp1252")),
+        *(mail(text, cte=cte).as_bytes(policy=SMTP) for cte in ("8bit", "quoted-printable", "base64")),
+        note.encode("cp1252"),  # one byte is too little to tell the code page by
+        mail(text, charset="windows-1252").as_bytes(),
+        mail(text, html=True).as_bytes(unixfrom=True),
+        forwarded.as_bytes(),
+        attached.as_bytes(),
+        re.sub(r"(— \S+) ", "\\1 \n", text).encode(),  # wrapped
+    ):
+        file.write_bytes(saved)
+        assert json.loads(succeed(*arguments, "--json"))["voter"] == "ada"
+    file.write_bytes(mail(text.replace("\nada\n", "\neve\n"), cte="base64").as_bytes())
+    refused("BRD-6", *arguments)
+    for saved in (
+        b"",
+        b"%PDF-1.7\n\xff\xfe\x00",
+        b"{\\rtf1 " + text.replace("\n", "\\par\n").encode(),
+        text.encode("ascii", "replace"),
+        note[:-20].encode(),
+        text.replace("\n", "<br>").encode(),
+        text.replace("\n", "\n> ").encode(),
+        mail(text).as_bytes().replace(b"utf-8", b"unheard-of"),
+        b"Content-Type: message/rfc822\n\n" * 2000,
+        bytes(MAX_SAVED_BYTES + 1),
+    ):
+        file.write_bytes(saved)
+        refused("ATT-12", *arguments, status=3)
+
+
 def test_attendance_prove_prints_proof_and_check_returns_json(at) -> None:
     folder = at("closed")
     printed = succeed("attendance", "prove", folder, "--voter", "cyd", "--contest", "one")
     file = prove(folder, "cyd")
     assert printed.encode() == file.read_bytes() + b"\n"
+    file.write_text(printed, encoding="utf-16")  # as PowerShell saves what is printed
     answer = json.loads(succeed("attendance", "check", file, "--record", folder / "record", "--json"))
     assert set(answer) == {"election", "contest", "voter", "present"}
     assert (answer["voter"], answer["present"]) == ("cyd", False)
@@ -211,7 +267,7 @@ def test_attendance_commands_reject_bad_voter_folder_reason_or_file_size(at) -> 
     refused("ATT-7", "attendance", "export", folder, "--out", folder.parent / "x", "--reason", " ")
     file = prove(folder, "ada")
     refused("ACT-1", "attendance", "check", file, "--record", folder, status=2)
-    file.write_bytes(file.read_bytes() + b" " * (64 << 10))
+    file.write_bytes(file.read_bytes().replace(b"}", b" " * (64 << 10) + b"}"))
     result = run("attendance", "check", file, "--record", folder / "record")
     assert result.exit_code == 1
-    assert "exceeds the limit" in result.stderr
+    assert "exceed the limit" in result.stderr

@@ -58,3 +58,16 @@ def test_proof_of_voting_page_reports_mail_server_failure(
 ) -> None:
     monkeypatch.setattr(mail.EmailMessage, "send", Mock(side_effect=error))
     assert words in send(anna, "anna@example.org")
+
+
+def test_saved_email_passes_the_check_and_a_cut_one_gets_no_verdict(anna: Stranger) -> None:
+    send(anna, "anna@example.org")
+    saved = mail.outbox[-1].message().as_bytes()
+    note = mail.outbox[-1].attachments[-1][1]
+
+    def told_of(file: bytes) -> str:
+        return Stranger(anna.site).visit("/attendance/").fill(file=("proof", file)).press("Check").text
+
+    assert "the person below has voted" in told_of(saved)
+    assert "the person below has voted" in told_of(f"{note}\nThe committee".encode("cp1252"))
+    assert "could not be checked" in told_of(note[:-20].encode())

@@ -22,9 +22,10 @@ from django.views.decorators.csrf import csrf_exempt
 from django.views.decorators.http import require_GET, require_http_methods, require_POST
 
 from evote._core.encoding.base64url import encode_base64url
-from evote._core.record.attendance import ATTENDANCE_NOTE_HEADER, AttendanceNote
+from evote._core.record.attendance import AttendanceNote
 from evote.encoding import decode_base64url
 from evote.errors import REFUSALS
+from evote.verify.claims.saved_attendance import find_note, saved_texts
 from evote.web._hosting.screens.number_formatting import grouped_hex
 from evote.web._hosting.screens.page_locale import active_language
 from evote.web._hosting.screens.time_formatting import from_timestamp, time_with_zone
@@ -195,16 +196,16 @@ def check(request: HttpRequest) -> HttpResponse:
         data = f"proof={request.GET['proof']}".encode()
     else:
         return render(request, "attendance-check.html")
-    readable = ATTENDANCE_NOTE_HEADER.encode() in data or data.startswith(b"proof=") or LINK.search(data)
-    proof = next(_proofs_in(data), None)
+    signed, link = find_note(saved_texts(data)), LINK.search(data)
+    readable = signed or link or data.startswith(b"proof=")
+    proof = next(_verified(signed, link), None)
     verdict = "right" if proof else "wrong" if readable else "unread"
     return render(request, "attendance-check.html", {"verdict": verdict, "proof": proof})
 
 
-def _proofs_in(data: bytes) -> Iterator[VerifiedAttendance]:
-    """Extract a proof of having voted from a link, PDF or signed text; yield it if a served election signed it."""
-    link, start = LINK.search(data), max(0, data.find(ATTENDANCE_NOTE_HEADER.encode()))
-    bare = data[start:].replace(b"\r\n", b"\n").strip() + b"\n"
+def _verified(signed: bytes | None, link: re.Match[bytes] | None) -> Iterator[VerifiedAttendance]:
+    """Yield the signed text, or else the one in a link such as a PDF's, if a served election signed it."""
     for served in served_elections():
         with suppress(*REFUSALS):
-            yield VerifiedAttendance.verified(served, decode_base64url(link[1].decode()) if link else bare)
+            note = signed or decode_base64url(link[1].decode() if link else "")
+            yield VerifiedAttendance.verified(served, note)

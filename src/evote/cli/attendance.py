@@ -10,7 +10,7 @@ import click
 
 from evote._core.manifest.validation import issuer_key
 from evote._core.record import paths
-from evote._core.record.attendance import ATTENDANCE_NOTE_HEADER, AttendanceNote, AttendanceProof
+from evote._core.record.attendance import AttendanceNote, AttendanceProof
 from evote._core.record.attendance_list import MAX_LIST_BYTES, read_attendance_list
 from evote._core.record.issuer_note import IssuerNote
 from evote._core.record.sealed_election_data import PublicElection, verify_usable
@@ -21,7 +21,7 @@ from evote.cli.terminal import options
 from evote.cli.terminal.console import format_time, progress_bar, say, say_digest, say_each, say_json
 from evote.cli.terminal.i18n import Misuse, language_chosen, usage_error
 from evote.cli.terminal.options import FOLDER_PATH
-from evote.errors import REFUSALS, CouldNotCheck, ParameterError, StateError, TooEarly
+from evote.errors import REFUSALS, CouldNotCheck, ParameterError, StateError, TooEarly, WrongFile
 from evote.office.box.attendance_and_turnout import export_attendance, prove_attendance
 from evote.office.box.shared_box_resources import BoxContext
 from evote.office.documents.attendance_list import ONLINE_ONLY
@@ -39,6 +39,7 @@ from evote.verify.claims.attendance_proof_checks import (
     verify_roll,
 )
 from evote.verify.claims.credential_checks import verify_credentials
+from evote.verify.claims.saved_attendance import MAX_SAVED_BYTES, find_note, saved_texts
 
 _file_argument = click.argument("file", metavar="FILE", type=options.FILE_PATH)
 
@@ -77,24 +78,28 @@ def prove(directory: Path, voter: str, contest: str, out: Path | None) -> None:
 def check(file: Path, record: Path, *, as_json: bool) -> None:
     """Check a voter's proof of attendance against a record; offline.
 
-    FILE is the signed note that a voter gets once they have voted, or the proof that is made after the closing.
+    FILE is the signed note that a voter gets once they have voted, or the proof that is made after the closing, or a
+    saved email that holds one.
 
-    Exit status 0 if it is valid, whatever it says; 1 if it is not. Compare the voter and election id with your own;
-    evote verify says whether the record is valid.
+    Exit status 0 if it is valid, whatever it says; 1 if it is not; 3 if no proof can be read in the file. Compare the
+    voter and election id with your own; evote verify says whether the record is valid.
 
     Example: evote attendance check 1003.json --record election/record
     """
     options.verify_exist(file)
-    data = read_bounded(file, AttendanceProof.max_bytes)
     folder = options.open_record_argument(record)
     election = folder.election()
-    if signed := _note_in(data):
+    try:
+        texts = saved_texts(read_bounded(file, MAX_SAVED_BYTES))
+    except WrongFile:  # such as a whole mailbox, which may well hold a genuine proof
+        texts = []
+    if signed := find_note(texts):
         note = AttendanceNote.from_note(signed, election)
         _print_attendance(
             election, note.contest, note.voter, present=True, minute=note.minute, as_json=as_json
         )
         return
-    proof = AttendanceProof.from_bytes(data)
+    proof = AttendanceProof.from_bytes(_proof_in(texts, file))
     if not folder.has(paths.CLOSE):
         early = TooEarly(
             "The vote is not closed, or this record is from another election: it holds no closing.",
@@ -105,15 +110,17 @@ def check(file: Path, record: Path, *, as_json: bool) -> None:
     _print_attendance(election, proof.contest, proof.voter, present=proof.present, as_json=as_json)
 
 
-def _note_in(data: bytes) -> bytes:
-    """Return the signed note in a file, which may be the whole text of a mail; or nothing."""
-    text = data.replace(b"\r\n", b"\n")
-    header = f"{ATTENDANCE_NOTE_HEADER}\n".encode()
-    if header not in text:
-        return b""
-    # A note is two paragraphs: its lines, and their signatures.
-    paragraphs = text[text.index(header) :].split(b"\n\n")
-    return b"\n\n".join(paragraphs[:2]).rstrip() + b"\n"
+def _proof_in(texts: list[str], file: Path) -> bytes:
+    """Return the first of a file's texts that is a proof in JSON, unverified."""
+    for text in map(str.strip, texts):
+        if text.startswith("{") and '"evote/attendance-proof"' in text and "\ufffd" not in text:
+            return text.encode()
+    raise CouldNotCheck(
+        "No proof of voting can be read in {path}; save the original message as an .eml file, or as plain text in "
+        "UTF-8.",
+        path=printable(file),
+        check="ATT-12",
+    )
 
 
 def _print_attendance(
