@@ -21,7 +21,7 @@ import os
 from collections.abc import Iterator, Mapping
 from contextlib import contextmanager
 from contextvars import ContextVar
-from datetime import datetime
+from datetime import UTC, datetime, timedelta, tzinfo
 from functools import cache
 from gettext import NullTranslations, translation
 from pathlib import Path
@@ -37,6 +37,11 @@ LANGUAGES: Final[tuple[Language, ...]] = ("fr", "en")
 DOMAIN: Final = "evote"
 CATALOGUES: Final = Path(__file__).parent / "_internal" / "locale"
 DEFAULT_ZONE: Final = "Europe/Paris"
+_AREAS: Final = (
+    "Africa/", "America/", "Antarctica/", "Arctic/", "Asia/", "Atlantic/", "Australia/", "Europe/", "Indian/",
+    "Pacific/",
+)  # fmt: skip
+"""The zones of these areas are named after places. Other names can mislead: Etc/GMT+12 is 12 hours behind UTC."""
 _ACCENTED_PLACES: Final = {"Noumea": "Nouméa", "Reunion": "La Réunion"}
 _FRENCH_PLACES: Final = {
     "Algiers": "Alger", "Andorra": "Andorre", "Athens": "Athènes", "Azores": "l’archipel des Açores",
@@ -117,8 +122,9 @@ def describe_error(error: EvoteError | OSError) -> Phrase:
     return Phrase("{where}{text}{check}", where=where, text=error, check=error.check and f" [{error.check}]")
 
 
-def zone_by_name(name: str) -> ZoneInfo:
-    """Return a time zone by IANA name, or raise `ParameterError` (DOC-2)."""
+def zone_by_name(name: str | tzinfo) -> ZoneInfo:
+    """Return a time zone by IANA name, or raise `ParameterError` (DOC-2). A zone of `zoneinfo` or pytz has one."""
+    name = str(name)
     try:
         return ZoneInfo(name)
     except (ZoneInfoNotFoundError, ValueError, OSError) as error:
@@ -154,17 +160,36 @@ def using_zone(name: str) -> Iterator[None]:
         _zone.reset(token)
 
 
+def place_of(name: str) -> str | None:
+    """Return the place after which an IANA time zone is named, in English; None for a zone such as Etc/GMT+12."""
+    return name.rpartition("/")[2].replace("_", " ") if name.startswith(_AREAS) else None
+
+
 def zone_in_words(zone: ZoneInfo) -> Phrase:
-    """Return a time zone's everyday name: «Paris time», «heure de Paris».
+    """Return a time zone's everyday name, «Paris time» or «heure de Paris», or else its offset: «UTC-12».
 
     Spec: DOC-2
     """
-    region, _, place = zone.key.rpartition("/")
-    place = place.replace("_", " ")
-    if not region:  # such as UTC
-        return Phrase("{zone}", zone=place)
-    place = _ACCENTED_PLACES.get(place, place)
-    return Phrase("{place} time", place=Translated(place, _FRENCH_PLACES.get(place, place)))
+    if place := place_of(zone.key):
+        place = _ACCENTED_PLACES.get(place, place)
+        return Phrase("{place} time", place=Translated(place, _FRENCH_PLACES.get(place, place)))
+    # One name stands for all the times of a page or a document, so a zone such as CET needs both of its offsets.
+    year = datetime.now(UTC).year
+    winter, summer = sorted(
+        datetime(year, month, 1, tzinfo=zone).utcoffset() or timedelta() for month in (1, 7)
+    )
+    if winter == summer:
+        return Phrase("{zone}", zone=_offset_name(winter))
+    return Phrase("{winter}, or {summer} in summer", winter=_offset_name(winter), summer=_offset_name(summer))
+
+
+def _offset_name(offset: timedelta | None) -> str:
+    """Return «UTC», «UTC-12» or «UTC+5:30». The sign is ASCII, since mail and consoles may lack a minus sign."""
+    if not offset:
+        return "UTC"
+    hours, minutes = divmod(abs(offset) // timedelta(minutes=1), 60)
+    name = f"UTC{'-' if offset < timedelta() else '+'}{hours}"
+    return f"{name}:{minutes:02}" if minutes else name
 
 
 def day_of_month(day: int) -> Phrase:
@@ -186,7 +211,7 @@ def hour_in_words(seconds: int) -> Phrase:
         year=time.year,
         hour=f"{time:%H}",
         minute=f"{time:%M}",
-        zone=time.tzname(),
+        zone=time.tzname() if place_of(zone.key) else _offset_name(time.utcoffset()),
     )
 
 

@@ -125,6 +125,7 @@ def test_time_zones_are_labelled_and_sorted_by_city() -> None:
     assert list(dict(zones).values()) == sorted(dict(zones).values())
     assert len(set(dict(zones).values())) == len(zones)
     assert "Africa/Asmera" in dict(time_zones.zones("Africa/Asmera")).keys() - dict(zones)
+    assert dict(time_zones.zones("Etc/GMT+12"))["Etc/GMT+12"] == "UTC-12"
 
 
 def people(number: int) -> list[tuple[str, str]]:

@@ -2,8 +2,9 @@
 """Localised formatting of numbers, fractions, percentages, dates, times and fingerprints.
 
 DOC-2: Documents give fractions exactly, and times in one named time zone: `Europe/Paris`, or the IANA zone that
-`EVOTE_ZONE` or `--zone` names. An unknown zone is refused, and so is a typed date whose day could be the month. A
-typed time without an offset needs `EVOTE_ZONE`, unless the machine and Paris agree on it; a terminal asks.
+`EVOTE_ZONE` or `--zone` names. A zone that is named after no place is shown by its offset from UTC. An unknown zone
+is refused, and so is a typed date whose day could be the month. A typed time without an offset needs
+`EVOTE_ZONE`, unless the machine and Paris agree on it; a terminal asks.
 
 Spec: DOC-2, SEA-21
 """

@@ -4,7 +4,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
-from datetime import date
+from datetime import date, tzinfo
 from pathlib import Path
 from typing import Any, Literal, NoReturn
 from wsgiref.types import WSGIApplication
@@ -92,7 +92,8 @@ class Elections:
         languages: The codes of the languages that voters may choose; by default all seven. The first is for a
             browser that asks for none of them.
         accent: The colour of links and buttons. One that is too pale to read is darkened, and a warning is logged.
-        zone: The IANA name of the time zone in which hours are shown; by default `EVOTE_ZONE`, or else Paris.
+        zone: The time zone in which hours are shown, as an IANA name or a `ZoneInfo`; by default `EVOTE_ZONE`, or
+            else Paris.
         on_change: Called by `tick` and `run` with a vote's name and present status, when its stage, act, awaited
             trustees or kinds of alert differ from the last report. It may skip a stage, and is called again if it
             raises or the process dies. In stage `ended`, `results` is ready. If the status cannot be read, it gets
@@ -132,7 +133,7 @@ class Elections:
         contact: str = "",
         languages: Sequence[str] | None = None,
         accent: str = DEFAULT,
-        zone: str = "",
+        zone: str | tzinfo = "",
         on_change: Callable[[str, ExchangeStatus], object] | None = None,
         notify: Callable[[Notification], object] | None = None,
         key: str | None = None,
