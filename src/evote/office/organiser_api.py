@@ -11,6 +11,7 @@ from pathlib import Path
 from typing import Any, Generic, NamedTuple, Self, TypedDict, Unpack, cast, overload
 
 from evote._core.crypto.password_encryption import STANDARD_COST, TOY_COST
+from evote._core.encoding.times import posix_seconds
 from evote._core.manifest.ballot_options import Profession
 from evote._core.manifest.contest_sections import keep_sections
 from evote._core.manifest.draft import Draft
@@ -627,8 +628,12 @@ class Office(Generic[LocationT_co]):
         By default the grace period keeps its length. If it would end after a polling station opens, give later hours in
         `paper`; a postal deadline follows by itself.
         """
-        old, new = self.election.timetable, _seconds(closes)
-        until = new + old.grace_ends - old.closes if grace_ends is None else _seconds(grace_ends)
+        old, new = self.election.timetable, posix_seconds("closes", closes)
+        until = (
+            new + old.grace_ends - old.closes
+            if grace_ends is None
+            else posix_seconds("grace_ends", grace_ends)
+        )
         known = self.election.in_force.paper
         if paper is None and known and known.channels == ("post",) and known.ends < until:
             paper = known.replace(opens=until, ends=until)
@@ -642,7 +647,7 @@ class Office(Generic[LocationT_co]):
         seconds if the server holds the key; `Exchange.advance` allows more if it needs more (RMT-21). The grace period
         keeps its length.
         """
-        new = None if closes is None else _seconds(closes)
+        new = None if closes is None else posix_seconds("closes", closes)
         return amendments.propose_early_closing(self.folder, new, reason=reason, clock=self.clock)
 
     def continue_vote(self) -> Amendment:
@@ -778,7 +783,8 @@ class Office(Generic[LocationT_co]):
             InvalidProposal: The figures do not add up (PAP-4), or the hours or the reason are wrong (PAP-3).
         """
         repair_acts(self.folder)
-        start, end = (None if hour is None else _seconds(hour) for hour in (opened, closed))
+        start = None if opened is None else posix_seconds("opened", opened)
+        end = None if closed is None else posix_seconds("closed", closed)
         return propose_paper(
             self.folder, contests, hours=(start, end), reason=reason, actor=self.actor, now=self.clock()
         )
@@ -896,12 +902,3 @@ class Office(Generic[LocationT_co]):
         cost = TOY_COST if manifest.sizes.toy else STANDARD_COST
         settings = ArchiveSettings(self.actor, reason or "archive", self.clock(), locks, cost, documents)
         return Archived(make_archive(self.folder, out, settings), verified)
-
-
-def _seconds(moment: datetime | int) -> int:
-    """Convert a time to POSIX seconds; raise `ParameterError` for a datetime without a time zone."""
-    if isinstance(moment, int):
-        return moment
-    if moment.tzinfo is None:
-        raise ParameterError("Give a time with its zone, such as datetime.now(UTC).")
-    return int(moment.timestamp())

@@ -42,12 +42,24 @@ def _visible_lines(text: str) -> str:
     return text
 
 
+def localized(time: datetime) -> datetime:
+    """Return the time that a caller means by `datetime(…, tzinfo=zone)`, even if the zone is one of pytz.
+
+    Until it is asked to `localize`, such a zone has the first offset of its history: local mean time, in Paris +00:09,
+    or "-00" where nobody lived yet.
+    """
+    if time.tzname() in ("LMT", "-00") and (localize := getattr(time.tzinfo, "localize", None)):
+        # An hour that comes twice is the first one unless `fold` is set, as with `zoneinfo`.
+        time = localize(time.replace(tzinfo=None), is_dst=not time.fold)
+    return time
+
+
 def _time_from_text(value: object) -> object:
     """Convert an ISO 8601 time with a UTC offset to POSIX seconds, the canonical form of a time field."""
     if not isinstance(value, str | datetime):
         return value
     try:
-        moment = datetime.fromisoformat(str(value))
+        moment = datetime.fromisoformat(value) if isinstance(value, str) else localized(value)
     except ValueError:
         raise ParameterError("write a time as 2024-06-11T09:00:00+02:00") from None
     if moment.tzinfo is None:

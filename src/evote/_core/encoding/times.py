@@ -6,7 +6,7 @@ from __future__ import annotations
 from contextlib import suppress
 from datetime import datetime
 
-from evote._core.encoding.fields import MAX_TIME
+from evote._core.encoding.fields import MAX_TIME, localized
 from evote.errors import ParameterError
 
 
@@ -18,7 +18,7 @@ def posix_seconds(argument: str, time: object) -> int:
     if isinstance(time, datetime):
         if time.utcoffset() is None:
             raise ParameterError("This time needs a time zone.", argument=argument, check="ENC-5")
-        time = time.timestamp()
+        time = localized(time).timestamp()
     if isinstance(time, bool) or not isinstance(time, int | float) or not 0 <= time <= MAX_TIME:
         raise ParameterError(
             "Give a date and a time, between the years 1970 and 9990.", argument=argument, check="ENC-5"
