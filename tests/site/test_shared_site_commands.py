@@ -43,6 +43,7 @@ from voting_site.command.sharing.creation import create_shared_site
 from voting_site.command.sharing.joining import join_site
 from voting_site.command.site_folder_creation import SetupOptions
 from voting_site.configuration import FOLDER, Configuration, SettingError
+from voting_site.settings_file import parse_settings
 
 # ruff: noqa: F811 - that fixture
 
@@ -141,6 +142,27 @@ def test_join_file_carries_the_openid_certificate_and_no_other_key(offline, tmp_
     evote_site("share", offline, file := tmp_path / "join")
     carried = {name for name in json.loads(file.read_text())["files"] if name.endswith(".pem")}
     assert carried == {"openid.pem", "openid-key.pem"}
+
+
+@pytest.mark.parametrize(
+    "named",
+    [
+        {"OPENID_CERTIFICATE": "both.pem"},
+        {"OPENID_CERTIFICATE": "tls/client.crt", "OPENID_KEY": "../client.key"},
+        {"OPENID_CERTIFICATE": "openid-key.pem", "OPENID_KEY": "openid.pem"},
+    ],
+)
+def test_join_file_carries_the_openid_certificate_under_any_name(named, offline, tmp_path) -> None:
+    change_settings(offline, named)
+    for setting, name in named.items():
+        (offline / name).parent.mkdir(exist_ok=True)
+        (offline / name).write_text(setting)
+    evote_site("share", offline, file := tmp_path / "join")
+    files = {
+        name: bytes.fromhex(data).decode() for name, data in json.loads(file.read_text())["files"].items()
+    }
+    values = parse_settings(files["settings.toml"])
+    assert [files[values[setting]] for setting in named] == list(named)
 
 
 def test_commands_overwrite_nothing_and_keep_sites_apart(offline, tmp_path) -> None:

@@ -39,10 +39,13 @@ from voting_site.command.sharing.creation import (
 from voting_site.command.sharing.databases import verify_requirements
 from voting_site.command.site_folder_creation import SetupOptions, is_empty
 from voting_site.configuration import FILE
+from voting_site.settings_file import parse_settings
 
 _JOINING: Final = ".server/joining"
 _MAX_BYTES: Final = 16 << 20
 _OWN_SETTINGS: Final = ("ADDRESS", "PORT", "HEALTH_ADDRESS", "HEALTH_PORT")
+_CERTIFICATE_FILES: Final = {"OPENID_CERTIFICATE": "openid.pem", "OPENID_KEY": "openid-key.pem"}
+"""Their names on the joining server, which writes no file whose name it does not know."""
 _Database = Annotated[str, Field(pattern="^(site|register|box|files)$")]
 _CARRIED: Final = re.compile(
     r"settings\.toml|secret|backup\.(key|tested)|Caddyfile|nginx\.conf|evote-site\.service"
@@ -101,7 +104,12 @@ def write_join_file(site: Path, file: Path) -> None:
     backup_key(site)  # or each server would make its own
     names = (path.name for path in site.iterdir() if is_file(path))
     files = {name: read_bounded(site / name, _MAX_BYTES) for name in names if _CARRIED.fullmatch(name)}
-    files[FILE] = with_settings(files[FILE], dict.fromkeys(_OWN_SETTINGS, ""))
+    changes, values = dict.fromkeys(_OWN_SETTINGS, ""), parse_settings(decode_text(files[FILE]))
+    for setting, name in _CERTIFICATE_FILES.items():
+        if path := values.get(setting):
+            files[name] = read_bounded(site / str(path), _MAX_BYTES)
+            changes[setting] = name
+    files[FILE] = with_settings(files[FILE], changes)
     content = _JoinFile(
         type="evote/join",
         version=1,
