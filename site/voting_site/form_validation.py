@@ -9,6 +9,7 @@ from dataclasses import dataclass, field
 from typing import Any, Final
 
 from django.core.files.uploadedfile import UploadedFile
+from django.dispatch import Signal
 from django.utils.translation import gettext as _
 
 from evote._core.encoding.allowed_characters import is_visible, is_visible_title, without_joiners
@@ -22,6 +23,8 @@ from evote.web._hosting.screens.page_locale import language
 MAX_TEXT_LENGTH: Final = 200
 _RULE_ID: Final = re.compile(r" \[[A-Z]{3}-\d+\]$")
 _LETTERS_FILE: Final = re.compile(rb"\W*voter_id\W+name\W+code\b.*\b\w{4}-\w{4}-\w{4}\b", re.DOTALL)
+letters_received: Final = Signal()
+"""Sent with the `data` of a `letters.csv` that some page was given, and refuses."""
 
 
 class FormError(Exception):
@@ -132,6 +135,7 @@ def read_upload(file: UploadedFile[bytes] | None, most: int, field_id: str = "")
 def verify_no_codes(data: bytes, field_id: str = "") -> None:
     """Raise a FormError for the issuer's `letters.csv` (ELG-3), before any of it is stored or quoted."""
     if _LETTERS_FILE.match(data[:4096].replace(b"\0", b"")):  # a spreadsheet may have saved it as UTF-16
+        letters_received.send(None, data=data)
         raise exposed_codes(_("This file holds the voting codes, and it was not kept."), field_id)
 
 

@@ -197,6 +197,27 @@ def test_wrong_files_are_refused_and_letters_are_not_kept(site: Site, tmp_path: 
     assert desk.press("Switch voting codes off").office.draft == before.with_issuer(None)
 
 
+@pytest.mark.parametrize(
+    ("page", "field", "button"), [(PAGE, "keys", "Read the keys"), ("electors/", "table", "Read the file")]
+)
+def test_codes_that_reached_the_server_must_be_made_again(
+    site: Site, page: str, field: str, button: str
+) -> None:
+    desk = site.desk
+    exposed = Issuer(desk.office.draft.origin, "1234567", typed="1")
+    assert "every elector has one" in give_keys(desk, exposed).text
+    letters = LETTERS.replace("DJJK-XMZX-XEQE", exposed.code("1"))
+    assert (
+        "must be made again" in desk.step(page).fill({field: ("a.csv", letters.encode())}).press(button).alert
+    )
+    assert "needs a voting code" in desk.step().text
+    assert "needs a voting code" in desk.step("review/").press(SUBMIT).alert
+    desk.step(PAGE).press("Switch voting codes off")
+    assert "make them all again" in give_keys(desk, exposed).alert
+    assert "every elector has one" in give_keys(desk, issuer_of(desk, seed="new folder")).text
+    assert not desk.step("review/").press(SUBMIT).alert
+
+
 @pytest.mark.e2e
 def test_edits_keep_the_issuer_and_a_new_elector_blocks_the_submission(site: Site) -> None:
     desk, before = site.desk, site.desk.office.draft
@@ -295,6 +316,10 @@ def test_shown_commands_make_letters_for_a_draft_that_came_from_the_laptop(tmp_p
         assert (
             "must be made again" in at.fill(keys=("a.csv", letters.read_bytes())).press("Read the keys").alert
         )
+        at.fill(keys=("keys.csv", Path("letters/keys.csv").read_bytes())).press("Read the keys")
+        assert "make them all again" in at.alert
+        shutil.rmtree("letters")
+        run_shown(at, "evote letters make", "--site", "vote.example.org", *secret)
         at.fill(keys=("keys.csv", Path("letters/keys.csv").read_bytes())).press("Read the keys")
         parcel = at.step().hand_over("Hand over")
     with server(tmp_path / "site") as desk:

@@ -31,6 +31,7 @@ from evote.web._hosting.screens.suspended_contests import is_wholly_suspended
 from evote.web._hosting.screens.time_formatting import day, day_and_time, from_timestamp, time_of_day
 from voting_site.desk.backend import backend
 from voting_site.desk.election_folders import STEPS, DeskElection, DeskNotes
+from voting_site.desk.prepare import exposed_keys
 from voting_site.desk.stage import DeskStage
 from voting_site.elections.key_notice import key_notice_of
 from voting_site.form_validation import translated
@@ -149,10 +150,12 @@ class ElectionStatus(ABC):
 
     @property
     def lacks_keys(self) -> bool:
-        """Whether a draft with voting codes is filled in, but has electors for whom the issuer has made none."""
+        """Whether a draft with voting codes is filled in, but has electors without a usable one."""
         if not (self.may_change and self.election.issuer) or set(self.to_do) - {"review"}:
             return False
-        return bool(voters_without_key(self.desk_election.folder))
+        return bool(voters_without_key(self.desk_election.folder)) or exposed_keys.are_in_use(
+            self.desk_election
+        )
 
     @property
     def may_undo_transfer(self) -> bool:

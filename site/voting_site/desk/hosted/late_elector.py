@@ -92,7 +92,9 @@ def _handle(change: RollChange, request: HttpRequest) -> str:
     if "withdraw" in form:
         change.withdraw(form.get("withdraw", ""))
         return _("The addition is withdrawn.")
-    keys = issuer_files.read_keys(request.FILES.get("keys"), election) if election.issuer else None
+    keys = (
+        issuer_files.read_keys(request.FILES.get("keys"), change.desk_election) if election.issuer else None
+    )
     row, before = _parse_row(change, form), _unbalanced_lists(change.desk_election)
     reason = _parse_reason(form, [row, *change.additions.rows.values()]) if change.additions.seal else ""
     is_new = change.add(row, reason, keys, accepts_rare_weight="rare-weight" in form)

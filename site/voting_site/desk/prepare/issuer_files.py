@@ -10,7 +10,6 @@ from typing import Final
 from django.core.files.uploadedfile import UploadedFile
 from django.utils.translation import gettext as _
 
-from evote._core.manifest.model import Election
 from evote._core.manifest.regime import SECOND_ROUND_SUFFIX
 from evote._core.record.roll import RegisteredVoter
 from evote.encoding import decode_base64url
@@ -21,6 +20,7 @@ from evote.storage.tables.postal_columns import postal_address
 from evote.storage.tables.writing import write_table
 from voting_site.desk.backend import backend
 from voting_site.desk.election_folders import DeskElection
+from voting_site.desk.prepare import exposed_keys
 from voting_site.desk.roll import issued_numbers, voter_import
 from voting_site.desk.roll.voter_table import VoterTable
 from voting_site.desk.roll.voter_table_warnings import abbreviated
@@ -78,9 +78,9 @@ def read_file(file: UploadedFile[bytes] | None, field_id: str) -> bytes:
     return data
 
 
-def read_keys(file: UploadedFile[bytes] | None, election: Election) -> VoterKeys:
+def read_keys(file: UploadedFile[bytes] | None, desk_election: DeskElection) -> VoterKeys:
     """Parse an uploaded `keys.csv`. Another election's is refused, since its codes may have been typed there."""
-    data = read_file(file, "keys")
+    data, election = read_file(file, "keys"), desk_election.election
     try:
         keys = VoterKeys.from_csv(data)
     except REFUSALS as error:
@@ -92,7 +92,16 @@ def read_keys(file: UploadedFile[bytes] | None, election: Election) -> VoterKeys
             "These keys were made for another election. The committee must use the command on this page."
         )
         raise FormError(words, "keys")
+    if not exposed_keys.stored(desk_election).isdisjoint(keys.keys.values()):
+        raise FormError(_exposed(), "keys")
     return keys
+
+
+def _exposed() -> str:
+    return _(
+        "These voting codes were sent here, and no longer protect anything. The committee must make them all again, "
+        "in a new folder."
+    )
 
 
 def keys_on_roll(desk_election: DeskElection) -> dict[str, bytes]:
@@ -102,7 +111,9 @@ def keys_on_roll(desk_election: DeskElection) -> dict[str, bytes]:
 
 
 def missing_keys(desk_election: DeskElection) -> str:
-    """Return a sentence that names the electors who need a key before the sealing, or ""."""
+    """Return a sentence that says which electors need a new key before the sealing, or ""."""
+    if exposed_keys.are_in_use(desk_election):
+        return _exposed()
     voters = voters_without_key(desk_election.folder) if desk_election.election.issuer else []
     names = abbreviated([f"{voter.name} ({voter.id})" for voter in voters])
     return names and _("These electors have no voting code yet: %(names)s.") % {"names": names}

@@ -104,7 +104,7 @@ def _handle(request: HttpRequest, status: ElectionStatus) -> HttpResponse | dict
 
 def _import_keys(request: HttpRequest, status: ElectionStatus) -> str:
     desk_election, before = status.desk_election, status.election.issuer
-    keys = issuer_files.read_keys(request.FILES.get("keys"), status.election)
+    keys = issuer_files.read_keys(request.FILES.get("keys"), desk_election)
     if before not in (None, keys.issuer) and "replace" not in request.POST:
         raise FormError(
             _(

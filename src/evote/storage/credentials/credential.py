@@ -32,6 +32,17 @@ def new_voting_code() -> str:
     return format_code(secrets.token_bytes(7))
 
 
+def stretch_code(code: str, origin: str, voter: str) -> bytes:
+    """Return K of ELG-2, given the issuer's origin; raise `ParameterError` for a mistyped code (ELG-1)."""
+    try:
+        symbols = parse_code(code if len(code) <= _MAX_TYPED else "").replace("-", "")
+    except ParameterError:
+        raise ParameterError("This voting code is mistyped.", check="ELG-1") from None
+    # A salt for each voter, so that one guess cannot be tried against all keys.
+    salt = framed_digest("evote/v1/letter", (origin.encode(), voter.encode()))
+    return hashlib.pbkdf2_hmac("sha256", symbols.encode(), salt, _ROUNDS)
+
+
 class Credential:
     """A voter's secret key. It signs nothing but their presence at a place of the sealed roll.
 
@@ -62,14 +73,7 @@ class Credential:
         """
         for name, value in (("code", code), ("issuer", issuer), ("voter", voter)):
             verify_type(name, value, str)
-        try:
-            symbols = parse_code(code if len(code) <= _MAX_TYPED else "").replace("-", "")
-        except ParameterError:
-            raise ParameterError("This voting code is mistyped.", check="ELG-1") from None
-        origin = issuer_key(issuer).name.removesuffix("/issuer")
-        # A salt for each voter, so that one guess cannot be tried against all keys.
-        salt = framed_digest("evote/v1/letter", (origin.encode(), voter.encode()))
-        return cls(hashlib.pbkdf2_hmac("sha256", symbols.encode(), salt, _ROUNDS))
+        return cls(stretch_code(code, issuer_key(issuer).name.removesuffix("/issuer"), voter))
 
     def verify_slot(self, election: PublicElection, slot: Slot) -> None:
         """Check that the service's untrusted slot is a place of the sealed roll at which this key signs.
