@@ -120,7 +120,7 @@ def test_readme_names_the_check_in_a_browser_and_promises_no_statements(made) ->
 @pytest.mark.parametrize("code", [CODE, "another good code"])
 def test_either_archive_code_decrypts_archived_roll(made, kind: str, code: str) -> None:
     with open_bundle(made[kind]) as bundle:
-        roll = open_sealed_roll(bundle, code).decode()
+        roll = open_sealed_roll(bundle, code)[0].decode()
     assert roll.startswith("voter_id,name,contest")
     assert "ada,Ada,one" in roll
 
@@ -380,7 +380,7 @@ def test_archive_prompts_for_two_archive_codes_that_each_decrypt_roll(at, tmp_pa
     assert "Ada, Bea" in made.stdout
     for code in codes:
         with open_bundle(bundle) as opened:
-            assert open_sealed_roll(opened, code)
+            assert open_sealed_roll(opened, code)[0]
 
 
 @pytest.mark.parametrize(("language", "term"), [("en", "archive code"), ("fr", "code d’archive")])

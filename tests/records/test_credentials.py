@@ -12,6 +12,7 @@ import pytest
 import time_machine
 
 from cli.conftest import run, succeed
+from cli.test_archive import CODE, order
 from evote import BallotBox, Choice, KeyPolicy, Office, Slot, encrypt_ballot
 from evote._core.encoding.base64url import encode_base64url
 from evote._core.record.attendance import AttendanceProof
@@ -19,6 +20,7 @@ from evote._core.record.attendance_list import read_attendance_list
 from evote.credentials import Credential
 from evote.errors import AlreadyVoted, EvoteError, StorageError
 from evote.manifest import Contest, toy_draft
+from evote.office.archive.writer import make_archive
 from evote.office.box import attendance_and_turnout, casting, vote_opening_and_closing
 from evote.office.box.stores.sql_voter_register import SqlRegister
 from evote.office.election_snapshot import snapshot_election
@@ -416,6 +418,22 @@ def test_server_that_keeps_a_signature_shows_in_the_voters_proof_or_reference(vo
 
 
 @pytest.mark.e2e
+def test_archive_alone_serves_to_check_the_signatures(voting, box, issuer, tmp_path):
+    voting.office.accept_notes(issuer.replace("4"))
+    issuer.vote(box, "4", "council")
+    issuer.vote(box, "2", "council", holder="1")
+    close(voting, box)
+    make_archive(voting.folder, bundle := tmp_path / "bundle", order())
+    assert not [
+        path for path in bundle.glob("sealed/*") if issuer.keys.to_csv().split()[-1] in path.read_bytes()
+    ]
+    (tmp_path / "code").write_text(CODE)
+    succeed("archive", "open-roll", bundle, "--out", tmp_path / "list.csv", "--code-file", tmp_path / "code")
+    letters = ("--letters", tmp_path / "list-letters")
+    said = succeed("attendance", "check-list", tmp_path / "list.csv", "--record", bundle / "record", *letters)
+    assert "With a replacement letter: 1. By proxy: 1." in said
+
+
 def test_second_round_takes_the_newest_letters_of_the_first(voting, box, issuer, tmp_path):
     voting.office.accept_notes(issuer.replace("4"))
     for voter in "345":

@@ -13,7 +13,7 @@ def verify_archive(data: bytes, codes: list[str], folder: Path) -> bytes:
     (file := folder / "archive.tar").write_bytes(data)
     with open_bundle(file) as bundle:
         contents, faults = audit_bundle(bundle)
-        first, second = (open_sealed_roll(bundle, code) for code in codes)
+        first, second = (open_sealed_roll(bundle, code)[0] for code in codes)
     assert not faults
     assert contents.signer != "nobody"
     assert first == second

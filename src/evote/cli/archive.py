@@ -39,7 +39,7 @@ from evote.office.wizard.prompts import ask
 from evote.phrases import Phrase, printable
 from evote.storage.election.purged_election import verify_not_purged
 from evote.storage.election.record_folder import ElectionFolder
-from evote.storage.files import is_file, is_folder
+from evote.storage.files import is_file, is_folder, make_folder
 from evote.storage.folder import create_file
 
 _MIN_CUSTODIANS = 2
@@ -168,9 +168,18 @@ def open_roll(bundle: Path, out: Path, code_file: Path | None) -> None:
     Example: evote archive open-roll cspm-2024.tar --out attendance.csv
     """
     with open_bundle(bundle) as opened:
-        data = open_sealed_roll(opened, read_or_ask_code(Phrase("Archive code:"), code_file))
+        data, issuer_files = open_sealed_roll(opened, read_or_ask_code(Phrase("Archive code:"), code_file))
     create_file(out, data, mode=0o600)
     say("{path} holds the roll and attendance unencrypted; destroy it after use.", path=out)
+    if issuer_files:
+        make_folder(letters := out.with_name(f"{out.stem}-letters"), mode=0o700)
+        for name, content in issuer_files.items():
+            create_file(letters / name, content, mode=0o600)
+        say(
+            "{path} holds the server's copies of keys.csv and notes.csv, for evote attendance check-list --letters; "
+            "destroy it too.",
+            path=letters,
+        )
 
 
 @click.command()

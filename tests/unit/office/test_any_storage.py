@@ -279,7 +279,7 @@ class SignedElection:
         assert office.archive(archive, CODES)
         with open_bundle(archive) as bundle:
             assert audit_bundle(bundle)[1] == []
-            assert b"Cyd" in open_sealed_roll(bundle, CODES["clerk"])
+            assert b"Cyd" in open_sealed_roll(bundle, CODES["clerk"])[0]
         purge.delete_due(archive, by="chair", now=purge.two_years_after(self.clock.now))
         assert not [name for name in read_files(archive) if name.startswith(("sealed/", "record/tile/"))]
 

@@ -18,6 +18,8 @@ PURGE_FILE: Final = "purge.json"
 ARCHIVE_README: Final = "README.txt"
 ROLL_HEADER: Final = "sealed/roll.json"
 ROLL_DATA: Final = "sealed/roll.bin"
+ISSUER_FILES: Final = {"keys.csv": "sealed/keys.bin", "notes.csv": "sealed/notes.bin"}
+"""With voting codes: where each is kept, encrypted like the roll, since it names voters."""
 ArchivePath = Annotated[
     str, Field(pattern=r"^[A-Za-z0-9][A-Za-z0-9._-]*(?:/[A-Za-z0-9][A-Za-z0-9._-]*)*$", max_length=250)
 ]
@@ -72,8 +74,8 @@ class EncryptedRollHeader(Document):
     locks: Annotated[tuple[RollLock, ...], Field(min_length=1, max_length=64)]
 
     @staticmethod
-    def associated(election: bytes, what: Literal["key", "list"]) -> bytes:
-        """Return the AEAD associated data that binds the archive's encrypted voter roll, or its key, to an election."""
+    def associated(election: bytes, what: str) -> bytes:
+        """Return the AEAD associated data that binds the `key`, the `list` or one of `ISSUER_FILES` to an election."""
         return framed_digest("evote/v1/sealed-roll", (election, what.encode()))
 
 

@@ -17,6 +17,7 @@ from evote._core.crypto.signing import verify_signature
 from evote._core.record import paths
 from evote._core.record.archive import (
     CONTENTS,
+    ISSUER_FILES,
     PURGE_FILE,
     ROLL_DATA,
     ROLL_HEADER,
@@ -30,6 +31,7 @@ from evote.errors import REFUSALS, EvoteError, StateError, VerificationError, Wr
 from evote.keys.activation_codes import decrypt_with_code
 from evote.notices import leave_alone
 from evote.phrases import printable
+from evote.storage.credentials.files import MAX_FILE_BYTES
 from evote.storage.file_location_type import Location, StoragePath, name_below
 from evote.storage.files import is_file, is_folder, is_leftover, open_plain, walk_files
 from evote.storage.tar_headers import DamagedTar
@@ -59,9 +61,13 @@ class ArchiveBundle:
                 found.add(name)
         return found
 
+    def has(self, name: str) -> bool:
+        """Tell whether the archive has a file of this name."""
+        return is_file(self._folder / name)
+
     def open(self, name: str) -> IO[bytes]:
         """Open one of the archive's files for reading, or raise `StorageError`."""
-        if self.is_packed and not is_file(self._folder / name):
+        if self.is_packed and not self.has(name):
             raise WrongFile("{name} is not in the bundle.", name=printable(name), check="ARC-1")
         return open_plain(self._folder / name)
 
@@ -158,8 +164,8 @@ def _verify_origin(bundle: ArchiveBundle, archive: Archive) -> None:
     verify_signature(key, archive.signed_bytes(), archive.signature, check="ARC-3", subject=CONTENTS)
 
 
-def open_sealed_roll(bundle: ArchiveBundle, code: str) -> bytes:
-    """Decrypt the list of who voted (ATT-7) in an untrusted archive, with one of the secret codes that unlock it.
+def open_sealed_roll(bundle: ArchiveBundle, code: str) -> tuple[bytes, dict[str, bytes]]:
+    """Decrypt the list of who voted (ATT-7) in an untrusted archive, and any files of the issuer, by name.
 
     Raises:
         StateError: The code is wrong (KEY-9), or the list was altered (ARC-2).
@@ -171,11 +177,17 @@ def open_sealed_roll(bundle: ArchiveBundle, code: str) -> bytes:
         read_bundle_file(bundle, ROLL_HEADER, EncryptedRollHeader.max_bytes)
     )
     key = _decrypt_roll_key(roll, code)
-    data = read_bundle_file(bundle, ROLL_DATA, MAX_LIST_BYTES + _CHUNK)
-    try:
-        return decrypt_with_key(key, data, EncryptedRollHeader.associated(roll.election, "list"))
-    except StateError:
-        raise StateError("The sealed roll was altered.", check="ARC-2", subject=ROLL_DATA) from None
+
+    def decrypt(path: str, what: str, limit: int) -> bytes:
+        data = read_bundle_file(bundle, path, limit + _CHUNK)
+        try:
+            return decrypt_with_key(key, data, EncryptedRollHeader.associated(roll.election, what))
+        except StateError:
+            raise StateError("The sealed roll was altered.", check="ARC-2", subject=path) from None
+
+    return decrypt(ROLL_DATA, "list", MAX_LIST_BYTES), {
+        name: decrypt(path, name, MAX_FILE_BYTES) for name, path in ISSUER_FILES.items() if bundle.has(path)
+    }
 
 
 def _decrypt_roll_key(roll: EncryptedRollHeader, code: str) -> bytes:

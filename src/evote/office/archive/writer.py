@@ -22,6 +22,7 @@ from evote._core.record import paths
 from evote._core.record.archive import (
     ARCHIVE_README,
     CONTENTS,
+    ISSUER_FILES,
     ROLL_DATA,
     ROLL_HEADER,
     Archive,
@@ -37,8 +38,11 @@ from evote.office.box.election_phase import Phase
 from evote.office.box.service_keys import REGISTER_KEY, load_service_key
 from evote.office.box.shared_box_resources import BoxContext
 from evote.office.endings import end_of_voting, read_abandonment
+from evote.office.setup.issuer_notes import received_notes
+from evote.office.setup.voter_keys import stored_keys
 from evote.office.trustee_file_checks import InboxValidator
 from evote.phrases import Phrase, printable
+from evote.storage.credentials.files import write_notes
 from evote.storage.election.log_writer_state import LOG_KEY
 from evote.storage.election.manifest_draft_file import DRAFT_FILE
 from evote.storage.election.record_folder import ElectionFolder, max_file_bytes
@@ -175,7 +179,7 @@ def _regular_files(top: Location) -> Iterator[tuple[str, Location]]:
 
 
 def _encrypt_roll(context: BoxContext, settings: ArchiveSettings) -> dict[str, bytes]:
-    """Encrypt the list of who voted for the archive; return the data file and its header file, by name.
+    """Encrypt the list of who voted for the archive; return the data files and their header file, by name.
 
     The list is encrypted under a new key, and that key under each keeper's secret code.
     """
@@ -187,10 +191,17 @@ def _encrypt_roll(context: BoxContext, settings: ArchiveSettings) -> dict[str, b
         )
         locks.append(RollLock.make(holder=keeper.holder, sealed=SealedSecret.of(box)))
     roll = export_attendance(context, actor=settings.actor, reason=settings.reason)
-    return {
+    files = {
         ROLL_HEADER: EncryptedRollHeader.make(election=election, locks=tuple(locks)).to_bytes(),
         ROLL_DATA: encrypt_with_key(key, roll, EncryptedRollHeader.associated(election, "list")),
     }
+    if keys := stored_keys(context, context.manifest.issuer):  # the list cannot be checked without them
+        notes = write_notes(received_notes(context.private, keys.issuer))
+        for name, data in (("keys.csv", keys.to_csv()), ("notes.csv", notes)):
+            files[ISSUER_FILES[name]] = encrypt_with_key(
+                key, data, EncryptedRollHeader.associated(election, name)
+            )
+    return files
 
 
 def _unencrypted_files(context: BoxContext, settings: ArchiveSettings) -> dict[str, Location | bytes]:
