@@ -9,8 +9,11 @@ import pytest
 
 from desk import works_council
 from desk.test_hosted_election import SUBMIT
+from desk.test_late_elector import add
 from support.desk_client import laptop
 from support.hosted_desk import CLOSES, HOURS, OPENS, Site, hosting
+from voting_site.desk.election_folders import DeskElection
+from voting_site.desk.roll import voter_upload
 
 MEMBERS = "Licence;Nom;Mail\n" + "".join(
     f"{number};M{number};m{number}@example.org\n" for number in range(1, 31)
@@ -84,3 +87,28 @@ def test_motion_that_missed_the_quorum_gets_a_second_call_whose_quorum_can_be_dr
         assert "with the same quorum" in desk.press("Prepare the second round").text
         assert str(desk.office.draft.contests[0].quorum.fraction) == "1/4"
         assert desk.save({"b0-quorum": "0/1"}).office.draft.contests[0].quorum is None
+
+
+@pytest.mark.e2e
+def test_eligibility_rules_apply_to_the_newcomers_of_a_second_round(tmp_path: Path) -> None:
+    members = "Licence;Nom;Mail;Position\n" + "".join(
+        f"{n};M{n};m{n}@example.org;actif\n" for n in range(1, 31)
+    )
+    with hosting(tmp_path) as site:
+        desk = site.desk.begin("association", "Club").save(BALLOT).save(HOURS)
+        rules = f"Position;Scrutins\nparti;aucun\nactif;{desk.office.draft.contests[0].id}"
+        voter_upload.set_rules(DeskElection(desk.office.folder), rules.encode())
+        desk.read(members.encode()).press("Continue")
+        desk.save({"key_holder": "server", "small": "withhold"}).word_invitation(invite=False).press(SUBMIT)
+        site.tick()
+        site.move_to(OPENS)
+        site.cast({"1": VOTE})
+        site.return_at(CLOSES).press("Prepare the second round").save()
+        desk.step("electors/").read(f"{members}31;Ex;ex@example.org;parti\n".encode())
+        assert len(desk.office.voters()) == 30
+        assert not desk.press("Continue").step("hours/").save().step("review/").press(SUBMIT).alert
+        site.tick()
+        row = {"voter_id": "32", "name": "Noël", "email": "noel@example.org"}
+        assert "not an elector" in add(desk, row | {"position": "parti"}).alert
+        assert not add(desk, row | {"position": "actif"}).alert
+        assert len(desk.office.voters()) == 31

@@ -16,14 +16,15 @@ from evote.errors import EvoteError
 from evote.frontend.files import make_folder
 from evote.notices import collect_notices
 from evote.office.documents.record_reader import QuestionResult, read_contest_result
+from evote.office.readers.roll.second_round_rules import rules_for_second_round
 from evote.storage.election.record_folder import ElectionFolder
 from evote.storage.files import hold_lock
 from evote.web._hosting.result_publishing import is_published
 from voting_site.desk import birth_dates
 from voting_site.desk.backend import backend
-from voting_site.desk.election_folders import DeskElection, free_folder, list_elections
+from voting_site.desk.election_folders import DeskElection, free_folder, list_elections, write_json
 from voting_site.desk.election_templates import advised_notes
-from voting_site.desk.roll import voter_import
+from voting_site.desk.roll import voter_import, voter_upload
 from voting_site.form_validation import translated
 
 
@@ -135,6 +136,18 @@ def discard_spent_birth_dates(desk_election: DeskElection) -> None:
 
 def _carry_over(first: DeskElection, second: DeskElection) -> None:
     voter_import.carry_over(first, second)
+    _carry_rules(first, second)
     birth_dates.keep(second, birth_dates.kept(first))
     notes = first.carried_notes | advised_notes(second.election)
     second.update_notes(id=secrets.token_hex(16), **notes)
+
+
+def _carry_rules(first: DeskElection, second: DeskElection) -> None:
+    """Keep the eligibility rules for whoever is added, by hand or with a new spreadsheet."""
+    earlier, table = voter_import.imported_table(first), voter_import.imported_table(second)
+    if earlier and table:
+        rules = earlier.eligibility_rules
+        narrowed = rules_for_second_round(rules, first.election, second.election).to_csv() if rules else None
+        voter_upload.set_rules(second, narrowed)
+        table.rules = voter_upload.rules(second)
+        write_json(second.desk_path(voter_import.IMPORTED_FILE), table.to_json())
