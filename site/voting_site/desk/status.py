@@ -29,9 +29,9 @@ from evote.web._hosting.screens.endings import Ending, ending_of
 from evote.web._hosting.screens.paper_notices import PaperNotices
 from evote.web._hosting.screens.suspended_contests import is_wholly_suspended
 from evote.web._hosting.screens.time_formatting import day, day_and_time, from_timestamp, time_of_day
+from voting_site.desk import exposed_keys
 from voting_site.desk.backend import backend
 from voting_site.desk.election_folders import STEPS, DeskElection, DeskNotes
-from voting_site.desk.prepare import exposed_keys
 from voting_site.desk.stage import DeskStage
 from voting_site.elections.key_notice import key_notice_of
 from voting_site.form_validation import translated

@@ -18,9 +18,9 @@ from evote.office.setup.election_folder_creation import voters_without_key
 from evote.storage.credentials.files import MAX_FILE_BYTES, VoterKeys
 from evote.storage.tables.postal_columns import postal_address
 from evote.storage.tables.writing import write_table
+from voting_site.desk import exposed_keys
 from voting_site.desk.backend import backend
 from voting_site.desk.election_folders import DeskElection
-from voting_site.desk.prepare import exposed_keys
 from voting_site.desk.roll import issued_numbers, voter_import
 from voting_site.desk.roll.voter_table import VoterTable
 from voting_site.desk.roll.voter_table_warnings import abbreviated
