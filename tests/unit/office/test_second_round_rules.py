@@ -30,3 +30,16 @@ def test_rule_whose_ballots_are_over_leaves_nobody_to_a_later_rule() -> None:
         "Dan": ["council"],
     }
     assert [person.name for person in prepared.excluded] == ["Ada", "Cyd"]
+
+
+def test_elector_whose_section_has_no_second_round_gets_no_ballot_of_another() -> None:
+    north, south = (
+        BOARD.replace(id=f"board-{name}", title=f"Board {name}", college="Staff")
+        for name in ("north", "south")
+    )
+    first, second = toy_draft(COUNCIL, north, south), toy_draft(COUNCIL, north).replace(round=2)
+    rules = rules_for_second_round(
+        EligibilityRules.read("Category,Ballots\nClerk,council;board\n"), first, second
+    )
+    people = "voter_id,name,Category,Section,contests\n1,Ada,Clerk,south,council\n2,Bea,Clerk,north,council;board-north\n"
+    assert [len(voter.slots) for voter in read_roll(people, second, rules).roll.entries] == [1, 2]
