@@ -137,6 +137,17 @@ def test_second_round_draft_lists_vacant_full_member_and_substitute_member_seats
     assert sorted(voter_ids(second.folder)) == list(VOTERS)
 
 
+def test_roll_that_is_imported_into_a_second_round_meets_the_rules(rounds: Path, tmp_path: Path) -> None:
+    first = shutil.copytree(rounds / "first", tmp_path / "first")
+    (first / "eligibility.csv").write_text("Position,Ballots\nleft,none\nactive,titulaires-a;suppleants-a\n")
+    second = Office(first).second_round(tmp_path / "second")
+    (people := tmp_path / "people.csv").write_text(
+        "voter_id,name,Position\nv0,Ada,active\nv1,Bo,active\nv2,Cy,left\n"
+    )
+    succeed("roll", "import", second.folder, people)
+    assert {voter.id: len(voter.slots) for voter in second.voters()} == {"v0": 1, "v1": 1}
+
+
 def test_second_round_flags_already_elected_candidates(rounds: Path, tmp_path: Path) -> None:
     first, folder = shutil.copytree(rounds / "first", tmp_path / "first"), tmp_path / "second"
     assert "Dan was elected substitute" in run("new", folder, "--second-round", first).output

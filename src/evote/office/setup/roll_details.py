@@ -18,8 +18,10 @@ from evote.office.readers.roll.columns import ROLL_COLUMNS
 from evote.office.readers.roll.eligibility_rules import MAX_RULES_BYTES, RULES_FILE, EligibilityRules
 from evote.office.readers.roll.prepared_roll import PreparedRoll
 from evote.office.readers.roll.reading import MAX_ROLL_BYTES, roll_faults
+from evote.office.readers.roll.second_round_rules import rules_for_second_round
 from evote.office.setup.doubts import save_doubts
 from evote.phrases import printable
+from evote.storage.election.manifest_draft_file import read_draft
 from evote.storage.election.record_folder import ElectionFolder
 from evote.storage.file_location_type import Location
 from evote.storage.files import is_file, read_bounded, read_document, remove_file, write_durably
@@ -113,6 +115,16 @@ def stored_rules(directory: Location, draft: Draft) -> EligibilityRules | None:
     """Return the rules in the folder's `eligibility.csv`, if it has one."""
     path = directory / RULES_FILE
     return _read_rules(path, draft) if is_file(path) else None
+
+
+def carry_rules(first: Location, second: Location) -> None:
+    """Give a second round's folder the first's rules, for a roll that is imported there."""
+    if is_file(first / RULES_FILE):
+        table = read_bounded(first / RULES_FILE, MAX_RULES_BYTES)
+        with suppress(ParameterError):  # an import then refuses them, as in the first round
+            rules = EligibilityRules.read(table)
+            table = rules_for_second_round(rules, read_draft(first), read_draft(second)).to_csv()
+        write_durably(second / RULES_FILE, table)
 
 
 def default_rules(directory: Location, reader: TableReader, draft: Draft) -> EligibilityRules | None:

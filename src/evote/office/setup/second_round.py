@@ -66,7 +66,7 @@ from evote.office.setup.first_round_winners import (
     standing_again,
 )
 from evote.office.setup.open_questions import carry_questions
-from evote.office.setup.roll_details import read_applied_rules, read_sexes
+from evote.office.setup.roll_details import carry_rules, read_applied_rules, read_sexes
 from evote.office.setup.voter_keys import carry_keys
 from evote.office.setup.voter_numbers import carry_numbers
 from evote.office.setup.weight_consent import carry_consent
@@ -192,6 +192,7 @@ def create_second_round(directory: Location, first: Location) -> Draft:
     carry_details(first, directory)
     carry_consent(first, directory)
     carry_numbers(first, directory)
+    carry_rules(first, directory)
     carry_questions(first, directory)
     import_roll(directory, roll, keys=carry_keys(first, directory))
     for remark in plan.remarks:
