@@ -68,7 +68,7 @@ class Generator(GenerateJsonSchema):
     But for what version 2 alone has: those fields are None by default.
     """
 
-    always_there: frozenset[str] = frozenset({"age_rank"})  # only a draft may leave it out (MAN-30)
+    always_there: frozenset[str] = frozenset({"age_rank", "accept_small"})  # only a draft may leave them out
 
     def field_title_should_be_set(self, _: object) -> bool:
         """Leave out titles that only repeat the name of a field."""

@@ -77,8 +77,8 @@ def _hospital_draft(opens: int) -> Draft:
 
 
 def _for_civil_service(draft: Draft) -> Draft:
-    """Give a draft the civil service's bureau, and the value that makes the desk ask about small counts."""
-    contests = [contest.replace(accept_small=True) for contest in draft.contests]
+    """Give a draft the civil service's bureau, and leave small counts to the desk's question."""
+    contests = [contest.replace(accept_small=None) for contest in draft.contests]
     return draft.replace(policy=sample_key_policy(), contests=contests)
 
 

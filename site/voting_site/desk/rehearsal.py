@@ -111,7 +111,7 @@ def _rehearsal_draft(draft: Draft, parameters: str = "") -> Draft:
         languages=draft.languages,
         timetable=Timetable.make(opens=now - 60, closes=now + _WEEK),
         contests=[
-            contest.replace(accept_small=True, sections=contest.sections[:1]) for contest in draft.contests
+            contest.replace(accept_small=None, sections=contest.sections[:1]) for contest in draft.contests
         ],
         policy=draft.policy,
         regime=draft.regime,

@@ -89,7 +89,8 @@ def new(
             directory=directory,
             rehearsal=rehearsal,
         )
-        if not real.paper and any(contest.accept_small for contest in read_draft(rehearsal).contests):
+        rehearsed = read_draft(rehearsal)
+        if not real.paper and any(map(rehearsed.accepts_small, rehearsed.contests)):
             say("A result of fewer ballots than the minimum will now be withheld.")
         say("Next: evote ceremony {directory}", directory=directory)
         return

@@ -278,7 +278,7 @@ def _revise(directory: Path, given: _Given) -> Draft:
 def _with_choices(draft: Draft, *, audit: bool | None, small: bool | None) -> Draft:
     if audit is not None:
         draft = draft.replace(ballot_audit=None if audit else False)
-    return draft if small is None else drafts.with_small_counts(draft, accepted=small)
+    return draft if small is None else draft.with_small_counts(accepted=small)
 
 
 def _ask_about_audit() -> bool:

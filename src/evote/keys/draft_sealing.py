@@ -148,7 +148,7 @@ def _warn_of_small_counts(manifest: Manifest) -> None:
     contests = [contest.id for contest in manifest.contests if contest.accept_small]
     if contests and not manifest.sizes.toy:  # a real key suggests real votes
         notice(
-            "The trustees will decrypt even a single ballot of {contests}: accept_small is set, as toy_draft does. "
+            "The trustees will decrypt even a single ballot of {contests}, as in a test or with accept_small. "
             "For real votes, use real_draft.",
             contests=", ".join(contests),
         )

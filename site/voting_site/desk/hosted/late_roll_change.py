@@ -296,7 +296,7 @@ def _verify_weight(
         if slot.weight not in rare_weights(weights[slot.contest], election.counting.minimum):
             continue
         risk = _("So few electors have this weight that the result may show how they voted.")
-        if not election.contest(slot.contest).accept_small:
+        if not election.accepts_small(election.contest(slot.contest)):
             advice = _("To allow that, return to preparation and choose to publish the result anyway.")
             raise FormError(f"{risk} {advice}", "weight")
         if not is_accepted:

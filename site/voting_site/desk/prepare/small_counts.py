@@ -28,14 +28,16 @@ CONSENT: Final = "weights-consent"
 
 
 def is_unanswered(desk_election: DeskElection, draft: Draft) -> bool:
-    """Tell whether a real election would publish any result only because a template, a test or paper voting did."""
-    publishes = all(contest.accept_small for contest in draft.contests)
-    return publishes and draft.mode == "REAL" and not (draft.paper or desk_election.accepts_small_counts)
+    """Tell whether a real election has no answer, or a yes that was given for a test or for paper voting."""
+    if draft.mode != "REAL" or draft.paper:
+        return False
+    answers = {contest.accept_small for contest in draft.contests}
+    return None in answers or (answers == {True} and not desk_election.accepts_small_counts)
 
 
 def saved_answer(desk_election: DeskElection, draft: Draft) -> str:
     """Return the answer; "" if there is none yet, or if the contests differ."""
-    answers = {PUBLISH if contest.accept_small else WITHHOLD for contest in draft.contests}
+    answers = {PUBLISH if draft.accepts_small(contest) else WITHHOLD for contest in draft.contests}
     if len(answers) > 1 or is_unanswered(desk_election, draft):
         return ""
     return answers.pop()
@@ -45,8 +47,7 @@ def with_answer(draft: Draft, form: Mapping[str, Any]) -> Draft:
     """Return the draft with the form's answer, if it has one. With paper, every result is published (PAP-5)."""
     if draft.paper or form.get(FIELD) not in (PUBLISH, WITHHOLD):
         return draft
-    publishes = form[FIELD] == PUBLISH
-    return draft.replace(contests=[contest.replace(accept_small=publishes) for contest in draft.contests])
+    return draft.with_small_counts(accepted=form[FIELD] == PUBLISH)
 
 
 def verify_answered(desk_election: DeskElection, draft: Draft, form: Mapping[str, Any]) -> None:

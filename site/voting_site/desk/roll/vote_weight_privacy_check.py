@@ -30,6 +30,4 @@ def withdraw_consent(
     if changed:
         draft = desk_election.office.draft
         desk_election.mark_step("review", done=False)
-        desk_election.office.revise(
-            draft.replace(contests=[contest.replace(accept_small=False) for contest in draft.contests])
-        )
+        desk_election.office.revise(draft.with_small_counts(accepted=False))

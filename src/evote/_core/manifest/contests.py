@@ -87,7 +87,7 @@ class _SharedFields(TypedDict, total=False):
     body: str
     college: str
     sections: Sequence[Section]
-    accept_small: bool
+    accept_small: bool | None
     substitutes_of: str | None
     passes_on: Literal[True] | None
 
@@ -119,7 +119,7 @@ class Contest(Part):
     """
 
     optional: ClassVar[frozenset[str]] = frozenset(
-        {"substitutes_of", "passes_on", "substitutes_per_seat", "threshold", "bonus_seats"}
+        {"accept_small", "substitutes_of", "passes_on", "substitutes_per_seat", "threshold", "bonus_seats"}
     )
     _is_made_from_forms: ClassVar[bool] = True
 
@@ -135,7 +135,7 @@ class Contest(Part):
     tie_rule: Annotated[tuple[TieRule, ...], Field(min_length=1, max_length=4)]
     incomplete: Literal["vacant", "second"]
     sections: Annotated[tuple[Section, ...], Field(min_length=1, max_length=1000)]
-    accept_small: bool
+    accept_small: bool | None = None
     substitutes_of: Identifier | None = None
     passes_on: Literal[True] | None = None
     substitutes_per_seat: SubstitutesPerSeat | None = None
@@ -318,7 +318,9 @@ class QuestionContest(Part):
     with their weights, unless `quorum_of` is `people` (SEA-26). Set it with `replace(quorum=Fraction(1, 2))`.
     """
 
-    optional: ClassVar[frozenset[str]] = frozenset({"substitutes_of", "passes_on", "quorum", "quorum_of"})
+    optional: ClassVar[frozenset[str]] = frozenset(
+        {"accept_small", "substitutes_of", "passes_on", "quorum", "quorum_of"}
+    )
     _is_made_from_forms: ClassVar[bool] = True
 
     id: Identifier
@@ -328,7 +330,7 @@ class QuestionContest(Part):
     ballot: Literal["questions"]
     questions: Annotated[tuple[Question, ...], Field(min_length=1, max_length=_MAX_QUESTIONS)]
     sections: Annotated[tuple[Section, ...], Field(min_length=1, max_length=1000)]
-    accept_small: bool
+    accept_small: bool | None = None
     substitutes_of: Identifier | None = None
     passes_on: Literal[True] | None = None
     quorum: Threshold | None = None

@@ -11,7 +11,7 @@ from collections.abc import Mapping
 from evote._core.manifest.candidate_ages import with_numbered_candidates
 from evote._core.manifest.contests import AnyContest, QuestionContest, refuse_contest
 from evote._core.manifest.draft import Draft
-from evote._core.manifest.model import Election
+from evote._core.manifest.model import Election, with_accept_small_stated
 from evote._core.manifest.motion_answer_recognition import abstention_options
 from evote._core.manifest.questions import Question, with_declared_meaning
 from evote._core.manifest.regime import round_of
@@ -30,6 +30,7 @@ def complete_draft(draft: Draft, *, sealed: Election | None = None) -> Draft:
     member leaves then passes on to another list. A reserved seat goes to the oldest candidate, unless the draft says
     otherwise. A first round without a regime is stated only if it would be taken for a second, so that the manifest
     keeps a version that earlier readers accept. Candidates without an age are numbered, unless a tie goes by age.
+    A contest without `accept_small` has it in a test, and not in a real election.
 
     Args:
         sealed: The manifest with which this draft was sealed before. Its reserved and substitutes' seats keep their
@@ -61,7 +62,8 @@ def complete_draft(draft: Draft, *, sealed: Election | None = None) -> Draft:
             contests[substitutes_id] = substitutes.replace(substitutes_of=full_id)
         if could_pass_on(full, substitutes) and not (sealed and _leaves_seats_vacant(sealed, substitutes_id)):
             contests[substitutes_id] = contests[substitutes_id].replace(passes_on=True)
-    completed = draft.replace(contests=with_numbered_candidates(contests.values()))
+    stated = with_accept_small_stated(contests.values(), draft.mode)
+    completed = draft.replace(contests=with_numbered_candidates(stated))
     if draft.round == 1 and not draft.regime and round_of(unstated := completed.replace(round=None)) == 1:
         return unstated
     return completed

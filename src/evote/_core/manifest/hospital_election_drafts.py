@@ -148,7 +148,7 @@ def cspm_2024(opens: int) -> Draft:
 
     It runs from `opens` (POSIX seconds) until the eighth day, closing at 17:00 if it opens at 9:00.
     """
-    return _draft_of_2024(DEFAULT_PARAMETERS, opens, 7 * 24 + 8, accept_small=False)
+    return _draft_of_2024(DEFAULT_PARAMETERS, opens, 7 * 24 + 8).with_small_counts(accepted=False)
 
 
 def hospital_draft(opens: int) -> Draft:
@@ -167,18 +167,16 @@ def replay_2024(opens: int, parameters: str) -> Draft:
 
     Unlike `cspm_2024`, it lasts a day and decrypts every count, however small.
     """
-    return _draft_of_2024(parameters, opens, 24, accept_small=True)
+    return _draft_of_2024(parameters, opens, 24)
 
 
-def _draft_of_2024(parameters: str, opens: int, hours: int, *, accept_small: bool) -> Draft:
+def _draft_of_2024(parameters: str, opens: int, hours: int) -> Draft:
     """Return a draft election with all the contests of the June 2024 election, and the same five lists in each."""
     contests: list[Contest] = []
     for body, (rules, _) in HOSPITAL_RULES.items():
         lists = invent_lists(_LISTS_OF_2024, rules.names)
         contests += (
-            list_contest(
-                outline, lists, accept_small=accept_small, ties=rules.ties, substitutes=rules.substitutes
-            )
+            list_contest(outline, lists, ties=rules.ties, substitutes=rules.substitutes)
             for outline in _outlines_of_2024()
             if outline.body.startswith(body)
         )
@@ -210,9 +208,7 @@ def demonstration_with_hospital_rules(opens: int, parameters: str, lists: int) -
     for outline, count in _demonstration_outlines(lists):
         rules = HOSPITAL_RULES[outline.body].rules
         invented = invent_lists(_INVENTED_LISTS[:count], rules.names, first_rank)
-        contests.append(
-            list_contest(outline, invented, accept_small=True, ties=rules.ties, substitutes=rules.substitutes)
-        )
+        contests.append(list_contest(outline, invented, ties=rules.ties, substitutes=rules.substitutes))
         first_rank += count * rules.names  # so that nobody stands in two contests
     return template_draft("Démonstration", parameters, opens, 1, tuple(contests), sample_key_policy())
 
@@ -228,7 +224,7 @@ def _demonstration_outlines(lists: int) -> list[tuple[Outline, int]]:
 def _demonstration(opens: int, parameters: str, lists: int, names: Sequence[tuple[str, str]]) -> Draft:
     contests = tuple(
         # No contest has 100 candidates, so nobody stands in two.
-        list_contest(outline, invent_lists(names[:count], outline.seats, 1 + 100 * place), accept_small=True)
+        list_contest(outline, invent_lists(names[:count], outline.seats, 1 + 100 * place))
         for place, (outline, count) in enumerate(_demonstration_outlines(lists))
     )
     return template_draft("Démonstration", parameters, opens, 1, contests, sample_key_policy())

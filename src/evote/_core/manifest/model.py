@@ -8,6 +8,7 @@ Spec: MAN-1
 
 from __future__ import annotations
 
+from collections.abc import Iterable
 from functools import cached_property
 from typing import Annotated, ClassVar, Literal, Self
 
@@ -224,6 +225,13 @@ class Election(Document):
             return regime_of(self).allows_early_closing
         return regime_of(self).allows_link_sign_in
 
+    def accepts_small(self, contest: AnyContest) -> bool:
+        """Tell whether a contest is counted however few people vote. If a draft does not say, only a test is.
+
+        Spec: SUM-2
+        """
+        return _accepts_small(contest, self.mode)
+
     def contest(self, contest_id: str) -> AnyContest:
         """Return a contest by id.
 
@@ -285,6 +293,14 @@ class Election(Document):
         contests = [contest.replace(accept_small=bool(paper)) for contest in self.contests]
         return self.replace(paper=paper, contests=contests)
 
+    def with_small_counts(self, *, accepted: bool) -> Self:
+        """Return a copy in which every contest is counted however few people vote, or none is.
+
+        A test's yes is left to its mode, so that a real election does not inherit it.
+        """
+        answer = None if accepted and self.mode == "TEST" else accepted
+        return self.replace(contests=[contest.replace(accept_small=answer) for contest in self.contests])
+
     def unit(self, unit_id: str) -> Unit:
         """Return a counting unit by id.
 
@@ -313,6 +329,20 @@ class Election(Document):
         raise ParameterError(
             "{contest} has no section {section!r}.", contest=contest_id, section=section, check="MAN-4"
         )
+
+
+def _accepts_small(contest: AnyContest, mode: Mode | None) -> bool:
+    return mode == "TEST" if contest.accept_small is None else contest.accept_small
+
+
+def with_accept_small_stated(contests: Iterable[AnyContest], mode: Mode | None) -> list[AnyContest]:
+    """Write the `accept_small` that a draft left to its mode. A manifest always has it, so no verifier infers it."""
+    return [
+        contest.replace(accept_small=_accepts_small(contest, mode))
+        if contest.accept_small is None
+        else contest
+        for contest in contests
+    ]
 
 
 def section_ids(contest: AnyContest) -> list[str]:

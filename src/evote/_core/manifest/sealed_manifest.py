@@ -14,6 +14,7 @@ from evote._core.manifest.candidate_ages import with_numbered_candidates
 from evote._core.manifest.contests import AnyContest, Contest
 from evote._core.manifest.model import (
     Election,
+    with_accept_small_stated,
 )
 from evote._core.manifest.roll_commitment import RollCommitment
 from evote.errors import CouldNotCheck, EncodingError
@@ -72,6 +73,7 @@ class Manifest(Election):
         """Build a manifest, numbering the candidates without an age where no tie goes by age (MAN-30)."""
         contests = fields.get("contests")
         if isinstance(contests, list | tuple) and all(isinstance(each, AnyContest) for each in contests):
+            contests = with_accept_small_stated(contests, fields.get("mode"))
             fields["contests"] = tuple(with_numbered_candidates(contests))
         return super().make(**fields)
 
@@ -87,6 +89,8 @@ class Manifest(Election):
         """Tell whether the manifest's format version allows its contents; version 1 has no questions."""
         if not all(person.age_rank for option in self.options for person in option.candidates):
             return False  # only a draft may leave one out
+        if any(contest.accept_small is None for contest in self.contests):
+            return False  # likewise
         if (self.version < 3 and self.needs_version_3) or (self.version < 4 and self.needs_version_4):
             return False
         if (self.version < 5 and self.needs_version_5) or (self.version < 6 and self.needs_version_6):

@@ -42,7 +42,7 @@ def merge_small_units(
 
     groups = _merge(units, is_small)
     withheld = any(is_small(group) and any(counted[unit.id].total() for unit in group) for group in groups)
-    return () if withheld and not election.contest(contest_id).accept_small else groups
+    return () if withheld and not election.accepts_small(election.contest(contest_id)) else groups
 
 
 def join_small_rolls(election: Election, voters: Mapping[str, int]) -> CountingPlan:
@@ -57,7 +57,9 @@ def join_small_rolls(election: Election, voters: Mapping[str, int]) -> CountingP
     groups: list[UnitGroup] = []
     for contest in election.contests:
         units = election.units_of(contest.id)
-        groups += _merge(units, is_small) if not contest.accept_small else ((unit,) for unit in units)
+        groups += (
+            _merge(units, is_small) if not election.accepts_small(contest) else ((unit,) for unit in units)
+        )
     return _join_groups(election, groups)
 
 

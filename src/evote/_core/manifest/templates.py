@@ -92,7 +92,6 @@ def list_contest(
     outline: Outline,
     lists: tuple[CandidateList, ...],
     *,
-    accept_small: bool,
     ties: tuple[TieRule, ...] = ("most-votes", "most-candidates", "oldest-candidate"),
     substitutes: int | None = None,
 ) -> Contest:
@@ -105,7 +104,7 @@ def list_contest(
         substitutes_per_seat=substitutes,
         incomplete="vacant",
         sections=(Section.make(id="france", name="France entière"),),
-        accept_small=accept_small,
+        accept_small=None,
     )
 
 
@@ -190,19 +189,19 @@ def template_draft(
 def small_list_election(opens: int) -> Draft:
     """Return an eight-hour election of one contest and two lists, short enough to edit by hand.
 
-    It accepts small counts, so that a trial with three voters has a result. `opens` is in POSIX seconds.
+    As long as it is a test, three voters give a result. `opens` is in POSIX seconds.
     """
     outline = Outline("comite", "Comité", "Comité", "Collège unique", 3)
     lists = invent_lists((("liste-a", "Liste A"), ("liste-b", "Liste B")), outline.seats)
-    contest = list_contest(outline, lists, accept_small=True)
+    contest = list_contest(outline, lists)
     return _one_day_draft(opens, "Élection du comité", contest, title="Comité")
 
 
 def toy_draft(*contests: AnyContest) -> Draft:
     """Return a test election for experiments, with an insecure 512-bit key that is made at once.
 
-    Any two of the trustees `chair`, `clerk` and `observer` can decrypt. A count is opened however few its ballots,
-    even if the key is replaced by a real one: for real votes, use `real_draft`.
+    Any two of the trustees `chair`, `clerk` and `observer` can decrypt. While the mode is TEST, a count is opened
+    however few its ballots, even with a key of real size: for real votes, use `real_draft`.
     """
     for contest in contests:
         verify_type("contests", contest, Contest, QuestionContest)
@@ -211,9 +210,9 @@ def toy_draft(*contests: AnyContest) -> Draft:
         origin="vote.example.org/toy",
         parameters="toy-512",
         timetable=Timetable.make(opens=_TOY_OPENS, closes=_TOY_CLOSES),
-        contests=[contest.replace(accept_small=True) for contest in with_unique_contest_ids(contests)],
+        contests=with_unique_contest_ids(contests),
         policy=KeyPolicy.of({name: name.title() for name in ("chair", "clerk", "observer")}, threshold=2),
-    )
+    ).with_small_counts(accepted=True)
 
 
 _GRADES: Final = ("Très bien", "Bien", "Assez bien", "Passable", "Insuffisant")
@@ -244,9 +243,9 @@ def _motion(question_id: str, title: str, **rule: Threshold) -> Question:
 
 
 def _question_contest(contest_id: str, title: str, college: str, *questions: Question) -> QuestionContest:
-    """Build a contest of questions whose result is decrypted however few ballots it has."""
+    """Build a contest of questions that leaves `accept_small` to the draft's mode."""
     return QuestionContest.make(
-        id=contest_id, title=title, college=college, questions=questions, accept_small=True
+        id=contest_id, title=title, college=college, questions=questions, accept_small=None
     )
 
 

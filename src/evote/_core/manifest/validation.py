@@ -165,7 +165,7 @@ def verify_paper_voting(election: Election) -> None:
     for contest in election.contests:
         if isinstance(election, Manifest) and election.is_weighted(contest.id):
             raise refuse_contest("PAP-1", contest.id, "{contest}: weighted votes cannot be cast on paper.")
-        if contest.has_candidates and not contest.accept_small:
+        if contest.has_candidates and not election.accepts_small(contest):
             raise refuse_contest(
                 "PAP-1",
                 contest.id,

@@ -165,7 +165,7 @@ def describe_turnout_risks(election: Election, roll: Iterable[RollCommitment], e
     found: list[Phrase] = []
     if election.counting.minimum > 1:
         for contest in election.contests:
-            if contest.has_candidates and not contest.accept_small:
+            if contest.has_candidates and not election.accepts_small(contest):
                 weights = sum((people[unit.id] for unit in election.units_of(contest.id)), Counter[int]())
                 found += _rare_weights(contest.id, weights, enough)
     return _join_truncated(found)

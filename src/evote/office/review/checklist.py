@@ -302,7 +302,7 @@ def _describe_counting_plan(stored: StoredRoll) -> Phrase:
     small = [
         contest
         for contest in draft.contests
-        if contest.accept_small and contest.has_candidates and draft.counting.minimum > 1
+        if draft.accepts_small(contest) and contest.has_candidates and draft.counting.minimum > 1
     ]
     few = _describe_small_units(stored)
     if not small:
@@ -343,7 +343,7 @@ def _describe_small_units(stored: StoredRoll) -> Phrase:
         (unit, people)
         for unit, people in zip(planned.counting.units, roll, strict=True)
         if (contest := planned.contest(unit.contest)).has_candidates
-        and (minimum < FEW or contest.accept_small)
+        and (minimum < FEW or planned.accepts_small(contest))
     ]
     few = describe_small_groups([unit for unit, _ in opened], [people for _, people in opened], 4 * minimum)
     parts = (

@@ -66,5 +66,5 @@ class SetUp:
 
     def contests_with_minimum(self) -> list[AnyContest]:
         """Return the contests whose result is withheld if too few people vote (SUM-2)."""
-        contests = self.draft.contests
-        return [contest for contest in contests if contest.has_candidates and not contest.accept_small]
+        held = (contest for contest in self.draft.contests if contest.has_candidates)
+        return [contest for contest in held if not self.draft.accepts_small(contest)]

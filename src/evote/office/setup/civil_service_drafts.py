@@ -51,11 +51,6 @@ def with_title(draft: Draft, title: str) -> Draft:
     return draft.replace(event=title, title=title if draft.title == draft.event else draft.title)
 
 
-def with_small_counts(draft: Draft, *, accepted: bool) -> Draft:
-    """Say for every contest whether its result is opened however few voted (SUM-2)."""
-    return draft.replace(contests=[contest.replace(accept_small=accepted) for contest in draft.contests])
-
-
 def has_civil_service_bureau(draft: Draft) -> bool:
     """Tell whether a draft declares the civil service's rules, or already has its rule on delegates."""
     return draft.regime == "fr-civil-service" or "delegates-two-thirds" in draft.policy.shape_rules

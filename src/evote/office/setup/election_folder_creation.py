@@ -273,10 +273,7 @@ def create_from_rehearsal(directory: Location, rehearsal: Location) -> Draft:
     draft = rehearsed.with_issuer(None).replace(
         mode="REAL",
         parameters=DEFAULT_PARAMETERS if rehearsed.sizes.toy else rehearsed.parameters,
-        contests=tuple(
-            contest.replace(accept_small=contest.accept_small and bool(rehearsed.paper))
-            for contest in rehearsed.contests
-        ),
+        contests=tuple(contest.replace(accept_small=bool(rehearsed.paper)) for contest in rehearsed.contests),
     )
     for name, question in draft.questions.items():
         draft = draft.with_question(name, question.replace(drawing=())) if question.drawing else draft

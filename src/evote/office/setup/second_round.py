@@ -285,6 +285,8 @@ def second_draft(
         )
     draft = Draft.make(**{name: getattr(sealed, name) for name in Election.model_fields} | changes)
     draft = without_numbering(draft)
+    if not draft.paper and all(contest.accept_small for contest in draft.contests):
+        draft = draft.with_small_counts(accepted=True)  # a test's is left to its mode again
     # Only motions or lists may be left, and the sealing would then refuse the option (MAN-23).
     return draft if draft.permits("shuffled_names") else draft.replace(shuffled_names=None)
 
