@@ -162,7 +162,7 @@ def test_simulation_of_2024_election_keeps_its_contests_with_new_timetable() -> 
     verify_election(replayed)
     assert replayed.mode == "TEST"
     assert replayed.publication.times == ()
-    contests = tuple(one.replace(accept_small=True) for one in real.contests)
+    contests = tuple(one.replace(accept_small=None) for one in real.contests)
     assert replayed == real.replace(
         contests=contests, timetable=replayed.timetable, publication=replayed.publication
     )

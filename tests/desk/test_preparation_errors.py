@@ -249,19 +249,19 @@ def test_option_to_withhold_low_turnout_results_requires_ten_voters_on_roll(at: 
     assert chosen(at.step("electors/").read(roll(*9 * [1])).press("Continue").step("bureau/")) == "publish"
     assert "could never have a result" in at.choose(small="withhold").alert
     at.step("electors/").read(roll(*10 * [1])).press("Continue").choose(small="withhold")
-    assert not office.draft.contests[0].accept_small
+    assert not office.draft.accepts_small(office.draft.contests[0])
 
 
 @pytest.mark.e2e
 def test_results_are_withheld_unless_organiser_consents_when_voter_weights_reveal_votes(at: Laptop) -> None:
     office = at.open("weights", QUESTION_TEMPLATES["referendum"](NOW))
     at.step("electors/").read(roll(*(2**power for power in range(8)))).press("Yes, weight the votes")
-    assert not office.draft.contests[0].accept_small
+    assert not office.draft.accepts_small(office.draft.contests[0])
     assert "In preparation" in at.step().text
     assert chosen(at.follow("Continue preparing")) == "withhold"
     assert "their votes cannot be kept secret" in at.press("This is correct").alert
     at.fill(small="publish").press("This is correct").step("ballots/").save({"b0-title": "Autre"})
-    assert office.draft.contests[0].accept_small
+    assert office.draft.accepts_small(office.draft.contests[0])
 
 
 @pytest.mark.e2e

@@ -118,8 +118,11 @@ def test_seal_of_a_distributed_key_is_neither_proposed_nor_signed_without_its_at
     assert keys.sign_seal(proposal.election, drill, shares["noel"], circle).trustee == "noel"
 
 
-@pytest.mark.parametrize(("changes", "notices"), [({}, 0), ({"parameters": "evote-2048", "mode": "REAL"}, 1)])
-def test_toy_draft_with_a_real_key_issues_a_notice(changes, notices) -> None:
+@pytest.mark.parametrize(
+    ("changes", "notices"),
+    [({}, 0), ({"parameters": "evote-2048"}, 1), ({"parameters": "evote-2048", "mode": "REAL"}, 0)],
+)
+def test_toy_draft_with_a_real_key_issues_a_notice_while_it_is_a_test(changes, notices) -> None:
     with collect_notices() as noticed:
         propose(toy_draft(MOTION).replace(policy=small_bureau(), **changes))
     assert len(noticed.sentences) == notices
