@@ -171,14 +171,14 @@ def test_impossible_address_is_rejected(address: str) -> None:
         send(to=[address])
 
 
-def test_plain_relay_works_with_a_warning_unless_tls_is_required(smtp: ScriptedSmtp) -> None:
-    with provider_site(EMAIL_HOST="relay.example.org"):
+def test_plain_relay_works_with_a_warning_only_if_tls_is_made_optional(smtp: ScriptedSmtp) -> None:
+    with provider_site(EMAIL_HOST="relay.example.org", EMAIL_TLS="optional"):
         smtp.answers["STARTTLS"] = "454 4.7.0 No certificate"
         send()
         assert "STARTTLS" in smtp.verbs
         assert "unencrypted" in "".join(provider_problems())
     smtp.offers.remove("STARTTLS")
-    for changed in (ACCOUNT, {"EMAIL_HOST": "relay.example.org", "EMAIL_TLS": "required"}):
+    for changed in (ACCOUNT | {"EMAIL_TLS": "optional"}, {"EMAIL_HOST": "relay.example.org"}):
         with provider_site(**changed):
             assert not list(provider_problems())
             with pytest.raises(NotAuthorised):

@@ -42,7 +42,7 @@ def _mail(config: Configuration) -> dict[str, Any]:
         "EMAIL_HOST_USER": user,
         "EMAIL_HOST_PASSWORD": config.text("EMAIL_PASSWORD"),
         "DEFAULT_FROM_EMAIL": config.text("EMAIL_FROM", f"vote@{config.required('HOST').partition(':')[0]}"),
-        "EMAIL_TLS": config.choice("EMAIL_TLS", "optional", "required"),  # a new site's file says "required"
+        "EMAIL_TLS": config.choice("EMAIL_TLS", "required", "optional"),
         "EMAIL_PROVIDER": config.choice("EMAIL_PROVIDER", "", *PRESETS),
         "EMAIL_CONNECTIONS": _optional_number(config, "EMAIL_CONNECTIONS", least=1),
         "EMAIL_PER_MINUTE": _optional_number(config, "EMAIL_PER_MINUTE", least=0),
