@@ -222,7 +222,7 @@ def test_links_expire_show_no_account_and_open_nothing_else(site: Site) -> None:
 @pytest.mark.e2e
 def test_invitation_promotes_no_existing_officer(site: Site) -> None:
     link = invite(site)
-    call_command("make_officer", SECOND, role="help-desk", password_alone=True)
+    call_command("make_officer", SECOND, role="help-desk", all_votes=True, password_alone=True)
     assert is_dead(site, link)
     assert "already has this address" in act(site, "Email the invitation", invite=SECOND).text
 

@@ -119,6 +119,35 @@ def test_officer_limited_to_a_vote_is_refused_elsewhere_and_logs_stay_with_their
     assert own.press("Sign out").visit("/e/b/bureau/").path == "/office/sign-in/"
 
 
+def test_officer_gets_one_vote_unless_all_are_asked_for(votes: ManyVotes) -> None:
+    from django.contrib.auth.models import User
+
+    from voting_site.officer_permissions import BUREAU, has_permission
+
+    def make(name: str, *options: str) -> None:
+        votes.site.manage("make_officer", name, "--role", "bureau", "--password-alone", *options)
+
+    def seen(name: str) -> list[bool]:
+        return [has_permission(User.objects.get(username=name), BUREAU, vote) for vote in (first, second)]
+
+    with pytest.raises(CommandError, match="--all-votes"):
+        make("early")
+    assert not User.objects.filter(username="early").exists()
+    first = votes.add("a")
+    make("own")
+    make("everywhere", "--all-votes")
+    votes.site.manage("make_officer", "former", "--role", "organiser", "--password-alone")
+    make("former")
+    second = votes.add("b")
+    with pytest.raises(CommandError, match="Name one with --vote: a, b"):
+        make("late")
+    make("own")  # a new password changes nobody's votes
+    make("everywhere")
+    assert [seen(name) for name in ("own", "former", "everywhere")] == [[True, False]] * 2 + [[True, True]]
+    make("own", "--all-votes")
+    assert seen("own") == [True, True]
+
+
 def test_help_desk_cannot_act_on_an_account_of_another_vote(votes: ManyVotes) -> None:
     first, second = votes.add("a"), votes.add("b")
     anna, berthe, helper = votes.sign_in(first), votes.sign_in(second), officer(votes.site, "helper")

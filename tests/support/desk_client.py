@@ -233,7 +233,9 @@ def server(folder: Path, role: str = "organiser", **more: str) -> Iterator[Desk]
         from django.utils import timezone
 
         if not User.objects.filter(username=role).exists():
-            call_command("make_officer", role, role=role, password_alone=True, stdout=StringIO())
+            call_command(
+                "make_officer", role, role=role, all_votes=True, password_alone=True, stdout=StringIO()
+            )
             officer = User.objects.get(username=role)
             officer.set_password("chosen at the first sign-in")
             officer.email = f"{role}@ateliers.example"

@@ -111,7 +111,7 @@ def _make_accounts(folder: Path) -> None:
         said = io.StringIO()
         call_command("load_accounts", str(folder / "voters.csv"), stdout=said, stderr=said)
         for name, role in OFFICERS.items():
-            call_command("make_officer", name, role=role, password_alone=True, stdout=said)
+            call_command("make_officer", name, role=role, all_votes=True, password_alone=True, stdout=said)
             officer = User.objects.get(username=name)
             officer.set_password(PASSWORD)
             officer.last_login = timezone.now()

@@ -298,14 +298,20 @@ def load_accounts(folder: Path, table: Path, add: bool, complete: bool, **option
 @folder_argument
 @click.argument("name")
 @click.option("--role", required=True, type=click.Choice(["bureau", "supervision", "help-desk", "organiser"]))
-@click.option("--vote", default="", metavar="NAME", help="Limit the officer to the vote at /e/NAME/.")
-def make_officer(folder: Path, name: str, role: str, vote: str) -> None:
+@click.option(
+    "--vote",
+    default="",
+    metavar="NAME",
+    help="The officer's vote, at /e/NAME/; by default the site's only or main vote.",
+)
+@click.option("--all-votes", is_flag=True, help="Let the officer see every vote, present and future.")
+def make_officer(folder: Path, name: str, role: str, vote: str, all_votes: bool) -> None:
     """Make or reset an account of the election office.
 
     Prints a password that works once, and a QR code for an authenticator app. NAME is published if this officer runs
     an integrity check.
     """
-    manage(folder, "make_officer", name, role=role, vote=vote)
+    manage(folder, "make_officer", name, role=role, vote=vote, all_votes=all_votes)
 
 
 @main.command()
