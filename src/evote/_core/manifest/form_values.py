@@ -13,6 +13,7 @@ from __future__ import annotations
 import re
 from collections import Counter
 from collections.abc import Iterable, Sequence
+from contextlib import suppress
 from decimal import Decimal
 from fractions import Fraction
 from typing import Final
@@ -24,6 +25,11 @@ from evote.phrases import Phrase
 
 _LONGEST_TEXT: Final = 1000
 _LARGEST_DENOMINATOR: Final = 1000
+_NUMBER_NAMES: Final = {
+    "seats": Phrase("The number of seats"),
+    "minimum": Phrase("The minimum"),
+    "threshold": Phrase("The threshold"),
+}
 
 
 def invalid(argument: str, reason: Phrase, check: str = "ENC-5") -> ParameterError:
@@ -91,7 +97,16 @@ def whole_number(argument: str, value: object, *, most: int) -> int:
     """Return a number from 1 to `most`."""
     number = None if isinstance(value, bool) else _number(value)
     if number is None or number.denominator != 1 or not 1 <= number <= most:
-        raise invalid(argument, Phrase("Give a whole number from 1 to {most}.", most=most))
+        shown = "…"
+        with suppress(ValueError):  # Python refuses to print a huge number
+            shown = repr(value)[:80]
+        reason = Phrase(
+            "{what} must be a whole number from 1 to {most}, and not {value}.",
+            what=_NUMBER_NAMES[argument],
+            most=most,
+            value=shown,
+        )
+        raise invalid(argument, reason)
     return int(number)
 
 

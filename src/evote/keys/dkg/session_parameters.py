@@ -45,6 +45,17 @@ def verify_dkg_size(count: int, *, too_few: Phrase, too_many: Phrase) -> None:
         )
 
 
+def verify_trustee_names(names: Sequence[str]) -> None:
+    """Raise `ParameterError` if two of the trustees who make a key together have one name (DKG-1)."""
+    for name in names:
+        if sum(other.casefold() == name.casefold() for other in names) > 1:
+            raise ParameterError(
+                "Two trustees are called {name}. Add something that tells them apart, such as a second first name.",
+                name=name,
+                check="DKG-1",
+            )
+
+
 class InvitedParticipant(Part):
     """A person who takes part in key generation on their own machine.
 
@@ -181,6 +192,7 @@ class Invitation(Document):
         """
         verify_policy(self.policy)
         # DKG-1. Every trustee is listed once, and no two people can be confused.
+        verify_trustee_names([participant.name for participant in self.participants if participant.trustee])
         if not self._is_everybody_listed_once():
             raise ParameterError(
                 "Every trustee must take part or be expected, and nobody twice.", check="DKG-1"
