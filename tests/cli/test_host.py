@@ -51,6 +51,18 @@ def test_folder_with_tested_key_gets_a_board_and_links(at, site) -> None:
     assert "id on the roll, such as ada, bea" in result.stderr
 
 
+def test_roll_without_ids_is_refused_until_it_has_some(site, tmp_path) -> None:
+    folder, roll = site.folder(), tmp_path / "members.csv"
+    names = [f"{first} Roy" for first in ("Ann", "Ben", "Cat")]
+    roll.write_text("\n".join(["name", *names]))
+    succeed("roll", "import", folder, roll)
+    assert "made up by evote" in refused("host", folder, URL)
+    assert read_hosting_note(folder) is None
+    roll.write_text("\n".join(["voter_id,name", *(f"m{n},{name}" for n, name in enumerate(names))]))
+    succeed("roll", "import", folder, roll)
+    assert tokens(succeed("host", folder, URL))
+
+
 def test_second_run_replaces_the_vote_until_it_is_sealed(site) -> None:
     first = tokens(succeed("host", site.folder(), URL))
     result = run("host", site.path)

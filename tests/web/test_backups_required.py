@@ -55,9 +55,10 @@ def test_submitted_vote_goes_on_but_a_trial_cannot_become_real(tmp_path: Path) -
         earlier.votes.create("tour", choir_draft(), voters=SINGERS)
     with hosting(tmp_path / "votes") as host:
         host.votes["tour"].change(voters=SINGERS | {"new": "Di Li"}, reason="A new member.")
-        trial = host.votes.create("trial", choir_draft().replace(mode="TEST"), voters=SINGERS)
+        real = choir_draft().replace(origin="choir.example.net/trial")
+        trial = host.votes.create("trial", real.replace(mode="TEST"), voters=SINGERS)
         with pytest.raises(StateError, match="backups=False"):
-            trial.change(draft=choir_draft(), reason="It is real.")
+            trial.change(draft=real, reason="It is real.")
 
 
 def test_backups_cannot_be_both_given_and_declined(tmp_path: Path) -> None:

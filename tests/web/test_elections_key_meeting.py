@@ -51,13 +51,15 @@ def test_scheduler_asks_for_own_copies_in_a_real_vote_and_keeps_a_stored_choice(
         vote.open_key_meeting(own_copy=False)
 
     votes = [
-        host.votes.create("usual", DRAFT, voters=SINGERS),
+        host.votes.create("usual", DRAFT.replace(origin="a.example/usual"), voters=SINGERS),
         host.votes.create("trial", DRAFT.replace(mode="TEST"), voters=SINGERS),
-        host.votes.create("declined", DRAFT, voters=SINGERS, prepare=decline),
-        host.votes.create("declined-later", DRAFT, voters=SINGERS),
+        host.votes.create(
+            "declined", DRAFT.replace(origin="a.example/declined"), voters=SINGERS, prepare=decline
+        ),
+        host.votes.create("declined-later", DRAFT.replace(origin="a.example/later"), voters=SINGERS),
     ]
     votes[2].cancel_key_meeting()
-    votes[2].change(draft=DRAFT.replace(title="Another"), reason="A typo.")
+    votes[2].change(draft=votes[2].draft.replace(title="Another"), reason="A typo.")
     votes[3].change(reason="They have only phones.", prepare=decline)
     host.votes.tick()
     assert [vote.status().meeting for vote in votes] == ["online"] * 4

@@ -114,7 +114,8 @@ def test_real_vote_without_a_key_needs_trustees(tmp_path: Path) -> None:
         with pytest.raises(StateError, match="EVOTE_KEY"):
             vote.change(draft=choir_draft(), reason="They resigned.", accept_server_key=True)
         assert vote.status().frozen
-        bare = Exchange(host.create("bare", choir_draft(), SINGERS).office.folder, clock=host.clock)
+        other = choir_draft().replace(origin="choir.example.net/bare")
+        bare = Exchange(host.create("bare", other, SINGERS).office.folder, clock=host.clock)
         with pytest.raises(StateError, match="EVOTE_KEY"):
             bare.submit()
 

@@ -86,7 +86,9 @@ def test_toy_key_never_reaches_the_real_folder(tmp_path: Path, monkeypatch: pyte
     with ExitStack() as block:
         block.enter_context(Sandbox(votes))
         toy = votes.create("agm", REAL).draft
+        votes.delete("agm")
         votes.create("again", toy)
+        votes.delete("again")
         with pytest.raises(ParameterError, match="toy key in a Sandbox"):
             real.change(draft=toy, reason="A correction.")
         votes.create("late", REAL, voters=rows_that_outlast_the_block())

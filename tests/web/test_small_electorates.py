@@ -35,8 +35,13 @@ def test_roll_below_the_minimum_must_choose(host: Host) -> None:
     office = host.create("draft", choir_draft(), EIGHT).office
     assert [finding.kind for finding in office.review() if finding.blocks] == ["small-roll"]
     assert not any(finding.blocks for finding in office.review(office.draft.replace(mode="TEST")))
-    assert host.votes.create("five", choir_draft(minimum=5), voters=EIGHT).draft.counting.minimum == 5
-    host.votes.create("small", choir_draft(accept_small=True), voters=EIGHT)
+    assert (
+        host.votes.create(
+            "five", choir_draft(minimum=5).replace(origin="a.example/five"), voters=EIGHT
+        ).draft.counting.minimum
+        == 5
+    )
+    host.votes.create("small", choir_draft(accept_small=True).replace(origin="a.example/small"), voters=EIGHT)
 
 
 def test_core_refuses_that_roll_too() -> None:

@@ -39,6 +39,7 @@ from evote.web.elections.setup.arguments import (
     checked_draft,
     checked_roll,
     verify_name,
+    verify_own_origin,
 )
 from evote.web.elections.site_settings import (
     SiteSettings,
@@ -239,6 +240,7 @@ class Elections:
         )  # once, so that a `Sandbox` that ends meanwhile leaves no toy key among real votes
         verify_name(name)
         draft = checked_draft(votes.settings, draft)
+        verify_own_origin(votes, name, draft)
         roll = None if voters is None else checked_roll(voters, draft)
         votes.create(name, draft, roll, checked_attachments(attachments, draft), prepare)
         return votes.vote(name)

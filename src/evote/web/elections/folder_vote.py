@@ -13,7 +13,7 @@ from evote.office.remote.snapshot import Snapshot
 from evote.office.setup.candidate_list_editing import profession_files
 from evote.web.elections import file_closing, voter_state
 from evote.web.elections.meeting_choices import inherit_meeting
-from evote.web.elections.setup.arguments import Voters, finish_setup
+from evote.web.elections.setup.arguments import Voters, finish_setup, verify_own_origin
 from evote.web.elections.setup.change import changing
 from evote.web.elections.setup.creation import creating
 from evote.web.elections.setup.second_round import second_round_draft
@@ -63,7 +63,11 @@ class FolderVote(Vote):
         with changing(
             self._settings, self._name, draft, voters, reason, accept_server_key=accept_server_key
         ) as folder:
-            finish_setup(FolderVote(self._votes, self._name, folder), prepare)
+            changed = FolderVote(self._votes, self._name, folder)
+            before, after = self.draft, changed.draft
+            if (after.origin, after.mode) != (before.origin, before.mode):  # older votes may share one
+                verify_own_origin(self._votes, self._name, after)
+            finish_setup(changed, prepare)
 
     def second_round(
         self,

@@ -26,7 +26,7 @@ from evote.storage.file_location_type import Location
 from evote.web._hosting.result_publishing import read_results
 from evote.web.elections import file_closing, lots, proxies, voter_state
 from evote.web.elections.lots import Tie
-from evote.web.elections.setup.arguments import finish_setup, verify_attachments_given
+from evote.web.elections.setup.arguments import finish_setup, verify_attachments_given, verify_own_ids
 from evote.web.elections.setup.change import change_staged
 from evote.web.elections.trustee_accounts import read_accounts, write_accounts
 from evote.web.elections.voter_state import VoterState
@@ -357,6 +357,7 @@ def fill_and_submit(staged: Vote, roll: PreparedRoll | None, prepare: Prepare) -
         staged.office.import_roll(roll)
     finish_setup(staged, prepare, submit=False)
     if roll is not None:
+        verify_own_ids(staged.office)
         verify_attachments_given(staged.office)
         finish_setup(staged, None)
     folder = staged.office.folder

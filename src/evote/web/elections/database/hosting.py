@@ -27,7 +27,7 @@ from evote.storage.sql_board.used_keys import owner_of
 from evote.web.elections.database import creation
 from evote.web.elections.database.preparation import NewBoard
 from evote.web.elections.database.votes import DatabaseVotes
-from evote.web.elections.setup.arguments import checked_draft
+from evote.web.elections.setup.arguments import checked_draft, verify_own_ids, verify_own_origin
 from evote.web.elections.setup.change import carry_decisions
 from evote.web.elections.votes import name_taken_error
 
@@ -72,6 +72,7 @@ def host_folder(votes: DatabaseVotes, name: str, office: Office[Location], *, ag
 
     # 3. Every check of the sealing, or of the submission.
     _verify_ready(office, facts)
+    verify_own_origin(votes, name, office.draft)
     rows = creation.new_rows(votes, name, office.draft, "board" if keys else "preparation", note.source)
     write = _with_tested_key(votes, rows, office) if keys else _without_key(votes, rows, office)
 
@@ -90,6 +91,7 @@ def _verify_ready(office: Office[Location], facts: Snapshot) -> None:
     """Check the folder itself, so that a refusal advises a command, and no database is made."""
     verify_unsealed(office.folder)
     verify_board_can_hold(facts.draft)
+    verify_own_ids(office)
     findings = verify_set_up(office, facts.draft)
     if facts.draft_keys and not facts.is_drilled:
         raise StateError(

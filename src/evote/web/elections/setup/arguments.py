@@ -4,13 +4,15 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Mapping
+from contextlib import suppress
 from types import NoneType
 from typing import Any, Final
 
 from evote._core.manifest.draft import Draft
+from evote._core.manifest.model import Election
 from evote._core.manifest.validation import undrawn, verify_election
-from evote.errors import REFUSALS, ParameterError, about_argument, verify_type
-from evote.keys.dkg.session_parameters import verify_dkg_size
+from evote.errors import REFUSALS, EvoteError, ParameterError, about_argument, verify_type
+from evote.keys.dkg.session_parameters import verify_dkg_size, verify_trustee_names
 from evote.office.organiser_api import Office
 from evote.office.readers.roll.columns import ROLL_COLUMNS
 from evote.office.readers.roll.prepared_roll import PreparedRoll
@@ -18,12 +20,14 @@ from evote.office.readers.roll.program_rows import ProgramRows
 from evote.office.readers.roll.reading import read_roll
 from evote.office.readers.table_input import list_rows
 from evote.office.remote.exchange import Exchange
+from evote.office.setup.voter_numbers import given_numbers
 from evote.phrases import Phrase
 from evote.storage.election.record_folder import ElectionFolder
 from evote.storage.file_location_type import Location
 from evote.storage.files import is_file
 from evote.web.elections.callbacks import synchronous
 from evote.web.elections.site_settings import SiteSettings, is_name
+from evote.web.elections.votes import Votes
 
 Voters = Mapping[Any, str] | Iterable[Mapping[str, object]]
 _ARGUMENT_BY_RULE: Final = {
@@ -57,6 +61,7 @@ def checked_draft(settings: SiteSettings, draft: Draft) -> Draft:
                 too_few=Phrase("name more trustees"),
                 too_many=Phrase("name fewer trustees"),
             )
+            verify_trustee_names([member.name for _, member in draft.policy.members])
         verify_election(draft)
         if settings.adapt_draft:
             return settings.adapt_draft(draft)
@@ -88,6 +93,48 @@ def checked_roll(voters: Voters, draft: Draft) -> PreparedRoll:
                     check="BOX-1",
                 )
         return prepared
+
+
+def verify_own_ids(office: Office[Location]) -> None:
+    """Refuse a roll that evote has numbered: whoever has the same number on the site would get that voter's ballot."""
+    numbered = given_numbers(office.folder, ()).people
+    voters = office.voters() if numbered else ()
+    if voters and all(voter.id in numbered and numbered[voter.id].name == voter.name for voter in voters):
+        raise ParameterError(
+            "The ids of this roll, such as {voter}, were made up by evote, so the site cannot know them. Import a "
+            "roll with a column of the ids that the site's authenticate returns.",
+            voter=voters[0].id,
+            argument="voters",
+            check="BOX-1",
+        )
+
+
+def verify_own_origin(votes: Votes, name: str, draft: Draft) -> None:
+    """Refuse a real vote the origin of another real one: witnesses and voting codes could not tell them apart."""
+
+    def is_real(election: Election) -> bool:  # a `Sandbox` must refuse what the site will
+        return election.mode == "REAL" or election.origin in votes.settings.weakened_origins
+
+    if not is_real(draft):
+        return
+    for other in votes.names():
+        election = None if other == name else _election_of(votes, other)
+        if election and election.origin == draft.origin and is_real(election):
+            raise ParameterError(
+                "The vote {name} already has the origin {origin}. Give each vote its own.",
+                name=other,
+                origin=draft.origin,
+                argument="origin",
+            )
+
+
+def _election_of(votes: Votes, name: str) -> Election | None:
+    """Return None for a vote that cannot be read, whose trouble must not stop a new one."""
+    with suppress(EvoteError):
+        return votes.vote(name).draft
+    with suppress(EvoteError, KeyError):  # a closed file keeps only its record
+        return votes.sealed(name).manifest
+    return None
 
 
 def checked_attachments(given: Mapping[str, bytes] | None, draft: Draft) -> dict[str, bytes]:
