@@ -121,10 +121,9 @@ def test_server_guide_trial_prints_set_up_address() -> None:
 
 @pytest.mark.e2e
 def test_server_guide_creates_site_its_officers_and_the_files_to_install(home: Path) -> None:
-    served, organiser, bureau, checked = map(site_command, commands("server", "evote-site"))
+    served, organiser, checked = map(site_command, commands("server", "evote-site"))
     assert "https://vote.example.org/office/set-up/" in served
     assert "otpauth://" in organiser
-    assert "otpauth://" in bureau
     assert "The committee has no account" not in checked
     assert "a lost voter ID" in checked
     copied = [Path(words[1]).relative_to("/srv/evote") for words in commands("server", "cp")]

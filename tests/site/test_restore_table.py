@@ -534,7 +534,7 @@ def test_postgresql_is_filled_if_empty_and_kept_if_it_survived(
         f"password={PASSWORDS['evote_register']}\n"
     )
     machine = Machine(tmp_path, hosted, 'SITE_POSTGRESQL = "accounts"')
-    run("make-officer", machine.old, "anne", "--role", "bureau")
+    run("make-officer", machine.old, "anne", "--role", "bureau", "--all-votes")
     users = postgres.sql("SELECT * FROM auth_user", database=accounts)
     machine.hosted.cast()
     run("backup", machine.old, machine.file)

@@ -429,7 +429,7 @@ def test_draft_is_held_and_counted_after_an_upgrade(services, hosted_at, tmp_pat
     old, first = write_site(tmp_path / "old"), tmp_path / "a"
     now = hosted_at("seal").copy_to(old / "desk").clock.now
     hosted_at("ended").folder.rename(old / "desk/past")
-    evote_site("make-officer", old, "anne", "--role", "bureau")
+    evote_site("make-officer", old, "anne", "--role", "bureau", "--all-votes")
     evote_site("backup", old, tmp_path / "file")
     said = run("restore", tmp_path / "file", first, "--postgresql", services("evote"), now=now)
     assert "desk/past: ended" in said
