@@ -298,14 +298,15 @@ from django.db.migrations.executor import MigrationExecutor
 from django.utils.timezone import now
 for names in (["auth"], ["otp_totp"], ["voting_site", "0001"]):
     call_command("migrate", *names, verbosity=0)
-call_command("make_officer", "garnier", role="bureau", password_alone=True)
 leaves = [("voting_site", "0001_initial"), ("auth", "0012_alter_user_first_name_max_length")]
 apps = MigrationExecutor(connection).loader.project_state(leaves).apps
 User, Account = apps.get_model("auth", "User"), apps.get_model("accounts", "Account")
+officer = User.objects.create(username="garnier", is_staff=True)
+officer.user_permissions.add(apps.get_model("auth", "Permission").objects.get(codename="see_turnout"))
 for name, number in (("anna", "12345"), ("hugo", "10000000002")):
     user = User.objects.create(username=name, last_login=now())
     account = Account.objects.create(user=user, identifier=name.upper(), professional_number=number)
-apps.get_model("voting_site", "Reissue").objects.create(officer=User.objects.get(username="garnier"), account=account)
+apps.get_model("voting_site", "Reissue").objects.create(officer=officer, account=account)
 """
 NEW = """
 from django.contrib.auth.models import User
