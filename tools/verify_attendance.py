@@ -41,7 +41,7 @@ from verify_record import (
     usable,
 )
 
-BYTES32, VOTER, NUMBER = "[A-Za-z0-9_-]{42}[AEIMQUYcgkosw048]", ".{1,100}", "[1-9][0-9]{0,5}"
+BYTES32, VOTER, NUMBER = "[A-Za-z0-9_-]{42}[AEIMQUYcgkosw048]", ".{1,255}", "[1-9][0-9]{0,5}"
 LIST = {
     "voter_id": VOTER,
     "name": ".*",

@@ -131,7 +131,7 @@ def test_seal_draft_rejects_real_election_and_key_dealt_for_another_key_policy()
 
 
 @pytest.mark.parametrize(
-    "voters", ["xyz", ["x", "x"], [1, 2], [""], ["x" * 101], {"x": 0}, {"x": 2**64}, {"x": "a"}, {"x": True}]
+    "voters", ["xyz", ["x", "x"], [1, 2], [""], ["x" * 256], {"x": 0}, {"x": 2**64}, {"x": "a"}, {"x": True}]
 )
 def test_malformed_roll_raises_parameter_error(voters) -> None:
     assert raised(errors.ParameterError, keys.seal_draft, DRAFT, dealt(), voters).check == "BOX-1"

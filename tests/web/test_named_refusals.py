@@ -8,7 +8,7 @@ from collections.abc import Iterator
 
 import pytest
 
-from evote import Contest, KeyPolicy, ParameterError
+from evote import Choice, Contest, KeyPolicy, ParameterError
 from evote.office.readers.roll.reading import read_roll
 from evote.testing import Sandbox
 from evote.web import Elections, Vote
@@ -75,3 +75,17 @@ def test_roll_that_prepare_has_numbered_is_refused(votes: Elections) -> None:
 def test_wrong_number_of_seats_is_named(seats, shown) -> None:
     with pytest.raises(ParameterError, match=f"seats .* not {shown}"):
         Contest.of_lists("Council", {"Blue": ["Ann"]}, seats=seats)
+
+
+def test_id_as_long_as_openid_connect_allows_votes_and_is_counted(votes: Elections) -> None:
+    voters = {f"{number}".rjust(255, "é"): name for number, name in enumerate(VOTERS.values())}
+    with pytest.raises(ParameterError, match="more than 255"):
+        votes.create("long", choir_draft(), voters=voters | {"x" * 256: "Ada"})
+    with Sandbox(votes) as sandbox:
+        vote = votes.create("long", choir_draft(), voters=voters)
+        sandbox.open("long")
+        for voter in voters:
+            sandbox.cast("long", voter, Choice.blank())
+        sandbox.count("long")
+        attendance = vote.export_attendance(reason="Check")
+    assert all(voter.encode() in attendance for voter in voters)

@@ -31,7 +31,7 @@ import { getPublicKeyAsync, signAsync } from "./vendor/noble-ed25519.js";
 
 const ROUNDS = 200_000;
 const MAX_TYPED = 100;
-const MAX_VOTER_ID_LENGTH = 100;
+const MAX_VOTER_ID_LENGTH = 255;
 const MAX_NOTE_BYTES = 4096;
 /** What precedes the seed in a private key (RFC 8410, section 7). WebCrypto imports no raw one. */
 const PKCS8 = "302e020100300506032b657004220420";

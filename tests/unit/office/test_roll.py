@@ -55,7 +55,7 @@ def test_roll_import_accepts_bom_and_crlf(data: bytes) -> None:
         "ada-lovelace,Ada",
         "ada-lovelace,Ada,board,more",
         ",Ada,board",
-        "x" * 101 + ",Ada,board",
+        "x" * 256 + ",Ada,board",
         "ada-lovelace," + "x" * 201 + ",board",
         "ada-lovelace,Ada,",
         "ada-lovelace,Ada,senate",

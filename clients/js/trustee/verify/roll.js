@@ -25,7 +25,7 @@ import { plainWords, readRollFile } from "./roll-file.js";
 const COLUMNS = ["voter_id", "name", "contest", "section", "weight", "minute", "salt"];
 const CREDENTIAL_COLUMNS = ["key", "number", "signature"];
 const SIGNATURE = bytes(64);
-const MAX_VOTER_ID_LENGTH = 100;
+const MAX_VOTER_ID_LENGTH = 255;
 const ESCAPE = /^'(?='* *[-=+@\t\r])/; // keeps a spreadsheet from running a cell
 const DIFFERS = "list-differs";
 

@@ -43,7 +43,7 @@ from evote._core.manifest.model import Election
 from evote._core.record.sealed_election_data import PublicElection, verify_usable
 from evote.errors import InvalidSignature, VerificationError
 
-MAX_VOTER_ID_LENGTH = 100
+MAX_VOTER_ID_LENGTH = 255  # as OpenID Connect allows for a subject
 """Maximum number of characters of a voter id."""
 
 

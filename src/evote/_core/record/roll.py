@@ -34,7 +34,7 @@ class RegisteredVoter:
     """A voter, with their section, counting unit and weight in each contest.
 
     Attributes:
-        id: Opaque, at most 100 characters.
+        id: Opaque, at most 255 characters.
         name: For the committee's attendance list; may be empty.
         slots: One for each contest, at least one.
     """
@@ -59,7 +59,7 @@ class Roll:
         """Build a voter roll from voter ids, or id -> weight, registering each in the first section of every contest.
 
         Raises:
-            ParameterError: An id is repeated or no text of 1 to 100 characters, or a weight is below 1 (BOX-1).
+            ParameterError: An id is repeated or no text of 1 to 255 characters, or a weight is below 1 (BOX-1).
         """
         if not isinstance(voters, Iterable):
             raise ParameterError(
@@ -76,7 +76,7 @@ class Roll:
         )
         if not is_valid or len(dict(pairs)) < len(pairs):
             raise ParameterError(
-                "Give each voter's id once, as a text of at most 100 characters; a weight is a whole number from 1. "
+                "Give each voter's id once, as a text of at most 255 characters; a weight is a whole number from 1. "
                 "For names, or for contests with different voters, pass `evote.office.read_roll(…).roll`.",
                 check="BOX-1",
             )

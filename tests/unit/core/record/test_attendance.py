@@ -94,7 +94,7 @@ def test_attendance_proof_round_trips_and_repr_hides_salt() -> None:
         {"version": 2},
         {"type": "evote/attendance"},
         {"voter": ""},
-        {"voter": "x" * 101},
+        {"voter": "x" * 256},
         {"voter": "a\u202eb"},
         {"weight": -1},
         {"present": 1},
@@ -167,7 +167,7 @@ GOOD = next(csv.reader(io.StringIO(write_attendance_list([ADA]).decode().splitli
     ("column", "text"),
     [
         (0, ""),
-        (0, "x" * 101),
+        (0, "x" * 256),
         (4, ""),
         (4, "-1"),
         (4, "1.0"),

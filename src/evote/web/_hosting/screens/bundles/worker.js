@@ -2693,7 +2693,7 @@ async function namesOf(election, bytes2) {
 // clients/js/src/credential.js
 var ROUNDS = 2e5;
 var MAX_TYPED = 100;
-var MAX_VOTER_ID_LENGTH = 100;
+var MAX_VOTER_ID_LENGTH = 255;
 var MAX_NOTE_BYTES2 = 4096;
 var PKCS8 = "302e020100300506032b657004220420";
 var readVotingCode = (typed) => citing("ELG-1", "The voting code is mistyped.", async () => readCode(typed.length > MAX_TYPED ? "" : typed).replaceAll("-", ""));
