@@ -15,6 +15,7 @@ from evote.notices import collect_notices
 from evote.office import read_roll
 from evote.office.wizard import number_questions
 from evote.storage.credentials.files import VoterKeys
+from support.spreadsheets import answered
 
 from .conftest import present_draft, run, succeed
 
@@ -87,7 +88,7 @@ def test_namesakes_without_addresses_are_asked_about_once_the_table_changes(offi
 def test_namesakes_who_exchange_their_lines_keep_their_numbers(office: Office) -> None:
     def numbers_of(*towns: str) -> list[str]:
         lines = "".join(f"Hugo Joly;{town};one\n" for town in towns)
-        prepared = read_roll(f"Name;Born in;contests\n{lines}".encode(), office.draft, numbering=True)
+        prepared = read_roll(answered(f"Name;Born in;contests\n{lines}"), office.draft, numbering=True)
         return [voter.id for voter in office.import_roll(prepared).entries]
 
     assert numbers_of("Paris", "Lille") == numbers_of("Lille", "Paris")[::-1]

@@ -164,7 +164,7 @@ def test_ids_and_names_are_those_of_the_roll(table: str) -> None:
 )
 def test_same_file_and_flags_give_the_people_of_the_roll(name: str, flags: str) -> None:
     evote("new election --template referendum")
-    evote(f"roll import election {TABLES / name} {flags}")
+    evote(f"roll import election {TABLES / name} {flags} --ignore-other-columns")
     assert "read as people" in evote(f"letters make {TABLES / name} --origin {ORIGIN} --out issuer {flags}")
     letters = {voter: row["name"] for voter, row in rows(1).items()}
     assert letters == {voter.id: voter.name for voter in Office("election").voters()}

@@ -161,6 +161,10 @@ def test_setup_asks_about_a_ranking_and_a_remark_that_were_not_read(monkeypatch)
         "\n".join(["Instance;Section;Liste;Nom;Classement;Observations", *rows]), "utf-8"
     )
     answering(monkeypatch, {})
-    said = CliRunner().invoke(main, ["setup", "e", "--candidates", "c.csv"], input="1\nyes\n").output
+    said = (
+        CliRunner()
+        .invoke(main, ["setup", "e", "--candidates", "c.csv"], input="2\n1\n2\n1\nno\nyes\n")
+        .output
+    )
     (found,) = Office("e").draft.contest("cd-medecine").lists
     assert [person.name for person in found.candidates] == ["Cy Lys", "Ada Roy"], said

@@ -20,6 +20,7 @@ from support.document_text import minutes
 from support.forgery import refused
 from support.rolls import voter_ids
 from support.shared import built_once
+from support.stored_questions import store_question
 
 from .conftest import present_draft, run, succeed
 from .test_questions import hold_ceremony, hold_tally
@@ -313,11 +314,8 @@ def test_second_round_inherits_the_questions_on_its_candidates_and_roll(tmp_path
     office = prepared(tmp_path / "first", {"titulaires-a": {"Blue": "Ada Bo"}})
     hold_ceremony(office.folder)
     office.seal()
-    # Such imports leave the seal valid, as when an election of an earlier release is checked again.
-    office.import_lists(
-        "contest,list,candidate,age,Platz\ntitulaires-a,Blue,Ada,1,2\ntitulaires-a,Blue,Bo,2,1\n"
-    )
-    office.import_roll("voter_id,name,Stimmen\nv0,v0,9\nv1,v1,4\n", keep_salt=True)
+    for source in ("candidates", "roll"):  # 0.7.0 stored them even if an import left the seal valid
+        store_question(office, source)
     office.open_vote()
     counted(office, {})
     findings = office.second_round(tmp_path / "second").review()

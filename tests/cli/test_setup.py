@@ -377,7 +377,7 @@ def test_unread_column_of_the_committee_is_noted() -> None:
     table = "Nom;Fonction;Statut\nCy Trois;Délégué;Titulaire\nGil Sept;Délégué;Suppléant\nDi Six;Déléguée;Titulaire"
     with collect_notices() as noticed:
         read_bureau(table.encode())
-    assert "“Statut” was not read, so it changes nobody’s rights" in " ".join(noticed.sentences)
+    assert "not read, so they change nobody’s rights: [C] Statut" in " ".join(noticed.sentences)
 
 
 @pytest.mark.parametrize(
@@ -431,7 +431,7 @@ def test_encoding_of_one_table_is_not_forced_on_another() -> None:
 def test_wrong_guess_is_corrected_beside_a_table_that_the_option_leaves_as_it_is() -> None:
     Path("bureau.csv").write_text(BUREAU.replace("Ada", "Vìra"), encoding="cp1252")
     Path("lists.csv").write_text(LISTS.replace("Faure;Gil", "Lefèvre;Hélène"), encoding="cp1252")
-    assert "--encoding cp1252" in " ".join(setup(ANSWERED, status=1).output.split())
+    assert "with --encoding" in " ".join(setup(ANSWERED, status=1).output.split())
     assert "Vìra" in setup(f"{ANSWERED} --encoding cp1252").output
 
 

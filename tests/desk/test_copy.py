@@ -12,6 +12,7 @@ from evote._core.manifest.regime import is_second_round
 from evote.office.setup.works_council import WorksCouncil
 from support.desk_client import Desk, laptop
 from support.hosted_desk import BUREAU, CLOSES, OPENS, Site
+from support.stored_questions import store_question
 from voting_site.desk.election_folders import DeskElection
 from voting_site.desk.roll import voter_import
 
@@ -132,9 +133,7 @@ def test_cancelled_vote_is_held_again_also_after_its_file_is_closed(sealed: Site
 
 def test_copy_keeps_the_open_questions_on_the_candidates(site: Site) -> None:
     desk = prepare_lists(site.desk, BUREAU, trial=False)
-    desk.office.import_lists(
-        b"List,List position,Name\nAvenir,2,Ada Roy\nAvenir,1,Bo Duc\nBase,2,Di Fay\nBase,1,Ed Gal\n"
-    )
+    store_question(desk.office, "candidates")
     source = desk.office.folder
     copy(desk)
     assert desk.office.folder != source

@@ -22,7 +22,9 @@ from support.small_election import OPENS
 # ruff: noqa: F811 - the fixture
 
 DANISH = "Number;Name;Email\n1;Søren Bjørn;a@example.org\n2;Bjørg Møller;b@example.org\n"
-MEMBERS = b"""Number,Name,Email,Dues,City
+ABOVE = "Ask bjørg@example.org\n"
+"""A line that raises a doubt above any table."""
+MEMBERS = b"""Number,Name,Email,Dues,Town
 1,Ada Roy,a@example.org,Paid,Lyon
 2,Bo Duc,b@example.org,paid,Lyon
 3,Cy Lys,c@example.org,Lapsed,Nice
@@ -39,9 +41,9 @@ def doubts(office, language="en"):
 
 
 def test_doubts_are_translated_unlogged_and_replaced_by_the_next_import(office, caplog):
-    office.import_roll(DANISH.encode("cp1252"))
-    assert "was read as Windows-1252" in doubts(office)
-    assert "Le fichier" in doubts(office, "fr")
+    office.import_roll((ABOVE + DANISH).encode())
+    assert "above the table" in doubts(office)
+    assert "La ligne 1" in doubts(office, "fr")
     assert "ø" not in caplog.text
     (office.folder / "private" / "doubts-roll.json").write_text("[1]")
     assert "damaged" in doubts(office)
@@ -51,17 +53,16 @@ def test_doubts_are_translated_unlogged_and_replaced_by_the_next_import(office, 
 
 def test_candidates_doubts_outlast_an_import_of_the_roll(office):
     office.import_lists(
-        "list;candidate;date of birth\nA;Søren Bjørn;1970-05-31\nB;Bjørg Møller;1980-05-31\n".encode("cp1252")
+        ABOVE + "list;candidate;date of birth\nA;Søren Bjørn;1970-05-31\nB;Bjørg Møller;1980-05-31\n"
     )
     office.import_roll(DANISH)
-    assert doubts(office).startswith("Table of candidates – The file was read as")
+    assert doubts(office).startswith("Table of candidates – Line 1 has an address")
 
 
 def test_command_names_the_flag_that_leaves_a_value_out(office, tmp_path):
     (file := tmp_path / "members.csv").write_bytes(MEMBERS)
     command = ["roll", "import", str(office.folder), str(file)]
-    assert "--skip-value D=Lapsed" in CliRunner().invoke(main, command).output
-    assert doubts(office).endswith("Paid (2), Lapsed (1).")
+    assert "--skip-value HEADING=VALUE" in " ".join(CliRunner().invoke(main, command).output.split())
     CliRunner().invoke(main, [*command, "--skip-value", "D=Lapsed"])
     assert (len(office.voters()), doubts(office)) == (2, "")
 
@@ -74,22 +75,22 @@ def test_mistyped_value_is_a_doubt_and_a_mistyped_column_is_refused(office):
 
 
 def test_simple_vote_shows_doubts_in_its_review(site):
-    desk = begin(site, MEETING | {"voters": "", "table": ("a.csv", DANISH.encode("cp1252"))}).press(REVIEW)
+    desk = begin(site, MEETING | {"voters": "", "table": ("a.csv", (ABOVE + DANISH).encode())}).press(REVIEW)
     assert desk.path.endswith("/review/")
-    assert "was read as Windows-1252" in desk.text
+    assert "above the table" in desk.text
 
 
 def test_simple_vote_leaves_out_a_ticked_value(site):
     desk = begin(site, MEETING | {"voters": "", "table": ("a.csv", MEMBERS)}).press(REVIEW)
-    assert "Paid (2), Lapsed (1)" in doubts(desk.office)
-    assert "2 electors" in desk.fill({"skip-value-1": True}).press("Continue").text
+    assert "Paid (2), Lapsed (1)" in desk.alert
+    assert "2 electors" in desk.fill({"skip-value-1": True}).press("Save the answers").text
     assert desk.press("Continue").path.endswith("/review/")
     assert (len(desk.office.voters()), doubts(desk.office)) == (2, "")
 
 
 def test_roll_with_an_open_question_is_neither_counted_nor_submitted(site):
     desk = begin(site, MEETING).press(REVIEW).follow("Change").fill(table=("a.csv", MEMBERS)).press(REVIEW)
-    assert "off the roll?" in desk.text
+    assert "off the roll?" in desk.fill({"answer-columns": "none"}).press("Save the answers").text
     desk.go("elections/assemblee/simple/").press(REVIEW).go("elections/assemblee/review/")
     assert "not confirmed yet" in desk.text
     assert "must vote" not in desk.text
@@ -130,15 +131,15 @@ def test_doubts_of_the_committee_and_the_proxies_reach_the_review(tmp_path):
     office = Office.create(tmp_path / "vote", QUESTION_TEMPLATES["referendum"](OPENS))
     office.import_roll(DANISH)
     office.allow_proxies(1)
-    office.import_proxies("giver;holder\nSøren Bjørn;Bjørg Møller\n".encode("cp1252"))
+    office.import_proxies(ABOVE + "giver;holder\nSøren Bjørn;Bjørg Møller\n")
     members = "name;role\nSøren Bjørn;president\nBjørg Møller;secretary\nAda Roy;delegate\n"
     members += "Bo Duc;delegate\nCy Lys;delegate\nDi Fox;delegate\n"
-    (file := tmp_path / "committee.csv").write_bytes(members.encode("cp1252"))
+    (file := tmp_path / "committee.csv").write_bytes((ABOVE + members).encode())
     files = SetUpFiles(office.folder, office.draft, is_new=False)
     files.read_bureau(file)
     files.save(office)
     for source in ("proxies", "the committee"):
-        assert f"Table of {source} – The file was read as" in doubts(office)
+        assert f"Table of {source} – Line 1 has an address" in doubts(office)
 
 
 def test_candidates_doubts_stay_until_their_own_table_is_replaced(tmp_path):
@@ -149,9 +150,9 @@ def test_candidates_doubts_stay_until_their_own_table_is_replaced(tmp_path):
     office = Office.create(tmp_path / "vote", hosted_draft(contests=contests))
     headings = "contest;list;candidate;date of birth\n"
     first = headings + "one;A;Søren Bjørn;1970-05-31\none;B;Bjørg Møller;1980-05-31\n"
-    office.import_lists(first.encode("cp1252"))
+    office.import_lists(ABOVE + first)
     office.import_lists(headings + "two;A;Ada Roy;1971-05-31\ntwo;B;Bo Duc;1981-05-31\n")
-    assert "Windows-1252" in doubts(office)
+    assert "above the table" in doubts(office)
     office.import_lists(first)
     assert doubts(office) == ""
 
@@ -161,18 +162,20 @@ def test_proxies_doubts_stay_until_their_own_table_is_read_again(tmp_path):
     office.import_roll(DANISH + "3;Ada Roy;c@example.org\n4;Bo Duc;d@example.org\n")
     office.allow_proxies(1)
     first = "giver;holder\nSøren Bjørn;Bjørg Møller\n"
-    office.import_proxies(first.encode("cp1252"))
+    office.import_proxies(ABOVE + first)
     office.import_proxies("giver;holder\nAda Roy;Bo Duc\n")
-    assert "Windows-1252" in doubts(office)
+    assert "above the table" in doubts(office)
     office.import_proxies(first)
-    assert "Windows-1252" not in doubts(office)
+    assert "above the table" not in doubts(office)
 
 
 def test_values_ticked_one_after_the_other_all_stay_out(site):
-    table = MEMBERS.replace(b"City", b"Status").replace(b"Nice", b"Active").replace(b"Lyon", b"Active")
+    table = MEMBERS.replace(b"Town", b"Status").replace(b"Nice", b"Active").replace(b"Lyon", b"Active")
     table += b"4,Di Fox,d@example.org,Paid,Resigned\n"
     desk = begin(site, MEETING | {"voters": "", "table": ("a.csv", table)}).press(REVIEW)
-    desk.fill({"skip-value-1": True}).press("Continue").fill({"skip-value-1": True}).press("Continue")
+    desk.fill({"skip-value-1": True}).press("Save the answers").fill({"skip-value-1": True}).press(
+        "Save the answers"
+    )
     assert [voter.name for voter in desk.office.voters()] == ["Ada Roy", "Bo Duc"]
 
 
@@ -181,4 +184,4 @@ def test_unread_column_of_the_proxies_is_noted(tmp_path):
     office.import_roll("voter_id;name\n1;Ada Roy\n2;Bo Duc\n3;Cy Lys\n4;Di Fox\n")
     office.allow_proxies(3)
     office.import_proxies(b"giver;holder;Status\n1;4;Valid\n2;4;Valid\n3;4;Revoked\n")
-    assert "“Status” was not read, so it changes nobody’s rights: Valid (2), Revoked (1)" in doubts(office)
+    assert "not read, so they change nobody’s rights: [C] Status" in doubts(office)

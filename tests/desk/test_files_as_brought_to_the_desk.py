@@ -27,7 +27,7 @@ def test_head_counts_are_offered_for_removal(at: Laptop) -> None:
     at.open("head-counts", QUESTION_TEMPLATES["referendum"](NOW))
     at.step("electors/").read((TABLES / "roll-with-head-counts.csv").read_bytes()).press("Use these columns")
     assert "These lines look like headings or counts" in at.text
-    at.press("Use these lines")
+    at.fill({"answer-columns": "none"}).press("Save the answers")
     assert sorted(voter_ids(at.office.folder)) == ["2041", "2042", "2043", "2044"]
 
 

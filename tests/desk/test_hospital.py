@@ -165,6 +165,7 @@ M1;99900001613;13/20870;Ada Roy;ada@example.org;PH;Activité;Médecine
 M2;99900002809;;Bo Duc;bo@example.org;PH;Activité;Biologie
 """
     read_electors(at.begin("hospital").step("electors/"), export.encode())
+    at.fill({"answer-columns": "none"}).press("Save the answers")
     assert "No column is read as “Section”" in at.alert
     assert "complete the rules" not in at.alert
 

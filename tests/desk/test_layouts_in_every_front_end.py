@@ -39,12 +39,17 @@ def test_layout_gives_the_same_people_and_doubts_everywhere(at: Laptop, english,
         text = "\r\n".join(layout.data.decode().splitlines())
         names, doubts, is_unclear = uploaded = outcome(voter_upload.read(draft, file.name, layout.data))
         assert outcome(voter_upload.read_pasted(draft, text)) == uploaded, text
+        if is_asked := bool(voter_upload.preview(draft).questions):
+            names, doubts, is_unclear = outcome(
+                voter_upload.read(draft, file.name, layout.data, ignore_other_columns=True)
+            )
         if layout.is_clean:
             assert list(map(name_key, names)) == [name_key(person.name) for person in layout.people], text
 
         file.write_bytes(layout.data)
         Office.create(folder := tmp_path / f"command-{seed}", MOTION)
-        said = CliRunner().invoke(main, ["roll", "import", str(folder), str(file)]).output
+        command = ["roll", "import", str(folder), str(file), *["--ignore-other-columns"] * is_asked]
+        said = CliRunner().invoke(main, command).output
         if is_unclear:
             assert re.search("--column|--no-header|--header-line", said), (text, said)
         elif doubts:

@@ -32,35 +32,44 @@ def columns(**menus: object) -> tuple[str, dict[str, object]]:
     return "Use these columns", {name.replace("at", "column-"): meaning for name, meaning in menus.items()}
 
 
+def answer(value: str) -> tuple[str, dict[str, object]]:
+    return "Save the answers", {"answer-columns": value}
+
+
 def lines(*ticked: int) -> tuple[str, dict[str, object]]:
     return "Use these lines", {f"{line}-remove": True for line in ticked}
 
 
+NONE = "--ignore-other-columns"
 CASES = {
     "roll-no-header.csv": Case(FOUR, "voter file of Helios"),
     "roll-no-header-longer-line.csv": Case(
         ["Aubert Maëlle", "Benali Yanis", "Carrel Odile", "Dumas Félix", "Evrard Gisèle", "Fabre Hugo"],
         "'A + B' as name",
+        NONE,
+        (answer("none"),),
     ),
     "roll-no-header-addresses.txt": Case(ADDRESSES, "shown under their email addresses"),
     "roll-one-line-per-purchase.csv": Case(
-        FOUR[:3], "line 5: Maëlle Aubert, as on line 2", "--skip-line 5", (lines(),)
+        FOUR[:3], "line 5: Maëlle Aubert, as on line 2", f"--skip-line 5 {NONE}", (answer("none"),)
     ),
     "roll-name-surname.csv": Case(FOUR[:3]),
     "roll-german.csv": Case(
         ["Jördis Müller", "Tilo Müller", "Änne Weiß"],
         "voter_id=A",
-        "--column voter_id=A",
-        (("Save the answers", {"answer-columns": "voter_id=0"}),),
+        f"--column voter_id=A {NONE}",
+        (answer("voter_id=0"), answer("none")),
     ),
     "roll-full-and-first-name.csv": Case(FOUR[:2]),
     "roll-vote-weight.csv": Case(
         FOUR[:3],
         "[E] vote_weight",
         "--column weight=E",
-        (("Save the answers", {"answer-columns": "weight=4"}),),
+        (answer("weight=4"),),
     ),
-    "roll-addresses-and-another-column.csv": Case(ADDRESSES[:2], "shown under their 'email'"),
+    "roll-addresses-and-another-column.csv": Case(
+        ADDRESSES[:2], "shown under their 'email'", NONE, (answer("none"),)
+    ),
     "roll-some-without-names.csv": Case([FOUR[0], "Yanis", ADDRESSES[2]], "under their email addresses: 4."),
     "roll-second-table.csv": Case(FOUR[:2], "other headings: line 6: 2043 Carrel Odile", "", (lines(),)),
     "roll-with-footer.csv": Case(
@@ -72,20 +81,20 @@ CASES = {
     "roll-with-promo-code.csv": Case(
         FOUR[:3],
         "numbered from 1001",
-        "--ignore-other-columns",
-        (("Save the answers", {"answer-columns": "none"}),),
+        NONE,
+        (answer("none"),),
     ),
     "roll-dutch.csv": Case(
         ["Sanne de Vries", "Daniël van der Berg"],
         "voter_id=A",
-        "--column voter_id=A",
-        (columns(at0="voter_id"),),
+        f"--column voter_id=A {NONE}",
+        (answer("voter_id=0"), answer("none")),
     ),
     "roll-spanish.csv": Case(
         ["Íñigo Muñoz Peña", "Begoña Ibáñez Sáez"],
-        "none with --column voter_id=",
-        "--column voter_id=",
-        (columns(),),
+        "[A] Nº socio",
+        NONE,
+        (answer("none"),),
     ),
 }
 OF_THE_DEFAULT_TIER = ("roll-no-header-longer-line.csv", "roll-one-line-per-purchase.csv", "roll-dutch.csv")
@@ -120,9 +129,8 @@ def test_desk_and_command_get_the_right_electors(at: Laptop, file: str) -> None:
     assert sorted(f"{one['first_name']} {one['last_name']}".strip() for one in accounts.values()) == sorted(
         case.names
     )
-    assert case.said in " ".join(
-        run("roll", "import", at.office.folder, TABLES / file, "--dry-run").output.split()
-    )
+    trial = ("roll", "import", at.office.folder, TABLES / file, "--dry-run")
+    assert case.said in " ".join((run(*trial).output + run(*trial, NONE).output).split())
     done = run("roll", "import", at.office.folder, TABLES / file, *case.flags.split())
     assert f"{len(found)} lines were read as people." in done.output
     assert electors(at.office) == found

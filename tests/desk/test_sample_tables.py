@@ -53,7 +53,6 @@ def emails(at: Laptop) -> list[str]:
     ("name", "ids", "names", "said"),
     [
         ("email-professionnel.csv", IDS, NAMES, "E-mail professionnel"),
-        ("filtered.xlsx", IDS, NAMES, "1 hidden row was read."),
         ("firm-above-header.xlsx", IDS, NAMES, "Columns read"),
         ("no-matricule.csv", IDS, NAMES, "N° matricule"),
         ("nom-adherent.csv", [str(FIRST_VOTER_NUMBER + row) for row in range(3)], NAMES, "has no"),
@@ -93,10 +92,14 @@ def test_failed_lookup_of_an_address_is_corrected_on_the_desk_and_irrelevant_to_
 
 
 def test_weights_are_reported_and_the_desk_asks_first(at, office) -> None:
-    assert "Votes are weighted: 186 in all" in both(at, office, "judo-club.csv").output
-    assert "Votes are weighted: 186 in all" in at.text
+    assert "[D] Ceinture" in both(at, office, "judo-club.csv").output
+    importing = ("roll", "import", office.folder, TABLES / "judo-club.csv", "--ignore-other-columns")
+    assert "Votes are weighted: 186 in all" in run(*importing).output
+    assert (
+        "Votes are weighted: 186 in all" in at.fill({"answer-columns": "none"}).press("Save the answers").text
+    )
     assert (weights(office), weights(at.office)) == ([81, 48, 57], [])
-    succeed("roll", "import", office.folder, TABLES / "judo-club.csv", "--column", "poids=")
+    succeed(*importing, "--column", "poids=")
     assert weights(at.press("No, one vote each").office) == weights(office) == [1, 1, 1]
     office.import_roll("Matricule;Nom;Nombre de voix\n1;A;4\n")
     assert weights(office) == [4]
@@ -116,8 +119,9 @@ def test_empty_weight_is_not_taken_for_one(at, office) -> None:
 
 
 def test_hidden_rows_can_be_left_out(at, office) -> None:
-    both(at, office, "filtered.xlsx")
-    at.fill(skip_hidden=True).press("Use these columns").press("Take them off the roll")
+    for said in (both(at, office, "filtered.xlsx").output, at.alert):
+        assert "1 hidden row was read." in " ".join(said.split())
+    at.fill({"answer-columns": "hidden"}).press("Save the answers")
     succeed("roll", "import", office.folder, TABLES / "filtered.xlsx", "--skip-hidden")
     assert list(ballots(at.office)) == list(ballots(office)) == IDS[::2]
 

@@ -142,7 +142,7 @@ def test_desk_asks_about_a_ranking_and_a_remark_that_were_not_read(site: Site) -
     desk = read_candidates(site.desk.begin("hospital"), table.encode(), statements=False)
     assert "[E] Classement" in desk.alert
     assert "Candidature retirée" in desk.text
-    desk.fill({"answer-columns": "position=4", "3-remove": True}).press("Save the answers")
+    desk.fill({"answer-columns": "position=4", "skip-value-1": True}).press("Save the answers")
     (found,) = desk.office.draft.contest("cd-medecine").lists
     assert [person.name for person in found.candidates] == ["Cy Lys", "Ada Roy"]
 

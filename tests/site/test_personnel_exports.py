@@ -34,6 +34,7 @@ EXPORTS = {
     "labels": (SAMPLES["personnel-libelles"], "'Cardiologie' (1 person, line 5)"),
     "category": (SAMPLES["personnel-attaches"], "'Praticien attaché' (2 people, such as line 2)"),
 }
+ASKED = ("two columns of ids", "former post, one id", "other heading")
 
 
 def test_desk_and_commands_read_every_export_alike(site, tmp_path):
@@ -52,7 +53,11 @@ def test_desk_and_commands_read_every_export_alike(site, tmp_path):
         file.write_bytes(data := text.encode())
         with override("en"):
             table = desk.read_table(
-                "", TableReader(data), office.draft, rules.to_csv().decode(), for_doctors=True
+                "",
+                TableReader(data, ignore_other_columns=name in ASKED),
+                office.draft,
+                rules.to_csv().decode(),
+                for_doctors=True,
             )
             prepared, errors = check_rows(table, office.draft)
         on_desk = [
@@ -61,7 +66,15 @@ def test_desk_and_commands_read_every_export_alike(site, tmp_path):
         ]
         # The set-up reads as the guided session does.
         for command in (["roll", "import", folder], ["setup", folder, "--roll"]):
-            said = CliRunner().invoke(main, [*command, str(file)], catch_exceptions=False).output
+            said = (
+                CliRunner()
+                .invoke(
+                    main,
+                    [*command, str(file), *["--ignore-other-columns"] * (name in ASKED)],
+                    catch_exceptions=False,
+                )
+                .output
+            )
             if isinstance(expected, str):
                 assert "not imported" in said, name
                 assert expected in said, name

@@ -9,6 +9,7 @@ from collections.abc import Callable, Iterable, Sequence
 from dataclasses import dataclass, field
 from typing import NamedTuple
 
+from evote._core.encoding.csv_writing import write_table
 from evote._core.encoding.text_decoding import name_key, plain_words
 from evote.errors import ParameterError
 from evote.notices import collect_notices
@@ -16,7 +17,6 @@ from evote.storage.tables.flag_hints import flag_hints
 from evote.storage.tables.header import column_letter
 from evote.storage.tables.line_report import format_lines
 from evote.storage.tables.reading import TableReader
-from evote.storage.tables.writing import write_table
 
 FIRST_NAMES = ("Maëlle", "Yanis", "Odile", "Félix", "Jean-Luc", "Sanne", "Íñigo", "Anne Marie", "Tilo", "Zoé", "Ali", "Éva")  # fmt: skip
 LAST_NAMES = ("Aubert", "Benali", "Le Goff", "de Vries", "Muñoz", "D’Arcy", "Weiß", "Roy", "N’Diaye", "Petit-Jean", "Li")  # fmt: skip

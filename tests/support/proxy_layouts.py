@@ -6,7 +6,7 @@ from __future__ import annotations
 import random
 from dataclasses import dataclass, field
 
-from evote.storage.tables.writing import write_table
+from evote._core.encoding.csv_writing import write_table
 from support.people_layouts import FOOTERS, HEADINGS, TITLES, TOTALS, Person, random_people
 
 _FORMS = (["number"], ["whole"], ["last", "first"], ["number", "whole"], ["number", "last", "first"])

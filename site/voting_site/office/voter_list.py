@@ -16,8 +16,8 @@ from django.utils import timezone
 from django.utils.translation import gettext as _
 from django.views.decorators.http import require_GET, require_http_methods
 
+from evote._core.encoding.csv_writing import write_table
 from evote._core.encoding.text_decoding import name_key
-from evote.storage.tables.writing import write_table
 from voting_site.accounts.models import (
     accounts_with,
     active_accounts,

@@ -302,7 +302,7 @@ class Office(Generic[LocationT_co]):
 
         Dictionaries escape the checks made on spreadsheets, and their errors name the voter. An id is a text, an
         integer or a UUID, and its letter case counts. The name is optional, and is cleaned but never refused.
-        It is cut at 200 characters. An id is refused if it is empty, repeated, longer than 100 characters or a float,
+        It is cut at 200 characters. An id is refused if it is empty, repeated, longer than 255 characters or a float,
         or has a hidden character. One such as " 42" is tidied, with a notice, unless two ids would then be equal.
         `contests` may be a list, and `None` is an empty cell.
 

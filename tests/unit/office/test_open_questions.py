@@ -231,3 +231,9 @@ def test_comparison_with_a_roll_asks_nothing(*, verbatim: bool) -> None:
     with collect_notices():
         assert parse_roll(roll_with("yes|no|yes"), DRAFT, verbatim=verbatim).voters == 3
         assert parse_roll(workbook_with_hidden_rows(), DRAFT, verbatim=verbatim).voters == 6
+
+
+@pytest.mark.parametrize(("cells", "is_asked"), [("s1234|s2931|s0077", False), ("1200|3400|50", True)])
+def test_roll_that_is_said_to_have_no_ids_is_still_asked_about_numbers(cells: str, *, is_asked: bool) -> None:
+    question = question_on(roll_with(cells, "No of shares", ids=False), choices={"voter_id": ""})
+    assert (question is not None) == is_asked

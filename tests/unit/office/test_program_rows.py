@@ -86,7 +86,7 @@ def test_bureau_can_compare_such_a_roll_with_its_file():
         ([{"voter_id": 7}, {"voter_id": None, "name": "Ann"}], "row 2: voter_id has no value"),
         ([{"voter_id": "a\0"}], r"voter 'a\x00': the id holds a control or invisible character"),
         ([{"voter_id": 42.0}], "voter '42.0': the id is a float"),
-        ([{"voter_id": "a" * 101}], "voter_id has more than 100 characters"),
+        ([{"voter_id": "a" * 256}], "voter_id has more than 255 characters"),
         ([{"voter_id": 7, "name": "x" * 2_000_000}], "voter '7': name has more than"),
         ([{"voter_id": 7, "weight": 0}], "voter '7': the weight '0' is not a number"),
         ([{"voter_id": 7, "contests": None}], "voter '7': contests has no value"),

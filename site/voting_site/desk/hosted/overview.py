@@ -13,9 +13,9 @@ from django.shortcuts import redirect
 from django.utils.translation import gettext as _
 from django.views.decorators.http import require_GET, require_POST
 
+from evote._core.encoding.csv_writing import write_table
 from evote.box import BallotBox
 from evote.office import Exchange
-from evote.storage.tables.writing import write_table
 from evote.web._hosting.result_publishing import is_published
 from evote.web._hosting.screens.number_formatting import grouped_hex
 from evote.web._hosting.screens.suspended_contests import suspension_reasons

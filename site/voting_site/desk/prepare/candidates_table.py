@@ -10,12 +10,12 @@ from typing import Final
 from django.utils.translation import gettext as _
 from django.utils.translation import override
 
+from evote._core.encoding.csv_writing import write_table
 from evote._core.encoding.text_decoding import name_key, plain_words
 from evote.office.readers.candidates.table import TableList, read_candidates
 from evote.office.readers.candidates.targets import CandidateTarget, seat_kind
 from evote.office.setup.import_changes import report_changes
 from evote.storage.tables.reading import TableReader
-from evote.storage.tables.writing import write_table
 from voting_site.desk.prepare.ballot_form import (
     FULL,
     PROPOSALS,

@@ -7,12 +7,12 @@ from typing import Any
 
 from django.utils.translation import gettext as _
 
+from evote._core.encoding.csv_writing import write_table
 from evote._core.manifest.ballot_options import PLACEHOLDER_OPTION_ID
 from evote._core.manifest.contests import AnyContest
 from evote._core.manifest.model import Election
 from evote.manifest import Contest, Option
 from evote.office.readers.body_names import ContestName
-from evote.storage.tables.writing import write_table
 from voting_site.desk.prepare.ballot_form import question_kind
 from voting_site.desk.prepare.ballot_saving import has_template_ballots
 from voting_site.desk.prepare.candidates_table import sample_name

@@ -14,6 +14,7 @@ from django.views.decorators.http import require_GET
 
 from evote import Office
 from evote._core.encoding.allowed_characters import is_visible
+from evote._core.encoding.csv_writing import write_table
 from evote._core.manifest.model import Election
 from evote._core.record.roll import Roll
 from evote.errors import ParameterError
@@ -23,7 +24,6 @@ from evote.office.readers.roll.eligibility_rules import MAX_RULES_BYTES
 from evote.office.readers.roll.numbering import same_people
 from evote.office.readers.roll.prepared_roll import Exclusion, PreparedRoll
 from evote.storage.files import hold_lock, is_file
-from evote.storage.tables.writing import write_table
 from evote.web._hosting.screens.number_formatting import number
 from evote.web._hosting.screens.page_locale import language
 from voting_site.desk.backend import backend

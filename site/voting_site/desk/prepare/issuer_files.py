@@ -10,6 +10,7 @@ from typing import Final
 from django.core.files.uploadedfile import UploadedFile
 from django.utils.translation import gettext as _
 
+from evote._core.encoding.csv_writing import write_table
 from evote._core.manifest.regime import SECOND_ROUND_SUFFIX
 from evote._core.record.roll import RegisteredVoter
 from evote.encoding import decode_base64url
@@ -17,7 +18,6 @@ from evote.errors import REFUSALS
 from evote.office.setup.election_folder_creation import voters_without_key
 from evote.storage.credentials.files import MAX_FILE_BYTES, VoterKeys
 from evote.storage.tables.postal_columns import postal_address
-from evote.storage.tables.writing import write_table
 from voting_site.desk import exposed_keys
 from voting_site.desk.backend import backend
 from voting_site.desk.election_folders import DeskElection

@@ -10,6 +10,7 @@ from typing import Final
 
 from django.utils.translation import gettext as _
 
+from evote._core.encoding.csv_writing import write_table
 from evote._core.encoding.text_decoding import plain_words
 from evote._core.manifest.model import Election
 from evote.office import EligibilityRules
@@ -35,7 +36,6 @@ from evote.storage.tables.postal_columns import (
     tidy_postal_cell,
 )
 from evote.storage.tables.reading import TableReader
-from evote.storage.tables.writing import write_table
 from voting_site.accounts.account_numbers import RPPS
 from voting_site.accounts.contact_validation import without_decimals
 from voting_site.desk.election_templates import LICENCES, MEMBERS, STAFF

@@ -8,10 +8,10 @@ from pathlib import Path
 
 from django.core.management.base import CommandError
 
+from evote._core.encoding.csv_writing import write_table
 from evote.errors import ParameterError, StorageError
 from evote.frontend.files import write_durably
 from evote.storage.election.outside_record import verify_outside_record
-from evote.storage.tables.writing import write_table
 from voting_site.accounts.models import active_accounts, by_last_name
 from voting_site.accounts.voter_usernames import voter_id
 from voting_site.management.vote_option import VoteCommand, chosen_vote

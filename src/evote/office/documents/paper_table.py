@@ -11,6 +11,7 @@ from dataclasses import dataclass
 from operator import itemgetter
 from typing import Final
 
+from evote._core.encoding.csv_writing import write_table
 from evote._core.encoding.text_decoding import plain_words
 from evote._core.record.paper import PaperContest
 from evote._core.record.sealed_election_data import PublicElection
@@ -23,7 +24,6 @@ from evote.storage.tables.cell_text_cleaning import clean_cell
 from evote.storage.tables.header import Column
 from evote.storage.tables.reading import TableReader
 from evote.storage.tables.row_errors import BadLine, Faults
-from evote.storage.tables.writing import write_table
 
 MAX_TABLE_BYTES: Final = 16 << 20
 _MAX_PROBLEMS: Final = 1000

@@ -11,6 +11,7 @@ from collections.abc import Iterator
 from dataclasses import asdict
 from typing import Any, Final
 
+from evote._core.encoding.csv_writing import write_table
 from evote._core.manifest.contests import Contest
 from evote._core.manifest.preference_rules import RankingRule
 from evote._core.record.paper import PaperMinutes
@@ -20,7 +21,6 @@ from evote.office.documents.outcome_text import winning_options
 from evote.office.documents.preference_text import standings
 from evote.office.documents.record_reader import ContestResult, QuestionResult, RecordContents
 from evote.office.documents.substitutes_text import elects_substitutes
-from evote.storage.tables.writing import write_table
 
 COLUMNS: Final = (
     "election", "mode", "verified", "ended", "signed", "contest", "title", "registered", "voters", "blank",

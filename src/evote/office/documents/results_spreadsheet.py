@@ -11,6 +11,7 @@ from decimal import Decimal
 from fractions import Fraction
 from typing import Final
 
+from evote._core.encoding.csv_writing import write_table
 from evote._core.seats.trade_union_vote_shares import union_audience
 from evote.languages import Language, translate
 from evote.office.documents.formatting import rounded_percent
@@ -34,7 +35,6 @@ from evote.office.documents.works_council_results_text import (
     describe_union_audience,
 )
 from evote.phrases import Joined, Phrase
-from evote.storage.tables.writing import write_table
 
 _HEADINGS: Final = {
     "contest": Phrase("Contest"),

@@ -11,6 +11,7 @@ from __future__ import annotations
 from collections.abc import Collection, Iterable, Iterator
 from fractions import Fraction
 
+from evote._core.encoding.csv_writing import write_table
 from evote._core.manifest.ballot_options import Option
 from evote._core.manifest.regime import elects_council, regime_of
 from evote._core.manifest.result_rules import SeatsRule
@@ -36,7 +37,6 @@ from evote.office.documents.works_council_results_text import (
     full_members_of,
 )
 from evote.phrases import Phrase
-from evote.storage.tables.writing import write_table
 
 _Row = tuple[object, ...]
 

@@ -17,6 +17,7 @@ from secrets import SystemRandom
 from tempfile import TemporaryDirectory
 from typing import Final
 
+from evote._core.encoding.csv_writing import write_table
 from evote.errors import StateError
 from evote.notices import notice
 from evote.office.documents.missing_font_check import missing_fonts
@@ -26,7 +27,6 @@ from evote.office.issuer.threads import Progress, run_jobs
 from evote.phrases import printable
 from evote.storage.credentials.files import MAX_FILE_BYTES
 from evote.storage.files import holds, is_file, make_folder, read_bounded, remove_file, storing, write_durably
-from evote.storage.tables.writing import write_table
 
 PRINT: Final = "print"
 _DIGEST: Final = ".digest"

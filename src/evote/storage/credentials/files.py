@@ -13,6 +13,7 @@ from typing import Final, Self
 
 from evote._core.crypto.signing import is_public_key
 from evote._core.encoding.base64url import decode_base64url, encode_base64url
+from evote._core.encoding.csv_writing import write_table
 from evote._core.manifest.validation import issuer_key
 from evote._core.record.issuer_note import IssuerNote
 from evote.errors import REFUSALS, EncodingError, ParameterError, verify_type
@@ -20,7 +21,6 @@ from evote.phrases import Phrase
 from evote.storage.tables.cell_text_cleaning import clean_cell
 from evote.storage.tables.header import Column
 from evote.storage.tables.row_errors import BadLine, Faults
-from evote.storage.tables.writing import write_table
 
 MAX_FILE_BYTES: Final = 256 << 20
 """The size limit of `keys.csv` and `notes.csv`."""

@@ -11,7 +11,7 @@ from evote._core.encoding.allowed_characters import is_visible, is_visible_title
 from evote._core.encoding.text_decoding import strip_invisible_marks
 from evote.storage.tables.row_errors import BadLine
 
-_AS_TEXT: Final = re.compile(r'="(.*)"|\'([-+=@0-9].*|[^\' ]+)')
+_AS_TEXT: Final = re.compile(r'="(.*)"|\'(\'*[-+=@].*|[0-9].*|[^\' ]+)')
 _PLAIN: Final = re.compile(
     "(?!NULL|NaN)[0-9A-Za-zà-ö]+(?>[- .@_][0-9A-Za-zà-ö]+)*+"
 )  # most cells: nothing to clean

@@ -14,6 +14,7 @@ from functools import lru_cache
 from importlib.resources import files
 from typing import Final, Self
 
+from evote._core.encoding.csv_writing import write_table
 from evote._core.manifest.contests import title_with_college
 from evote._core.manifest.model import Election
 from evote.office.readers.body_names import ContestName
@@ -33,7 +34,6 @@ from evote.storage.tables.cell_text_cleaning import clean_cell
 from evote.storage.tables.common_columns import EMAIL, PHONE
 from evote.storage.tables.header import Column, Header, heading_key, heading_words
 from evote.storage.tables.row_errors import BadLine, Faults
-from evote.storage.tables.writing import write_table
 
 MAX_RULES_BYTES: Final = 4 << 20
 """The size limit of a table of eligibility rules."""

@@ -9,6 +9,7 @@ from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, field
 from typing import Final, NamedTuple
 
+from evote._core.encoding.csv_writing import write_table
 from evote._core.manifest.contests import title_with_college
 from evote._core.manifest.model import Election
 from evote._core.record.roll import RegisteredVoter, Roll
@@ -18,7 +19,6 @@ from evote.office.readers.roll.eligibility_rules import EligibilityRules
 from evote.office.readers.roll.numbering import Person
 from evote.office.readers.roll.unknown_labels import UnknownLabel
 from evote.phrases import Joined, Phrase
-from evote.storage.tables.writing import write_table
 
 _MAX_REASONS_SHOWN: Final = 30
 _HEADINGS: Final = {  # the trustees' page must recognise them too, so they are not in the catalogue

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Making the electoral roll from a table of people. Bad lines are reported and prevent the whole import.
 
-BOX-1: The roll is a table of at most 256 MiB, with each voter once, under an id of 1 to 100 characters and a name of
+BOX-1: The roll is a table of at most 256 MiB, with each voter once, under an id of 1 to 255 characters and a name of
 at most 200. Each voter has at least one contest of the manifest, and in each a section of that contest and a whole
 weight from 1 to 1,000,000.
 

@@ -11,7 +11,7 @@ from collections import Counter
 from collections.abc import Callable, Sequence
 from contextlib import suppress
 from functools import cached_property
-from itertools import pairwise
+from itertools import islice, pairwise
 from typing import Final
 
 from evote._core.encoding.text_decoding import plain_words
@@ -66,7 +66,8 @@ class ColumnCells:
     @property
     def groups(self) -> list[tuple[str, int]]:
         """The values by which people can be left out, with their numbers; none unless they are few."""
-        return self.values.most_common() if len(self.values) <= FEW else []
+        are_groups = len(self.values) <= FEW and not (self.are_distinct and self.are_numbers)
+        return self.values.most_common() if are_groups else []
 
     @property
     def are_distinct(self) -> bool:
@@ -81,6 +82,11 @@ class ColumnCells:
         return 2 * len(numbers) > len(filled)
 
     @property
+    def are_codes(self) -> bool:
+        """Whether the cells are letters with digits, such as «M1042»."""
+        return not self.are_numbers and all(shape_of(value) is Shape.CODE for value in self.values)
+
+    @property
     def are_quantities(self) -> bool:
         """Whether these are numbers, and no 0 or empty cell sets some people apart."""
         return self.are_numbers and self.values.keys().isdisjoint({"", "0"})
@@ -89,7 +95,9 @@ class ColumnCells:
         """Show the groups with their sizes, or else a few values."""
         if self.groups and not self.are_distinct:
             return Joined(", ", (describe_group(value, people) for value, people in self.groups))
-        examples: list[Phrase | str] = [quoted([value]) for value in self.values if value][:_EXAMPLES]
+        examples: list[Phrase | str] = [
+            quoted([value]) for value in islice(filter(None, self.values), _EXAMPLES)
+        ]
         if len(self.values) > _EXAMPLES:
             examples.append("…")
         if "" in self.values:

@@ -164,8 +164,11 @@ class UnreadRollColumns(UnreadColumns):
         """Call `ask`, once all the people have been added."""
         reader, ids, weights = self._reader, [], []
         suspects = sorted({*self.suspects(), *self._hinted})
-        if "voter_id" not in reader.header.positions and not reader.has_chosen("voter_id"):
+        if "voter_id" not in reader.header.positions:
             ids = [place for place in suspects if self.cells[place].are_distinct or place in self._hinted]
+        if reader.has_chosen("voter_id"):  # "none" answers for codes, whereas numbers may still be votes
+            suspects = [place for place in suspects if place not in ids or not self.cells[place].are_codes]
+            ids = []
         if reader.has_chosen("weight"):  # that answers for the other quantities too
             suspects = [place for place in suspects if place in ids or not self.cells[place].are_quantities]
         else:
@@ -176,17 +179,16 @@ class UnreadRollColumns(UnreadColumns):
         otherwise = Phrase(
             "If a date or another column says who may vote, write eligibility rules on it. Votes must be whole numbers."
         )
-        self.ask(question, otherwise, suspects, {"weight": weights, "voter_id": ids})
+        self.ask(question, otherwise, suspects, {"voter_id": ids, "weight": weights})
 
 
 def _ways_to_answer(meanings: Mapping[str, Sequence[int]]) -> tuple[Phrase, Phrase]:
     """Return the advice for a program, and for a command."""
-    name, places = next(iter(meanings.items()), ("", ()))
-    arguments = ['skip_values=[("HEADING", "VALUE")]', "skip_hidden=True"]
-    options = ["--skip-value HEADING=VALUE", "--skip-hidden"]
-    if places:
-        arguments.insert(0, f'choices={{"{name}": "{column_letter(places[0])}"}}')
-        options.insert(0, f"--column {name}={column_letter(places[0])}")
+    letters = {name: column_letter(places[0]) for name, places in meanings.items()}
+    arguments = [f'choices={{"{name}": "{letter}"}}' for name, letter in letters.items()]
+    arguments += ['skip_values=[("HEADING", "VALUE")]', "skip_hidden=True"]
+    options = [f"--column {name}={letter}" for name, letter in letters.items()]
+    options += ["--skip-value HEADING=VALUE", "--skip-hidden"]
     return (
         Phrase(
             "If not, pass evote.office.TableReader(data, ignore_other_columns=True), or leave those keys out of "
