@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The commands and `Office` keep people's numbers when a roll without ids is imported again."""
+"""The commands and `Office` keep people's numbers and proxies when a roll is imported again."""
 
 from __future__ import annotations
 
@@ -9,7 +9,7 @@ from pathlib import Path
 import pytest
 
 from evote import Office
-from evote.errors import ParameterError
+from evote.errors import ParameterError, StateError
 from evote.issuer import Issuer
 from evote.notices import collect_notices
 from evote.office import read_roll
@@ -55,6 +55,77 @@ def test_people_keep_their_numbers_whatever_is_added_removed_or_sorted(office: O
         for number, person in zip(load(office, people), people, strict=True):
             assert owners.setdefault(number, person) == person
     assert sorted(owners.values()) == sorted(everybody)
+
+
+def load_with_ids(office: Office, people: list[str], ids: list[str]) -> list[str]:
+    lines = "".join(f"{each};{person};one\n" for each, person in zip(ids, people, strict=True))
+    office.import_roll(f"voter_id;Name;Email;contests\n{lines}".encode())
+    return ids
+
+
+def stale_proxies(office: Office) -> list[str]:
+    failures = (item.failure for item in office.check_list() if item.failure)
+    return [str(failure) for failure in failures if failure.check == "PRX-2"]
+
+
+def test_proxies_stay_with_their_people_whatever_becomes_of_the_ids(office: Office) -> None:
+    chance, parties = random.Random(134), [*PEOPLE[:2], PEOPLE[4], PEOPLE[6]]
+    office.allow_proxies(1)
+    office.add_proxy("Ada Roy", "Boris Duc")
+    office.add_proxy("Cyril Lys", "Edith Galland")
+    others = [PEOPLE[2], "Hugo Joly;hugo@example.org", "Inès Klein;"]
+    pools = [(), [f"M{number}" for number in range(7)], [str(number) for number in range(1001, 1008)]]
+    for _round in range(30):
+        people, pool = [*parties, *chance.sample(others, chance.randint(0, 3))], chance.choice(pools)
+        chance.shuffle(people)
+        given = pool and chance.sample(pool, len(people))
+        ids = load_with_ids(office, people, given) if given else load(office, people)
+        id_of = dict(zip(people, ids, strict=True))
+        assert office.proxies() == {
+            id_of[parties[0]]: id_of[parties[1]],
+            id_of[parties[2]]: id_of[parties[3]],
+        }
+    assert not stale_proxies(office)
+
+
+def test_people_with_other_ids_are_neither_added_nor_removed(office: Office) -> None:
+    load_with_ids(office, PEOPLE[:2], ["1001", "1002"])
+    with collect_notices() as notices:
+        load_with_ids(office, PEOPLE[:2], ["1002", "7"])
+    assert "Changed: Ada Roy (1002): formerly 1001; Boris Duc (7): formerly 1002." in notices.sentences
+
+
+def test_proxy_never_passes_to_a_namesake(office: Office) -> None:
+    office.allow_proxies(1)
+    office.add_proxy("1001", "1003")
+    with pytest.raises(StateError, match=r"to Jean Martin \(1003\) could pass to somebody else"):
+        load_with_ids(office, PEOPLE, ["1", "2", "4", "1003", "5", "6", "7", "8"])
+    ids = [str(number) for number in range(1001, 1009)]
+    load_with_ids(office, PEOPLE, ["1", *ids[1:]])  # this Ada Roy may be another
+    assert "Ada Roy (1001) is not on the roll" in stale_proxies(office)[0]
+
+
+def test_proxy_of_somebody_who_left_is_not_overwritten(office: Office) -> None:
+    office.allow_proxies(2)
+    office.import_proxies("giver,holder\n1001,1005\n1002,1005\n")
+    with pytest.raises(StateError, match="from Ada Roy"):
+        load_with_ids(office, [PEOPLE[1], PEOPLE[4]], ["1001", "1002"])
+    assert len(office.voters()) == len(PEOPLE)
+
+
+def test_command_asks_about_omitted_proxies(
+    office: Office, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    office.allow_proxies(1)
+    office.add_proxy("1001", "1002")
+    (file := tmp_path / "proxies.csv").write_text("giver,holder\n1005,1006\n")
+    command = ("proxies", "import", office.folder, file)
+    assert "from Ada Roy to Boris Duc" in " ".join(run(*command).stderr.split())
+    assert "in force: 2" in succeed(*command, "--keep-others")
+    monkeypatch.setattr("evote.cli.proxies.is_interactive", lambda: True)
+    monkeypatch.setattr("evote.cli.proxies.confirm", lambda _question: False)
+    succeed(*command)
+    assert office.proxies() == {"1005": "1006"}
 
 
 @pytest.mark.parametrize(

@@ -1,17 +1,17 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A roll without numbers is loaded again: everybody keeps their number, and all that hangs on it."""
+"""A roll is loaded again, with or without ids: blocks, corrections, proxies and links stay with their people."""
 
 from __future__ import annotations
 
 import random
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from pathlib import Path
 
 import pytest
 
 from desk.test_hosted_election import PUBLISH, SUBMIT
 from desk.test_late_elector import ADD, add
-from desk.test_sign_in_by_link import last_link, redeem, voter_page
+from desk.test_sign_in_by_link import last_link, mails_to, redeem, voter_page
 from support.desk_client import Desk
 from support.hosted_desk import HOURS, Site, hosting
 
@@ -29,8 +29,11 @@ def site(tmp_path: Path) -> Iterator[Site]:
         yield running
 
 
-def table(people: list[tuple[str, str]]) -> bytes:
-    return ("Name;Email\n" + "".join(f"{name};{mailbox}@example.org\n" for name, mailbox in people)).encode()
+def table(people: list[tuple[str, str]], ids: Sequence[object] = ()) -> bytes:
+    lines = ["Name;Email", *(f"{name};{mailbox}@example.org" for name, mailbox in people)]
+    if ids:
+        lines = [f"{each};{line}" for each, line in zip(["Member number", *ids], lines, strict=False)]
+    return "\n".join(lines).encode()
 
 
 def numbers(desk: Desk) -> dict[str, str]:
@@ -47,40 +50,140 @@ def meeting(desk: Desk) -> Desk:
     )
 
 
-def load(desk: Desk, people: list[tuple[str, str]]) -> Desk:
-    desk.step("electors/").read(table(people))
+def load(desk: Desk, people: list[tuple[str, str]], ids: Sequence[object] = ()) -> Desk:
+    desk.step("electors/").read(table(people, ids))
     return desk.press("Take them off the roll") if "off the roll?" in desk.text else desk
 
 
-def test_blocks_proxies_addresses_and_links_stay_with_their_people(site: Site) -> None:
-    from voting_site.accounts.models import Account
-
-    desk, chance = meeting(site.desk), random.Random(119)
-    blocked, corrected, giver, holder = (name for name, _mailbox in PEOPLE[:4])
+def with_history(site: Site) -> Desk:
+    """Submit the meeting. Ada is blocked, Boris's address is corrected, and Diane holds Cyril's proxy."""
+    desk = meeting(site.desk)
     desk.office.allow_proxies(1)
-    desk.office.add_proxy(numbers(desk)[giver], numbers(desk)[holder])
+    desk.office.add_proxy("Cyril Lys", "Diane Fay")
     desk.step("review/").press(SUBMIT)
     site.tick()
-    voter_page(site, blocked).press("Block the account")
-    voter_page(site, corrected).fill(email="right@example.org", identity_check="call-back")
+    voter_page(site, "Ada Roy").press("Block the account")
+    voter_page(site, "Boris Duc").fill(email="right@example.org", identity_check="call-back")
     desk.press("Save, with a new link")
     site.tick()
+    return desk.go().follow("Club")
+
+
+def reopen(desk: Desk) -> Desk:
+    return desk.go().follow("Club").press("Return to preparation")
+
+
+def submit_again(site: Site) -> None:
+    site.desk.step("review/").fill(reason="Roll").press(SUBMIT)
+    site.tick()
+
+
+def accounts() -> dict[str, tuple[str, str, bool]]:
+    """Return each elector's id, mailbox and whether they are blocked, by name."""
+    from voting_site.accounts.models import Account
+
+    users = [account.user for account in Account.objects.exclude(identifier=None)]
+    return {
+        user.get_full_name(): (user.username.split("\x1f")[1], user.email.split("@")[0], not user.is_active)
+        for user in users
+    }
+
+
+def notices() -> list[str]:
+    """Return the invitations and notices of proxies that the first four people got."""
+    mails = (mail for each in ("p0", "p1", "right", "p2", "p3") for mail in mails_to(f"{each}@example.org"))
+    return [mail for mail in mails if "was used to sign in" not in mail]
+
+
+def test_blocks_proxies_addresses_and_links_stay_with_their_people(site: Site) -> None:
+    desk, chance = with_history(site), random.Random(119)
+    blocked, corrected, giver, holder = (name for name, _mailbox in PEOPLE[:4])
     links = {corrected: last_link("right"), giver: last_link("p2"), holder: last_link("p3")}
     blocked_link, owners = last_link("p0"), {number: name for name, number in numbers(desk).items()}
-    for _round in range(3):
-        people = [*PEOPLE[:4], *chance.sample(PEOPLE[4:], chance.randint(3, 7))]
-        chance.shuffle(people)
-        load(desk.go().follow("Club").press("Return to preparation"), people)
-        desk.step("review/").fill(reason="Roll").press(SUBMIT)
-        site.tick()
-        now = numbers(desk)
-        assert now.keys() == dict(people).keys()
-        assert all(owners.setdefault(number, name) == name for name, number in now.items())
-        assert len(set(owners.values())) == len(owners)
+    sent = notices()
+    members, former = [f"M{number}" for number in range(14)], range(1001, 1015)
+    # Each round is one or two loadings, with ids from these.
+    for pools in ([()], [()], [members], [members], [()], [former], [members, ()], [former, members]):
+        reopen(desk)
+        for pool in pools:
+            people = [*PEOPLE[:4], *chance.sample(PEOPLE[4:], chance.randint(3, 7))]
+            chance.shuffle(people)
+            load(desk, people, pool and chance.sample(pool, len(people)))
+            if QUESTION in desk.text:  # a newcomer has the id of somebody who left
+                desk.fill({field["name"]: "new" for field in desk.page.select("[value=new]")}).press(ANSWER)
+            if "off the roll?" in desk.text:
+                desk.press("Take them off the roll")
+            now = numbers(desk)
+            if pool:
+                owners = {}
+            assert all(owners.setdefault(number, name) == name for name, number in now.items())
+            assert len(set(owners.values())) == len(owners)
+        submit_again(site)
+        assert accounts() == {
+            name: (now[name], "right" if name == corrected else mailbox, name == blocked)
+            for name, mailbox in people
+        }
         assert desk.office.proxies() == {now[giver]: now[holder]}
         assert "This account is blocked" in redeem(site, blocked_link).text
         assert all(f"Hello {name}" in redeem(site, link).text for name, link in links.items())
-        assert Account.objects.get(user__email="right@example.org").user.get_full_name() == corrected
+        assert notices() == sent
+
+
+def test_same_people_with_their_member_numbers_keep_what_is_theirs(site: Site) -> None:
+    desk = load(reopen(with_history(site)), PEOPLE[:8], range(1, 9))
+    assert "0 added, 0 removed" in desk.text
+    assert "right@example.org" in desk.step("review/").text
+    assert "p1@example.org" not in desk.text
+    submit_again(site)
+    assert (accounts()["Ada Roy"], accounts()["Boris Duc"]) == (("1", "p0", True), ("2", "right", False))
+    assert desk.office.proxies() == {"3": "4"}
+
+
+@pytest.mark.parametrize("answer", ["1001", "new"])
+def test_id_of_a_blocked_elector_under_another_name_is_asked_about(site: Site, answer: str) -> None:
+    desk = load(reopen(with_history(site)), [PEOPLE[8], *PEOPLE[1:8]], range(1001, 1009))
+    assert QUESTION in desk.text
+    desk.fill({"who-2": answer}).press(ANSWER)
+    if answer == "new":
+        desk.press("Take them off the roll")
+    submit_again(site)
+    assert accounts()["Inès Klein"] == ("1001", "p8", answer != "new")
+    if answer == "new":
+        add(desk, {"voter_id": "7", "name": "Ada Roy", "email": "p0@example.org"})
+        site.tick()
+        assert accounts()["Ada Roy"] == ("7", "p0", True)
+
+
+def test_added_elector_with_the_id_of_somebody_who_left_is_asked_about(site: Site) -> None:
+    desk = load(reopen(with_history(site)), PEOPLE[1:8], range(1002, 1009))
+    submit_again(site)
+    row = {"voter_id": "1001", "name": "Inès Klein", "email": "p8@example.org"}
+    assert "was on the roll before" in add(desk, row).alert
+    desk.fill(who="new").press(ADD)
+    site.tick()
+    assert accounts()["Inès Klein"] == ("1001", "p8", False)
+
+
+def test_corrected_address_is_its_owners(site: Site) -> None:
+    desk = with_history(site)
+    row = {"name": "B. Duke", "email": "right@example.org"}
+    assert "Boris Duc (right@example.org) is already on the roll" in add(desk, row).alert
+    assert QUESTION not in load(reopen(desk), [PEOPLE[0], ("Boris Duc", "right"), *PEOPLE[2:8]]).text
+    assert numbers(desk)["Boris Duc"] == "1002"
+
+
+def test_corrected_address_outlasts_an_absence_from_the_roll(site: Site) -> None:
+    desk = load(reopen(with_history(site)), [PEOPLE[0], *PEOPLE[2:8]])
+    submit_again(site)
+    load(reopen(desk), PEOPLE[:8]).fill({"who-3": "1002"}).press(ANSWER)
+    submit_again(site)
+    assert accounts()["Boris Duc"] == ("1002", "right", False)
+
+
+def test_proxy_stays_with_an_elector_who_is_said_to_be_renamed(site: Site) -> None:
+    desk = load(reopen(with_history(site)), [*PEOPLE[:2], ("Cyril Rey", "p2"), *PEOPLE[3:8]])
+    desk.fill({"who-4": "1003"}).press(ANSWER)
+    assert not any(item.failure and item.failure.check == "PRX-2" for item in desk.office.check_list())
 
 
 def test_changed_name_or_address_is_asked_about(site: Site) -> None:
@@ -115,3 +218,15 @@ def test_added_elector_who_had_left_gets_their_number_back(site: Site) -> None:
     assert "was on the roll before" in add(desk, {"name": "Hugo Joly", "email": "moved@example.org"}).alert
     desk.fill(who="1008").press(ADD)
     assert (numbers(desk)["Hugo Joly"], numbers(desk)["Inès Klein"]) == ("1008", "1009")
+
+
+@pytest.mark.parametrize(("answer", "kept"), [("Keep them", {"1003": "1004"}), ("Revoke them", {})])
+def test_proxy_that_a_table_omits_is_asked_about(site: Site, answer: str, kept: dict[str, str]) -> None:
+    desk = meeting(site.desk)
+    desk.office.allow_proxies(1)
+    desk.office.add_proxy("Cyril Lys", "Diane Fay")
+    desk.step("proxies/").read(b"Giver;Proxy holder\nAda Roy;Boris Duc\n")
+    assert "from Cyril Lys to Diane Fay. Do they stay?" in desk.text
+    assert desk.office.proxies() == {"1003": "1004"}
+    desk.press(f"{answer}, and add the file’s")
+    assert desk.office.proxies() == kept | {"1001": "1002"}

@@ -84,12 +84,12 @@ def ballot_of(
 )
 def test_unlawful_proxy_is_refused_and_nothing_is_added(office: Office, row: str, cause: str) -> None:
     with pytest.raises(ParameterError, match=f"line 3: .*{cause}") as refused:
-        office.import_proxies(f"Mandant,Mandataire\n4,5\n{row}\n")
+        office.import_proxies(f"Mandant,Mandataire\n4,5\n{row}\n", keep_others=True)
     assert (refused.value.check, office.proxies()) == ("PRX-2", {"2": "1"})
 
 
 def test_proxies_must_still_fit_after_a_change_of_limit_or_roll(office: Office) -> None:
-    with pytest.raises(StateError, match="Revoke the proxy given by 2"):
+    with pytest.raises(StateError, match=r"Revoke the proxy given by Bo Duc \(2\)"):
         office.allow_proxies(0)
     office.import_roll("id,name,contests\n2,Bo,council;board\n3,Cy,council;board\n")
     assert "PRX-2" in [item.failure.check for item in office.check_list() if item.failure]

@@ -262,3 +262,38 @@ def test_accounts_follow_the_numbers_that_a_second_import_has_kept(members, tmp_
     roll = RollIndex(office.voters(), given_numbers(office.folder, office.voters()))
     phones = {voter: fields["phone"][-1] for voter, fields in read_table(reader, roll).items()}
     assert phones == {"1001": "1", "1002": "2", "1003": "3"}
+
+
+def test_blocks_and_corrections_follow_people_to_other_ids(members):
+    from django.contrib.auth.models import User
+
+    from voting_site.accounts.models import Account
+    from voting_site.office.corrections import correct
+
+    def table(*people):
+        lines = (f"{voter};{name};{name.lower()}@example.org" for voter, name in people)
+        return "\n".join(["voter;name;email", *lines])
+
+    def accounts():
+        found = Account.objects.filter(user__last_name__in=("Roy", "Li", "Fay")).exclude(identifier=None)
+        return {
+            one.user.last_name: (one.user.username, one.user.email, one.user.is_active, one.identifier)
+            for one in found
+        }
+
+    def load_all(text, *options):
+        (file := members.folder / "accounts.csv").write_text(text, encoding="utf-8")
+        members.manage("load_accounts", file, "--all", *options)
+
+    load_all(table((1001, "Roy"), (1002, "Li")))
+    User.objects.filter(last_name="Roy").update(is_active=False)
+    correct(Account.objects.get(user__last_name="Li"), {"email": "right@example.org"})
+    before = accounts()
+    load_all(table((1002, "Roy"), (1001, "Li")))
+    assert accounts() == {"Roy": ("1002", *before["Roy"][1:]), "Li": ("1001", *before["Li"][1:])}
+    with pytest.raises(CommandError, match=r"Fay.* may be the earlier elector 1002 \(Roy"):
+        load_all(table((1002, "Fay"), (1001, "Li")))
+    load_all(table((1002, "Fay"), (1001, "Li")), "--who", "1002=new")
+    assert accounts()["Fay"][:3] == ("1002", "fay@example.org", True)
+    load_all(table((1002, "Roy"), (1001, "Li")))
+    assert accounts()["Roy"][:3] == ("1002", "roy@example.org", False)

@@ -39,6 +39,7 @@ class Account(models.Model):
         imported: After a correction, the email, phone and identifier that the imported table has.
         link_digest: The SHA-256 of the secret in the link that signs them in; empty until one is issued.
         link_version: Grows with every revocation, so that a former link never comes back.
+        person: Their key in the roll's `person_keys`; empty if that is their id.
     """
 
     user = models.OneToOneField(settings.AUTH_USER_MODEL, models.CASCADE)
@@ -56,6 +57,7 @@ class Account(models.Model):
     imported = models.JSONField(default=dict, blank=True)
     link_digest = models.CharField(max_length=64, blank=True, default="")
     link_version = models.PositiveIntegerField(default=0)
+    person = models.TextField(blank=True, default="", db_default="")
     user_id: int
     passkeys: models.Manager[Passkey]
 

@@ -284,6 +284,12 @@ def check(folder: Path, email: str, phone: str, vote: str) -> None:
     is_flag=True,
     help="Leave out those who are on no roll, even if the table lacks voters.",
 )
+@click.option(
+    "--who",
+    multiple=True,
+    metavar="ID=EARLIER",
+    help="If it is unclear whose an account is: that person's earlier id, or new. May be repeated.",
+)
 @vote_option
 def load_accounts(folder: Path, table: Path, add: bool, complete: bool, **options: Any) -> None:
     """Load the voters' accounts from CSV, .xlsx, .xls or .ods, such as the export that gave the roll.

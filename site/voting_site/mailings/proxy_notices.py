@@ -4,16 +4,18 @@
 from __future__ import annotations
 
 from django.db import transaction
+from django.db.models import QuerySet
 from django.utils.translation import gettext as _
 
 from evote.web._hosting.announcements import ProxyChange, ProxyParty, proxy_changes
 from evote.web._hosting.screens.vote_status import vote_status_of
 from evote.web._hosting.served_election import ELECTION_FAILURES
 from voting_site.accounts.models import Account, active_accounts
-from voting_site.accounts.voter_usernames import username_of
+from voting_site.accounts.voter_usernames import username_of, voter_id
 from voting_site.batches import paced
 from voting_site.elections.registry import SiteElection, log_failure, unfinished_elections
 from voting_site.mailings import control, scheduling, wording
+from voting_site.office.account_moves import roll_ids
 from voting_site.outbox import queue
 from voting_site.outbox.letterhead import Letterhead
 from voting_site.outbox.models import AnnouncedProxy, Mailing, Priority
@@ -36,6 +38,9 @@ def _announce(served: SiteElection) -> None:
     rows = AnnouncedProxy.objects.filter(account__vote=served.vote.key, origin=origin)
     stored = rows.values_list("account__user__username", "giver", "holder")
     changes = proxy_changes(served, {ProxyParty(name.removeprefix(prefix), *pair) for name, *pair in stored})
+    # A proxy that has followed its people to other ids looks revoked, until their accounts have followed too.
+    if changes and scheduling.when_allowed(Mailing.Kind.INVITATION) == "later" and _are_accounts_behind(rows):
+        return
     for change in paced([change for change in changes if change.is_revoked]):
         voter, giver, holder = change.party
         with transaction.atomic():
@@ -52,6 +57,11 @@ def _announce(served: SiteElection) -> None:
             with transaction.atomic():
                 rows.create(account=account, origin=origin, giver=giver, holder=holder)
                 _notify(served, account, change)
+
+
+def _are_accounts_behind(rows: QuerySet[AnnouncedProxy]) -> bool:
+    ids = roll_ids(proxy.account for proxy in rows.select_related("account__user"))
+    return any(voter != voter_id(account.user) for voter, account in ids.items())
 
 
 def _notify(served: SiteElection, account: Account, change: ProxyChange) -> None:

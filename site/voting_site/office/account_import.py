@@ -23,6 +23,7 @@ from voting_site.backup_state import request_backup
 from voting_site.batches import Progress, in_batches, paced
 from voting_site.mailings.control import invite_newcomers, lock_mailings
 from voting_site.models import HelpDeskAction, UnfinishedWork
+from voting_site.office.account_moves import move_accounts, moves_by_key, roll_keys
 from voting_site.office.corrections import (
     CORRECTABLE_FIELDS,
     as_imported,
@@ -98,6 +99,9 @@ def sync_accounts(
                 "whole table."
             )
         )
+    verify_no_officer(table)
+    keys = roll_keys()
+    move_accounts(moves_by_key(table, keys))
     planned = _plan(table, partial=partial, complete=complete)
     kind = UnfinishedWork.Kind.DESK_IMPORT if by_desk else UnfinishedWork.Kind.IMPORT
     done = mark.done if mark and mark.voters == voters else 0
@@ -117,7 +121,7 @@ def sync_accounts(
             changes = _Changes.of(
                 {voter: table[voter] for voter in batch if voter in table}, known, partial=partial
             )
-            changes.write(known, is_logged=partial)
+            changes.write(known, keys, is_logged=partial)
             invite_newcomers()
         changed, removed = changed + len(changes.changed), removed + len(changes.removed)
         if progress:
@@ -146,13 +150,16 @@ def _loading_markers() -> list[Location]:
     return [ElectionFolder(folder).accounts_loading for folder in current_vote().folders]
 
 
-def _plan(table: Mapping[str, Fields], *, partial: bool, complete: bool) -> list[list[str]]:
-    """Check the whole table against the accounts, and return in batches the voters whose account must be written."""
-    vote = current_vote()
-    known, up_to_date = _read_accounts(table, partial=partial)
-    staff = set(User.objects.filter(is_staff=True).values_list("username", flat=True))
+def verify_no_officer(table: Mapping[str, Fields]) -> None:
+    """Raise `ImportRefused` if a voter's id is an officer's name."""
+    vote, staff = current_vote(), set(User.objects.filter(is_staff=True).values_list("username", flat=True))
     if officers := [voter for voter in table if username_of(voter, vote) in staff]:
         raise ImportRefused(Phrase("{name} is an officer, and needs another name there.", name=officers[0]))
+
+
+def _plan(table: Mapping[str, Fields], *, partial: bool, complete: bool) -> list[list[str]]:
+    """Check the whole table against the accounts, and return in batches the voters whose account must be written."""
+    known, up_to_date = _read_accounts(table, partial=partial)
     old = {voter: user for voter, user in known.items() if account_of(user).identifier}
     if partial:
         _refuse_taken(
@@ -236,6 +243,8 @@ class _Changes:
             wanted = row = _with_kept_name(fields, user)
             if account.imported:
                 wanted = with_corrections(row, account, overrides=partial or not account.identifier)
+                if not (partial or account.identifier) and row["email"] == account.imported["email"]:
+                    wanted = {**wanted, "email": user.email}  # it alone outlasts a removal from the table
             if wanted != stored_fields(user):
                 changes.changed[voter] = wanted
             if account.imported and not partial:
@@ -246,7 +255,7 @@ class _Changes:
                 changes.imported[voter] = as_imported(account)
         return changes
 
-    def write(self, known: Mapping[str, User], *, is_logged: bool) -> None:
+    def write(self, known: Mapping[str, User], keys: Mapping[str, str], *, is_logged: bool) -> None:
         if self.changed or self.removed:
             request_backup()
         for voter in (*self.changed, *self.removed):
@@ -257,7 +266,7 @@ class _Changes:
             _update_account(known[voter], fields, is_logged=is_logged)
         for voter, values in self.imported.items():
             Account.objects.filter(user=known[voter]).update(imported=values)
-        _create_accounts(self.new)
+        _create_accounts(self.new, keys)
 
 
 def _with_kept_name(fields: Fields, user: User) -> Fields:
@@ -323,7 +332,7 @@ def stored_fields(user: User) -> Fields:
     }
 
 
-def _create_accounts(table: dict[str, Fields]) -> None:
+def _create_accounts(table: dict[str, Fields], keys: Mapping[str, str]) -> None:
     """Create new users and accounts in bulk."""
     vote = current_vote()
     users = [
@@ -332,6 +341,6 @@ def _create_accounts(table: dict[str, Fields]) -> None:
     ]
     created = User.objects.bulk_create(users)
     Account.objects.bulk_create(
-        Account(user=user, vote=vote.key, **_account_values(fields))
-        for user, fields in zip(created, table.values(), strict=True)
+        Account(user=user, vote=vote.key, person=keys.get(voter, ""), **_account_values(fields))
+        for user, (voter, fields) in zip(created, table.items(), strict=True)
     )

@@ -3,7 +3,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator, Mapping
+from collections.abc import Callable, Iterable, Iterator, Mapping
 from dataclasses import replace
 from itertools import islice
 from typing import Final
@@ -296,6 +296,16 @@ def _completed(row: _Row, voter: str) -> _Row:
                 )
             ) from None
     return row
+
+
+def with_own_identifiers(table: Mapping[str, Fields], voters: Iterable[str]) -> dict[str, Fields]:
+    """Return a table without a column of identifiers anew, after these voters' ids have changed hands."""
+    stored = {voter_id(user): account_of(user) for user in voter_users().select_related("account")}
+    return dict(table) | {
+        voter: _with_kept_identifier({**table[voter], "identifier": new_identifier()}, stored.get(voter))
+        for voter in voters
+        if voter in table
+    }
 
 
 def _with_kept_identifier(fields: Fields, account: Account | None) -> Fields:

@@ -10,10 +10,14 @@ import click
 
 from evote.cli.terminal.console import say, say_each
 from evote.cli.terminal.options import FILE_PATH, OrderedGroup, actor_option, folder_argument
+from evote.cli.terminal.prompts import confirm
+from evote.cli.terminal.raw_keyboard_input import is_interactive
 from evote.cli.terminal.table_options import reading_table, table_options
+from evote.office.box.proxies import OmittedProxiesError
 from evote.office.documents.proxy_text import describe_proxies
 from evote.office.organiser_api import Office
 from evote.office.readers.proxies.table import MAX_PROXIES_BYTES
+from evote.phrases import Phrase
 from evote.storage.election.record_folder import ElectionFolder
 
 
@@ -45,9 +49,12 @@ def allow(directory: Path, limit: int) -> None:
 @proxies.command(name="import")
 @folder_argument
 @click.argument("file", metavar="FILE", type=FILE_PATH)
+@click.option(
+    "--keep-others/--revoke-others", default=None, help="Keep or revoke the proxies in force that FILE omits."
+)
 @table_options
 @actor_option
-def import_(directory: Path, file: Path, actor: str, **options: Any) -> None:
+def import_(directory: Path, file: Path, actor: str, *, keep_others: bool | None, **options: Any) -> None:
     """Add proxies from a table, until the vote opens.
 
     Its columns giver and holder name electors by id or by name. Where a line has both, they must agree.
@@ -56,7 +63,15 @@ def import_(directory: Path, file: Path, actor: str, **options: Any) -> None:
     """
     office = Office(directory, actor)
     with reading_table(file, MAX_PROXIES_BYTES, **options) as reader:
-        office.import_proxies(reader)
+        try:
+            office.import_proxies(reader, keep_others=keep_others)
+        except OmittedProxiesError as error:
+            if not is_interactive():
+                raise
+            question = Phrase(
+                "The table omits proxies that are in force: {entries}. Keep them?", entries=error.named
+            )
+            office.import_proxies(reader, keep_others=confirm(question))
     say("Proxies in force: {count:,}.", count=len(office.proxies()))
 
 

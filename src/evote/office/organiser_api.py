@@ -313,6 +313,7 @@ class Office(Generic[LocationT_co]):
 
         In a roll that `read_roll` has numbered, everybody keeps their earlier number. If it is unclear who a line is,
         nothing is imported: `numbers` then maps that line to the earlier number, or to "new".
+        Proxies follow people whose ids change, by name. One that cannot stops the sealing, or else the import (PRX-2).
         """
         return import_roll(
             self.folder,
@@ -355,10 +356,14 @@ class Office(Generic[LocationT_co]):
         with BoxContext.open(self.folder, clock=self.clock) as context:
             return proxy_import.add_proxy(context, giver, holder, self.actor)
 
-    def import_proxies(self, table: Table) -> list[Proxy]:
-        """Do `add_proxy` for each row of a table with the columns `giver` and `holder`. A bad row adds nothing."""
+    def import_proxies(self, table: Table, *, keep_others: bool | None = None) -> list[Proxy]:
+        """Do `add_proxy` for each row of a table with the columns `giver` and `holder`. A bad row changes nothing.
+
+        If the table omits proxies in force, `keep_others` must say whether they stay or are revoked. Otherwise
+        `ParameterError` names them.
+        """
         with BoxContext.open(self.folder, clock=self.clock) as context:
-            return proxy_import.import_proxies(context, table, self.actor)
+            return proxy_import.import_proxies(context, table, self.actor, keep_others=keep_others)
 
     def revoke_proxy(self, giver: str) -> None:
         """Give an elector back the ballots that their holder has not cast, until the vote closes (PRX-3)."""

@@ -4,6 +4,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable
+from functools import partial
 
 import pytest
 
@@ -52,11 +53,17 @@ def test_omitted_proxy_is_named() -> None:
     office.import_roll("voter_id,name\n1,Ada Roy\n2,Bo Duc\n3,Cy Fay\n")
     office.allow_proxies(2)
     office.add_proxy("1", "2")
-    assert told(office.import_proxies, "giver,holder\n3,2\n") == [
+    with pytest.raises(ParameterError, match="in force: from Ada Roy to Bo Duc"):
+        office.import_proxies("giver,holder\n3,2\n")
+    assert told(partial(office.import_proxies, keep_others=True), "giver,holder\n3,2\n") == [
         "Proxies: 1 added, 0 removed, 0 changed, 1 unchanged.",
         "Added: from Cy Fay to Bo Duc.",
-        "Not in the file, and in force until you revoke them: from Ada Roy to Bo Duc.",
     ]
+    assert told(partial(office.import_proxies, keep_others=False), "giver,holder\n1,3\n")[1:] == [
+        "Removed: from Cy Fay to Bo Duc.",
+        "Changed: from Ada Roy to Cy Fay.",
+    ]
+    assert office.proxies() == {"1": "3"}
 
 
 def test_older_newcomer_changes_only_their_own_list() -> None:

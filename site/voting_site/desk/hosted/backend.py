@@ -21,6 +21,8 @@ from voting_site.desk.election_folders import DeskElection
 from voting_site.desk.encrypted_election_transfer import can_receive, discard
 from voting_site.desk.hosted.status import HostedStatus
 from voting_site.desk.rehearsal import discard_rehearsal
+from voting_site.desk.roll.voter_import import accounts_in
+from voting_site.desk.roll.voter_table import VoterTable
 from voting_site.votes import Vote, using_vote, vote_of
 
 
@@ -90,23 +92,22 @@ class HostedBackend(DeskBackend):
         hosted = HostedElection(desk_election)
         return (hosted.has_accounts or not hosted.is_managed) and may_open(desk_election.folder)
 
-    def corrected_contacts(self, desk_election: DeskElection) -> dict[str, dict[str, str]]:
-        """Read the corrections from the voters' accounts."""
+    def corrected_contacts(self, desk_election: DeskElection, table: VoterTable) -> dict[str, dict[str, str]]:
+        """Read the corrections from the voters' accounts, as the next sealing would apply them."""
         from voting_site.accounts.models import active_accounts  # these need the database
-        from voting_site.accounts.voter_usernames import voter_id
-        from voting_site.office.corrections import as_imported, details_of
+        from voting_site.office.account_moves import roll_ids
+        from voting_site.office.corrections import CORRECTABLE_FIELDS, with_corrections
 
         if not (vote := vote_of(desk_election.folder)):
             return {}
         with using_vote(vote):
-            return {
-                voter_id(account.user): {
-                    name: value
-                    for name, value in details_of(account).items()
-                    if value != as_imported(account)[name]
+            accounts, found = roll_ids(active_accounts().exclude(imported={})), {}
+            for voter, row in accounts_in(table, b"", among=accounts).items() if accounts else ():
+                merged = with_corrections(row, accounts[voter])
+                found[voter] = {
+                    name: merged[name] for name in CORRECTABLE_FIELDS if merged[name] != row[name]
                 }
-                for account in active_accounts().exclude(imported={})
-            }
+            return found
 
     def paper_office(self, desk_election: DeskElection) -> Exchange:
         """Return the exchange, whose lock keeps the trustees' signatures from arriving meanwhile."""

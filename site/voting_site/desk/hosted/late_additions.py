@@ -30,6 +30,7 @@ class LateAdditions:
         reason: As the organiser typed it.
         is_applied: Whether they are on the roll, and the election was submitted again.
         keys: By line, the public key of each one's voting code, in hexadecimal.
+        who_is_who: As in `VoterTable`, for the last addition.
     """
 
     seal: str
@@ -41,6 +42,7 @@ class LateAdditions:
     reason: str = ""
     is_applied: bool = False
     keys: dict[str, str] = field(default_factory=dict)
+    who_is_who: dict[str, str] = field(default_factory=dict)
 
     def save(self, desk_election: DeskElection) -> None:
         """Store the list atomically."""

@@ -22,6 +22,7 @@ from evote.notices import collect_notices
 from evote.office import EligibilityRules
 from evote.office.readers.roll.numbering import GivenNumbers, UnclearPerson
 from evote.office.readers.roll.prepared_roll import PreparedRoll
+from evote.office.readers.who_is_who import Reload
 from evote.office.remote.exchange import verify_submission
 from evote.office.setup.roll_details import read_applied_rules
 from evote.storage.credentials.files import VoterKeys, voter_with_unusable_key
@@ -107,6 +108,7 @@ class RollChange:
         table, prepared = self._prepare(additions)
         *others, added = prepared.roll.entries
         self._verify_roll_is(others)
+        self._verify_identified(table, additions.who_is_who)
         _verify_weight(election, others, added, is_accepted=accepts_rare_weight)
         if keys:
             self._remember(additions.rows[line])
@@ -136,8 +138,24 @@ class RollChange:
         line = self._next_line()
         if self.table.numbered:
             row = row | {"voter_id": self._number_for(line, row)}
-        verify_no_double(self.table, row, is_other_person=self._is_other_person)
-        return replace(self.additions, rows=self.additions.rows | {str(line): row})
+        present = voter_numbers.with_present_contacts(self.desk_election, self.table)
+        verify_no_double(present, row, is_other_person=self._is_other_person)
+        rows = self.additions.rows | {str(line): row}
+        return replace(self.additions, rows=rows, who_is_who={str(line): self._who})
+
+    def _verify_identified(self, table: VoterTable, answers: dict[str, str]) -> None:
+        """Ask about an addition that has the id of somebody who has left, or resembles them."""
+        if table.numbered or not (unclear := self._unclear(table, {})):
+            return
+        self.unclear = unclear[-1]
+        if self._unclear(table, answers):
+            raise _who_error()
+
+    def _unclear(self, table: VoterTable, answers: dict[str, str]) -> list[UnclearPerson]:
+        return voter_numbers.questions(self.desk_election, self._reload(table, answers))
+
+    def _reload(self, table: VoterTable, answers: dict[str, str]) -> Reload:
+        return voter_numbers.reload_of(self.desk_election, replace(table, who_is_who=answers), self.table)
 
     def _number_for(self, line: int, row: Row) -> str:
         """Return the number that this person has had before, or else one that nobody has had."""
@@ -147,7 +165,7 @@ class RollChange:
         self.unclear = next(iter(earlier.match(lines, {})[1]), None)
         numbers, unanswered = earlier.match(lines, {line: self._who})
         if unanswered:
-            raise FormError(_("This may be somebody who was on the roll before. Say who it is."), "who")
+            raise _who_error()
         return numbers.get(line) or next(known.unused([person[1] for person in self.table.excluded]))
 
     def withdraw(self, digest: str) -> None:
@@ -221,9 +239,9 @@ class RollChange:
                 _("The trustees have just signed, so your change was not made. Check it, and try again.")
             )
         prepared = replace(prepared, doubts=(*table.doubts, *prepared.doubts))
-        voter_numbers.remember(desk_election, table, self.table)
+        reload, keys = self._reload(table, additions.who_is_who), self._keys(additions)
         with collect_notices(alone=True):  # the page itself lists who was added
-            desk_election.office.import_roll(prepared, keep_salt=True, keys=self._keys(additions))
+            voter_numbers.import_roll(desk_election, table, prepared, reload, keep_salt=True, keys=keys)
         desk_election.office.accept_rare_weights()  # `_verify_weight` has asked for each new one
         write_json(desk_election.desk_path(voter_import.IMPORTED_FILE), table.to_json())
         with translation.override(desk_election.notes.language or desk_election.election.languages[0]):
@@ -268,6 +286,10 @@ def _key_of(voter: str, keys: VoterKeys, election: Election) -> bytes:
             _("This file has no key for this elector. Give the committee the new voters.csv."), "keys"
         )
     return keys.keys[voter]
+
+
+def _who_error() -> FormError:
+    return FormError(_("This may be somebody who was on the roll before. Say who it is."), "who")
 
 
 def _imported_elsewhere() -> FormError:

@@ -27,7 +27,7 @@ from voting_site.desk.hosted.host_readiness import host_refusals
 from voting_site.desk.hosted.opening_warning import opening_warning, opens_when_sealed
 from voting_site.desk.prepare.review_page import review
 from voting_site.desk.prepare.setup_step_decorator import setup_step
-from voting_site.desk.roll import voter_import
+from voting_site.desk.roll import voter_import, voter_numbers
 from voting_site.desk.status import ElectionStatus
 from voting_site.form_validation import FormError, clean_line, parse_text
 from voting_site.office import legal_facts_form
@@ -64,6 +64,7 @@ def review_page(request: HttpRequest, status: ElectionStatus, context: dict[str,
 def _review_context(status: ElectionStatus, form: Mapping[str, Any]) -> dict[str, Any]:
     desk_election, notes = status.desk_election, status.notes
     table = voter_import.imported_table(desk_election)
+    table = table and voter_numbers.with_present_contacts(desk_election, table)
     is_simple = simple_vote.is_simple(desk_election)
     refusals = list(host_refusals(Snapshot(desk_election.folder, desk_election.office.clock())))
     return {

@@ -12,7 +12,7 @@ from django.db.models import Count
 from django.utils import timezone
 
 from voting_site.accounts.models import active_accounts
-from voting_site.accounts.voter_usernames import username_of, voter_id
+from voting_site.accounts.voter_usernames import username_of
 from voting_site.batches import in_batches, paced
 from voting_site.desk import second_round
 from voting_site.desk.election_folders import DeskElection, desk_file, read_json
@@ -24,6 +24,7 @@ from voting_site.mailings.progress import progress_of
 from voting_site.mailings.summary import describe, latest_mailings
 from voting_site.models import HelpDeskAction
 from voting_site.office import corrections
+from voting_site.office.account_moves import key_of, roll_keys
 from voting_site.outbox.models import EMAIL, Mailing, Message, Priority, State
 from voting_site.sign_in.openid_matching import unmatched_accounts
 from voting_site.unfinished_work import unfinished_notice
@@ -71,8 +72,10 @@ def _carry_corrections(desk_election: DeskElection) -> None:
     if not (vote := first and vote_of(first.folder)):
         return
     with using_vote(vote):
-        corrected = {voter_id(account.user): account for account in active_accounts().exclude(imported={})}
-    for voter, before in paced(corrected.items()):
+        corrected = {key_of(account): account for account in active_accounts().exclude(imported={})}
+    ids = {key: voter for voter, key in roll_keys().items()}
+    for key, before in paced(corrected.items()):
+        voter = ids.get(key, key)
         if account := active_accounts().filter(user__username=username_of(voter)).first():
             merged = corrections.with_corrections(corrections.as_imported(account), before)
             corrections.correct(account, {name: merged[name] for name in corrections.CORRECTABLE_FIELDS})

@@ -111,8 +111,7 @@ def _handle(request: HttpRequest, desk_election: DeskElection) -> bool:
     elif table and "labels" in form:
         _save_labels(desk_election, table, form)
     elif table and ("who" in form or "same-people" in form):
-        unclear = voter_import.with_earlier_numbers(desk_election, table)[1]
-        table.who_is_who |= voter_numbers.answers_in(form, unclear)
+        _save_who_is_who(desk_election, table, form)
     elif table:
         table.asks_weights &= "weighted" not in form
         if "month-first" in form or "day-first" in form:
@@ -127,6 +126,12 @@ def _handle(request: HttpRequest, desk_election: DeskElection) -> bool:
     if table:
         voter_import.import_table(desk_election, table, agreed=agreed)
     return False
+
+
+def _save_who_is_who(desk_election: DeskElection, table: VoterTable, form: QueryDict) -> None:
+    prepared = check_rows(table, desk_election.election)[0]
+    unclear = voter_import.unclear_and_leaving(desk_election, table, prepared)[0]
+    table.who_is_who |= voter_numbers.answers_in(form, unclear)
 
 
 def _save_labels(desk_election: DeskElection, table: VoterTable, form: QueryDict) -> None:
@@ -248,7 +253,8 @@ def _pending_context(desk_election: DeskElection, table: VoterTable) -> dict[str
         }
     if not prepared.roll.entries:
         return {"refusal": _("Nobody in this table is an elector.")}
-    if unclear := voter_import.with_earlier_numbers(desk_election, table)[1]:
+    unclear, leaving = voter_import.unclear_and_leaving(desk_election, table, prepared)
+    if unclear:
         return {
             "unclear_people": [
                 (table.line_shown(str(each.line)), each) for each in unclear[: voter_numbers.MAX_SHOWN]
@@ -256,7 +262,6 @@ def _pending_context(desk_election: DeskElection, table: VoterTable) -> dict[str
             "count": len(unclear),
             "same_people": len(same_people(unclear)),
         }
-    leaving = voter_import.removed_voters(desk_election, voter_import.without_excluded(table, prepared))
     return {"leaving": leaving[:_MAX_VOTERS_SHOWN], "count": len(leaving)}
 
 
@@ -276,6 +281,7 @@ def _imported(desk_election: DeskElection, table: VoterTable | None) -> Prepared
 
 def _roll_context(desk_election: DeskElection, table: VoterTable | None) -> dict[str, Any]:
     imported = _imported(desk_election, table)
+    table = table and voter_numbers.with_present_contacts(desk_election, table)
     voters = Counter(slot.contest for voter in imported.roll.entries for slot in voter.slots)
     remarks = [*table_warnings(table), *provider_warnings(table)] if table else []
     if table and voter_upload.is_for_doctors(desk_election):

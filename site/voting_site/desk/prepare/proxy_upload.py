@@ -13,10 +13,13 @@ from django.utils.translation import gettext as _
 from evote.errors import ParameterError
 from evote.frontend.files import make_folder, remove_file, write_durably
 from evote.notices import collect_notices, notice
+from evote.office.box.proxies import OmittedProxiesError
+from evote.office.readers.doubts import in_all_languages
 from evote.office.readers.proxies.table import MAX_PROXIES_BYTES, read_proxy_table
 from evote.storage.files import hold_lock, read_bounded
 from evote.storage.tables.reading import TableReader
 from evote.storage.tables.row_errors import Faults
+from evote.web._hosting.screens.page_locale import language
 from voting_site.desk.column_menus import TablePreview
 from voting_site.desk.election_folders import DeskElection, read_json, write_json
 from voting_site.form_validation import FormError
@@ -49,10 +52,15 @@ def read_again(desk_election: DeskElection, form: Mapping[str, Any]) -> None:
             if choice != "" or name in preview.positions or name in earlier
         }
         data = read_bounded(desk_election.desk_path(_FILE), MAX_PROXIES_BYTES)
-        _read(desk_election, stored["file"], TableReader(data, **options))
+        # The answer covers only the proxies that the question named.
+        is_current = stored.get("in_force") == desk_election.office.proxies()
+        keep_others = {"keep": True, "revoke": False}.get(form["columns"]) if is_current else None
+        _read(desk_election, stored["file"], TableReader(data, **options), keep_others=keep_others)
 
 
-def _read(desk_election: DeskElection, name: str, reader: TableReader) -> None:
+def _read(
+    desk_election: DeskElection, name: str, reader: TableReader, *, keep_others: bool | None = None
+) -> None:
     office = desk_election.office
     discard(desk_election)
     with collect_notices(alone=True), suppress(ParameterError):  # the import below reports the same
@@ -63,7 +71,11 @@ def _read(desk_election: DeskElection, name: str, reader: TableReader) -> None:
         return
     try:
         with collect_notices(alone=True) as noticed:
-            office.import_proxies(reader)
+            office.import_proxies(reader, keep_others=keep_others)
+    except OmittedProxiesError as error:
+        omitted = in_all_languages(error.named)
+        _keep(desk_election, name, reader.data, preview, omitted=omitted, in_force=office.proxies())
+        return
     except ParameterError:
         if preview.headings:
             _keep(desk_election, name, reader.data, preview)
@@ -72,9 +84,11 @@ def _read(desk_election: DeskElection, name: str, reader: TableReader) -> None:
         notice("{remark}", remark=remark)
 
 
-def _keep(desk_election: DeskElection, name: str, data: bytes, preview: TablePreview) -> None:
+def _keep(
+    desk_election: DeskElection, name: str, data: bytes, preview: TablePreview, **question: object
+) -> None:
     write_durably(desk_election.desk_path(_FILE), data, mode=0o600)
-    stored = {"file": name, "upload": secrets.token_hex(8), "preview": vars(preview)}
+    stored = {"file": name, "upload": secrets.token_hex(8), "preview": vars(preview), **question}
     write_json(desk_election.desk_path(_PREVIEW), stored)
 
 
@@ -89,7 +103,8 @@ def context(desk_election: DeskElection) -> dict[str, Any]:
     if not (stored := read_json(desk_election.desk_path(_PREVIEW))):
         return {}
     shown = TablePreview(**stored["preview"]).context(_labels())
-    return shown | {"file": stored["file"], "upload": stored["upload"]}
+    omitted = stored.get("omitted", {}).get(language())
+    return shown | {"file": stored["file"], "upload": stored["upload"], "omitted": omitted}
 
 
 def _labels() -> dict[str, str]:

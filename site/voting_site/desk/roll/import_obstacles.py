@@ -47,11 +47,8 @@ def obstacles(desk_election: DeskElection, table: VoterTable, field_id: str) -> 
     preview = voter_upload.preview(desk_election)
     if not prepared.roll.entries or (preview and preview.report.left_out):
         return question
-    table, unclear = voter_import.with_earlier_numbers(desk_election, table)
-    if unclear:
-        return question
-    leaving = voter_import.removed_voters(desk_election, voter_import.without_excluded(table, prepared))
-    return Obstacles([], needs_page=False, leaving=leaving)
+    unclear, leaving = voter_import.unclear_and_leaving(desk_election, table, prepared)
+    return question if unclear else Obstacles([], needs_page=False, leaving=leaving)
 
 
 def line_errors(table: VoterTable, errors: list[RowError], field_id: str) -> list[FormError]:

@@ -7,11 +7,10 @@ import base64
 import hashlib
 import hmac
 from collections import defaultdict
-from collections.abc import Callable, Sequence
+from collections.abc import Container, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import replace
 from itertools import islice
-from operator import itemgetter
 from typing import Final
 
 from django.utils.translation import gettext as _
@@ -27,6 +26,8 @@ from evote.office.readers.doubts import collect_doubts
 from evote.office.readers.roll.builder import RollBuilder
 from evote.office.readers.roll.numbering import UnclearPerson
 from evote.office.readers.roll.prepared_roll import PreparedRoll
+from evote.office.readers.who_is_who import Reload
+from evote.office.setup.voter_numbers import person_keys
 from evote.storage.files import is_file
 from evote.storage.tables.cell_text_cleaning import read_id
 from evote.storage.tables.people.email_addresses import mail_address
@@ -35,6 +36,7 @@ from evote.storage.tables.postal_columns import postal_address
 from evote.storage.tables.row_errors import BadLine
 from voting_site.accounts.account_numbers import doctor_numbers
 from voting_site.accounts.countries import country_in
+from voting_site.accounts.identifier_normalisation import plain_number
 from voting_site.accounts.national_phones import read_phone
 from voting_site.desk.election_folders import DeskElection, read_json, write_json
 from voting_site.desk.roll import changed_rights, issued_numbers, pasted_voters, voter_numbers, voter_upload
@@ -42,11 +44,7 @@ from voting_site.desk.roll.account_validation import sign_in_number
 from voting_site.desk.roll.vote_weight_privacy_check import weights_of, withdraw_consent
 from voting_site.desk.roll.voter_row_checks import check_rows
 from voting_site.desk.roll.voter_table import (
-    Row,
     VoterTable,
-    address_of,
-    comparable_name,
-    full_name,
     roll_cells,
 )
 from voting_site.languages import read_language
@@ -107,15 +105,15 @@ def import_table(desk_election: DeskElection, table: VoterTable, *, agreed: bool
         return False
     # The date that proves the order may be on a row that is dropped now.
     table = replace(without_excluded(table, prepared), month_first=bool(table.month_first))
-    table = replace(
-        table, pasted="", box_lines={}, who_is_who={}
-    )  # the text may have columns that the election does not need
-    if not agreed and removed_voters(desk_election, table):
+    reload = voter_numbers.reload_of(desk_election, table, imported_table(desk_election))
+    if voter_numbers.questions(desk_election, reload) or (not agreed and _leaving(desk_election, reload)):
         return False
+    # The text may have columns that the election does not need.
+    table = replace(table, pasted="", box_lines={}, who_is_who={})
     before = weights_of(Office(desk_election.folder).voters())
-    voter_numbers.remember(desk_election, table, imported_table(desk_election))
     with changed_rights.comparing(desk_election):
-        desk_election.office.import_roll(replace(prepared, doubts=(*table.doubts, *doubts)))
+        prepared = replace(prepared, doubts=(*table.doubts, *doubts))
+        voter_numbers.import_roll(desk_election, table, prepared, reload)
     withdraw_consent(desk_election, before, weights_of(prepared.roll.entries))
     write_json(desk_election.desk_path(IMPORTED_FILE), table.to_json())
     remove_file(desk_election.desk_path(_PENDING_FILE))
@@ -129,7 +127,8 @@ def with_earlier_numbers(
     """Return a table in which those whom the desk numbers keep their numbers, and the lines that may be such people."""
     if not (table.numbered and table.rows):
         return table, []
-    known, excluded = voter_numbers.given(desk_election, imported_table(desk_election)), set[int]()
+    known = voter_numbers.given(desk_election, imported_table(desk_election), table.rows.values())
+    excluded = set[int]()
     if table.rules and known.people:  # a former contract must not take the number of the present one
         with suppress(ParameterError), collect_notices(alone=True):
             excluded = {person.line for person in check_rows(table, desk_election.election)[0].excluded}
@@ -152,42 +151,20 @@ def stored_digest(desk_election: DeskElection) -> list[bytes]:
     return [hashlib.sha256(file.read_bytes()).digest() for file in files if is_file(file)]
 
 
-def removed_voters(desk_election: DeskElection, table: VoterTable) -> list[str]:
-    """Return the names of previously imported voters who are missing from a new spreadsheet of voters.
+def unclear_and_leaving(
+    desk_election: DeskElection, table: VoterTable, prepared: PreparedRoll
+) -> tuple[list[UnclearPerson], list[str]]:
+    """Return the lines of a valid table about which to ask who is who, and the names of the electors whom it lacks."""
+    table, unclear = with_earlier_numbers(desk_election, table)
+    electors = without_excluded(table, prepared)
+    reload = voter_numbers.reload_of(desk_election, electors, imported_table(desk_election))
+    return unclear or voter_numbers.questions(desk_election, reload), _leaving(desk_election, reload)
 
-    Voters are matched by number. Unless the desk gave it, they are also matched by name or by email address.
-    Each new row stands for one voter at most.
-    """
-    if (before := imported_table(desk_election)) is None:
+
+def _leaving(desk_election: DeskElection, reload: Reload) -> list[str]:
+    if not is_file(desk_election.desk_path(IMPORTED_FILE)):
         return []
-    gone, new = list(before.rows.values()), list(table.rows.values())
-    if table.numbered or not before.numbered:
-        gone, new = _unmatched(gone, new, itemgetter("voter_id"))
-    for identify in () if table.numbered else (_name_and_address, comparable_name, address_of):
-        gone, new = _unmatched(gone, new, identify)
-    return list(map(full_name, gone))
-
-
-def _unmatched(
-    old: list[Row], new: list[Row], identify: Callable[[Row], object]
-) -> tuple[list[Row], list[Row]]:
-    """Pair old and new rows that have the same identity, unless it is empty; return the others of each."""
-    if not (old and new):
-        return old, new
-    waiting = defaultdict(list)
-    for row in new:
-        waiting[identify(row)].append(row)
-    gone = []
-    for row in old:
-        if (identity := identify(row)) and waiting.get(identity):
-            waiting[identity].pop()
-        else:
-            gone.append(row)
-    return gone, [row for rows in waiting.values() for row in rows]
-
-
-def _name_and_address(row: Row) -> object:
-    return comparable_name(row), address_of(row)
+    return [reload.given.people[voter].name for voter in reload.leaving]
 
 
 def discard_pending(desk_election: DeskElection) -> None:
@@ -259,24 +236,40 @@ def describe_without_account(without: int, voters: int) -> str:
 def accounts_of(desk_election: DeskElection, first: int | None = None) -> dict[str, dict[str, str]]:
     """Return the fields of each voter's sign-in account, by voter id, from the imported spreadsheet of voters.
 
-    The sign-in identifier is derived from a secret of the election and the voter's number, email and phone. A page that
-    shows only the `first` few should say so, since 100,000 accounts take seconds.
+    The sign-in identifier is derived from a secret of the election and the voter's first number, email and phone.
+    A page that shows only the `first` few should say so, since 100,000 accounts take seconds.
     """
     table = imported_table(desk_election)
-    return accounts_in(table, desk_election.secret("identifiers"), first) if table else {}
+    return (
+        accounts_in(table, desk_election.secret("identifiers"), first, person_keys(desk_election.folder))
+        if table
+        else {}
+    )
 
 
-def accounts_in(table: VoterTable, key: bytes, first: int | None = None) -> dict[str, dict[str, str]]:
-    """Return the accounts of a valid table, or the `first` of them, with identifiers that are derived from this key."""
+def accounts_in(
+    table: VoterTable,
+    key: bytes,
+    first: int | None = None,
+    people: Mapping[str, str] | None = None,
+    *,
+    among: Container[str] | None = None,
+) -> dict[str, dict[str, str]]:
+    """Return the accounts of a valid table, or the `first`, or those `among` some ids.
+
+    Their identifiers are derived from `key` and from `person_keys`, so they outlast a change of ids.
+    """
     doctors, found = table.are_doctors, {}
-    for cells_by_column in islice(table.rows.values(), first):
+    rows = (row for row in table.rows.values() if among is None or row["voter_id"] in among)
+    for cells_by_column in islice(rows, first):
         row = defaultdict(str, cells_by_column)
         number = sign_in_number(row["voter_id"], doctors=doctors)
         numbers = {"rpps": "", "professional_number": number}
         if doctors:
             numbers = doctor_numbers(number, row["ordre_number"], number)
         first_name, last_name = name_parts(row["first_name"], row["name"])
-        derived = hmac.digest(key, f"{number} {row['email']} {row['phone']}".encode(), "sha256")
+        person = plain_number(people[row["voter_id"]]) if people and row["voter_id"] in people else number
+        derived = hmac.digest(key, f"{person} {row['email']} {row['phone']}".encode(), "sha256")
         found[read_id(row["voter_id"], "voter_id", MAX_VOTER_ID_LENGTH)] = {
             "first_name": first_name,
             "last_name": last_name,

@@ -52,6 +52,25 @@ class Proxy(Part):
         return not self.revoked or contest in self.used
 
 
+class OmittedProxiesError(ParameterError):
+    """A table was not imported, since nobody has said whether the proxies that it omits, the `named`, stay."""
+
+    named: Phrase
+
+    @classmethod
+    def of(cls, named: Phrase) -> OmittedProxiesError:
+        """Return the error with its question."""
+        error = cls(
+            "The table omits proxies that are in force: {entries}. Say whether they stay, with --keep-others or "
+            "--revoke-others, or in Python with the argument `keep_others`.",
+            entries=named,
+            check="PRX-2",
+            subject="proxies",
+        )
+        error.named = named
+        return error
+
+
 class _ProxyFile(Document):
     max_bytes: ClassVar[int] = 64 << 20
 
@@ -96,13 +115,17 @@ class ProxyChecker:
             self._held[proxy.holder] += 1
         return fault
 
+    def remove(self, giver: str) -> None:
+        """Take back the proxy that was accepted from this elector."""
+        self._held[self.accepted.pop(giver).holder] -= 1
+
     def add_stored(self, proxies: Iterable[Proxy]) -> None:
         """Accept the proxies that were registered earlier; raise `StateError` if one no longer fits."""
         for proxy in proxies:
             if fault := self.add(proxy):
                 raise StateError(
                     "Revoke the proxy given by {voter}: {reason}.",
-                    voter=proxy.giver,
+                    voter=f"{proxy.names[0]} ({proxy.giver})".strip(),
                     reason=fault,
                     check="PRX-2",
                 )
@@ -111,7 +134,7 @@ class ProxyChecker:
         giver, holder = proxy.giver, proxy.holder
         for voter, name in zip((giver, holder), proxy.names, strict=False):
             if voter not in self.voters:
-                return Phrase("{voter} is not on the roll", voter=voter)
+                return Phrase("{voter} is not on the roll", voter=f"{name} ({voter})".strip())
             if name_key(name) != name_key(self.voters[voter].name):
                 return Phrase("the number {voter} is no longer that of {name}", voter=voter, name=name)
         if giver in self.accepted:

@@ -21,6 +21,8 @@ from evote.errors import ParameterError, StateError
 from evote.notices import notice, unlogged_notice
 from evote.office.box import locks
 from evote.office.box.election_phase import Phase, log_phase, phase_of
+from evote.office.box.moved_proxies import moved_proxies
+from evote.office.box.proxies import write_proxies
 from evote.office.box.service_keys import create_service_keys
 from evote.office.box.shared_box_resources import BoxContext
 from evote.office.box.stores.database_locations import StoreLocations, has_stores_file
@@ -42,7 +44,13 @@ from evote.office.setup.validation import (
     verify_separate_database_users,
 )
 from evote.office.setup.voter_keys import store_roll, stored_keys, verify_new_keys
-from evote.office.setup.voter_numbers import given_numbers, keep_numbers, remember_numbers
+from evote.office.setup.voter_numbers import (
+    given_numbers,
+    has_numbers,
+    keep_numbers,
+    reload_of,
+    remember_numbers,
+)
 from evote.phrases import Phrase, printable
 from evote.storage.credentials.files import VoterKeys
 from evote.storage.election.manifest_draft_file import DRAFT_FILE, read_draft, verify_not_frozen, write_draft
@@ -159,10 +167,11 @@ def import_roll(
         verify_not_opened(context)
         verify_not_frozen(directory)
         before = list(context.register.voters())
-        given = given_numbers(directory, before) if prepared.numbered else None
-        if given:
-            prepared = keep_numbers(prepared, given, numbers or {})
+        if prepared.numbered:
+            prepared = keep_numbers(prepared, given_numbers(directory, before), numbers or {})
             roll = prepared.roll
+        reload = reload_of(directory, before, prepared)
+        proxies = moved_proxies(context, reload)
         if keys is None:
             keys = stored_keys(context, read_draft(directory).issuer)
         elif prepared.is_renumbered:  # the issuer numbers such a table by its rows
@@ -177,15 +186,17 @@ def import_roll(
         doubts = list(ineligibility_warnings(read_draft(directory), lambda: roll.entries))
         detail = f"{roll.voters} voters, {roll.entitlements} ballots to cast."
         context.record_operation("roll-imported", actor=actor, detail=detail)
-        if given:
-            remember_numbers(directory, given, prepared.people())
+        if prepared.numbered or reload.moves or has_numbers(directory):
+            remember_numbers(directory, reload)
+        if proxies is not None:
+            write_proxies(context, proxies, None)
         forget_details(directory)
         kept = context.register.roll_salt() if keep_salt else b""
         store_roll(context, roll, kept or secrets.token_bytes(_SALT_BYTES), keys)
         if not prepared.is_copy:
             settle_roll_questions(directory)
         save_details(directory, prepared)
-    report_roll_changes(before, roll.entries)
+    report_roll_changes(before, roll.entries, reload.moves)
     for doubt in doubts:  # they hold names, and the review repeats them
         unlogged_notice(Phrase("{doubt}.", doubt=doubt))
     if not isinstance(data, PreparedRoll) and (weights := prepared.describe_weights()):

@@ -71,25 +71,29 @@ def _with_details(name: object, details: Iterable[Phrase]) -> object:
     return Phrase("{name}: {detail}", name=name, detail=detail) if detail.parts else name
 
 
-def report_roll_changes(before: Sequence[RegisteredVoter], after: Sequence[RegisteredVoter]) -> None:
-    """Report how a new roll differs from the last. Electors are matched by id."""
+def report_roll_changes(
+    before: Sequence[RegisteredVoter], after: Sequence[RegisteredVoter], moves: Mapping[str, str]
+) -> None:
+    """Report how a new roll differs from the last, given the `moves` of its electors to other ids."""
     if not before:
         return  # a first import pays nothing for the comparison
-    old, new = _electors(before), _electors(after)
+    old, new = {moves.get(key, key): each for key, each in _electors(before).items()}, _electors(after)
 
     def details(voter: str) -> Iterator[Phrase]:
-        (old_name, old_rights), (name, rights) = old[voter], new[voter]
+        (old_id, old_name, old_rights), (_, name, rights) = old[voter], new[voter]
         if old_name != name:
             yield Phrase("formerly {text}", text=old_name or "–")
+        if old_id != voter:
+            yield Phrase("formerly {text}", text=old_id)
         if {right[:2] for right in old_rights} != {right[:2] for right in rights}:
             yield Phrase("other ballots or another section")
         elif old_rights != rights:
             yield Phrase("another weight")
 
     def label(voter: str) -> object:
-        name, _ = new.get(voter) or old[voter]
+        number, name, _ = new.get(voter) or old[voter]
         is_changed = voter in old and voter in new
-        return _with_details(f"{name} ({voter})" if name else voter, details(voter) if is_changed else ())
+        return _with_details(f"{name} ({number})" if name else number, details(voter) if is_changed else ())
 
     report_changes(Phrase("Electoral roll"), old, new, label)
 
@@ -97,14 +101,14 @@ def report_roll_changes(before: Sequence[RegisteredVoter], after: Sequence[Regis
 _Rights = frozenset[tuple[str, str, int]]
 
 
-def _electors(voters: Sequence[RegisteredVoter]) -> dict[str, tuple[str, _Rights]]:
-    """Return each elector's name and rights, without the keys and counting units that no table gives."""
+def _electors(voters: Sequence[RegisteredVoter]) -> dict[str, tuple[str, str, _Rights]]:
+    """Return each elector's id, name and rights, without the keys and counting units that no table gives."""
     distinct = {id(voter.slots): voter.slots for voter in voters}  # most voters share the same few tuples
     rights = {
         key: frozenset((slot.contest, slot.section, slot.weight) for slot in slots)
         for key, slots in distinct.items()
     }
-    return {voter.id: (voter.name, rights[id(voter.slots)]) for voter in voters}
+    return {voter.id: (voter.id, voter.name, rights[id(voter.slots)]) for voter in voters}
 
 
 def report_committee_changes(before: KeyPolicy, after: KeyPolicy) -> None:
@@ -126,24 +130,10 @@ def report_committee_changes(before: KeyPolicy, after: KeyPolicy) -> None:
     report_changes(Phrase("Committee"), old, new, label)
 
 
-def report_proxy_changes(before: Iterable[Proxy], imported: Iterable[Proxy]) -> None:
-    """Report the proxies that a table adds, and those in force that it omits."""
-    old = {proxy.giver: proxy for proxy in before if not proxy.revoked}
-    given = {proxy.giver: proxy for proxy in imported}
-    new = old | given
-
-    def label(giver: str) -> Phrase:
-        proxy = new[giver]
-        return Phrase(
-            "from {giver} to {holder}", giver=proxy.names[0] or giver, holder=proxy.names[1] or proxy.holder
-        )
-
-    report_changes(Phrase("Proxies"), old, new, label)
-    if omitted := [giver for giver in old if giver not in given]:
-        entries = first_few(omitted, label)
-        unlogged_notice(
-            Phrase("Not in the file, and in force until you revoke them: {entries}.", entries=entries)
-        )
+def describe_proxy(proxy: Proxy) -> Phrase:
+    """Name the giver and the holder."""
+    giver, holder = proxy.names[0] or proxy.giver, proxy.names[1] or proxy.holder
+    return Phrase("from {giver} to {holder}", giver=giver, holder=holder)
 
 
 def report_list_changes(

@@ -12,14 +12,22 @@ from contextlib import contextmanager
 from evote.errors import ParameterError, StateError
 from evote.office.box import locks
 from evote.office.box.election_phase import Phase
-from evote.office.box.proxies import Proxy, ProxyChecker, parties_to, read_proxies, write_proxies
+from evote.office.box.proxies import (
+    OmittedProxiesError,
+    Proxy,
+    ProxyChecker,
+    parties_to,
+    read_proxies,
+    write_proxies,
+)
 from evote.office.box.shared_box_resources import BoxContext
 from evote.office.readers.doubts import collect_doubts
 from evote.office.readers.proxies.table import MAX_PROXIES_BYTES, read_proxy_table
 from evote.office.readers.proxies.voter_index import VoterIndex
 from evote.office.readers.table_input import Table, table_reader
 from evote.office.setup.doubts import save_doubts
-from evote.office.setup.import_changes import report_proxy_changes
+from evote.office.setup.import_changes import describe_proxy, first_few, report_changes
+from evote.phrases import Phrase
 from evote.storage.election.manifest_draft_file import read_draft
 from evote.storage.tables.row_errors import BadLine, Faults
 
@@ -74,21 +82,29 @@ def add_proxy(context: BoxContext, giver: str, holder: str, actor: str) -> Proxy
             ) from None
 
 
-def import_proxies(context: BoxContext, table: Table, actor: str) -> list[Proxy]:
+def import_proxies(context: BoxContext, table: Table, actor: str, *, keep_others: bool | None) -> list[Proxy]:
     """Register the proxies of a table; see `Office.import_proxies`."""
     reader, added = table_reader(table, MAX_PROXIES_BYTES), []
     faults = Faults("The proxies were not imported: {reason}.", "PRX-2", "proxies")
     reader.verify_size(faults, MAX_PROXIES_BYTES)
     with _registering(context, actor) as checker, collect_doubts() as doubts:
-        before = list(checker.accepted.values())
-        for line, giver, holder in read_proxy_table(reader, checker.voters.values(), faults):
+        before, rows = dict(checker.accepted), list(read_proxy_table(reader, checker.voters.values(), faults))
+        listed = {(giver, holder) for _, giver, holder in rows}
+        omitted = [giver for giver, proxy in before.items() if (giver, proxy.holder) not in listed]
+        if omitted and keep_others is None:
+            faults.refuse_if_any()  # a line that could not be read is no omission
+            raise OmittedProxiesError.of(first_few(omitted, lambda giver: describe_proxy(before[giver])))
+        for giver in () if keep_others else omitted:
+            checker.remove(giver)
+        for line, giver, holder in rows:
             try:
                 added.append(_add(checker, giver, holder))
             except BadLine as fault:
                 faults.add(line, fault)
         faults.refuse_if_any()
-    save_doubts(
-        context.directory, "proxies", doubts, about=(proxy.giver for proxy in added), present=checker.accepted
+    after = checker.accepted
+    save_doubts(context.directory, "proxies", doubts, about=(proxy.giver for proxy in added), present=after)
+    report_changes(
+        Phrase("Proxies"), before, after, lambda key: describe_proxy(after.get(key) or before[key])
     )
-    report_proxy_changes(before, added)
     return added

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Remembering who had which number, so that a roll without ids can be imported again.
+"""Remembering who had which id, so that what is theirs stays theirs when a roll is imported again.
 
 The file holds names and addresses, so it is in `private/`, where the purge finds it.
 """
@@ -7,8 +7,10 @@ The file holds names and addresses, so it is in `private/`, where the purge find
 from __future__ import annotations
 
 import json
+import secrets
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import replace
+from itertools import count
 from typing import Final
 
 from evote._core.record.roll import RegisteredVoter
@@ -17,6 +19,7 @@ from evote.notices import notice, plain_notice
 from evote.office.readers.roll.numbering import NEW, GivenNumbers, Person, UnclearPerson
 from evote.office.readers.roll.prepared_roll import PreparedRoll
 from evote.office.readers.roll.reading import MAX_ROLL_BYTES, roll_faults
+from evote.office.readers.who_is_who import IdentifiedRoll, Reload, identify
 from evote.phrases import Joined, Phrase, printable
 from evote.storage.election.record_folder import ElectionFolder
 from evote.storage.file_location_type import Location
@@ -34,39 +37,68 @@ class UnclearPeopleError(ParameterError):
 
 def given_numbers(directory: Location, voters: Iterable[RegisteredVoter]) -> GivenNumbers:
     """Return the numbers that were used, given the present roll. Of a roll with ids, only the names are known."""
-    people, names = _read(directory), {voter.id: voter.name for voter in voters}
+    (people, keys), names = _read(directory), {voter.id: voter.name for voter in voters}
     for number, name in names.items():
-        if number not in people or people[number].name != name:
+        # An id that has changed hands is known better here: its import may have been interrupted.
+        if number not in people or (people[number].name != name and number not in keys):
             people[number] = Person(name)
     return GivenNumbers(people, [number for number in people if number in names])
 
 
-def remember_numbers(directory: Location, given: GivenNumbers, people: Mapping[str, Person]) -> None:
-    """Store the people of a roll by number, in their order, after those who have left."""
-    left = {number: person for number, person in given.people.items() if number not in people}
-    write_durably(
-        ElectionFolder(directory).private / _FILE, json.dumps(left | dict(people)).encode(), mode=0o600
-    )
+def reload_of(directory: Location, before: Iterable[RegisteredVoter], prepared: PreparedRoll) -> Reload:
+    """Say who is who on a roll that is about to replace `before`. One without ids must have its kept numbers."""
+    if isinstance(prepared, IdentifiedRoll):
+        return prepared.reload
+    given = given_numbers(directory, before)
+    if prepared.numbered:
+        return Reload.by_id(given, prepared.people())
+    return identify(given, {voter.id: Person(voter.name) for voter in prepared.roll.entries}, count(), {})
+
+
+def remember_numbers(directory: Location, reload: Reload) -> None:
+    """Store the people of a roll by id, in their order, after those who have left."""
+    moves, earlier_keys = reload.moves, person_keys(directory)
+    known = {moves.get(number, number): person for number, person in reload.given.people.items()}
+    keys = {moves.get(number, number): earlier_keys.get(number, number) for number in reload.given.people}
+    used = set(keys.values())
+    for number, person in reload.people.items():
+        old = known.pop(number, None)
+        known[number] = old if old and person == Person(old.name) else person  # it may have given no address
+        if number in used and not old:
+            keys[number] = secrets.token_hex(8)
+    cells = {
+        number: person if keys.get(number, number) == number else (*person, keys[number])
+        for number, person in known.items()
+    }
+    write_durably(ElectionFolder(directory).private / _FILE, json.dumps(cells).encode(), mode=0o600)
+
+
+def person_keys(directory: Location) -> dict[str, str]:
+    """Return id -> a key that stays with the person, where they differ. It is their first id, if that was unused."""
+    return _read(directory)[1]
 
 
 def has_numbers(directory: Location) -> bool:
-    """Tell whether a roll without ids was ever imported."""
+    """Tell whether people are remembered, as they are once a roll had no ids, or other ones."""
     return is_file(ElectionFolder(directory).private / _FILE)
 
 
 def carry_numbers(first: Location, second: Location) -> None:
     """Give a second round the numbers that the first has used."""
     if has_numbers(first):
-        remember_numbers(second, GivenNumbers(), _read(first))
+        data = read_bounded(ElectionFolder(first).private / _FILE, MAX_ROLL_BYTES)
+        write_durably(ElectionFolder(second).private / _FILE, data, mode=0o600)
 
 
-def _read(directory: Location) -> dict[str, Person]:
+def _read(directory: Location) -> tuple[dict[str, Person], dict[str, str]]:
     if not has_numbers(directory):
-        return {}
-    data = read_bounded(ElectionFolder(directory).private / _FILE, MAX_ROLL_BYTES)
+        return {}, {}
+    data, size = read_bounded(ElectionFolder(directory).private / _FILE, MAX_ROLL_BYTES), len(Person._fields)
     try:
-        return {number: Person(*map(str, cells)) for number, cells in json.loads(data).items()}
-    except (ValueError, TypeError, AttributeError, RecursionError):
+        stored = json.loads(data).items()
+        people = {number: Person(*map(str, cells[:size])) for number, cells in stored}
+        return people, {number: str(cells[size]) for number, cells in stored if cells[size:]}
+    except (ValueError, TypeError, LookupError, AttributeError, RecursionError):
         raise StorageError("{path} is damaged. Restore it from a backup.", path=f"private/{_FILE}") from None
 
 

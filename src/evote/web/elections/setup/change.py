@@ -18,6 +18,7 @@ from evote._core.params import MAX_PROFESSION_BYTES
 from evote.errors import ParameterError, StateError, about_argument
 from evote.notices import collect_notices
 from evote.office.box import locks
+from evote.office.box.moved_proxies import unclear_proxy_error
 from evote.office.box.proxies import Proxy, read_proxies, write_proxies
 from evote.office.box.shared_box_resources import BoxContext, roll_with_units
 from evote.office.lots.in_progress_drawing_files import FOLDER as DRAWINGS
@@ -31,6 +32,7 @@ from evote.office.remote.snapshot import Snapshot
 from evote.office.setup.candidate_list_editing import profession_files
 from evote.office.setup.first_round_winners import FIRST_ROUND_FILE
 from evote.office.setup.open_questions import carry_questions
+from evote.office.setup.voter_numbers import reload_of
 from evote.office.setup.weight_consent import carry_consent
 from evote.storage.election.manifest_draft_file import as_version_2
 from evote.storage.election.replaced_folder import verify_no_known_successor
@@ -119,10 +121,10 @@ def changing(
                 _update_trustees(exchange, read_accounts(folder))
                 _copy(folder / DRAWINGS, office.folder / DRAWINGS)
                 carry_consent(folder, office.folder)
+                _update_proxies(office, before.proxies, after.proxies)  # first: the import may rename parties
                 if voters is not None or after.rights != before.rights:
                     office.import_roll(roll, keep_salt=True)
                 carry_questions(folder, office.folder)  # `prepare` may have answered some
-                _update_proxies(office, before.proxies, after.proxies)
                 _renew_invitation(_snapshot(office))
                 submission.submit_draft(office, _snapshot(office), reason)
             else:
@@ -240,10 +242,15 @@ def _trial_copy(
         trial.import_roll(roll)
     # Here an id is the host's account, so a corrected name is still the same person's.
     names = {voter.id: voter.name for voter in roll.roll.entries}
-    proxies = {
-        giver: proxy.replace(names=[names.get(giver, ""), names.get(proxy.holder, "")])
-        for giver, proxy in read_proxies(office.folder / "private").items()
-    }
+    stored, proxies = read_proxies(office.folder / "private"), {}
+    moves = reload_of(office.folder, office.voters(), roll).moves if stored else {}
+    for giver, proxy in stored.items():
+        if (
+            giver in moves or proxy.holder in moves
+        ):  # only the host knows whether accounts or names were exchanged
+            raise unclear_proxy_error(proxy)
+        parties = zip((giver, proxy.holder), proxy.names, strict=False)
+        proxies[giver] = proxy.replace(names=[names.get(voter, name) for voter, name in parties])
     _update_proxies(trial, {}, proxies)
     return trial
 

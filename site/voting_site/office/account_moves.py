@@ -1,0 +1,153 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Moves accounts to their people's new ids, so that blocks, corrections and links go with them."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Iterable, Mapping
+from typing import Final
+
+from django.contrib.auth.models import User
+from django.db import transaction
+
+from evote.errors import ParameterError
+from evote.office.readers.roll.numbering import GivenNumbers, Person
+from evote.office.readers.who_is_who import identify, with_present_addresses
+from evote.office.setup.voter_numbers import person_keys
+from evote.phrases import Joined, Phrase, printable
+from evote.storage.tables.people.names import whole_name
+from voting_site.accounts.models import Account, sign_out_everywhere, vote_accounts
+from voting_site.accounts.voter_usernames import username_of, voter_id
+from voting_site.backup_state import request_backup
+from voting_site.batches import in_batches, paced
+from voting_site.mailings.control import lock_mailings
+from voting_site.office.import_batches import plan_batches
+from voting_site.outbox.models import AnnouncedProxy, Message
+from voting_site.sign_in.requirements import signs_in_by_link
+from voting_site.votes import current_vote
+
+_MAX_SHOWN: Final = 20
+
+
+def roll_keys() -> dict[str, str]:
+    """Return `person_keys` of the current vote if it is the desk's. Other accounts may serve several rolls."""
+    vote = current_vote()
+    return person_keys(vote.folders[0]) if vote.desk_id else {}
+
+
+def key_of(account: Account) -> str:
+    """Return the key of the person who has an account of the current vote."""
+    return account.person or voter_id(account.user)
+
+
+def roll_ids(accounts: Iterable[Account]) -> dict[str, Account]:
+    """Return accounts by the id that their people have on the present roll. They get it at the next sealing."""
+    if not (by_key := {key_of(account): account for account in accounts}):
+        return {}
+    ids = {key: voter for voter, key in roll_keys().items()}
+    return {ids.get(key, key): account for key, account in by_key.items()}
+
+
+def moves_by_key(voters: Collection[str], keys: Mapping[str, str]) -> dict[str, str]:
+    """Return the moves that put each of these voters' accounts under their id. "" only makes room."""
+    if not current_vote().desk_id or not (keys or vote_accounts().exclude(person="").exists()):
+        return {}
+    wanted, prefix, moves = {keys.get(voter, voter): voter for voter in voters}, username_of(""), {}
+    for username, key in vote_accounts().values_list("user__username", "person"):
+        old = username.removeprefix(prefix)
+        new = wanted.get(key or old, "" if old in voters else old)
+        if new != old:
+            moves[old] = new
+    return moves
+
+
+def moves_by_person(
+    table: Mapping[str, Mapping[str, str | None]], answers: Mapping[str, str], staying: Collection[str]
+) -> dict[str, str]:
+    """Return the same moves for an operator's table, whose people are recognised by name and address.
+
+    Args:
+        answers: New id -> earlier id, or `NEW`.
+        staying: The ids whose accounts are none of the table's people.
+
+    Raises:
+        ParameterError: It is unclear whose a blocked or corrected account is.
+    """
+    vote, people = current_vote(), {voter: _person(fields) for voter, fields in table.items()}
+    old, corrected, present, at_stake = dict[str, Person](), dict[str, Person](), list[str](), set[str]()
+    for account in vote_accounts().select_related("user").order_by("pk").iterator():
+        user = account.user
+        if not (voter := voter_id(user, vote)) or voter in staying:
+            continue
+        old[voter] = Person(whole_name(user.first_name, user.last_name), user.email, account.phone)
+        if account.imported:
+            corrected[voter] = old[voter]
+            old[voter] = old[voter]._replace(email=account.imported["email"], phone=account.imported["phone"])
+        if account.identifier:
+            present.append(voter)
+        if account.imported or not user.is_active:
+            at_stake.add(voter)
+    given, ids = with_present_addresses(GivenNumbers(old, present), corrected, people.values()), list(people)
+    by_place = {place: answers[voter] for place, voter in enumerate(ids) if voter in answers}
+    reload = identify(given, people, range(len(ids)), by_place)
+    if unclear := reload.questions_on(at_stake):
+        questions = [
+            Phrase(
+                "{voter} ({person}) may be the earlier elector {earlier}",
+                voter=printable(ids[place]),
+                person=printable(person.describe()),
+                earlier=printable(" / ".join(f"{key} ({one.describe()})" for key, one in earlier.items())),
+            )
+            for place, person, earlier in unclear[:_MAX_SHOWN]
+        ]
+        raise ParameterError(
+            "It is unclear who has a blocked or corrected account: {questions}. Say who is who with "
+            "--who {voter}={earlier} or --who {voter}=new.",
+            questions=Joined("; ", questions),
+            voter=printable(ids[unclear[0].line]),
+            earlier=printable(next(iter(unclear[0].earlier))),
+        )
+    return {voter: new if new in people else "" for voter, new in reload.moves.items()}
+
+
+def _person(fields: Mapping[str, str | None]) -> Person:
+    first_name, last_name, email, phone = (
+        fields[name] or "" for name in ("first_name", "last_name", "email", "phone")
+    )
+    return Person(whole_name(first_name, last_name), email, phone)
+
+
+def move_accounts(moves: Mapping[str, str]) -> None:
+    """Give the current vote's accounts other ids, in batches. Those that exchange ids do so in one transaction."""
+    if not moves:
+        return
+    for batch in paced(plan_batches({old: {old, new or old} for old, new in moves.items()}, moves)):
+        with transaction.atomic():
+            lock_mailings()
+            _move({old: moves[old] for old in batch})
+            request_backup()
+
+
+def _move(moves: Mapping[str, str]) -> None:
+    accounts = {
+        voter_id(account.user): account
+        for names in in_batches([*map(username_of, moves)])
+        for account in vote_accounts().filter(user__username__in=names).select_related("user")
+    }
+    # No id has a control character. Whoever has left keeps this one, in case they come back.
+    vacant = {old: f"\x1e{account.pk}" for old, account in accounts.items()}
+    ids = {old: moves[old] or vacant[old] for old in accounts}
+    for step in (vacant, ids):  # user names are unique at every moment
+        for old, account in accounts.items():
+            User.objects.filter(pk=account.user_id).update(username=username_of(step[old]))
+    # An invitation with a voter ID says which number goes with it, and that has changed.
+    is_invitation_outdated = not signs_in_by_link()
+    for old, account in accounts.items():
+        Account.objects.filter(pk=account.pk).update(person=account.person or old)
+        sign_out_everywhere(account.user)
+        if is_invitation_outdated:
+            Message.objects.filter(account=account).delete()
+            Account.objects.filter(pk=account.pk).update(letter_made=None)
+    for proxy in AnnouncedProxy.objects.filter(account__vote=current_vote().key):
+        if proxy.giver in ids or proxy.holder in ids:
+            proxy.giver, proxy.holder = ids.get(proxy.giver, proxy.giver), ids.get(proxy.holder, proxy.holder)
+            proxy.save()

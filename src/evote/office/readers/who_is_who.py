@@ -1,0 +1,183 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Says who is who when a table with ids replaces a roll. Its people may have had other ids, and its ids other people.
+
+A table without ids needs none of this, since `GivenNumbers.match` gives everybody their earlier number.
+"""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Collection, Iterable, Mapping, Sequence
+from dataclasses import dataclass, field, fields, replace
+from functools import cached_property
+
+from evote._core.encoding.text_decoding import name_key
+from evote.office.readers.roll.numbering import NEW, GivenNumbers, Person, UnclearPerson
+from evote.office.readers.roll.prepared_roll import PreparedRoll
+
+
+@dataclass(frozen=True)
+class Reload:
+    """How the people of a new table relate to those who were `given` an id before.
+
+    Attributes:
+        people: The table's people, by id.
+        earlier: New id -> earlier id, for those who surely are, or were said to be, an earlier person.
+        guessed: The same, for those who only may be. Nothing follows them to another id.
+        unclear: The questions about the `guessed`.
+    """
+
+    given: GivenNumbers
+    people: Mapping[str, Person]
+    earlier: Mapping[str, str]
+    guessed: Mapping[str, str] = field(default_factory=dict)
+    unclear: Sequence[UnclearPerson] = ()
+
+    @classmethod
+    def by_id(cls, given: GivenNumbers, people: Mapping[str, Person]) -> Reload:
+        """Return the reload of a table in which every earlier person has their earlier id."""
+        return cls(given, people, {voter: voter for voter in people if voter in given.people})
+
+    @cached_property
+    def moves(self) -> dict[str, str]:
+        """Earlier id -> new id, where they differ. Whoever has left, and whose id is taken, gets an unused one."""
+        moves = {old: new for new, old in self.earlier.items() if old != new}
+        placed, unused = set(self.earlier.values()), self.given.unused(self.people)
+        for voter in self.people:
+            if voter in self.given.people and voter not in placed and self.guessed.get(voter) != voter:
+                moves[voter] = next(unused)
+        return moves
+
+    @property
+    def leaving(self) -> list[str]:
+        """The ids on the present roll of those whom the table lacks."""
+        staying = {*self.earlier.values(), *self.guessed.values()}
+        return [voter for voter in self.given.present if voter not in staying]
+
+    def questions_on(self, voters: Collection[str]) -> list[UnclearPerson]:
+        """Return the questions that concern one of these earlier ids, on which something hangs."""
+        return [each for each in self.unclear if any(voter in voters for voter in each.earlier)]
+
+    def applied_to(self, prepared: PreparedRoll) -> IdentifiedRoll:
+        """Return the table's roll, for an import that follows this reload."""
+        return IdentifiedRoll(*(getattr(prepared, each.name) for each in fields(PreparedRoll)), reload=self)
+
+
+@dataclass(frozen=True, slots=True)
+class IdentifiedRoll(PreparedRoll):
+    """A roll from a front end that knows its people's addresses, and has asked who is who."""
+
+    reload: Reload = field(kw_only=True, compare=False, repr=False)
+
+
+def identify(
+    given: GivenNumbers, people: Mapping[str, Person], lines: Iterable[int], answers: Mapping[int, str]
+) -> Reload:
+    """Find the earlier people among a table's, who are on these `lines`. `answers` are as in `GivenNumbers.match`."""
+    if not given.present:
+        return Reload.by_id(given, people)
+    old, ids = given.people, dict(zip(lines, people, strict=False))
+    same_name = {
+        voter for voter, person in people.items() if voter in old and _named_alike(old[voter], person)
+    }
+    # Unless most people keep their id, that a few do is chance, and does not tell namesakes apart.
+    are_ids_kept = 2 * len(same_name) > min(len(given.present), len(people))
+    if not are_ids_kept:
+        same_name -= _namesakes(old) | _namesakes(people)
+    earlier = {
+        voter: voter
+        for voter in given.present
+        if voter in same_name and old[voter].email.lower() == people[voter].email.lower()
+    }
+    others = {line: people[voter] for line, voter in ids.items() if voter not in earlier}
+    if not others:
+        return Reload(given, people, earlier)
+
+    rest = GivenNumbers(
+        {voter: person for voter, person in old.items() if voter not in earlier},
+        [voter for voter in given.present if voter not in earlier],
+    )
+    found, unclear = rest.match(others, {})
+    offers = {each.line: list(each.earlier) for each in unclear} | {
+        line: [one] for line, one in found.items()
+    }
+    namesakes, present = (_namesakes(rest.people), _namesakes(people)), set(given.present)
+    sure = {}
+    for line, voter in found.items():
+        # A name alone will not do if one elector leaves and another comes, each with an id of their own.
+        has_new_id = not are_ids_kept or voter in people
+        is_unique = voter not in namesakes[0] and ids[line] not in namesakes[1]
+        if _share_contact(old[voter], others[line]) or (has_new_id and is_unique):
+            sure[ids[line]] = voter
+    claimed = set(sure.values())
+    for voter in (ids[line] for line in others):
+        if voter not in old or voter in claimed or (voter in sure and voter not in present):
+            continue
+        has_other_name = are_ids_kept and voter not in sure and _share_contact(old[voter], people[voter])
+        if voter in same_name or has_other_name:
+            sure[voter] = voter
+    open_ids = {line: ids[line] for line in others if ids[line] not in sure}
+    return _with_answers(Reload(given, people, earlier | sure), open_ids, offers, answers)
+
+
+def _with_answers(
+    reload: Reload, ids: Mapping[int, str], offers: Mapping[int, Sequence[str]], answers: Mapping[int, str]
+) -> Reload:
+    """Settle the lines that may be the earlier holder of their id, or somebody whom they resemble."""
+    old, earlier, unclear = reload.given.people, dict(reload.earlier), []
+    free = old.keys() - earlier.values()
+    for line, voter in ids.items():
+        offered = {each: old[each] for each in (voter, *offers.get(line, ())) if each in free}
+        unclear.append(UnclearPerson(line, reload.people[voter], offered))
+    for line, _, offered in unclear:
+        if (answer := answers.get(line, "")) in offered and answer in free:
+            earlier[ids[line]] = answer
+            free.remove(answer)
+    unclear = [
+        each
+        for each in unclear
+        if ids[each.line] not in earlier and answers.get(each.line) != NEW and each.earlier
+        # Two lines that were given one id are a mistake, and do not make the second a new person.
+        if answers.get(each.line) or not free.isdisjoint(each.earlier)
+    ]
+    guessed = {ids[each.line]: ids[each.line] for each in unclear if ids[each.line] in free}
+    free -= guessed.keys()
+    for line, _, offered in unclear:
+        if ids[line] not in guessed and (guess := next(filter(free.__contains__, offered), None)):
+            guessed[ids[line]] = guess
+            free.remove(guess)
+    return replace(reload, earlier=earlier, guessed=guessed, unclear=unclear)
+
+
+def with_present_addresses(
+    given: GivenNumbers, corrected: Mapping[str, Person], table: Iterable[Person]
+) -> GivenNumbers:
+    """Return the earlier people as they were `corrected` since, unless the table still has their former address."""
+    if not corrected:
+        return given
+    listed, people = {_name_and_address(person) for person in table}, dict(given.people)
+    for voter, person in corrected.items():
+        if voter in people and _name_and_address(people[voter]) not in listed:
+            people[voter] = person
+    return replace(given, people=people)
+
+
+def _name_and_address(person: Person) -> object:
+    return name_key(person.name), person.email.lower() or person.phone
+
+
+def _named_alike(old: Person, new: Person) -> bool:
+    """A roll may give no names, and an id is then all that is known."""
+    return old.name == new.name or not (old.name and new.name) or name_key(old.name) == name_key(new.name)
+
+
+def _share_contact(old: Person, new: Person) -> bool:
+    if old.email and new.email:
+        return old.email.lower() == new.email.lower()
+    return bool(old.phone) and old.phone == new.phone
+
+
+def _namesakes(people: Mapping[str, Person]) -> set[str]:
+    names = {voter: name_key(person.name) for voter, person in people.items() if person.name}
+    counts = Counter(names.values())
+    return {voter for voter, name in names.items() if counts[name] > 1}
