@@ -163,9 +163,9 @@ def test_proxies_doubts_stay_until_their_own_table_is_read_again(tmp_path):
     office.allow_proxies(1)
     first = "giver;holder\nSøren Bjørn;Bjørg Møller\n"
     office.import_proxies(ABOVE + first)
-    office.import_proxies("giver;holder\nAda Roy;Bo Duc\n")
+    office.import_proxies("giver;holder\nAda Roy;Bo Duc\n", keep_others=True)
     assert "above the table" in doubts(office)
-    office.import_proxies(first)
+    office.import_proxies(first, keep_others=True)
     assert "above the table" not in doubts(office)
 
 

@@ -137,6 +137,13 @@ def test_refused_or_empty_change_alters_no_file(host: Host) -> None:
     assert files(host) == before
 
 
+def test_proxy_does_not_pass_to_whoever_gets_its_givers_id(host: Host) -> None:
+    vote = create(host)
+    with pytest.raises(StateError, match="could pass to somebody else"):
+        vote.change(voters=MEMBERS | {"1": MEMBERS["4"], "4": MEMBERS["1"]}, reason="Other ids.")
+    assert_complete(host, MEMBERS)
+
+
 def test_change_keeps_an_extension(host: Host) -> None:
     vote = create(host)
     host.at(START)

@@ -18,7 +18,6 @@ from voting_site.votes import Vote
 
 if TYPE_CHECKING:
     from voting_site.desk.election_folders import DeskElection
-    from voting_site.desk.roll.voter_table import VoterTable
     from voting_site.desk.status import ElectionStatus
 
 
@@ -67,7 +66,7 @@ class DeskBackend(ABC):
         """Tell whether this machine is ready for the voters of an election that is due to open."""
         return True
 
-    def corrected_contacts(self, desk_election: DeskElection, table: VoterTable) -> dict[str, dict[str, str]]:
+    def corrected_contacts(self, desk_election: DeskElection) -> dict[str, dict[str, str]]:
         """Return, by voter of the imported table, the help desk's corrections that stand in place of its cells."""
         return {}
 

@@ -11,11 +11,11 @@ from evote.web._hosting.announcements import ProxyChange, ProxyParty, proxy_chan
 from evote.web._hosting.screens.vote_status import vote_status_of
 from evote.web._hosting.served_election import ELECTION_FAILURES
 from voting_site.accounts.models import Account, active_accounts
+from voting_site.accounts.person_keys import roll_ids
 from voting_site.accounts.voter_usernames import username_of, voter_id
 from voting_site.batches import paced
 from voting_site.elections.registry import SiteElection, log_failure, unfinished_elections
 from voting_site.mailings import control, scheduling, wording
-from voting_site.office.account_moves import roll_ids
 from voting_site.outbox import queue
 from voting_site.outbox.letterhead import Letterhead
 from voting_site.outbox.models import AnnouncedProxy, Mailing, Priority

@@ -17,13 +17,14 @@ from evote.storage.election.record_folder import ElectionFolder
 from evote.storage.file_location_type import Location
 from evote.storage.files import is_file
 from voting_site.accounts.models import Account, revoke_link, sign_out_everywhere
+from voting_site.accounts.person_keys import roll_keys
 from voting_site.accounts.voter_usernames import username_of, voter_id, voter_users
 from voting_site.backup.replaced_site import verify_may_load_accounts
 from voting_site.backup_state import request_backup
 from voting_site.batches import Progress, in_batches, paced
 from voting_site.mailings.control import invite_newcomers, lock_mailings
 from voting_site.models import HelpDeskAction, UnfinishedWork
-from voting_site.office.account_moves import move_accounts, moves_by_key, roll_keys
+from voting_site.office.account_moves import move_accounts, moves_by_key
 from voting_site.office.corrections import (
     CORRECTABLE_FIELDS,
     as_imported,

@@ -3,16 +3,17 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterable, Mapping
-from typing import Final
+import secrets
+from collections.abc import Collection, Mapping
+from typing import Any, Final
 
 from django.contrib.auth.models import User
 from django.db import transaction
+from django.db.models import F
 
 from evote.errors import ParameterError
 from evote.office.readers.roll.numbering import GivenNumbers, Person
-from evote.office.readers.who_is_who import identify, with_present_addresses
-from evote.office.setup.voter_numbers import person_keys
+from evote.office.readers.who_is_who import identify, is_named_alike, with_present_addresses
 from evote.phrases import Joined, Phrase, printable
 from evote.storage.tables.people.names import whole_name
 from voting_site.accounts.models import Account, sign_out_everywhere, vote_accounts
@@ -26,25 +27,6 @@ from voting_site.sign_in.requirements import signs_in_by_link
 from voting_site.votes import current_vote
 
 _MAX_SHOWN: Final = 20
-
-
-def roll_keys() -> dict[str, str]:
-    """Return `person_keys` of the current vote if it is the desk's. Other accounts may serve several rolls."""
-    vote = current_vote()
-    return person_keys(vote.folders[0]) if vote.desk_id else {}
-
-
-def key_of(account: Account) -> str:
-    """Return the key of the person who has an account of the current vote."""
-    return account.person or voter_id(account.user)
-
-
-def roll_ids(accounts: Iterable[Account]) -> dict[str, Account]:
-    """Return accounts by the id that their people have on the present roll. They get it at the next sealing."""
-    if not (by_key := {key_of(account): account for account in accounts}):
-        return {}
-    ids = {key: voter for voter, key in roll_keys().items()}
-    return {ids.get(key, key): account for key, account in by_key.items()}
 
 
 def moves_by_key(voters: Collection[str], keys: Mapping[str, str]) -> dict[str, str]:
@@ -61,30 +43,33 @@ def moves_by_key(voters: Collection[str], keys: Mapping[str, str]) -> dict[str, 
 
 
 def moves_by_person(
-    table: Mapping[str, Mapping[str, str | None]], answers: Mapping[str, str], staying: Collection[str]
+    table: Mapping[str, Mapping[str, str | None]], answers: Mapping[str, str], absent: Mapping[str, str]
 ) -> dict[str, str]:
     """Return the same moves for an operator's table, whose people are recognised by name and address.
 
     Args:
         answers: New id -> earlier id, or `NEW`.
-        staying: The ids whose accounts are none of the table's people.
+        absent: The names of those who are on a roll but not in the table, by id. Their accounts do not move.
 
     Raises:
         ParameterError: It is unclear whose a blocked or corrected account is.
     """
-    vote, people = current_vote(), {voter: _person(fields) for voter, fields in table.items()}
+    prefix, people = username_of(""), {voter: _person(fields) for voter, fields in table.items()}
     old, corrected, present, at_stake = dict[str, Person](), dict[str, Person](), list[str](), set[str]()
-    for account in vote_accounts().select_related("user").order_by("pk").iterator():
-        user = account.user
-        if not (voter := voter_id(user, vote)) or voter in staying:
+    of_user = {
+        name: F(f"user__{name}") for name in ("username", "first_name", "last_name", "email", "is_active")
+    }
+    accounts = vote_accounts().filter(user__is_staff=False).order_by("pk")
+    for account in accounts.values("phone", "identifier", "imported", **of_user).iterator():
+        voter = account["username"].removeprefix(prefix)
+        if voter in absent and is_named_alike(Person(absent[voter]), _person(account)):
             continue
-        old[voter] = Person(whole_name(user.first_name, user.last_name), user.email, account.phone)
-        if account.imported:
-            corrected[voter] = old[voter]
-            old[voter] = old[voter]._replace(email=account.imported["email"], phone=account.imported["phone"])
-        if account.identifier:
+        old[voter] = _person({**account, **account["imported"]})
+        if account["imported"]:
+            corrected[voter] = _person(account)
+        if account["identifier"]:
             present.append(voter)
-        if account.imported or not user.is_active:
+        if account["imported"] or not account["is_active"]:
             at_stake.add(voter)
     given, ids = with_present_addresses(GivenNumbers(old, present), corrected, people.values()), list(people)
     by_place = {place: answers[voter] for place, voter in enumerate(ids) if voter in answers}
@@ -109,7 +94,7 @@ def moves_by_person(
     return {voter: new if new in people else "" for voter, new in reload.moves.items()}
 
 
-def _person(fields: Mapping[str, str | None]) -> Person:
+def _person(fields: Mapping[str, Any]) -> Person:
     first_name, last_name, email, phone = (
         fields[name] or "" for name in ("first_name", "last_name", "email", "phone")
     )
@@ -133,8 +118,8 @@ def _move(moves: Mapping[str, str]) -> None:
         for names in in_batches([*map(username_of, moves)])
         for account in vote_accounts().filter(user__username__in=names).select_related("user")
     }
-    # No id has a control character. Whoever has left keeps this one, in case they come back.
-    vacant = {old: f"\x1e{account.pk}" for old, account in accounts.items()}
+    # Whoever has left keeps this id, in case they come back. It can be typed as an answer, and no table has it.
+    vacant = {old: f"former-{secrets.token_hex(6)}" for old in accounts}
     ids = {old: moves[old] or vacant[old] for old in accounts}
     for step in (vacant, ids):  # user names are unique at every moment
         for old, account in accounts.items():

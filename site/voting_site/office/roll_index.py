@@ -3,7 +3,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Mapping
+from collections.abc import Container, Iterable, Mapping
 
 from evote._core.encoding.text_decoding import name_key
 from evote._core.record.attendance import MAX_VOTER_ID_LENGTH
@@ -39,6 +39,10 @@ class RollIndex:
                 like=similar,
             )
         raise BadLine("voter {voter} is not on any roll", voter=voter)
+
+    def names_without(self, voters: Container[str]) -> dict[str, str]:
+        """Return the names of all other voters, by id."""
+        return {voter: name for voter, name in self._names.items() if voter not in voters}
 
     def has_similar(self, cell: str) -> bool:
         """Tell whether a cell is on a roll, apart from leading zeros, letter case and the marks of a text cell."""

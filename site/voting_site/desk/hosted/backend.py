@@ -21,8 +21,7 @@ from voting_site.desk.election_folders import DeskElection
 from voting_site.desk.encrypted_election_transfer import can_receive, discard
 from voting_site.desk.hosted.status import HostedStatus
 from voting_site.desk.rehearsal import discard_rehearsal
-from voting_site.desk.roll.voter_import import accounts_in
-from voting_site.desk.roll.voter_table import VoterTable
+from voting_site.desk.roll.voter_import import accounts_in, imported_table
 from voting_site.votes import Vote, using_vote, vote_of
 
 
@@ -92,17 +91,19 @@ class HostedBackend(DeskBackend):
         hosted = HostedElection(desk_election)
         return (hosted.has_accounts or not hosted.is_managed) and may_open(desk_election.folder)
 
-    def corrected_contacts(self, desk_election: DeskElection, table: VoterTable) -> dict[str, dict[str, str]]:
+    def corrected_contacts(self, desk_election: DeskElection) -> dict[str, dict[str, str]]:
         """Read the corrections from the voters' accounts, as the next sealing would apply them."""
         from voting_site.accounts.models import active_accounts  # these need the database
-        from voting_site.office.account_moves import roll_ids
+        from voting_site.accounts.person_keys import roll_ids
         from voting_site.office.corrections import CORRECTABLE_FIELDS, with_corrections
 
         if not (vote := vote_of(desk_election.folder)):
             return {}
         with using_vote(vote):
             accounts, found = roll_ids(active_accounts().exclude(imported={})), {}
-            for voter, row in accounts_in(table, b"", among=accounts).items() if accounts else ():
+            if not accounts or not (table := imported_table(desk_election)):
+                return {}
+            for voter, row in accounts_in(table, b"", among=accounts).items():
                 merged = with_corrections(row, accounts[voter])
                 found[voter] = {
                     name: merged[name] for name in CORRECTABLE_FIELDS if merged[name] != row[name]

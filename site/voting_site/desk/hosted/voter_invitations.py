@@ -12,6 +12,7 @@ from django.db.models import Count
 from django.utils import timezone
 
 from voting_site.accounts.models import active_accounts
+from voting_site.accounts.person_keys import key_of, roll_keys
 from voting_site.accounts.voter_usernames import username_of
 from voting_site.batches import in_batches, paced
 from voting_site.desk import second_round
@@ -24,7 +25,6 @@ from voting_site.mailings.progress import progress_of
 from voting_site.mailings.summary import describe, latest_mailings
 from voting_site.models import HelpDeskAction
 from voting_site.office import corrections
-from voting_site.office.account_moves import key_of, roll_keys
 from voting_site.outbox.models import EMAIL, Mailing, Message, Priority, State
 from voting_site.sign_in.openid_matching import unmatched_accounts
 from voting_site.unfinished_work import unfinished_notice

@@ -90,7 +90,7 @@ def _copy_roll(source: DeskElection, copy: DeskElection) -> None:
     """Import the same electors, with the help desk's corrections: a wrong address must not get a voter ID again."""
     if (table := voter_import.imported_table(source)) is None:
         return
-    corrected, are_doctors = backend().corrected_contacts(source, table), table.are_doctors
+    corrected, are_doctors = backend().corrected_contacts(source), table.are_doctors
     for row in table.rows.values():
         changes = corrected.get(row["voter_id"], {})
         if (address := changes.pop("postal_address", None)) is not None:

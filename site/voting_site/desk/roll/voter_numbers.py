@@ -40,7 +40,7 @@ def with_present_contacts(desk_election: DeskElection, imported: VoterTable) -> 
 
 
 def _corrected_rows(desk_election: DeskElection, imported: VoterTable) -> dict[str, Row]:
-    changes = backend().corrected_contacts(desk_election, imported)
+    changes = backend().corrected_contacts(desk_election)
     return {
         row["voter_id"]: row | {name: changed[name] for name in CONTACTS if name in changed}
         for row in imported.rows.values()

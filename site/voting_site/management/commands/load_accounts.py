@@ -97,7 +97,7 @@ class Command(VoteCommand):
                 with collect_notices() as noticed:
                     table = read_table(reader, roll, electors_only=options["electors_only"], rules=rules)
                 if not current_vote().desk_id:  # where the desk has asked who is who
-                    table = _follow_people(table, reader, roll, options["who"], partial=partial)
+                    table = _follow_people(table, reader, roll, options["who"])
                 interrupted = unfinished_work()
                 changed, gone = sync_accounts(table, partial=partial, complete=complete, progress=progress)
         except ImportOvertaken:
@@ -156,11 +156,11 @@ class Command(VoteCommand):
 
 
 def _follow_people(
-    table: dict[str, Fields], reader: TableReader, roll: RollIndex, who: list[str], *, partial: bool
+    table: dict[str, Fields], reader: TableReader, roll: RollIndex, who: list[str]
 ) -> dict[str, Fields]:
     """Move the accounts of those whom a table gives another id, and return it with the identifiers that they keep."""
     answers = dict(answer.partition("=")[::2] for answer in who)
-    if not (moves := moves_by_person(table, answers, roll.voters - table.keys() if partial else ())):
+    if not (moves := moves_by_person(table, answers, roll.names_without(table))):
         return table
     verify_may_load_accounts(current_vote().folders)
     verify_no_officer(table)

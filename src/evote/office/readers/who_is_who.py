@@ -78,7 +78,7 @@ def identify(
         return Reload.by_id(given, people)
     old, ids = given.people, dict(zip(lines, people, strict=False))
     same_name = {
-        voter for voter, person in people.items() if voter in old and _named_alike(old[voter], person)
+        voter for voter, person in people.items() if voter in old and is_named_alike(old[voter], person)
     }
     # Unless most people keep their id, that a few do is chance, and does not tell namesakes apart.
     are_ids_kept = 2 * len(same_name) > min(len(given.present), len(people))
@@ -101,12 +101,12 @@ def identify(
     offers = {each.line: list(each.earlier) for each in unclear} | {
         line: [one] for line, one in found.items()
     }
-    namesakes, present = (_namesakes(rest.people), _namesakes(people)), set(given.present)
-    sure = {}
+    old_namesakes, new_namesakes = _namesakes(rest.people), _namesakes(people) if found else set()
+    present, sure = set(given.present), {}
     for line, voter in found.items():
         # A name alone will not do if one elector leaves and another comes, each with an id of their own.
         has_new_id = not are_ids_kept or voter in people
-        is_unique = voter not in namesakes[0] and ids[line] not in namesakes[1]
+        is_unique = voter not in old_namesakes and ids[line] not in new_namesakes
         if _share_contact(old[voter], others[line]) or (has_new_id and is_unique):
             sure[ids[line]] = voter
     claimed = set(sure.values())
@@ -127,8 +127,8 @@ def _with_answers(
     old, earlier, unclear = reload.given.people, dict(reload.earlier), []
     free = old.keys() - earlier.values()
     for line, voter in ids.items():
-        offered = {each: old[each] for each in (voter, *offers.get(line, ())) if each in free}
-        unclear.append(UnclearPerson(line, reload.people[voter], offered))
+        candidates = {each: old[each] for each in (voter, *offers.get(line, ())) if each in free}
+        unclear.append(UnclearPerson(line, reload.people[voter], candidates))
     for line, _, offered in unclear:
         if (answer := answers.get(line, "")) in offered and answer in free:
             earlier[ids[line]] = answer
@@ -166,8 +166,8 @@ def _name_and_address(person: Person) -> object:
     return name_key(person.name), person.email.lower() or person.phone
 
 
-def _named_alike(old: Person, new: Person) -> bool:
-    """A roll may give no names, and an id is then all that is known."""
+def is_named_alike(old: Person, new: Person) -> bool:
+    """Tell whether two names do not differ. A roll may give none, and an id is then all that is known."""
     return old.name == new.name or not (old.name and new.name) or name_key(old.name) == name_key(new.name)
 
 
