@@ -112,3 +112,9 @@ def test_review_shows_a_stored_question(desk: Desk) -> None:
     assert "Stimmen" in text
     assert "Answer on this page" in text
     assert "--column" not in text
+
+
+def test_id_that_is_too_long_for_the_sign_in_is_corrected_first(desk: Desk) -> None:
+    desk.step("electors/").read(roll("voter_id", "a" * 100, "b" * 101, "c"))
+    assert "1 line to correct" in desk.alert
+    assert "more than 100 characters" in desk.text

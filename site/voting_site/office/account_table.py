@@ -32,7 +32,7 @@ from voting_site.accounts.countries import country_in
 from voting_site.accounts.identifier_normalisation import normal_identifier, normal_number, number_field
 from voting_site.accounts.models import Account, read_number
 from voting_site.accounts.national_phones import describe_phones, read_phone
-from voting_site.accounts.voter_usernames import voter_id, voter_users
+from voting_site.accounts.voter_usernames import verify_id_fits, voter_id, voter_users
 from voting_site.languages import LANGUAGE_HEADINGS, read_language
 from voting_site.office.account_import import CLEARED_FIELDS, Fields, ImportRefused, account_of, stored_fields
 from voting_site.office.corrections import new_identifier
@@ -356,6 +356,7 @@ def parse_account_row(row: dict[str, str]) -> Fields:
     Raises:
         BadLine: A value is missing or invalid.
     """
+    verify_id_fits(row["voter"])
     if len(row["first_name"] + row["name"]) > 150:
         raise BadLine("name has more than 150 characters")
     try:

@@ -17,6 +17,7 @@ from voting_site.accounts.account_numbers import RPPS
 from voting_site.accounts.countries import country_in
 from voting_site.accounts.identifier_normalisation import normal_number, plain_number
 from voting_site.accounts.national_phones import verify_phone
+from voting_site.accounts.voter_usernames import verify_id_fits
 from voting_site.form_validation import FormError
 
 CONTACTS: Final = ("email", "phone")
@@ -26,6 +27,7 @@ def validate_account(row: Mapping[str, str], *, doctors: bool) -> str:
     """Validate what an elector needs to sign in, and return their normalised number."""
     column = "voter_id"
     try:
+        verify_id_fits(row["voter_id"])
         number = sign_in_number(row["voter_id"], doctors=doctors)
         if row[column := "ordre_number"]:
             normal_number(row[column])
