@@ -237,3 +237,7 @@ def test_comparison_with_a_roll_asks_nothing(*, verbatim: bool) -> None:
 def test_roll_that_is_said_to_have_no_ids_is_still_asked_about_numbers(cells: str, *, is_asked: bool) -> None:
     question = question_on(roll_with(cells, "No of shares", ids=False), choices={"voter_id": ""})
     assert (question is not None) == is_asked
+
+
+def test_flag_is_asked_about_but_not_offered_as_votes() -> None:
+    assert question_on(roll_with("1|0|1", "is_staff")).columns == {}

@@ -34,6 +34,7 @@ CHANGES_NO_RIGHT: Final = Phrase(
 )
 _ASKED: Final = ("weight", "position", "voter_id")
 """A second column under one of their headings may be the right one."""
+_FLAGS: Final = frozenset({"", "0", "1"})
 _BATCH: Final = 200
 _MAX_NAMED: Final = 60
 _Rows = Iterable[tuple[int, list[str]]]
@@ -172,7 +173,8 @@ class UnreadRollColumns(UnreadColumns):
         if reader.has_chosen("weight"):  # that answers for the other quantities too
             suspects = [place for place in suspects if place in ids or not self.cells[place].are_quantities]
         else:
-            weights = [place for place in suspects if self.cells[place].are_numbers]
+            numbers = (place for place in suspects if self.cells[place].are_numbers)
+            weights = [place for place in numbers if not self.cells[place].values.keys() <= _FLAGS]
         question = Phrase(
             "Does any of this give the voters’ ids, or decide who may vote or how many votes they have?"
         )
