@@ -68,7 +68,7 @@ def test_command_names_the_flag_that_leaves_a_value_out(office, tmp_path):
 
 
 def test_mistyped_value_is_a_doubt_and_a_mistyped_column_is_refused(office):
-    office.import_roll(TableReader(MEMBERS, skip_values=[("dues", "Lapse")]))
+    office.import_roll(TableReader(MEMBERS, skip_values=[("dues", "Lapse")], ignore_other_columns=True))
     assert "No line has the value 'Lapse'" in doubts(office)
     with pytest.raises(ParameterError, match="no single column is called 'Fees'"):
         office.import_roll(TableReader(MEMBERS, skip_values=[("Fees", "Lapsed")]))

@@ -4,6 +4,7 @@
 from __future__ import annotations
 
 import io
+import json
 from collections.abc import Iterator
 from pathlib import Path
 
@@ -65,7 +66,7 @@ def test_places_on_a_list_are_asked_for(desk: Desk) -> None:
 
 
 def test_one_question_shows_the_values_and_offers_none_first_without_choosing_it(desk: Desk) -> None:
-    desk.step("electors/").read(roll("Can vote,Age,Ref", "yes,52,1", "no,48,2", "yes,31,3"))
+    desk.step("electors/").read(roll("Can vote,Age,Ref", "yes,52,17", "no,48,25", "yes,31,31"))
     assert all(
         words in desk.alert for words in ("Can vote (C) – yes (2), no (1)", "Age (D) – 52, 48, 31", "Ref")
     )
@@ -118,3 +119,13 @@ def test_id_that_is_too_long_for_the_sign_in_is_corrected_first(desk: Desk) -> N
     desk.step("electors/").read(roll("voter_id", "a" * 100, "b" * 101, "c"))
     assert "1 line to correct" in desk.alert
     assert "more than 100 characters" in desk.text
+
+
+def test_question_that_an_earlier_release_stored_is_asked_again_whole(desk: Desk) -> None:
+    desk.step("electors/").read(roll("Age,Can vote", "52,yes", "48,no", "31,yes"))
+    (file,) = desk.office.folder.rglob("electors-preview.json")
+    stored = json.loads(file.read_text())
+    stored["preview"]["questions"] = [{"text": {"en": "Age?", "fr": "Âge ?"}, "columns": {"weight": [2]}}]
+    file.write_text(json.dumps(stored))
+    assert "Can vote" in desk.step("electors/").fill({"answer-columns": "none"}).press(ANSWER).alert
+    assert not desk.office.voters()

@@ -6,6 +6,8 @@ from __future__ import annotations
 import re
 import unicodedata
 
+from evote.storage.tables.row_errors import BadLine
+
 LONGEST_NUMBER = 100
 """The length of the longest id on a roll."""
 _DASHES = re.compile("[\u2010-\u2015\u2212]")
@@ -81,3 +83,9 @@ def strip_invisible(typed: str) -> str:
     return _DASHES.sub(
         "-", "".join(character for character in typed if unicodedata.category(character) != "Cf")
     )
+
+
+def verify_id_fits(voter: str) -> None:
+    """Raise `BadLine` for an id that a roll may hold, but that is too long to be typed at the site's sign-in."""
+    if len(voter) > LONGEST_NUMBER:
+        raise BadLine("{column} has more than {most} characters", column="voter_id", most=LONGEST_NUMBER)

@@ -12,17 +12,9 @@ from typing import Final
 from django.contrib.auth.models import User
 from django.db.models import QuerySet
 
-from evote.storage.tables.row_errors import BadLine
-from voting_site.accounts.identifier_normalisation import LONGEST_NUMBER
 from voting_site.votes import Vote, current_vote
 
 _SEPARATOR: Final = "\x1f"  # a control character, which no imported id has
-
-
-def verify_id_fits(voter: str) -> None:
-    """Raise `BadLine` for an id that a roll may hold, but that is too long to be typed at the site's sign-in."""
-    if len(voter) > LONGEST_NUMBER:
-        raise BadLine("{column} has more than {most} characters", column="voter_id", most=LONGEST_NUMBER)
 
 
 def username_of(voter: str, vote: Vote | None = None) -> str:

@@ -80,11 +80,12 @@ def _worded(text: Mapping[str, str]) -> str:
 
 
 def with_answers(
-    options: dict[str, Any], questions: Iterable[Stored], form: Mapping[str, Any]
+    options: dict[str, Any], questions: Sequence[Stored], form: Mapping[str, Any]
 ) -> dict[str, Any]:
     """Return the keyword arguments of `TableReader` with the submitted answers. A question without one stays open."""
     if (answer := form.get("answer-columns")) == _NONE:
-        return options | {"ignore_other_columns": True}
+        # A question that 0.7.0 stored named fewer columns, so the file is read again, and meets the whole one.
+        return options | {"ignore_other_columns": all("samples" in question for question in questions)}
     if answer == _HIDDEN:
         return options | {"skip_hidden": True}
     chosen = {

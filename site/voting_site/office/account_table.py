@@ -29,10 +29,16 @@ from evote.storage.tables.row_errors import BadLine, Faults
 from voting_site.accounts.account_numbers import RPPS, doctor_numbers
 from voting_site.accounts.contact_validation import read_cell
 from voting_site.accounts.countries import country_in
-from voting_site.accounts.identifier_normalisation import normal_identifier, normal_number, number_field
+from voting_site.accounts.identifier_normalisation import (
+    normal_identifier,
+    normal_number,
+    number_field,
+    verify_id_fits,
+    voter_id,
+    voter_users,
+)
 from voting_site.accounts.models import Account, read_number
 from voting_site.accounts.national_phones import describe_phones, read_phone
-from voting_site.accounts.voter_usernames import verify_id_fits, voter_id, voter_users
 from voting_site.languages import LANGUAGE_HEADINGS, read_language
 from voting_site.office.account_import import CLEARED_FIELDS, Fields, ImportRefused, account_of, stored_fields
 from voting_site.office.corrections import new_identifier

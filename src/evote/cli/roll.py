@@ -177,9 +177,9 @@ def _read(
                 reader.progress = progress
                 return read_roll(reader, draft, labels.rules, numbering=True, month_first=month_first)
         except OpenQuestionError:
-            notices.sentences.clear()  # the question says the same
             if not (labels.asks and ask_open_questions(reader)):
                 raise
+            notices.sentences.clear()
         except UnknownLabelsError as error:
             labels.settle(error)
             notices.sentences.clear()  # they may be about people whom the answers exclude

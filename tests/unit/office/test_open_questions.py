@@ -26,6 +26,20 @@ WEIGHTED = (
     b"member_number,first_name,last_name,vote_weight\nM1,Ada,Roy,9\nM2,Bo,Duc,9\nM3,Cy,Lys,1\nM4,Di,Fay,1\n"
 )
 TOWNS = "Arles|Brest|Caen|Dijon|Épinal|Foix|Gap|Hyères|Issy|Joigny|Kourou|Lille"
+MONTHS = [
+    "January",
+    "February",
+    "March",
+    "April",
+    "May",
+    "June",
+    "July",
+    "August",
+    "September",
+    "October",
+    "November",
+    "December",
+]
 
 
 def name_of(number: int) -> str:
@@ -78,6 +92,8 @@ def office(tmp_path: Path):
         "125/1000|375/1000|250/1000|250/1000",
         "1 250|830|2 400|5 520",
         "2000|2000|1950|2050",
+        "0.333333333|0.166666667|0.500000000",
+        "0120000000|0040000000|0700000000",
         "0000001200|0000003400|0000000050",
         "1200 ordinary shares|3400 ordinary shares|50 ordinary shares",
         range(1, 13),
@@ -101,6 +117,15 @@ def test_numbers_that_differ_are_asked_about_under_any_heading(heading: str, cel
         "|2026-03-01||",
         "01/02/2020|03/04/2021|05/06/2027|07/08/2019",
         [f"{day} March {2020 + day}" for day in range(1, 13)],
+        "01/2020-12/2025|01/2021-12/2027",
+        *(
+            [form.format(month) for month in MONTHS]
+            for form in ("3 {} 2024 00:00", "{} 24", "2024. {} 3.", "3 {} 24")
+        ),
+        "Chair|Treasurer|Secretary|Member|Member|Member|Lapsed|Honorary|Guest|Student|Student|Expelled",
+        "Ordentliches Mitglied|Kein Stimmrecht|Vorstand Aktiv",
+        [*map(name_of, range(11)), f"{name_of(11)} (resigned)"],
+        [*map(name_of, range(5000, 6400)), *["Has Resigned"] * 600],
         TOWNS.replace("Gap", ""),
         [*["Lapsed"] * 6, *TOWNS.split("|")],
         [f"Grade {name_of(number % 30)}" for number in range(300)],
@@ -117,8 +142,8 @@ def test_groups_dates_and_gaps_are_asked_about_under_any_heading(heading: str, c
     [
         "0612345678|06 98 76 54 32|+33 6 11 22 33 44||(555) 123-4567",
         "ada@work.example||bo@work.example",
-        "12 rue Haute|3 place du Marché|7 Mill Lane",
-        "Eva Blanc|Tom Vidal|Ida Marin",
+        "12 rue Haute|3 place du Marché|7 Mill Lane|1 rue Basse|Am Markt 1",
+        "Eva Blanc|Tom Vidal|Ida Marin|Lou Petit|Noam Colin",
         [name_of(number).upper() for number in range(3)],
         TOWNS,
         "Paid|PAID| paid ",
@@ -132,6 +157,8 @@ def test_names_addresses_phones_line_numbers_and_equal_cells_meet_no_question(ce
 
 
 def test_first_column_that_counts_a_few_lines_meets_no_question() -> None:
+    assert question_on("N°;name\n1.;Ada Roy\n2.;Bo Duc\n3.;Cy Lys\n".encode()) is None
+    assert question_on(b"Stimmen;name\n2;Ada Roy\n3;Bo Duc\n4;Cy Lys\n") is not None
     assert question_on(b"Autre;name\n1;Ada Roy\n2;Bo Duc\n4;Cy Lys\n3;Di Fay\n") is not None
     assert question_on(b"Autre;name\n1;Ada Roy\n2;Bo Duc\n3;Cy Lys\n4;Di Fay\n", skip_lines=[3]) is None
 
@@ -160,7 +187,7 @@ def test_distinct_values_of_a_roll_without_ids_are_offered_as_ids(cells: str) ->
 
 
 def test_heading_that_may_be_the_ids_joins_the_one_question() -> None:
-    question = question_on(b"Ref;name;Dues\n1;Ada Roy;paid\n2;Bo Duc;due\n3;Cy Lys;paid\n")
+    question = question_on(b"Ref;name;Dues\n17;Ada Roy;paid\n25;Bo Duc;due\n31;Cy Lys;paid\n")
     assert (list(question.samples), question.columns["voter_id"]) == ([0, 2], [0])
 
 
@@ -194,7 +221,7 @@ def test_import_with_a_question_stores_nothing_and_its_error_has_no_cell(office:
         ({"choices": {"weight": "D"}}, [9, 9, 1, 1]),
         ({"choices": {"weight": ""}}, [1, 1, 1, 1]),
         ({"ignore_other_columns": True}, [1, 1, 1, 1]),
-        ({"skip_values": [("vote_weight", "9")]}, [1, 1]),
+        ({"skip_values": [("vote_weight", "9")]}, [1, 1]),  # all alike, once those are left out
     ],
 )
 def test_answer_lets_the_roll_in(office: Office, answer: dict, weights: list[int]) -> None:
@@ -202,7 +229,19 @@ def test_answer_lets_the_roll_in(office: Office, answer: dict, weights: list[int
     assert [voter.slots[0].weight for voter in roll.entries] == weights
 
 
-@pytest.mark.parametrize(("other", "is_asked"), [("52|48|31", False), ("1|0|1", True), ("yes|no|yes", True)])
+@pytest.mark.parametrize(
+    ("other", "is_asked"),
+    [
+        ("52|48|31", False),
+        ("1|0|1", True),
+        ("1|2|1", True),
+        ("yes|no|yes", True),
+        ("1 - Active|9 - Resigned|2 - Honorary", True),
+        ("2027|2024|2026", True),
+        ("120,00|0,00|80,00", True),
+        ("120|unpaid|80", True),
+    ],
+)
 def test_column_of_votes_answers_for_other_quantities_only(other: str, *, is_asked: bool) -> None:
     cells = [f"{votes};{cell}" for votes, cell in zip((9, 4, 1), other.split("|"), strict=True)]
     question = question_on(roll_with(cells, "Stimmen;Autre"), choices={"weight": "Stimmen"})
@@ -233,7 +272,10 @@ def test_comparison_with_a_roll_asks_nothing(*, verbatim: bool) -> None:
         assert parse_roll(workbook_with_hidden_rows(), DRAFT, verbatim=verbatim).voters == 6
 
 
-@pytest.mark.parametrize(("cells", "is_asked"), [("s1234|s2931|s0077", False), ("1200|3400|50", True)])
+@pytest.mark.parametrize(
+    ("cells", "is_asked"),
+    [("s1234|s2931|s0077", False), ("20231045|20229917|20240002", False), ("1200|3400|50", True)],
+)
 def test_roll_that_is_said_to_have_no_ids_is_still_asked_about_numbers(cells: str, *, is_asked: bool) -> None:
     question = question_on(roll_with(cells, "No of shares", ids=False), choices={"voter_id": ""})
     assert (question is not None) == is_asked
@@ -241,3 +283,22 @@ def test_roll_that_is_said_to_have_no_ids_is_still_asked_about_numbers(cells: st
 
 def test_flag_is_asked_about_but_not_offered_as_votes() -> None:
     assert question_on(roll_with("1|0|1", "is_staff")).columns == {}
+
+
+def test_group_of_empty_cells_leaves_out_placeholders_too(office: Office) -> None:
+    table = roll_with("yes|n/a|yes|-|yes", "Paid")
+    assert str(question_on(table).samples[1]) == "yes (3), empty cell (2)"
+    assert office.import_roll(TableReader(table, skip_values=[("Paid", "")])).voters == 3
+
+
+@pytest.mark.parametrize(("cells", "value"), [("12|0|40", "0"), ("Active|Lapsed|Active", "Lapsd")])
+def test_value_answers_neither_for_remaining_numbers_nor_if_it_is_mistyped(cells: str, value: str) -> None:
+    assert question_on(roll_with(cells), skip_values=[("Autre", value)]) is not None
+
+
+def test_address_under_the_sites_other_headings_meets_no_question() -> None:
+    cells = ["1 Mill Lane;Leeds;10115", "2 Mill Lane;Leeds;80331"]
+    assert question_on(roll_with(cells, "Street;City;Zip")) is None
+    assert question_on(
+        roll_with([f"{cell};{n}" for n, cell in zip((12, 40), cells, strict=True)], "Street;City;Zip;Land")
+    )

@@ -93,6 +93,11 @@ def test_other_columns_meet_no_question(cells: str) -> None:
     assert len(read(cells)[1]) == 6
 
 
+def test_column_of_places_does_not_answer_for_a_numbered_status() -> None:
+    cells = "3;1 - ok|1;2 - withdrawn|2;1 - ok|1;1 - ok|2;1 - ok|3;1 - ok"
+    assert list(read(cells, "Platz;Status", choices={"position": "C"})[0].questions[0].samples) == [3]
+
+
 def test_value_leaves_out_those_who_have_withdrawn() -> None:
     names = read("Validée|Retirée|Validée|Reçue|Validée|Validée", skip_values=[("Autre", "retirée")])[1]
     assert (len(names), "Bo Duc" in names) == (5, False)

@@ -15,9 +15,8 @@ from evote.storage.tables.people.email_addresses import mail_address
 from evote.storage.tables.row_errors import BadLine
 from voting_site.accounts.account_numbers import RPPS
 from voting_site.accounts.countries import country_in
-from voting_site.accounts.identifier_normalisation import normal_number, plain_number
+from voting_site.accounts.identifier_normalisation import normal_number, plain_number, verify_id_fits
 from voting_site.accounts.national_phones import verify_phone
-from voting_site.accounts.voter_usernames import verify_id_fits
 from voting_site.form_validation import FormError
 
 CONTACTS: Final = ("email", "phone")

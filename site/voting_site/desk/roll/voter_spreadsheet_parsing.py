@@ -82,12 +82,9 @@ def read_table(
     header.missing += ["email"] * {"email", "phone"}.isdisjoint([*header.positions, *reader.choices])
     postal = find_postal_columns(reader, postal_choices, always_country=True)
     ordre = _ordre_places(header, ordre_choice)
-    # «Land» is taken for the country, and may as well be hectares.
-    in_letters = [
-        place for name, place in postal.items() if name != "postal_country" or name in postal_choices
-    ]
+    chosen = [place for place in postal_choices.values() if isinstance(place, int)]
     unread = UnreadRollColumns(
-        reader, [*in_letters, *ordre, language_column(header.headings), rpps_place(header)]
+        reader, [*chosen, *ordre, language_column(header.headings), rpps_place(header)]
     )
     if not (reader.is_sheet_unclear or header.is_start_unclear or header.missing or header.twice):
         _read_rows(table, header, unread.watching(people.rows()), postal, ordre)

@@ -51,15 +51,18 @@ def accept_windows_1252(text: str) -> bool:
     }
     if any(sign.isalnum() and sign.lower() not in _USUAL_SIGNS for sign in signs):
         return False
-    plain_notice(
-        Phrase(
-            "The file was read as {encoding}, with these accents: {signs}. If they are wrong, save it as "
-            "'CSV UTF-8' and load it again.",
-            encoding="Windows-1252",
-            signs=" ".join(sorted(signs)),
-        )
-    )
+    plain_notice(read_as_windows_1252(" ".join(sorted(signs))))
     return True
+
+
+def read_as_windows_1252(accents: str) -> Phrase:
+    """Show some accents of a file that was read so without a question."""
+    return Phrase(
+        "The file was read as {encoding}, with these accents: {signs}. If they are wrong, save it as "
+        "'CSV UTF-8' and load it again.",
+        encoding="Windows-1252",
+        signs=accents,
+    )
 
 
 def question_on_guess(

@@ -175,6 +175,7 @@ class LineReport:
         repeated_ids: The lines that are refused because their id is on an earlier one.
         is_of_proxies: Whether `people` counts the lines that give a proxy.
         unread_values: For the unread columns that have few values: index, value and number of people.
+        skipped_by: The indices of the columns by whose values people were left out, with no value in vain.
     """
 
     people: int = 0
@@ -184,6 +185,7 @@ class LineReport:
     is_of_proxies: bool = False
     repeated_ids: list[int] = field(default_factory=list)
     unread_values: list[tuple[int, str, int]] = field(default_factory=list)
+    skipped_by: set[int] = field(default_factory=set)
     _times: Counter[LineReason] = field(default_factory=Counter, init=False, repr=False)
 
     def noted(self, line: int, reason: LineReason, cells: Iterable[str], first: int = 0) -> NotedLine:

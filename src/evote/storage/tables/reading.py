@@ -17,7 +17,12 @@ from evote.notices import collect_notices, notice, plain_notice
 from evote.phrases import ENGLISH, Joined, Phrase, printable
 from evote.storage.tables.cell_shapes import cell_at
 from evote.storage.tables.column_names import ColumnName, documented_name, names_in_file
-from evote.storage.tables.encoding_question import accept_windows_1252, decode_table, question_on_guess
+from evote.storage.tables.encoding_question import (
+    accept_windows_1252,
+    decode_table,
+    question_on_guess,
+    read_as_windows_1252,
+)
 from evote.storage.tables.formats.delimited_text import read_csv
 from evote.storage.tables.formats.detection import read_workbook
 from evote.storage.tables.formats.merged_cells import Covered
@@ -195,6 +200,11 @@ class TableReader:
         """
         if not (question := self.encoding_question):
             return
+        guess, names = next(iter(question.spellings.items()))
+        if guess == "cp1252":  # mostly right, and these tables put no name on the roll or the ballot
+            self.questions.remove(question)
+            notice("{remark}", remark=read_as_windows_1252(names))
+            return
         if not has_option:
             raise faults.error(Phrase("its encoding is unclear; in the spreadsheet, save it as 'CSV UTF-8'"))
         verify_answered([question])
@@ -297,6 +307,7 @@ class TableReader:
             raise faults.error(error.phrase) from None
         if self.progress and sheet.length >= _LINES_PER_REPORT:
             self.progress("lines", sheet.length, sheet.length)
+        self.lines.skipped_by = values.places_used()
         for remark in values.describe_unused():
             notice("{remark}", remark=remark)
 

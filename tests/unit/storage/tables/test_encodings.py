@@ -180,6 +180,13 @@ def test_file_that_is_taken_for_windows_1252_with_unusual_letters_is_asked_about
     assert (next(iter(shown)), "KŘÍŽOVÁ" in shown["cp1250"]) == ("cp1252", True)
 
 
+def test_table_that_only_gives_addresses_takes_unusual_letters_with_a_note():
+    data = "Number;Name;Email\n1;Søren Bjørn;a@example.org\n2;Bjørg Møller;b@example.org\n".encode("cp1252")
+    with collect_notices() as noticed:
+        assert read_voters(data, {}, ())["1"].name == "Søren Bjørn"
+    assert "with these accents: Søren Bjørn" in " ".join(noticed.sentences)
+
+
 def test_late_first_accent_is_read_as_utf8():
     text = "1;Ada Roy\n" * 30_000 + "2;Hélène Duc\n"
     assert decode(text.encode()) == (text, "utf-8", False)

@@ -13,7 +13,7 @@ from typing import Final
 
 from evote._core.encoding.text_decoding import plain_words
 from evote.notices import notice
-from evote.office.readers.candidates.cells import Row, list_label, parse_rank
+from evote.office.readers.candidates.cells import MAX_SEATS, Row, list_label, parse_rank
 from evote.office.readers.candidates.targets import CandidateTarget
 from evote.phrases import Joined, Phrase
 from evote.storage.tables.cell_shapes import cell_at
@@ -40,9 +40,9 @@ def ask_about_candidates(reader: TableReader, cells: _Cells, placed: _Placed) ->
         for place in unread.suspects(few=max([FEW, *map(len, lists)]))  # places may be given in words
         if not any(_numbers_lines(cells, place, groups) for groups in (lists, contests, [list(cells)]))
     ]
-    if is_chosen := reader.has_chosen("position"):  # that answers for the other quantities too
-        suspects = [place for place in suspects if not unread.cells[place].are_quantities]
-    places = [place for place in suspects if not is_chosen and _are_ranks(unread.cells[place].values)]
+    places = [place for place in suspects if _are_ranks(unread.cells[place].values)]
+    if is_chosen := reader.has_chosen("position"):  # that answers for its rivals too
+        suspects, places = [place for place in suspects if place not in places], []
     question = Phrase("Does any of this decide who stands, or in which order?")
     otherwise = Phrase(
         "If the order is given in words or letters, add a column “position” with 1, 2, 3. Leave out the lines of "
@@ -63,7 +63,7 @@ def _numbers_lines(cells: _Cells, place: int, groups: Sequence[Sequence[int]]) -
 
 
 def _are_ranks(values: Iterable[str]) -> bool:
-    return all(map(_rank, values))
+    return all(0 < _rank(value) <= MAX_SEATS for value in values)  # a year is none
 
 
 def _rank(cell: str) -> int:

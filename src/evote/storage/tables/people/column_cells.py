@@ -8,19 +8,17 @@ from __future__ import annotations
 
 import re
 from collections import Counter
-from collections.abc import Callable, Sequence
-from contextlib import suppress
+from collections.abc import Sequence
 from functools import cached_property
-from itertools import islice, pairwise
+from itertools import chain, islice, pairwise
 from typing import Final
 
 from evote._core.encoding.text_decoding import plain_words
 from evote.phrases import Joined, Phrase
 from evote.storage.tables.cell_shapes import NAMES, Shape, is_address, shape_of
-from evote.storage.tables.cell_text_cleaning import clean_cell, whole_number
+from evote.storage.tables.cell_text_cleaning import whole_number
 from evote.storage.tables.line_report import quoted
-from evote.storage.tables.row_errors import BadLine
-from evote.storage.tables.skipped_values import value_key
+from evote.storage.tables.skipped_values import cell_value, value_key
 
 FEW: Final = 8
 """So many different values are a few groups, even if nobody shares one."""
@@ -29,11 +27,15 @@ SAMPLE: Final = 200
 _MAX_VALUES: Final = 1000
 _MAX_GROUPS: Final = 100
 _BEYOND_CHANCE: Final = 30
-"""Twelve owners may have 1 to 12 votes in the order of their lines, but not so many."""
+"""Twelve owners may have 1 to 12 votes in the order of their lines, or twelve statuses, but not so many."""
+_MONTHS: Final = 12
+_LEAST_NAMES: Final = 5
+"""Fewer people may all have another status, such as «Paid Up» or «Not Eligible»."""
 _MAX_LENGTH: Final = 200
 _EXAMPLES: Final = 3
-_PHONE: Final = re.compile(r"'?(\(?\+|\(?0(?!00))([ ./()-]*\d){9,15}|\(?\d{3}\)?[ .-]\d{3}[ .-]\d{4}")
-_WRITTEN_DATE: Final = re.compile(r"\b(19|20)\d\d$|^\d\d?\W+\w+\W+\d\d$")
+_PHONE: Final = re.compile(r"(\(?(\+|00?)[1-9]([ .()-]*\d){7,13}|\(?\d{3}\)?[ .-]\d{3}[ .-]\d{4})(?<!0000)")
+_YEAR: Final = re.compile(r"\b(19|20)\d\d\b")
+_DAY_MONTH_YEAR: Final = re.compile(r"\d\d?\W+\w+\W+\d\d\b")
 
 
 class ColumnCells:
@@ -44,23 +46,22 @@ class ColumnCells:
         self._counts = Counter[str]()
 
     def add(self, cells: Sequence[str]) -> None:
-        """Take the next people's cells. Once the column has many values, only an empty cell can tell more."""
+        """Take the next people's cells. Once the column has many values, only those that set a group apart count."""
         self._first += cells[: SAMPLE - len(self._first)]
         if len(self._counts) < _MAX_VALUES:
             self._counts.update(cells)
-        elif empty := cells.count(""):
-            self._counts[""] += empty
+        elif cells:
+            counts = Counter(cells)
+            most_common = max(counts, key=counts.__getitem__)
+            self._counts.update({cell: counts[cell] for cell in (most_common, "") if cell in counts})
 
     @cached_property
     def values(self) -> Counter[str]:
-        """How many people have each value, whatever its capitals and spaces. A placeholder such as n/a is empty."""
+        """How many people have each value, whatever its capitals and spaces."""
         spellings: dict[str, str] = {}
         values = Counter[str]()
         for cell, people in self._counts.items():
-            text = cell[:_MAX_LENGTH]
-            with suppress(BadLine):  # a damaged cell is a value like any other
-                text = clean_cell(text)
-            values[spellings.setdefault(value_key(text), text)] += people
+            values[spellings.setdefault(value_key(cell[:_MAX_LENGTH]), cell_value(cell))] += people
         return values
 
     @property
@@ -83,13 +84,18 @@ class ColumnCells:
 
     @property
     def are_codes(self) -> bool:
-        """Whether the cells are letters with digits, such as «M1042»."""
-        return not self.are_numbers and all(shape_of(value) is Shape.CODE for value in self.values)
+        """Whether the cells look like ids: «M1042», or long numbers of one length that are not round."""
+        if not self.are_numbers:
+            return all(shape_of(value) is Shape.CODE for value in self.values)
+        lengths = set(map(len, self.values))
+        return (
+            len(lengths) == 1 and min(lengths) > 3 and not all(value.endswith("0") for value in self.values)
+        )
 
     @property
     def are_quantities(self) -> bool:
-        """Whether these are numbers, and no 0 or empty cell sets some people apart."""
-        return self.are_numbers and self.values.keys().isdisjoint({"", "0"})
+        """Whether these are plain numbers, and neither a 0, an empty cell nor a year sets people apart."""
+        return all(map(whole_number, self.values)) and not all(map(_YEAR.fullmatch, self.values))
 
     def describe(self) -> Phrase:
         """Show the groups with their sizes, or else a few values."""
@@ -106,11 +112,14 @@ class ColumnCells:
 
     def numbers_lines(self, left_out: int, *, is_first: bool) -> bool:
         """Tell whether this is a running line number, of a table of which some lines are `left_out`."""
-        numbers = [number for cell in self._first if (number := whole_number(cell.strip())) is not None]
-        if not numbers or len(numbers) < len(self._first) or not (is_first or len(numbers) >= _BEYOND_CHANCE):
+        found = (whole_number(cell.strip().rstrip(".)")) for cell in self._first)
+        numbers = [number for number in found if number is not None]
+        is_long = len(numbers) >= _BEYOND_CHANCE
+        if not numbers or len(numbers) < len(self._first) or not (is_first or is_long):
             return False
         rises = all(before < after for before, after in pairwise(numbers))
-        return rises and numbers[-1] - numbers[0] < len(numbers) + left_out and numbers[0] <= 2 + left_out
+        start = 2 if is_long else 1  # a spreadsheet's own numbers count the headings too
+        return rises and numbers[-1] - numbers[0] < len(numbers) + left_out and numbers[0] <= start + left_out
 
     def decide_nothing(self, names: Sequence[str], few: int = FEW) -> bool:
         """Tell whether the cells are all alike, or are names, addresses or phones.
@@ -123,41 +132,43 @@ class ColumnCells:
             is_address(each) or _PHONE.fullmatch(each) for each in self.values if each
         ):
             return True
-        if "" in self.values or not self._nearly_all(_is_text):
+        if "" in self.values or not self._are_texts():
             return False
-        repeats = map(_share_a_word, self._first, names)
-        return 10 * sum(repeats) >= 9 * len(self._first) or self._differ_as_people_do(few)
+        return all(map(_repeats_name, self._first, names)) or self._differ_as_people_do(few)
 
     def _differ_as_people_do(self, few: int) -> bool:
         """Compare the words alone, which differ in «12 rue Haute», and do not in «12 shares»."""
         texts = Counter[tuple[str, ...]]()
         for value, people in self.values.items():
-            texts[tuple(word for word in plain_words(value) if word.isalpha())] += people
-        if len(texts) > few:
+            texts[_words(value)] += people
+        if len(texts) > max(few, _BEYOND_CHANCE):
             is_any_common = 4 * max(texts.values()) > texts.total()
             return len(texts) > min(texts.total() // 2, _MAX_GROUPS) and not is_any_common
-        # Among a few people, «Active» and «Lapsed» differ too, and so do «First Place» and «Second Place».
-        common_words = set.intersection(*map(set, texts))
-        return len(texts) == texts.total() and not common_words and self._nearly_all(_is_whole_name_or_street)
+        if len(texts) < max(texts.total(), _LEAST_NAMES):
+            return False
+        if all(any(map(str.isdigit, value)) for value in self.values):  # streets, unless they are «March 24»
+            return len(texts) > _MONTHS or all(len(words) > 1 for words in texts)
+        # «Active» and «Lapsed» differ too, and so do «Second Place» and «Third Place».
+        shapes = NAMES if len(texts) > few else {Shape.WHOLE_NAME}
+        is_any_common = 2 * max(Counter(chain(*texts)).values(), default=0) > len(texts)
+        return not is_any_common and all(shape_of(value) in shapes for value in self.values)
 
-    def _nearly_all(self, test: Callable[[str], bool]) -> bool:
-        return (
-            10 * sum(people for value, people in self.values.items() if test(value))
-            >= 9 * self.values.total()
-        )
+    def _are_texts(self) -> bool:
+        """Tell whether the cells are words, and no dates. In a long column, one in fifty may be anything."""
+        texts = sum(people for value, people in self.values.items() if _is_text(value))
+        return 50 * texts >= 49 * self.values.total()
 
 
 def _is_text(cell: str) -> bool:
-    return shape_of(cell) in (*NAMES, Shape.TEXT) and not _WRITTEN_DATE.search(cell)
+    return shape_of(cell) in (*NAMES, Shape.TEXT) and not (_YEAR.search(cell) or _DAY_MONTH_YEAR.match(cell))
 
 
-def _is_whole_name_or_street(cell: str) -> bool:
-    return shape_of(cell) is Shape.WHOLE_NAME or (len(cell.split()) > 2 and any(map(str.isdigit, cell)))
+def _words(cell: str) -> tuple[str, ...]:
+    return tuple(word for word in plain_words(cell[:_MAX_LENGTH]) if word.isalpha())
 
 
-def _share_a_word(cell: str, name: str) -> bool:
-    words = {word for word in plain_words(cell[:_MAX_LENGTH]) if word.isalpha()}
-    return not words.isdisjoint(plain_words(name[:_MAX_LENGTH]))
+def _repeats_name(cell: str, name: str) -> bool:
+    return bool(words := _words(cell)) and set(words) <= set(_words(name))
 
 
 def describe_group(value: str, people: int) -> Phrase:

@@ -18,8 +18,8 @@ from evote.storage.tables.formats.sheet import MAX_COLUMNS
 from evote.storage.tables.header import column_letter, heading_key
 from evote.storage.tables.open_questions import OpenQuestion
 from evote.storage.tables.people.column_cells import FEW, SAMPLE, ColumnCells
+from evote.storage.tables.postal_columns import find_postal_columns
 from evote.storage.tables.reading import TableReader
-from evote.storage.tables.skipped_values import SkippedValues
 
 DOCUMENTED_DETAILS: Final = (
     "voter_id", "Matricule", "RPPS", "N° RPPS", "N° ordinal", "Civilité", "language", "Langue",
@@ -56,7 +56,6 @@ class UnreadColumns:
         header = reader.header
         read = {*header.places_read, *header.fallbacks.values(), header.address_place, *also_read}
         read |= header.places_known_as_other_than(*filterfalse(reader.has_chosen, _ASKED))
-        read |= SkippedValues(header, reader.skip_values).places
         self.cells = {
             place: ColumnCells()
             for place, heading in enumerate(() if header.program else header.headings)
@@ -86,15 +85,16 @@ class UnreadColumns:
 
     def suspects(self, few: int = FEW) -> list[int]:
         """Return the indices of the columns that could decide something, and of those that are too many to judge."""
-        left_out = len(self._reader.lines.left_out)
-        return [
-            place
-            for place, cells in self.cells.items()
-            if place >= MAX_COLUMNS
-            or not (
-                cells.numbers_lines(left_out, is_first=place == 0) or cells.decide_nothing(self._names, few)
-            )
-        ]
+        return [place for place in self.cells if place >= MAX_COLUMNS or not self._is_settled(place, few)]
+
+    def _is_settled(self, place: int, few: int) -> bool:
+        cells, report = self.cells[place], self._reader.lines
+        if place in report.skipped_by and not cells.are_numbers:  # those that remain may still be votes
+            return True
+        is_first = place == 0 and bool(self._reader.data)  # dictionaries have no lines
+        return cells.numbers_lines(len(report.left_out), is_first=is_first) or cells.decide_nothing(
+            self._names, few
+        )
 
     def noting(self, rows: _Rows, sentence: Phrase) -> Iterator[tuple[int, list[str]]]:
         """Like `watching`, and then name the suspects in a notice. That is for the tables that meet no question."""
@@ -139,7 +139,7 @@ class UnreadColumns:
             OpenQuestion(
                 "columns",
                 Joined(" ", [*facts, question]),
-                *_ways_to_answer(meanings),
+                *_ways_to_answer(meanings, has_hidden_rows=bool(hidden_rows)),
                 columns=meanings,
                 samples={place: self.cells[place].describe() for place in suspects[:_MAX_NAMED]},
                 otherwise=otherwise,
@@ -153,44 +153,65 @@ class UnreadColumns:
 
 
 class UnreadRollColumns(UnreadColumns):
-    """The same for a roll. Its question includes the columns whose heading may be that of the ids."""
+    """The same for a roll. Its question replaces the one on a heading that may be that of the ids."""
 
     def __init__(self, reader: TableReader, also_read: Collection[int | None] = ()) -> None:
-        super().__init__(reader, also_read)
-        header = reader.header
-        self._hinted = [] if "voter_id" in header.twice else header.doubts.pop("voter_id", [])
-        self.cells |= {place: ColumnCells() for place in self._hinted}
+        address = find_postal_columns(reader, {})
+        address.pop("postal_country", None)  # «Land» may as well be hectares
+        super().__init__(reader, [*also_read, *address.values()])
+        if "voter_id" not in reader.header.twice:
+            reader.header.doubts.pop("voter_id", None)
 
     def ask_about_roll(self) -> None:
         """Call `ask`, once all the people have been added."""
-        reader, ids, weights = self._reader, [], []
-        suspects = sorted({*self.suspects(), *self._hinted})
-        if "voter_id" not in reader.header.positions:
-            ids = [place for place in suspects if self.cells[place].are_distinct or place in self._hinted]
-        if reader.has_chosen("voter_id"):  # "none" answers for codes, whereas numbers may still be votes
-            suspects = [place for place in suspects if place not in ids or not self.cells[place].are_codes]
-            ids = []
-        if reader.has_chosen("weight"):  # that answers for the other quantities too
-            suspects = [place for place in suspects if place in ids or not self.cells[place].are_quantities]
-        else:
-            numbers = (place for place in suspects if self.cells[place].are_numbers)
-            weights = [place for place in numbers if not self.cells[place].values.keys() <= _FLAGS]
+        reader = self._reader
+        suspects = {place: self.cells[place] for place in self.suspects() if not self._is_answered(place)}
+        ids, weights = [], []
+        if self._lacks_ids and not reader.has_chosen("voter_id"):
+            ids = [place for place, cells in suspects.items() if cells.are_distinct]
+        if not reader.has_chosen("weight"):
+            weights = [
+                place
+                for place, cells in suspects.items()
+                if cells.are_numbers and cells.values.keys() - _FLAGS
+            ]
         question = Phrase(
             "Does any of this give the voters’ ids, or decide who may vote or how many votes they have?"
         )
         otherwise = Phrase(
             "If a date or another column says who may vote, write eligibility rules on it. Votes must be whole numbers."
         )
-        self.ask(question, otherwise, suspects, {"voter_id": ids, "weight": weights})
+        self.ask(question, otherwise, list(suspects), {"voter_id": ids, "weight": weights})
+
+    @property
+    def _lacks_ids(self) -> bool:
+        return "voter_id" not in self._reader.header.positions
+
+    def _is_answered(self, place: int) -> bool:
+        """Tell whether the choice of the ids or the votes, or of none, has settled a column that can only be such."""
+        reader, cells = self._reader, self.cells[place]
+        if self._lacks_ids and cells.are_distinct:
+            if not reader.has_chosen("voter_id"):
+                return False
+            if cells.are_codes:
+                return True
+        if not (reader.has_chosen("weight") and cells.are_quantities):
+            return False
+        return (
+            "weight" not in reader.header.positions or not cells.groups
+        )  # beside the votes, 1 and 2 may be statuses
 
 
-def _ways_to_answer(meanings: Mapping[str, Sequence[int]]) -> tuple[Phrase, Phrase]:
+def _ways_to_answer(meanings: Mapping[str, Sequence[int]], *, has_hidden_rows: bool) -> tuple[Phrase, Phrase]:
     """Return the advice for a program, and for a command."""
     letters = {name: column_letter(places[0]) for name, places in meanings.items()}
     arguments = [f'choices={{"{name}": "{letter}"}}' for name, letter in letters.items()]
-    arguments += ['skip_values=[("HEADING", "VALUE")]', "skip_hidden=True"]
+    arguments.append('skip_values=[("HEADING", "VALUE")]')
     options = [f"--column {name}={letter}" for name, letter in letters.items()]
-    options += ["--skip-value HEADING=VALUE", "--skip-hidden"]
+    options.append("--skip-value HEADING=VALUE")
+    if has_hidden_rows:
+        arguments.append("skip_hidden=True")
+        options.append("--skip-hidden")
     return (
         Phrase(
             "If not, pass evote.office.TableReader(data, ignore_other_columns=True), or leave those keys out of "
