@@ -110,7 +110,8 @@ def test_document_with_missing_or_unknown_key_at_any_depth_is_rejected(objects, 
                 inner = inner[step]
             value = inner.pop(key)
             data = json.dumps(plain, sort_keys=True, separators=(",", ":"), ensure_ascii=False).encode()
-            if (name, key) != ("draft", "age_rank"):  # only a draft may be without an age (MAN-30)
+            # Only a draft may be without an age (MAN-30), or leave `accept_small` to its mode.
+            if not (name == "draft" and key in ("age_rank", "accept_small")):
                 assert refused(kind, data) == ("ENC-1" if key in {"type", "version"} else "ENC-5")
             inner[key + "-"] = inner[key] = value
             data = json.dumps(plain, sort_keys=True, separators=(",", ":"), ensure_ascii=False).encode()

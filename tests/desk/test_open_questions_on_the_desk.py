@@ -88,15 +88,17 @@ def test_recognised_column_of_votes_answers_nothing(desk: Desk) -> None:
     assert not desk.office.voters()
 
 
-@pytest.mark.parametrize(("answer", "electors"), [("hidden", 2), ("none", 3)])
-def test_hidden_rows_wait_for_an_answer(desk: Desk, answer: str, electors: int) -> None:
+@pytest.mark.parametrize(
+    ("answer", "electors"), [({"skip_hidden": True}, 2), ({"answer-columns": "none"}, 3)]
+)
+def test_hidden_rows_wait_for_an_answer(desk: Desk, answer: dict, electors: int) -> None:
     book, file = Workbook(), io.BytesIO()
     for line in roll("Town", "Nice", "Metz", "Pau").decode().splitlines():
         book.active.append(line.split(","))
     book.active.row_dimensions[3].hidden = True
     book.save(file)
     assert "1 hidden row" in desk.step("electors/").read(file.getvalue()).alert
-    desk.fill({"answer-columns": answer}).press(ANSWER)
+    desk.fill(answer).press(ANSWER)
     assert len(desk.office.voters()) == electors
 
 

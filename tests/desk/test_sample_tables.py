@@ -121,7 +121,7 @@ def test_empty_weight_is_not_taken_for_one(at, office) -> None:
 def test_hidden_rows_can_be_left_out(at, office) -> None:
     for said in (both(at, office, "filtered.xlsx").output, at.alert):
         assert "1 hidden row was read." in " ".join(said.split())
-    at.fill({"answer-columns": "hidden"}).press("Save the answers")
+    at.fill(skip_hidden=True).press("Save the answers")
     succeed("roll", "import", office.folder, TABLES / "filtered.xlsx", "--skip-hidden")
     assert list(ballots(at.office)) == list(ballots(office)) == IDS[::2]
 

@@ -9,7 +9,7 @@ import unicodedata
 from evote.storage.tables.row_errors import BadLine
 
 LONGEST_NUMBER = 100
-"""The length of the longest id on a roll."""
+"""The length of the longest id that the site takes."""
 _DASHES = re.compile("[\u2010-\u2015\u2212]")
 _NUMBER = re.compile("(?=[0-9]{4,6}[A-Za-z]?$)0*([1-9][0-9]*)[A-Za-z]?")
 _DEPARTMENT = r"(?:[0-9]{2}|2[ABab]|9[78][0-9])"

@@ -12,6 +12,7 @@ from django.utils.translation import gettext as _
 from evote.office.readers.swapped_tables import swap_hint
 from evote.storage.tables.header import column_letter
 from evote.storage.tables.line_report import LineReason, LineReport, NotedLine
+from evote.storage.tables.people.column_cells import describe_group
 from evote.storage.tables.reading import TableReader
 from voting_site.desk import line_questions, open_questions
 from voting_site.form_validation import FormError, parse_number, translated
@@ -136,11 +137,13 @@ class TablePreview:
         return line_questions.questions(report.doubts, skipped=skipped, kept=report.kept)
 
     @property
-    def value_boxes(self) -> list[tuple[str, list[tuple[str, str, int]]]]:
-        """Each unread column that has few values: its heading, and each value's field, text and number of people."""
-        boxes: dict[int, list[tuple[str, str, int]]] = {}
+    def value_boxes(self) -> list[tuple[str, list[tuple[str, str]]]]:
+        """Each unread column that has few values: its heading, and each value's field and label."""
+        boxes: dict[int, list[tuple[str, str]]] = {}
         for number, (place, value, people) in enumerate(self.unread_values):
-            boxes.setdefault(place, []).append((f"skip-value-{number}", value, people))
+            boxes.setdefault(place, []).append(
+                (f"skip-value-{number}", translated(describe_group(value, people)))
+            )
         return [(self.headings[place] or column_letter(place), own) for place, own in boxes.items()]
 
     def ticked_values(self, form: Mapping[str, Any]) -> list[tuple[int, str]]:

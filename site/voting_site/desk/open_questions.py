@@ -16,7 +16,6 @@ from evote.storage.tables.reading import TableReader
 from voting_site.form_validation import translated
 
 _NONE: Final = "none"
-_HIDDEN: Final = "hidden"
 Stored = Mapping[str, Any]
 
 
@@ -42,7 +41,6 @@ def as_stored(questions: Iterable[OpenQuestion]) -> list[Stored]:
             "columns": dict(each.columns),
             "samples": [(place, in_all_languages(values)) for place, values in each.samples.items()],
             "otherwise": in_all_languages(Phrase("{text}", text=each.otherwise)),
-            "has_hidden_rows": each.has_hidden_rows,
         }
         for each in questions
         if each.kind == "columns"
@@ -67,8 +65,6 @@ def shown(question: Stored, headings: Sequence[str], labels: Mapping[str, object
         for name, places in question["columns"].items()
         for place in places
     ]
-    if question.get("has_hidden_rows"):
-        answers.append((_HIDDEN, _("Leave the hidden rows out")))
     # A preview that 0.7.0 stored has only the text and the columns.
     columns = [(heading(place), _worded(values)) for place, values in question.get("samples", ())]
     otherwise = _worded(question["otherwise"]) if columns else ""
@@ -86,8 +82,6 @@ def with_answers(
     if (answer := form.get("answer-columns")) == _NONE:
         # A question that 0.7.0 stored named fewer columns, so the file is read again, and meets the whole one.
         return options | {"ignore_other_columns": all("samples" in question for question in questions)}
-    if answer == _HIDDEN:
-        return options | {"skip_hidden": True}
     chosen = {
         name: place
         for question in questions

@@ -104,7 +104,7 @@ def import_(
 ) -> None:
     """Import the roll from a CSV, .xlsx, .xls or .ods file, such as a personnel export.
 
-    It needs the columns voter_id and name, under these or their usual headings. Who votes where comes from the rules,
+    It reads the columns voter_id and name, under these or their usual headings. Who votes where comes from the rules,
     from a column college, or from a column contests of contest[:section[:weight]] items, separated by semicolons. If
     any line is invalid, nothing is imported.
 

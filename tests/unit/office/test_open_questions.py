@@ -101,7 +101,7 @@ def office(tmp_path: Path):
     ],
 )
 def test_numbers_that_differ_are_asked_about_under_any_heading(heading: str, cells) -> None:
-    assert question_on(roll_with(cells, heading)).columns == {"weight": [1]}
+    assert list(question_on(roll_with(cells, heading)).samples) == [1]
 
 
 @pytest.mark.parametrize("heading", ["Can vote", "Member name status", "Date de sortie", "Членство"])
@@ -281,8 +281,35 @@ def test_roll_that_is_said_to_have_no_ids_is_still_asked_about_numbers(cells: st
     assert (question is not None) == is_asked
 
 
-def test_flag_is_asked_about_but_not_offered_as_votes() -> None:
-    assert question_on(roll_with("1|0|1", "is_staff")).columns == {}
+@pytest.mark.parametrize(
+    ("cells", "offered"), [("12|40|7", {"weight": [1]}), ("1|0|1", {}), ("1||1", {}), ("2100,50|2237,50", {})]
+)
+def test_only_what_can_be_votes_is_offered_as_votes(cells: str, offered: dict) -> None:
+    assert question_on(roll_with(cells)).columns == offered
+
+
+def test_advice_does_not_name_the_same_column_for_ids_and_votes() -> None:
+    question = question_on(roll_with(["517;2", "702;2", "644;9"], "Mitglied;Stimmen", ids=False))
+    assert "--column voter_id=B, --column weight=C" in str(question.for_commands)
+
+
+def test_names_under_unknown_headings_are_offered_one_after_the_other() -> None:
+    table = "Imię;Nazwisko;Mail\nAda;Roy;x1@x.org\nBo;Rey;x2@x.org\n".encode()
+    assert question_on(table).columns["name"] == [0, 1]
+    assert question_on(table, choices={"name": 1}).columns["first_name"] == [0]
+
+
+def test_everybody_with_a_date_of_leaving_can_be_left_out(office: Office) -> None:
+    reader = TableReader(roll_with([*(f"2026-03-{day}" for day in range(10, 20)), "", "n/a"], "Left"))
+    with pytest.raises(OpenQuestionError):
+        office.import_roll(reader)
+    assert reader.lines.unread_values == [(1, "(filled)", 10), (1, "", 2)]
+    assert office.import_roll(TableReader(reader.data, skip_values=[("Left", "(filled)")])).voters == 2
+
+
+def test_reader_that_is_given_a_path_says_that_it_takes_bytes(office: Office) -> None:
+    with pytest.raises(ParameterError, match="bytes"):
+        office.import_roll(TableReader("roll.xlsx"))
 
 
 def test_group_of_empty_cells_leaves_out_placeholders_too(office: Office) -> None:

@@ -87,7 +87,11 @@ def ask_open_questions(reader: TableReader) -> bool:
         return False
     question, label = reader.questions[0], reader.header.label
     places = list(question.samples)
-    entries = [Phrase("None of them")]
+    entries = [
+        Phrase("None of them: the hidden rows count too")
+        if question.has_hidden_rows
+        else Phrase("None of them")
+    ]
     entries += (
         Phrase("{column}: {values}", column=label(place), values=question.samples[place]) for place in places
     )
@@ -110,7 +114,7 @@ def _ask_what_it_decides(reader: TableReader, question: OpenQuestion, place: int
     if groups:
         entries.append(Phrase("Leave some people out by it"))
     asked = Phrase("What is to be done with {column}?", column=reader.header.label(place))
-    chosen = choose(asked, [*entries, Phrase("Something else")]) if entries else 0
+    chosen = choose(asked, [*entries, Phrase("Something else: stop here")]) if entries else 0
     if chosen == len(entries):
         raise ParameterError(
             Joined(" ", [Phrase("The table was not imported."), question.otherwise]), check="BOX-24"

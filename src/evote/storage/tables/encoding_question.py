@@ -83,14 +83,13 @@ def question_on_guess(
         _add_sample(others, line)
     return OpenQuestion(
         "encoding",
+        Phrase("The file does not say how its accents are encoded."),
         Phrase(
-            "The file does not say how its accents are encoded. The guess is {encoding}.",
-            encoding=guess.encoding,
+            "Save it as 'CSV UTF-8', or name its encoding in evote.office.TableReader, as in encoding=\"cp1252\"."
         ),
         Phrase(
-            "Save the file as 'CSV UTF-8', or name its encoding in evote.office.TableReader(data, encoding=…)."
+            "Save it as 'CSV UTF-8', or name its encoding with --encoding. A terminal shows the spellings."
         ),
-        Phrase("Save the file as 'CSV UTF-8', or name its encoding with --encoding."),
         spellings=_spellings(guess, _most_telling(names or others)),
     )
 

@@ -13,6 +13,7 @@ from gettext import NullTranslations
 from itertools import chain, islice
 from typing import Final, Literal
 
+from evote.errors import verify_type
 from evote.notices import collect_notices, notice, plain_notice
 from evote.phrases import ENGLISH, Joined, Phrase, printable
 from evote.storage.tables.cell_shapes import cell_at
@@ -78,6 +79,7 @@ class TableReader:
         keep_lines: Lines to read as people, although they are in doubt.
         no_header: Whether the table has no headings, so that its first line is a person; by default that is inferred.
         skip_values: Pairs of a column, named as in `choices`, and a value. The rows that have one are left out.
+            "(filled)" stands for any value.
         ignore_other_columns: Answers "none of them" to the question on the unread columns and the hidden rows.
         encoding: The encoding of a text file, such as "cp1250". It answers the question on one that was guessed.
         columns: The columns that the import looked for.
@@ -211,6 +213,7 @@ class TableReader:
 
     def verify_size(self, faults: Faults, limit: int) -> None:
         """Refuse a file of more than `limit` bytes."""
+        verify_type("data", self.data, bytes, bytearray)
         if len(self.data) > limit:
             raise faults.error(Phrase("the file exceeds the limit of {size} MiB", size=limit >> 20))
 

@@ -17,6 +17,8 @@ from evote.storage.tables.formats.sheet import Unreadable
 from evote.storage.tables.header import Column, Header
 from evote.storage.tables.row_errors import BadLine
 
+FILLED: Final = "(filled)"
+"""Stands for every value of a column, such as any date of leaving."""
 _MAX_LENGTH: Final = 200
 
 
@@ -48,10 +50,11 @@ class SkippedValues:
 
     def matches(self, cells: Sequence[str]) -> bool:
         """Tell whether a row has one of the values."""
+        keys = {place: value_key(cell_at(cells, place)[:_MAX_LENGTH]) for place, _ in self._values}
         found = [
             (place, key)
             for place, key in self._values
-            if value_key(cell_at(cells, place)[:_MAX_LENGTH]) == key
+            if keys[place] == key or (keys[place] and key == FILLED)
         ]
         for match in found:
             self._unused.pop(match, None)

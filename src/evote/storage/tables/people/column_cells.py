@@ -18,7 +18,7 @@ from evote.phrases import Joined, Phrase
 from evote.storage.tables.cell_shapes import NAMES, Shape, is_address, shape_of
 from evote.storage.tables.cell_text_cleaning import whole_number
 from evote.storage.tables.line_report import quoted
-from evote.storage.tables.skipped_values import cell_value, value_key
+from evote.storage.tables.skipped_values import FILLED, cell_value, value_key
 
 FEW: Final = 8
 """So many different values are a few groups, even if nobody shares one."""
@@ -44,9 +44,11 @@ class ColumnCells:
     def __init__(self) -> None:
         self._first: list[str] = []
         self._counts = Counter[str]()
+        self._people = 0
 
     def add(self, cells: Sequence[str]) -> None:
         """Take the next people's cells. Once the column has many values, only those that set a group apart count."""
+        self._people += len(cells)
         self._first += cells[: SAMPLE - len(self._first)]
         if len(self._counts) < _MAX_VALUES:
             self._counts.update(cells)
@@ -66,9 +68,11 @@ class ColumnCells:
 
     @property
     def groups(self) -> list[tuple[str, int]]:
-        """The values by which people can be left out, with their numbers; none unless they are few."""
-        are_groups = len(self.values) <= FEW and not (self.are_distinct and self.are_numbers)
-        return self.values.most_common() if are_groups else []
+        """The values by which people can be left out, with their numbers. Many values count as one, beside a gap."""
+        if len(self.values) <= FEW and not (self.are_distinct and self.are_numbers):
+            return self.values.most_common()
+        empty = self.values[""]
+        return [(FILLED, self._people - empty), ("", empty)] if empty else []
 
     @property
     def are_distinct(self) -> bool:
@@ -93,22 +97,28 @@ class ColumnCells:
         )
 
     @property
+    def may_be_votes(self) -> bool:
+        """Whether the filled cells are whole numbers from 1, and not just marks."""
+        filled = self.values.keys() - {""}
+        return filled != {"1"} and all(map(whole_number, filled))
+
+    @property
     def are_quantities(self) -> bool:
         """Whether these are plain numbers, and neither a 0, an empty cell nor a year sets people apart."""
         return all(map(whole_number, self.values)) and not all(map(_YEAR.fullmatch, self.values))
 
     def describe(self) -> Phrase:
         """Show the groups with their sizes, or else a few values."""
-        if self.groups and not self.are_distinct:
-            return Joined(", ", (describe_group(value, people) for value, people in self.groups))
-        examples: list[Phrase | str] = [
-            quoted([value]) for value in islice(filter(None, self.values), _EXAMPLES)
-        ]
-        if len(self.values) > _EXAMPLES:
-            examples.append("…")
-        if "" in self.values:
-            examples.append(describe_group("", self.values[""]))
-        return Joined(", ", examples)
+        shown: list[Phrase | str]
+        if len(self.values) <= FEW and not self.are_distinct:
+            shown = [describe_group(value, people) for value, people in self.groups]
+        else:
+            shown = [quoted([value]) for value in islice(filter(None, self.values), _EXAMPLES)]
+            if len(self.values) > _EXAMPLES:
+                shown.append("…")
+            if "" in self.values:
+                shown.append(describe_group("", self.values[""]))
+        return Joined("; " if any("," in value for value in self.values) else ", ", shown)
 
     def numbers_lines(self, left_out: int, *, is_first: bool) -> bool:
         """Tell whether this is a running line number, of a table of which some lines are `left_out`."""
@@ -173,4 +183,5 @@ def _repeats_name(cell: str, name: str) -> bool:
 
 def describe_group(value: str, people: int) -> Phrase:
     """Give a value with the number of people who have it."""
-    return Phrase("{value} ({people:,})", value=quoted([value]) or Phrase("empty cell"), people=people)
+    shown = Phrase("filled cell") if value == FILLED else quoted([value]) or Phrase("empty cell")
+    return Phrase("{value} ({people:,})", value=shown, people=people)

@@ -34,7 +34,6 @@ CHANGES_NO_RIGHT: Final = Phrase(
 )
 _ASKED: Final = ("weight", "position", "voter_id")
 """A second column under one of their headings may be the right one."""
-_FLAGS: Final = frozenset({"", "0", "1"})
 _BATCH: Final = 200
 _MAX_NAMED: Final = 60
 _Rows = Iterable[tuple[int, list[str]]]
@@ -166,22 +165,26 @@ class UnreadRollColumns(UnreadColumns):
         """Call `ask`, once all the people have been added."""
         reader = self._reader
         suspects = {place: self.cells[place] for place in self.suspects() if not self._is_answered(place)}
-        ids, weights = [], []
+        header, meanings = reader.header, dict[str, Sequence[int]]()
         if self._lacks_ids and not reader.has_chosen("voter_id"):
-            ids = [place for place, cells in suspects.items() if cells.are_distinct]
+            meanings["voter_id"] = [place for place, cells in suspects.items() if cells.are_distinct]
         if not reader.has_chosen("weight"):
-            weights = [
-                place
-                for place, cells in suspects.items()
-                if cells.are_numbers and cells.values.keys() - _FLAGS
-            ]
+            weights = [place for place, cells in suspects.items() if cells.may_be_votes]
+            meanings["weight"] = sorted(weights, key=lambda place: place in meanings.get("voter_id", ()))
+        # Without them, people would be shown under their addresses.
+        meanings["name"] = [place for place in header.doubts.get("name", ()) if place in suspects]
+        if reader.has_chosen("name") and not (
+            reader.has_chosen("first_name") or "first_name" in header.positions
+        ):
+            meanings["first_name"] = [place for place, cells in suspects.items() if not cells.are_numbers]
         question = Phrase(
             "Does any of this give the voters’ ids, or decide who may vote or how many votes they have?"
         )
         otherwise = Phrase(
-            "If a date or another column says who may vote, write eligibility rules on it. Votes must be whole numbers."
+            "To decide by dates or amounts who may vote, write eligibility rules in a second table. A number of votes "
+            "must be a whole number from 1."
         )
-        self.ask(question, otherwise, list(suspects), {"voter_id": ids, "weight": weights})
+        self.ask(question, otherwise, list(suspects), meanings)
 
     @property
     def _lacks_ids(self) -> bool:
@@ -214,9 +217,9 @@ def _ways_to_answer(meanings: Mapping[str, Sequence[int]], *, has_hidden_rows: b
         options.append("--skip-hidden")
     return (
         Phrase(
-            "If not, pass evote.office.TableReader(data, ignore_other_columns=True), or leave those keys out of "
-            "dictionaries. If so, give such a key its documented name, or give the reader arguments such as "
-            "{arguments}.",
+            "If not, pass evote.office.TableReader(path.read_bytes(), ignore_other_columns=True), or leave those "
+            "keys out of dictionaries. If so, give such a key its documented name, or give the reader arguments "
+            "such as {arguments}.",
             arguments=", ".join(arguments),
         ),
         Phrase(
