@@ -10,6 +10,7 @@ import email
 import re
 from codecs import BOM_UTF8
 from contextlib import suppress
+from email.message import Message
 from typing import Final
 
 from evote._core.encoding.text_decoding import decode
@@ -17,6 +18,10 @@ from evote._core.record.attendance import ATTENDANCE_NOTE_HEADER
 
 MAX_SAVED_BYTES: Final = 16 << 20
 """The size limit of such a file. A mail may carry pictures and a PDF."""
+# Anybody can send a site such a file, and the parser's time grows with the square of a header, and with the nesting.
+_MAX_HEADER_LENGTH: Final = 500
+_MAX_TYPED_PARTS: Final = 50
+_MAX_TEXTS: Final = 10
 # Mail programs wrap the signature's long line at its spaces.
 _NOTE: Final = re.compile(
     rf"({ATTENDANCE_NOTE_HEADER}\n(?:\S++\n){{3}}[^\n\ufffd]{{1,1000}}+\n[0-9]++\n\n)—\s++(\S++)\s++([A-Za-z0-9+/]{{91}}=)"
@@ -30,13 +35,12 @@ def saved_texts(data: bytes) -> list[str]:
     """
     try:
         parts = _parts(data)
-    except RecursionError:  # messages within messages, without end
+    except (RecursionError, TypeError, ValueError):  # the parser's answers to malformed messages
         return []
+    # Guessing an encoding is slow, so pictures are passed over. UTF-16 puts zeros between these letters.
+    parts = [part for part in parts if b"evote/attendance" in part[0].replace(b"\0", b"")]
     texts = []
-    for content, charset in parts:
-        # Guessing an encoding is slow, so pictures are passed over. UTF-16 puts zeros between these letters.
-        if b"evote/attendance" not in content.replace(b"\0", b""):
-            continue
+    for content, charset in parts[:_MAX_TEXTS]:
         with suppress(LookupError, ValueError):
             text, _encoding, is_guess = decode(content, charset)
             # A wrong guess would make a genuine signature fail. Keep what all code pages of Windows agree on.
@@ -46,9 +50,16 @@ def saved_texts(data: bytes) -> list[str]:
     return texts
 
 
+class _ShortHeaders(Message):
+    def set_raw(self, name: str, value: str) -> None:
+        super().set_raw(name, value[:_MAX_HEADER_LENGTH])
+
+
 def _parts(data: bytes) -> list[tuple[bytes, str]]:
     """Return the content and the declared character set of each part."""
-    message = email.message_from_bytes(data.removeprefix(BOM_UTF8))
+    if data.lower().count(b"\ncontent-type:") > _MAX_TYPED_PARTS:
+        return []
+    message = email.message_from_bytes(data.removeprefix(BOM_UTF8), _ShortHeaders)
     if "Content-Type" not in message:  # no MIME: what looks like a header, such as a line of JSON, is content
         return [(data, "")]
     parts = ((part.get_payload(decode=True), part.get_content_charset("")) for part in message.walk())
