@@ -89,3 +89,10 @@ def test_id_as_long_as_openid_connect_allows_votes_and_is_counted(votes: Electio
         sandbox.count("long")
         attendance = vote.export_attendance(reason="Check")
     assert all(voter.encode() in attendance for voter in voters)
+
+
+def test_sandbox_keeps_the_minimum_of_a_template_that_was_made_real(votes: Elections) -> None:
+    draft = choir_draft()
+    draft = draft.replace(contests=[contest.replace(accept_small=None) for contest in draft.contests])
+    made = votes.create("tour", draft, voters=VOTERS).draft
+    assert not any(map(made.accepts_small, made.contests))

@@ -20,6 +20,7 @@ from uuid import UUID
 
 from evote._core.encoding.times import posix_seconds
 from evote._core.manifest.draft import Draft
+from evote._core.manifest.model import with_accept_small_stated
 from evote._core.record.ballot_reference import Receipt
 from evote._internal.clock import system_clock
 from evote.ballot.choice import Choice
@@ -122,7 +123,10 @@ class Sandbox:
         if not self._quick_keys or draft.parameters == "toy-512":
             return draft
         outside.weakened_origins.add(draft.origin)  # `Vote.draft` may outlive the block
-        return draft.replace(mode="TEST", parameters="toy-512")
+        contests = with_accept_small_stated(
+            draft.contests, draft.mode
+        )  # so the site's minimum holds here too
+        return draft.replace(mode="TEST", parameters="toy-512", contests=contests)
 
     def _entered(self) -> Votes:
         """Return the temporary votes. Outside the block, a tick or a cast would reach the real votes."""
