@@ -13,6 +13,8 @@ from evote.errors import ParameterError, StateError
 from evote.issuer import Issuer
 from evote.notices import collect_notices
 from evote.office import read_roll
+from evote.office.readers.roll.numbering import GivenNumbers, Person
+from evote.office.readers.who_is_who import identify
 from evote.office.wizard import number_questions
 from evote.storage.credentials.files import VoterKeys
 from support.spreadsheets import answered
@@ -217,3 +219,19 @@ def test_keys_are_refused_with_a_table_whose_lines_are_not_its_numbers(
     assert not office.draft.issuer
     import_with_letters(table(PEOPLE), "same")
     assert office.draft.issuer
+
+
+def test_proxy_does_not_follow_the_lines_of_a_roll_without_names(office: Office) -> None:
+    office.import_roll(b"voter_id;name;contests\na;;one\nb;;one\nc;;one\n")
+    office.allow_proxies(1)
+    office.add_proxy("a", "b")
+    office.import_roll(b"voter_id;name;contests\nx;;one\ny;;one\nz;;one\n")
+    assert office.proxies() == {"a": "b"}
+    assert stale_proxies(office)
+
+
+def test_namesakes_at_one_address_are_not_told_apart_by_their_lines() -> None:
+    twin = Person("Jean Martin", "home@example.org")
+    given, people = GivenNumbers({"1": twin, "2": twin}, ["1", "2"]), {"a": twin, "b": twin}
+    assert not identify(given, people, (2, 3), {}).earlier
+    assert identify(given, people, (2, 3), {2: "2", 3: "1"}).earlier == {"a": "2", "b": "1"}

@@ -68,15 +68,18 @@ def reload_of(desk_election: DeskElection, table: VoterTable, imported: VoterTab
     known, people = given(desk_election, imported, table.rows.values()), _by_number(table.rows.values())
     if table.numbered:
         return Reload.by_id(known, people)
-    return identify(known, people, map(int, table.rows), _answers(table))
+    return identify(known, people, map(int, table.rows), _answers(table), _parties(desk_election))
 
 
 def questions(desk_election: DeskElection, reload: Reload) -> list[UnclearPerson]:
     """Return the unclear lines of a table with ids that may be somebody with an account or a proxy."""
     if not reload.unclear or backend().vote_of(desk_election.folder):
         return list(reload.unclear)
-    proxies = desk_election.office.proxies()
-    return reload.questions_on({*proxies, *proxies.values()})
+    return reload.questions_on(_parties(desk_election))
+
+
+def _parties(desk_election: DeskElection) -> set[str]:
+    return {voter for pair in desk_election.office.proxies().items() for voter in pair}
 
 
 def import_roll(

@@ -6,14 +6,17 @@ A table without ids needs none of this, since `GivenNumbers.match` gives everybo
 
 from __future__ import annotations
 
-from collections import Counter
+from collections import Counter, defaultdict
 from collections.abc import Collection, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field, fields, replace
 from functools import cached_property
+from typing import Final
 
 from evote._core.encoding.text_decoding import name_key
 from evote.office.readers.roll.numbering import NEW, GivenNumbers, Person, UnclearPerson
 from evote.office.readers.roll.prepared_roll import PreparedRoll
+
+_MAX_TWINS_OFFERED: Final = 20
 
 
 @dataclass(frozen=True)
@@ -25,6 +28,7 @@ class Reload:
         earlier: New id -> earlier id, for those who surely are, or were said to be, an earlier person.
         guessed: The same, for those who only may be. Nothing follows them to another id.
         unclear: The questions about the `guessed`.
+        is_numbered: Whether the table had no ids.
     """
 
     given: GivenNumbers
@@ -32,11 +36,13 @@ class Reload:
     earlier: Mapping[str, str]
     guessed: Mapping[str, str] = field(default_factory=dict)
     unclear: Sequence[UnclearPerson] = ()
+    is_numbered: bool = False
 
     @classmethod
     def by_id(cls, given: GivenNumbers, people: Mapping[str, Person]) -> Reload:
-        """Return the reload of a table in which every earlier person has their earlier id."""
-        return cls(given, people, {voter: voter for voter in people if voter in given.people})
+        """Return the reload of a table without ids, in which every earlier person was given their earlier one."""
+        earlier = {voter: voter for voter in people if voter in given.people}
+        return cls(given, people, earlier, is_numbered=True)
 
     @cached_property
     def moves(self) -> dict[str, str]:
@@ -51,7 +57,11 @@ class Reload:
     @property
     def leaving(self) -> list[str]:
         """The ids on the present roll of those whom the table lacks."""
-        staying = {*self.earlier.values(), *self.guessed.values()}
+        staying = set(self.earlier.values()) | {
+            old
+            for new, old in self.guessed.items()
+            if old == new or is_named_alike(self.given.people[old], self.people[new])
+        }
         return [voter for voter in self.given.present if voter not in staying]
 
     def questions_on(self, voters: Collection[str]) -> list[UnclearPerson]:
@@ -71,53 +81,70 @@ class IdentifiedRoll(PreparedRoll):
 
 
 def identify(
-    given: GivenNumbers, people: Mapping[str, Person], lines: Iterable[int], answers: Mapping[int, str]
+    given: GivenNumbers,
+    people: Mapping[str, Person],
+    lines: Iterable[int],
+    answers: Mapping[int, str],
+    parties: Collection[str] = (),
 ) -> Reload:
-    """Find the earlier people among a table's, who are on these `lines`. `answers` are as in `GivenNumbers.match`."""
-    if not given.present:
-        return Reload.by_id(given, people)
-    old, ids = given.people, dict(zip(lines, people, strict=False))
+    """Find the earlier people among a table's, who are on these `lines`.
+
+    Args:
+        answers: As in `GivenNumbers.match`.
+        parties: The earlier ids of those who give or hold a proxy. Another name under such an id is never taken for a
+            correction, since a relative may have the same address.
+    """
+    old = given.people
+    if not old:
+        return Reload(given, people, {})
+
+    # 1. Those who have the same id, name and address.
     same_name = {
         voter for voter, person in people.items() if voter in old and is_named_alike(old[voter], person)
     }
     # Unless most people keep their id, that a few do is chance, and does not tell namesakes apart.
     are_ids_kept = 2 * len(same_name) > min(len(given.present), len(people))
-    if not are_ids_kept:
+    if same_name and not are_ids_kept:
         same_name -= _namesakes(old) | _namesakes(people)
-    earlier = {
+    sure = {
         voter: voter
         for voter in given.present
         if voter in same_name and old[voter].email.lower() == people[voter].email.lower()
     }
-    others = {line: people[voter] for line, voter in ids.items() if voter not in earlier}
-    if not others:
-        return Reload(given, people, earlier)
+    ids = {line: voter for line, voter in zip(lines, people, strict=False) if voter not in sure}
+    if not ids:
+        return Reload(given, people, sure)
 
-    rest = GivenNumbers(
-        {voter: person for voter, person in old.items() if voter not in earlier},
-        [voter for voter in given.present if voter not in earlier],
-    )
-    found, unclear = rest.match(others, {})
-    offers = {each.line: list(each.earlier) for each in unclear} | {
-        line: [one] for line, one in found.items()
-    }
-    old_namesakes, new_namesakes = _namesakes(rest.people), _namesakes(people) if found else set()
-    present, sure = set(given.present), {}
+    # 2. Those who are recognised under any id. Where ids are kept, a similar spelling under another one means nothing,
+    # and `match` looks for that only among the present.
+    rest = {voter: person for voter, person in old.items() if voter not in sure}
+    leaving = [] if are_ids_kept else [voter for voter in given.present if voter in rest]
+    found, unclear = GivenNumbers(rest, leaving).match({line: people[ids[line]] for line in ids}, {})
+    offers = {each.line: list(each.earlier) for each in unclear}
+    old_namesakes, new_namesakes = (_namesakes(rest), _namesakes(people)) if found else (set(), set())
+    twins = defaultdict[Person, list[str]](list)
+    for voter, person in rest.items():
+        twins[person].append(voter)
     for line, voter in found.items():
         # A name alone will not do if one elector leaves and another comes, each with an id of their own.
         has_new_id = not are_ids_kept or voter in people
         is_unique = voter not in old_namesakes and ids[line] not in new_namesakes
-        if _share_contact(old[voter], others[line]) or (has_new_id and is_unique):
+        alike = twins[old[voter]]  # `match` pairs these by their order, which a new column of ids may change
+        if len(alike) == 1 and (_share_contact(old[voter], people[ids[line]]) or (has_new_id and is_unique)):
             sure[ids[line]] = voter
-    claimed = set(sure.values())
-    for voter in (ids[line] for line in others):
+        else:
+            offers[line] = [voter, *alike[:_MAX_TWINS_OFFERED]]
+
+    # 3. Those who have the same id, and either the same name or the same address.
+    claimed, present = set(sure.values()), set(given.present)
+    for voter in ids.values():
         if voter not in old or voter in claimed or (voter in sure and voter not in present):
             continue
-        has_other_name = are_ids_kept and voter not in sure and _share_contact(old[voter], people[voter])
-        if voter in same_name or has_other_name:
+        may_be_renamed = are_ids_kept and voter not in sure and voter not in parties
+        if voter in same_name or (may_be_renamed and _share_contact(old[voter], people[voter])):
             sure[voter] = voter
-    open_ids = {line: ids[line] for line in others if ids[line] not in sure}
-    return _with_answers(Reload(given, people, earlier | sure), open_ids, offers, answers)
+    open_ids = {line: voter for line, voter in ids.items() if voter not in sure}
+    return _with_answers(Reload(given, people, sure), open_ids, offers, answers)
 
 
 def _with_answers(

@@ -26,6 +26,8 @@ from evote.storage.file_location_type import Location
 from evote.storage.files import is_file, read_bounded, write_durably
 
 _FILE: Final = "voter-numbers.json"
+_OWN_IDS: Final = ""
+"""No voter has this id. It is in the file if the last table had ids."""
 _MAX_SHOWN: Final = 20
 
 
@@ -38,6 +40,7 @@ class UnclearPeopleError(ParameterError):
 def given_numbers(directory: Location, voters: Iterable[RegisteredVoter]) -> GivenNumbers:
     """Return the numbers that were used, given the present roll. Of a roll with ids, only the names are known."""
     (people, keys), names = _read(directory), {voter.id: voter.name for voter in voters}
+    people.pop(_OWN_IDS, None)
     for number, name in names.items():
         # An id that has changed hands is known better here: its import may have been interrupted.
         if number not in people or (people[number].name != name and number not in keys):
@@ -70,7 +73,15 @@ def remember_numbers(directory: Location, reload: Reload) -> None:
         number: person if keys.get(number, number) == number else (*person, keys[number])
         for number, person in known.items()
     }
+    if not reload.is_numbered:
+        cells[_OWN_IDS] = Person("")
     write_durably(ElectionFolder(directory).private / _FILE, json.dumps(cells).encode(), mode=0o600)
+
+
+def made_up_numbers(directory: Location) -> dict[str, Person]:
+    """Return the people of the last table that was remembered, unless it had ids."""
+    people = _read(directory)[0]
+    return {} if _OWN_IDS in people else people
 
 
 def person_keys(directory: Location) -> dict[str, str]:

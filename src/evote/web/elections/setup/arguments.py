@@ -20,7 +20,7 @@ from evote.office.readers.roll.program_rows import ProgramRows
 from evote.office.readers.roll.reading import read_roll
 from evote.office.readers.table_input import list_rows
 from evote.office.remote.exchange import Exchange
-from evote.office.setup.voter_numbers import given_numbers
+from evote.office.setup.voter_numbers import made_up_numbers
 from evote.phrases import Phrase
 from evote.storage.election.record_folder import ElectionFolder
 from evote.storage.file_location_type import Location
@@ -97,7 +97,7 @@ def checked_roll(voters: Voters, draft: Draft) -> PreparedRoll:
 
 def verify_own_ids(office: Office[Location]) -> None:
     """Refuse a roll that evote has numbered: whoever has the same number on the site would get that voter's ballot."""
-    numbered = given_numbers(office.folder, ()).people
+    numbered = made_up_numbers(office.folder)
     voters = office.voters() if numbered else ()
     if voters and all(voter.id in numbered and numbered[voter.id].name == voter.name for voter in voters):
         raise ParameterError(
