@@ -264,15 +264,21 @@ def test_accounts_follow_the_numbers_that_a_second_import_has_kept(members, tmp_
     assert phones == {"1001": "1", "1002": "2", "1003": "3"}
 
 
+def table(*people):
+    lines = (f"{voter};{name};{name.lower()}@example.org" for voter, name in people)
+    return "\n".join(["voter;name;email", *lines])
+
+
+def load_whole(site, text, *options):
+    (file := site.folder / "accounts.csv").write_text(text, encoding="utf-8")
+    site.manage("load_accounts", file, *options)
+
+
 def test_blocks_and_corrections_follow_people_to_other_ids(members):
     from django.contrib.auth.models import User
 
     from voting_site.accounts.models import Account
     from voting_site.office.corrections import correct
-
-    def table(*people):
-        lines = (f"{voter};{name};{name.lower()}@example.org" for voter, name in people)
-        return "\n".join(["voter;name;email", *lines])
 
     def accounts():
         found = Account.objects.filter(user__last_name__in=("Roy", "Li", "Fay")).exclude(identifier=None)
@@ -282,8 +288,7 @@ def test_blocks_and_corrections_follow_people_to_other_ids(members):
         }
 
     def load_all(text, *options):
-        (file := members.folder / "accounts.csv").write_text(text, encoding="utf-8")
-        members.manage("load_accounts", file, "--all", *options)
+        load_whole(members, text, "--all", *options)
 
     load_all(table((1001, "Roy"), (1002, "Li")))
     User.objects.filter(last_name="Roy").update(is_active=False)
@@ -297,3 +302,53 @@ def test_blocks_and_corrections_follow_people_to_other_ids(members):
     assert accounts()["Fay"][:3] == ("1002", "fay@example.org", True)
     load_all(table((1002, "Roy"), (1001, "Li")))
     assert accounts()["Roy"][:3] == ("1002", "roy@example.org", False)
+
+
+def test_refused_table_moves_no_account(members):
+    from django.contrib.auth.models import User
+
+    load_whole(members, table((1001, "Roy"), (1002, "Li"), (1003, "Fay")), "--all")
+    before = sorted(User.objects.values_list("username", "last_name", "password"))
+    with pytest.raises(CommandError, match=r"lacks 2 of 3 .* Nothing was loaded"):
+        load_whole(members, table((1002, "Roy")))
+    assert sorted(User.objects.values_list("username", "last_name", "password")) == before
+
+
+def test_block_of_a_leaver_does_not_pass_unasked_to_a_newcomer(members):
+    from django.contrib.auth.models import User
+
+    from voting_site.accounts.models import Account
+
+    load_whole(members, table((1001, "Roy"), (1002, "Li")), "--all")
+    User.objects.filter(last_name="Li").update(is_active=False)
+    Account.objects.update(identifier=None)
+    with pytest.raises(CommandError, match="may be the earlier elector 1002"):
+        load_whole(members, table((1002, "Fay")), "--add")
+
+
+def test_one_corrected_name_raises_no_question(members):
+    from django.contrib.auth.models import User
+
+    load_whole(members, table((1001, "Roy")), "--add")
+    User.objects.filter(last_name="Roy").update(is_active=False)
+    load_whole(members, "voter;name;email\n1001;Rey;roy@example.org", "--add")
+    assert not User.objects.get(last_name="Rey").is_active
+
+
+def test_every_correction_outlasts_an_absence_from_the_table(members):
+    from voting_site.accounts.models import Account
+    from voting_site.office.corrections import correct, details_of
+
+    others = "voter;name;email;phone\n1001;Roy;roy@example.org;+33639980001"
+    everybody = f"{others}\n1002;Li;li@example.org;+33639980002"
+    load_whole(members, everybody, "--all")
+    right = {
+        "email": "right@example.org",
+        "phone": "+33639980009",
+        "postal_address": "1 rue Haute",
+        "professional_number": "77",
+    }
+    correct(Account.objects.get(user__last_name="Li"), right)
+    for text in (others, everybody, everybody):
+        load_whole(members, text, "--all")
+    assert details_of(Account.objects.get(user__last_name="Li")) == right

@@ -36,7 +36,8 @@ class Account(models.Model):
             either number, as their voters were told.
         is_landline: Whether `phone` cannot receive text messages.
         letter_made: When a letter with the present identifier was first made.
-        imported: After a correction, the email, phone and identifier that the imported table has.
+        imported: After a correction, the email, phone and identifier that the imported table has. After a
+            removal, also the corrections.
         link_digest: The SHA-256 of the secret in the link that signs them in; empty until one is issued.
         link_version: Grows with every revocation, so that a former link never comes back.
         person: Their key in the roll's `person_keys`; empty if that is their id.

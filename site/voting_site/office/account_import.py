@@ -4,7 +4,7 @@
 from __future__ import annotations
 
 import hashlib
-from collections.abc import Mapping, Sequence
+from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Any
 
@@ -28,8 +28,10 @@ from voting_site.office.account_moves import move_accounts, moves_by_key
 from voting_site.office.corrections import (
     CORRECTABLE_FIELDS,
     as_imported,
+    corrections_at_removal,
     describe_changes,
     is_landline,
+    remember_corrections,
     with_corrections,
 )
 from voting_site.office.import_batches import plan_batches, record_batch
@@ -68,6 +70,7 @@ def sync_accounts(
     partial: bool,
     complete: bool,
     by_desk: bool = False,
+    moves: Mapping[str, str] | None = None,
     progress: Progress | None = None,
 ) -> tuple[int, int]:
     """Create, update and clear the current vote's accounts to match an imported spreadsheet, in batches.
@@ -81,6 +84,7 @@ def sync_accounts(
             later sealing on the desk keeps. Otherwise earlier corrections stay, unless the table has changed there.
         complete: Accept the table even if it removes more than half of the existing accounts.
         by_desk: Whether the desk will repeat the call after an interruption.
+        moves: The result of `moves_by_person`. The desk's votes need none, since it has asked who is who.
         progress: Is called after each batch.
 
     Raises:
@@ -100,10 +104,11 @@ def sync_accounts(
                 "whole table."
             )
         )
-    verify_no_officer(table)
+    _verify_no_officer(table)
     keys = roll_keys()
-    move_accounts(moves_by_key(table, keys))
-    planned = _plan(table, partial=partial, complete=complete)
+    moves = moves or moves_by_key(table, keys)
+    planned = _plan(table, moves, partial=partial, complete=complete)
+    move_accounts(moves)
     kind = UnfinishedWork.Kind.DESK_IMPORT if by_desk else UnfinishedWork.Kind.IMPORT
     done = mark.done if mark and mark.voters == voters else 0
     total, changed, removed = done + sum(map(len, planned)), 0, 0
@@ -151,16 +156,18 @@ def _loading_markers() -> list[Location]:
     return [ElectionFolder(folder).accounts_loading for folder in current_vote().folders]
 
 
-def verify_no_officer(table: Mapping[str, Fields]) -> None:
+def _verify_no_officer(table: Mapping[str, Fields]) -> None:
     """Raise `ImportRefused` if a voter's id is an officer's name."""
     vote, staff = current_vote(), set(User.objects.filter(is_staff=True).values_list("username", flat=True))
     if officers := [voter for voter in table if username_of(voter, vote) in staff]:
         raise ImportRefused(Phrase("{name} is an officer, and needs another name there.", name=officers[0]))
 
 
-def _plan(table: Mapping[str, Fields], *, partial: bool, complete: bool) -> list[list[str]]:
+def _plan(
+    table: Mapping[str, Fields], moves: Mapping[str, str], *, partial: bool, complete: bool
+) -> list[list[str]]:
     """Check the whole table against the accounts, and return in batches the voters whose account must be written."""
-    known, up_to_date = _read_accounts(table, partial=partial)
+    known, up_to_date = _read_accounts(table, moves, partial=partial)
     old = {voter: user for voter, user in known.items() if account_of(user).identifier}
     if partial:
         _refuse_taken(
@@ -190,16 +197,16 @@ def _plan(table: Mapping[str, Fields], *, partial: bool, complete: bool) -> list
     return plan_batches(claims, known)
 
 
-def _read_accounts(table: Mapping[str, Fields], *, partial: bool) -> tuple[dict[str, User], set[str]]:
-    """Return the vote's users by voter, except those who are as the table has them; and those voters.
+def _read_accounts(
+    table: Mapping[str, Fields], moves: Mapping[str, str], *, partial: bool
+) -> tuple[dict[str, User], set[str]]:
+    """Return the vote's users by their id after the `moves`, except those who are as the table has them; and those ids.
 
     After a late addition that is nearly everybody, and 100,000 users with their accounts take hundreds of megabytes.
     """
-    vote, others, up_to_date = current_vote(), dict[str, User](), set[str]()
+    others, up_to_date = dict[str, User](), set[str]()
     for keys in in_batches(list(voter_users().values_list("pk", flat=True))):
-        users = {
-            voter_id(user, vote): user for user in User.objects.filter(pk__in=keys).select_related("account")
-        }
+        users = by_moved_id(User.objects.filter(pk__in=keys).select_related("account"), moves)
         listed = {voter: table[voter] for voter in users if voter in table}
         changes = _Changes.of(listed, users, partial=partial)
         for voter, user in users.items():
@@ -209,6 +216,13 @@ def _read_accounts(table: Mapping[str, Fields], *, partial: bool) -> tuple[dict[
             else:
                 others[voter] = user
     return others, up_to_date
+
+
+def by_moved_id(users: Iterable[User], moves: Mapping[str, str]) -> dict[str, User]:
+    """Return the current vote's users by the id that they will have after the `moves`."""
+    vote = current_vote()
+    ids = ((voter_id(user, vote), user) for user in users)
+    return {moves.get(voter, voter): user for voter, user in ids}
 
 
 def _users_of(voters: Sequence[str]) -> dict[str, User]:
@@ -244,8 +258,8 @@ class _Changes:
             wanted = row = _with_kept_name(fields, user)
             if account.imported:
                 wanted = with_corrections(row, account, overrides=partial or not account.identifier)
-                if not (partial or account.identifier) and row["email"] == account.imported["email"]:
-                    wanted = {**wanted, "email": user.email}  # it alone outlasts a removal from the table
+                if not (partial or account.identifier):
+                    wanted = {**wanted, **corrections_at_removal(row, account)}
             if wanted != stored_fields(user):
                 changes.changed[voter] = wanted
             if account.imported and not partial:
@@ -259,6 +273,8 @@ class _Changes:
     def write(self, known: Mapping[str, User], keys: Mapping[str, str], *, is_logged: bool) -> None:
         if self.changed or self.removed:
             request_backup()
+        for voter in self.removed:
+            remember_corrections(account_of(known[voter]))
         for voter in (*self.changed, *self.removed):
             sign_out_everywhere(known[voter])
             # First cleared, since two may exchange their identifiers.

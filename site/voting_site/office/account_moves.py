@@ -9,7 +9,7 @@ from typing import Any, Final
 
 from django.contrib.auth.models import User
 from django.db import transaction
-from django.db.models import F
+from django.db.models import F, Q
 
 from evote.errors import ParameterError
 from evote.office.readers.roll.numbering import GivenNumbers, Person
@@ -30,7 +30,7 @@ _MAX_SHOWN: Final = 20
 
 
 def moves_by_key(voters: Collection[str], keys: Mapping[str, str]) -> dict[str, str]:
-    """Return the moves that put each of these voters' accounts under their id. "" only makes room."""
+    """Return the moves that put each of these voters' accounts under their id, as earlier id -> new id."""
     if not current_vote().desk_id or not (keys or vote_accounts().exclude(person="").exists()):
         return {}
     wanted, prefix, moves = {keys.get(voter, voter): voter for voter in voters}, username_of(""), {}
@@ -38,8 +38,13 @@ def moves_by_key(voters: Collection[str], keys: Mapping[str, str]) -> dict[str, 
         old = username.removeprefix(prefix)
         new = wanted.get(key or old, "" if old in voters else old)
         if new != old:
-            moves[old] = new
+            moves[old] = new or _vacant_id()
     return moves
+
+
+def _vacant_id() -> str:
+    """Return an id for somebody who has left, in case they come back. It can be typed, and no table has it."""
+    return f"former-{secrets.token_hex(6)}"
 
 
 def moves_by_person(
@@ -49,7 +54,7 @@ def moves_by_person(
 
     Args:
         answers: New id -> earlier id, or `NEW`.
-        absent: The names of those who are on a roll but not in the table, by id. Their accounts do not move.
+        absent: The names of those who are on a roll but not in the table, by id. They count as unchanged.
 
     Raises:
         ParameterError: It is unclear whose a blocked or corrected account is.
@@ -62,9 +67,11 @@ def moves_by_person(
     accounts = vote_accounts().filter(user__is_staff=False).order_by("pk")
     for account in accounts.values("phone", "identifier", "imported", **of_user).iterator():
         voter = account["username"].removeprefix(prefix)
-        if voter in absent and is_named_alike(Person(absent[voter]), _person(account)):
-            continue
         old[voter] = _person({**account, **account["imported"]})
+        if voter in absent and is_named_alike(Person(absent[voter]), old[voter]):
+            people[voter] = old[voter]
+            present.append(voter)
+            continue
         if account["imported"]:
             corrected[voter] = _person(account)
         if account["identifier"]:
@@ -91,7 +98,7 @@ def moves_by_person(
             voter=printable(ids[unclear[0].line]),
             earlier=printable(next(iter(unclear[0].earlier))),
         )
-    return {voter: new if new in people else "" for voter, new in reload.moves.items()}
+    return {voter: new if new in people else _vacant_id() for voter, new in reload.moves.items()}
 
 
 def _person(fields: Mapping[str, Any]) -> Person:
@@ -105,7 +112,7 @@ def move_accounts(moves: Mapping[str, str]) -> None:
     """Give the current vote's accounts other ids, in batches. Those that exchange ids do so in one transaction."""
     if not moves:
         return
-    for batch in paced(plan_batches({old: {old, new or old} for old, new in moves.items()}, moves)):
+    for batch in paced(plan_batches({old: {old, new} for old, new in moves.items()}, moves)):
         with transaction.atomic():
             lock_mailings()
             _move({old: moves[old] for old in batch})
@@ -118,10 +125,8 @@ def _move(moves: Mapping[str, str]) -> None:
         for names in in_batches([*map(username_of, moves)])
         for account in vote_accounts().filter(user__username__in=names).select_related("user")
     }
-    # Whoever has left keeps this id, in case they come back. It can be typed as an answer, and no table has it.
-    vacant = {old: f"former-{secrets.token_hex(6)}" for old in accounts}
-    ids = {old: moves[old] or vacant[old] for old in accounts}
-    for step in (vacant, ids):  # user names are unique at every moment
+    ids = {old: moves[old] for old in accounts}
+    for step in ({old: _vacant_id() for old in ids}, ids):  # user names are unique at every moment
         for old, account in accounts.items():
             User.objects.filter(pk=account.user_id).update(username=username_of(step[old]))
     # An invitation with a voter ID says which number goes with it, and that has changed.
@@ -132,7 +137,12 @@ def _move(moves: Mapping[str, str]) -> None:
         if is_invitation_outdated:
             Message.objects.filter(account=account).delete()
             Account.objects.filter(pk=account.pk).update(letter_made=None)
-    for proxy in AnnouncedProxy.objects.filter(account__vote=current_vote().key):
-        if proxy.giver in ids or proxy.holder in ids:
-            proxy.giver, proxy.holder = ids.get(proxy.giver, proxy.giver), ids.get(proxy.holder, proxy.holder)
-            proxy.save()
+    announced = AnnouncedProxy.objects.filter(account__vote=current_vote().key)
+    proxies = {
+        proxy
+        for part in in_batches(list(ids))
+        for proxy in announced.filter(Q(giver__in=part) | Q(holder__in=part))
+    }
+    for proxy in proxies:
+        proxy.giver, proxy.holder = ids.get(proxy.giver, proxy.giver), ids.get(proxy.holder, proxy.holder)
+        proxy.save()

@@ -3,7 +3,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable, Iterator, Mapping
+from collections.abc import Callable, Iterator, Mapping
 from dataclasses import replace
 from itertools import islice
 from typing import Final
@@ -40,7 +40,14 @@ from voting_site.accounts.identifier_normalisation import (
 from voting_site.accounts.models import Account, read_number
 from voting_site.accounts.national_phones import describe_phones, read_phone
 from voting_site.languages import LANGUAGE_HEADINGS, read_language
-from voting_site.office.account_import import CLEARED_FIELDS, Fields, ImportRefused, account_of, stored_fields
+from voting_site.office.account_import import (
+    CLEARED_FIELDS,
+    Fields,
+    ImportRefused,
+    account_of,
+    by_moved_id,
+    stored_fields,
+)
 from voting_site.office.corrections import new_identifier
 from voting_site.office.roll_index import RollIndex
 from voting_site.votes import current_vote
@@ -304,13 +311,13 @@ def _completed(row: _Row, voter: str) -> _Row:
     return row
 
 
-def with_own_identifiers(table: Mapping[str, Fields], voters: Iterable[str]) -> dict[str, Fields]:
-    """Return a table without a column of identifiers anew, after these voters' ids have changed hands."""
-    stored = {voter_id(user): account_of(user) for user in voter_users().select_related("account")}
+def with_own_identifiers(table: Mapping[str, Fields], moves: Mapping[str, str]) -> dict[str, Fields]:
+    """Return a table without a column of identifiers anew, with those that its people keep despite the `moves`."""
+    users = by_moved_id(voter_users().select_related("account"), moves)
+    stored = {voter: account_of(user) for voter, user in users.items()}
     return dict(table) | {
         voter: _with_kept_identifier({**table[voter], "identifier": new_identifier()}, stored.get(voter))
-        for voter in voters
-        if voter in table
+        for voter in table.keys() & {*moves, *moves.values()}
     }
 
 

@@ -17,6 +17,7 @@ from voting_site.votes import current_vote
 
 CONTACT_FIELDS: Final = ("email", "phone", "postal_address")
 CORRECTABLE_FIELDS: Final = (*CONTACT_FIELDS, "professional_number")
+_AT_REMOVAL: Final = "at_removal"
 _IDENTIFIER_LETTERS: Final = "ABCDEFGHJKLMNPQRSTUVWXYZ"  # without those that look like digits
 
 
@@ -83,6 +84,20 @@ def with_corrections(row: Mapping[str, Any], account: Account, *, overrides: boo
     has_moved = any(merged[name] != present[name] for name in ("email", "phone"))
     identifier = new_identifier() if has_moved or not account.identifier else account.identifier
     return {**row, **merged, "identifier": identifier}
+
+
+def remember_corrections(account: Account) -> None:
+    """Keep the corrected details of an account that is about to be cleared, in case its voter comes back."""
+    if account.imported:
+        before = as_imported(account)
+        corrected = {name: value for name, value in details_of(account).items() if value != before[name]}
+        Account.objects.filter(pk=account.pk).update(imported=before | {_AT_REMOVAL: corrected})
+
+
+def corrections_at_removal(row: Mapping[str, Any], account: Account) -> dict[str, str]:
+    """Return what `remember_corrections` has kept, wherever an imported row has nothing new."""
+    kept = account.imported.get(_AT_REMOVAL, {"email": account.user.email})  # all that earlier releases left
+    return {name: value for name, value in kept.items() if row[name] == account.imported[name]}
 
 
 def describe_changes(before: Mapping[str, Any], after: Mapping[str, Any]) -> str:

@@ -22,12 +22,11 @@ from evote.storage.tables.flag_hints import flag_hints
 from evote.storage.tables.line_report import parse_lines
 from evote.storage.tables.reading import TableReader
 from voting_site.accounts.models import voters_with_accounts
-from voting_site.backup.replaced_site import verify_may_load_accounts
 from voting_site.form_validation import as_sentence
 from voting_site.management.terminal_progress import showing_progress
 from voting_site.management.vote_option import VoteCommand, chosen_vote
-from voting_site.office.account_import import Fields, ImportRefused, sync_accounts, verify_no_officer
-from voting_site.office.account_moves import move_accounts, moves_by_person
+from voting_site.office.account_import import ImportRefused, sync_accounts
+from voting_site.office.account_moves import moves_by_person
 from voting_site.office.account_table import MAX_BYTES, read_table, with_own_identifiers
 from voting_site.office.import_batches import ImportOvertaken
 from voting_site.office.roll_index import RollIndex
@@ -96,10 +95,15 @@ class Command(VoteCommand):
             with showing_progress(translated("Loading the accounts")) as progress:
                 with collect_notices() as noticed:
                     table = read_table(reader, roll, electors_only=options["electors_only"], rules=rules)
-                if not current_vote().desk_id:  # where the desk has asked who is who
-                    table = _follow_people(table, reader, roll, options["who"])
+                who = dict(answer.partition("=")[::2] for answer in options["who"])
+                is_on_desk = current_vote().desk_id  # which has asked who is who
+                moves = {} if is_on_desk else moves_by_person(table, who, roll.names_without(table))
+                if moves and "identifier" not in reader.header.positions:
+                    table = with_own_identifiers(table, moves)
                 interrupted = unfinished_work()
-                changed, gone = sync_accounts(table, partial=partial, complete=complete, progress=progress)
+                changed, gone = sync_accounts(
+                    table, partial=partial, complete=complete, moves=moves, progress=progress
+                )
         except ImportOvertaken:
             raise CommandError(
                 translated(
@@ -153,21 +157,6 @@ class Command(VoteCommand):
                     gone=gone,
                 )
             )
-
-
-def _follow_people(
-    table: dict[str, Fields], reader: TableReader, roll: RollIndex, who: list[str]
-) -> dict[str, Fields]:
-    """Move the accounts of those whom a table gives another id, and return it with the identifiers that they keep."""
-    answers = dict(answer.partition("=")[::2] for answer in who)
-    if not (moves := moves_by_person(table, answers, roll.names_without(table))):
-        return table
-    verify_may_load_accounts(current_vote().folders)
-    verify_no_officer(table)
-    move_accounts(moves)
-    if "identifier" in reader.header.positions:
-        return table
-    return with_own_identifiers(table, {*moves, *moves.values()})
 
 
 def _reader_of(file: Path, options: dict[str, Any]) -> TableReader:
