@@ -5,6 +5,7 @@ from __future__ import annotations
 
 import random
 from collections.abc import Iterator, Sequence
+from dataclasses import replace
 from pathlib import Path
 
 import pytest
@@ -230,3 +231,52 @@ def test_proxy_that_a_table_omits_is_asked_about(site: Site, answer: str, kept: 
     assert desk.office.proxies() == {"1003": "1004"}
     desk.press(f"{answer}, and add the file’s")
     assert desk.office.proxies() == kept | {"1001": "1002"}
+
+
+@pytest.mark.parametrize("answer", ["1004", "new"])
+def test_proxy_does_not_pass_unasked_to_a_relative_with_the_same_id_and_address(
+    site: Site, answer: str
+) -> None:
+    desk = meeting(site.desk)
+    desk.office.allow_proxies(1)
+    desk.office.add_proxy("Cyril Lys", "Diane Fay")
+    people = [("Ada Rey", "p0"), *PEOPLE[1:3], ("Paul Fay", "p3"), *PEOPLE[4:8]]
+    assert QUESTION in load(desk, people, range(1001, 1009)).text
+    assert [field["name"] for field in desk.page.select("[value=new]")] == ["who-5"]
+    desk.fill({"who-5": answer}).press(ANSWER)
+    if answer == "new":
+        desk.press("Take them off the roll")
+    is_stale = any(item.failure and item.failure.check == "PRX-2" for item in desk.office.check_list())
+    assert is_stale == (answer == "new")
+
+
+@pytest.mark.parametrize("is_submitted", [False, True])
+def test_newcomer_with_an_id_and_address_of_their_own_is_no_leaver(site: Site, is_submitted: bool) -> None:
+    desk = reopen(with_history(site)) if is_submitted else meeting(site.desk)
+    desk.step("electors/").read(table([*PEOPLE[:7], ("Hugo Jolly", "p8")], [*range(1001, 1008), 7]))
+    assert QUESTION not in desk.text
+    assert "off the roll?" in desk.text
+
+
+def test_leaver_is_named_although_a_relative_comes(site: Site) -> None:
+    desk = meeting(site.desk).step("electors/")
+    desk.read(table([*PEOPLE[:7], ("Zoé Joly", "p7")], [*range(1001, 1008), 7]))
+    assert "off the roll?" in desk.text
+
+
+def test_proxy_that_has_other_ids_is_not_announced_as_revoked_before_load_accounts(
+    site: Site, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    from voting_site import votes
+    from voting_site.mailings.proxy_notices import announce_proxy_changes
+    from voting_site.outbox.models import AnnouncedProxy
+
+    desk = load(reopen(with_history(site)), PEOPLE[:8], range(1, 9))
+    found = votes.find_vote
+    # As a vote that the commands have made.
+    monkeypatch.setattr(votes, "find_vote", lambda name: replace(found(name), desk_id=""))
+    announce_proxy_changes()
+    assert AnnouncedProxy.objects.filter(giver="1003").count() == 2
+    desk.office.revoke_proxy("3")
+    announce_proxy_changes()
+    assert not AnnouncedProxy.objects.exists()

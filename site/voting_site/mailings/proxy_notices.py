@@ -7,6 +7,10 @@ from django.db import transaction
 from django.db.models import QuerySet
 from django.utils.translation import gettext as _
 
+from evote import Office
+from evote._core.encoding.text_decoding import name_key
+from evote.office.box.proxies import read_proxies
+from evote.storage.election.record_folder import ElectionFolder
 from evote.web._hosting.announcements import ProxyChange, ProxyParty, proxy_changes
 from evote.web._hosting.screens.vote_status import vote_status_of
 from evote.web._hosting.served_election import ELECTION_FAILURES
@@ -39,7 +43,7 @@ def _announce(served: SiteElection) -> None:
     stored = rows.values_list("account__user__username", "giver", "holder")
     changes = proxy_changes(served, {ProxyParty(name.removeprefix(prefix), *pair) for name, *pair in stored})
     # A proxy that has followed its people to other ids looks revoked, until their accounts have followed too.
-    if changes and scheduling.when_allowed(Mailing.Kind.INVITATION) == "later" and _are_accounts_behind(rows):
+    if changes and _are_accounts_behind(served, rows):
         return
     for change in paced([change for change in changes if change.is_revoked]):
         voter, giver, holder = change.party
@@ -59,9 +63,23 @@ def _announce(served: SiteElection) -> None:
                 _notify(served, account, change)
 
 
-def _are_accounts_behind(rows: QuerySet[AnnouncedProxy]) -> bool:
-    ids = roll_ids(proxy.account for proxy in rows.select_related("account__user"))
-    return any(voter != voter_id(account.user) for voter, account in ids.items())
+def _are_accounts_behind(served: SiteElection, rows: QuerySet[AnnouncedProxy]) -> bool:
+    accounts = [proxy.account for proxy in rows.select_related("account__user")]
+    if served.vote.desk_id:
+        is_waiting = scheduling.when_allowed(Mailing.Kind.INVITATION) == "later"
+        return is_waiting and any(voter != voter_id(one.user) for voter, one in roll_ids(accounts).items())
+    # The commands have moved the proxies by names alone.
+    proxies = read_proxies(ElectionFolder(served.folder).private).values()
+    ids = {
+        name_key(name): voter
+        for proxy in proxies
+        for voter, name in zip((proxy.giver, proxy.holder), proxy.names, strict=False)
+    }
+    names = {voter_id(account.user): name_key(account.user.get_full_name()) for account in accounts}
+    moved = {voter: name for voter, name in names.items() if name and ids.get(name, voter) != voter}
+    # Unless the party is a namesake, and the roll still has this person under the account's id.
+    voters = Office(served.folder).voters() if moved else ()
+    return sum(voter.id in moved and moved[voter.id] == name_key(voter.name) for voter in voters) < len(moved)
 
 
 def _notify(served: SiteElection, account: Account, change: ProxyChange) -> None:
