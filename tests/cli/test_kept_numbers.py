@@ -235,3 +235,11 @@ def test_namesakes_at_one_address_are_not_told_apart_by_their_lines() -> None:
     given, people = GivenNumbers({"1": twin, "2": twin}, ["1", "2"]), {"a": twin, "b": twin}
     assert not identify(given, people, (2, 3), {}).earlier
     assert identify(given, people, (2, 3), {2: "2", 3: "1"}).earlier == {"a": "2", "b": "1"}
+
+
+def test_work_on_people_who_are_all_alike_grows_only_with_their_number() -> None:
+    old = {f"a{number}": Person("Member") for number in range(500)}
+    people = {f"b{number}": Person("Member") for number in range(501)}
+    reload = identify(GivenNumbers(old, list(old)), people, range(501), {})
+    assert not reload.earlier
+    assert max(len(each.earlier) for each in reload.unclear) <= 20

@@ -117,14 +117,16 @@ def identify(
 
     # 2. Those who are recognised under any id. Where ids are kept, a similar spelling under another one means nothing,
     # and `match` looks for that only among the present.
-    rest = {voter: person for voter, person in old.items() if voter not in sure}
+    twins = defaultdict[Person, list[str]](list)
+    for voter, person in old.items():
+        # Each line is offered all who are alike, and a roll may give everybody one placeholder for a name.
+        if voter not in sure and len(twins[person]) < _MAX_TWINS_OFFERED:
+            twins[person].append(voter)
+    rest = {voter: person for person, alike in twins.items() for voter in alike}
     leaving = [] if are_ids_kept else [voter for voter in given.present if voter in rest]
     found, unclear = GivenNumbers(rest, leaving).match({line: people[ids[line]] for line in ids}, {})
     offers = {each.line: list(each.earlier) for each in unclear}
     old_namesakes, new_namesakes = (_namesakes(rest), _namesakes(people)) if found else (set(), set())
-    twins = defaultdict[Person, list[str]](list)
-    for voter, person in rest.items():
-        twins[person].append(voter)
     for line, voter in found.items():
         # A name alone will not do if one elector leaves and another comes, each with an id of their own.
         has_new_id = not are_ids_kept or voter in people
@@ -133,7 +135,7 @@ def identify(
         if len(alike) == 1 and (_share_contact(old[voter], people[ids[line]]) or (has_new_id and is_unique)):
             sure[ids[line]] = voter
         else:
-            offers[line] = [voter, *alike[:_MAX_TWINS_OFFERED]]
+            offers[line] = [voter, *alike]
 
     # 3. Those who have the same id, and either the same name or the same address.
     claimed, present = set(sure.values()), set(given.present)
