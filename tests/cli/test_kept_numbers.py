@@ -9,6 +9,7 @@ from pathlib import Path
 import pytest
 
 from evote import Office
+from evote._core.manifest.templates import QUESTION_TEMPLATES
 from evote.errors import ParameterError, StateError
 from evote.issuer import Issuer
 from evote.notices import collect_notices
@@ -243,3 +244,13 @@ def test_work_on_people_who_are_all_alike_grows_only_with_their_number() -> None
     reload = identify(GivenNumbers(old, list(old)), people, range(501), {})
     assert not reload.earlier
     assert max(len(each.earlier) for each in reload.unclear) <= 20
+
+
+def test_import_names_the_proxy_that_cannot_follow(tmp_path: Path) -> None:
+    office = Office.create(tmp_path / "motion", QUESTION_TEMPLATES["referendum"](1_900_000_000))
+    office.import_roll("voter_id,name\n11,Ada Roy\n12,Bo Rey\n15,Cy Li\n")
+    office.allow_proxies(1)
+    office.import_proxies("giver,holder\n11,12\n")
+    with collect_notices() as noticed:
+        office.import_roll("voter_id,name\n11,Zed Other\n12,Bo Rey\n15,Cy Li\n")
+    assert "Revoke the proxy given by Ada Roy (11)" in " ".join(noticed.sentences)

@@ -22,7 +22,7 @@ from evote.notices import notice, unlogged_notice
 from evote.office.box import locks
 from evote.office.box.election_phase import Phase, log_phase, phase_of
 from evote.office.box.moved_proxies import moved_proxies
-from evote.office.box.proxies import write_proxies
+from evote.office.box.proxies import verify_proxies, write_proxies
 from evote.office.box.service_keys import create_service_keys
 from evote.office.box.shared_box_resources import BoxContext
 from evote.office.box.stores.database_locations import StoreLocations, has_stores_file
@@ -196,6 +196,10 @@ def import_roll(
         if not prepared.is_copy:
             settle_roll_questions(directory)
         save_details(directory, prepared)
+        try:
+            verify_proxies(context, read_draft(directory))
+        except StateError as refusal:  # the sealing would raise it, perhaps only at the committee's meeting
+            unlogged_notice(refusal.phrase)
     report_roll_changes(before, roll.entries, reload.moves)
     for doubt in doubts:  # they hold names, and the review repeats them
         unlogged_notice(Phrase("{doubt}.", doubt=doubt))
