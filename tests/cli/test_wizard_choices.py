@@ -456,12 +456,28 @@ def test_joining_dkg_requires_consent_and_matching_election(stick, tmp_path, mon
     plan = draft((contest("one"),))
     invitation = Invitation.of(plan, by_usb_drive=True, accepts_unreviewed=True)
     monkeypatch.setattr(dkg_menus, "await_invitation", lambda *_: invitation)
-    with answering(stick, "no"), pytest.raises(GoBack):
+    with answering(stick, "Claire Petit", "no"), pytest.raises(GoBack):
         dkg_menus.trustee_dkg_menu(tmp_path, plan)[1][1]()
     other_bureau = plan.policy.replace(groups=plan.policy.groups[:1])
     for change in ({"mode": "REAL"}, {"parameters": "other"}, {"policy": other_bureau}):
         with answering(stick), pytest.raises(ParameterError, match="another committee or election"):
             dkg_menus.trustee_dkg_menu(tmp_path, plan.model_copy(update=change))[1][1]()
+
+
+def test_dkg_menu_keeps_observers_apart_and_shows_the_seat_before_consent(
+    stick, tmp_path, monkeypatch
+) -> None:
+    plan = draft((contest("one"),))
+    invitation = Invitation.of(plan, observers=["Claire Pétit"], accepts_unreviewed=True)
+    invitation = invitation.replace(participants=invitation.participants[::-1])
+    monkeypatch.setattr(dkg_menus, "await_invitation", lambda *_: invitation)
+    join = dkg_menus.trustee_dkg_menu(tmp_path, plan)[1][1]
+    with answering(stick, "Claire P", "no") as seen, pytest.raises(GoBack):
+        join()
+    assert "You take part as the trustee Claire Petit" in seen.text
+    with answering(stick, "None of these", "Claire P", "no") as seen, pytest.raises(GoBack):
+        join()
+    assert "You take part as the observer Claire Pétit, and get no share" in seen.text
 
 
 def test_wizard_resealing_asks_for_reason_and_logs_it(at, tmp_path) -> None:

@@ -50,6 +50,7 @@ def test_key_meeting_goes_on_after_a_reload_at_each_screen(
         lambda: bruno.note_code() or bruno.reaches("custody"),
     ]
     bruno.reaches("join")
+    assert "You take part as the trustee Bruno Petit, and get a share" in bruno.text()
     bruno.open()  # before joining, a reload costs nothing
     for reached in range(1, len(stages) + 1):
         for stage in stages[:reached]:

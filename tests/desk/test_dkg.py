@@ -48,7 +48,7 @@ def test_dkg_completes_over_desk_relay_with_desk_and_cli_trustees(
         at.go("elections/own/").press("See what is due").press(
             "Join the key generation over the local network"
         )
-        at.reply(".button", text=address).press("Yes").press("Holder 1")
+        at.reply(".button", text=address).press("Holder 1").press("Yes")
         at.reply(".button", **dict.fromkeys(("secret", "again"), HOLDERS["Anne Lefèvre"]))
         assert "Fingerprint of this attempt" in at.text
         assert "Switch this machine off" in at.press("Yes").fill(path=tmp_path / "h1").press_enter().text

@@ -8,13 +8,14 @@ from contextlib import ExitStack, nullcontext
 from importlib import import_module
 from itertools import count
 from pathlib import Path
+from types import SimpleNamespace
 
 import pytest
 
 from dkg.simulated_participants import advance, falsify, invitation_on
 from dkg.trustee_processes import code_of, office_of
 from evote.cli.terminal.wizard_ui import TerminalUI
-from evote.errors import StateError
+from evote.errors import ParameterError, StateError
 from evote.keys.dkg.messages import OPENING_ROUND
 from evote.keys.dkg.participant import DkgParticipant
 from evote.keys.dkg.session_parameters import Invitation
@@ -23,10 +24,12 @@ from evote.office.ceremony.dealer_key_generation import read_circle, save_deal
 from evote.office.ceremony.dkg_relay import Relay, serve_relay
 from evote.office.ceremony.dkg_runner import AttemptAborted
 from evote.office.ceremony.dkg_transport import RelayClient, Transport, UsbTransport, attempt_name
+from evote.office.remote_client.key_meeting import seat_of
+from evote.office.remote_client.server_state import RemotePerson
 from evote.office.trustee_usb_file_exchange import export_election
 from evote.storage.election.unsealed_key_record_reader import is_key_dealt, read_keys
 from fault_injection.scenario import command, working_in
-from support.dkg import Attempt, bureau_of, invited
+from support.dkg import Attempt, absentee, bureau_of, invited
 from support.ports import reserved_port
 from support.seeding import seed_secrets
 
@@ -241,3 +244,88 @@ def test_rejected_dkg_join_command_posts_no_message(holders: int, line: str, wor
     invite(bureau_of(holders))
     assert words in said(line, 1)
     assert files_in("stick/circle") == ["invitation.json"]
+
+
+def invite_with_observers_first(draft: Draft, *names: str) -> UsbTransport:
+    invitation = Invitation.of(draft, observers=names)
+    people = sorted(invitation.participants, key=lambda person: bool(person.trustee))
+    (stick := UsbTransport(Path("stick"))).invite(invitation.replace(participants=tuple(people)))
+    return stick
+
+
+@pytest.fixture
+def leaving(monkeypatch) -> None:
+    """Press Ctrl-C as soon as a command waits for the others."""
+
+    def leave(*_: object) -> None:
+        raise KeyboardInterrupt
+
+    monkeypatch.setattr(TerminalUI, "pause", leave)
+
+
+@pytest.mark.usefixtures("leaving")
+@pytest.mark.parametrize("name", ["h1", "H1"])
+def test_trustee_joins_at_own_seat_although_an_observer_is_named_like_their_id(name: str) -> None:
+    invite_with_observers_first(prepare(3), name)
+    assert "You take part as the trustee Holder 1" in said(f"{JOIN} --medium stick", 3)
+    assert files_in("stick/circle") == ["1-2.message", "invitation.json"]
+
+
+@pytest.mark.usefixtures("leaving")
+@pytest.mark.parametrize("options", ["--yes", "--out safe", "--code-file code"])
+def test_observers_seat_is_refused_unattended_or_with_a_trustees_options(options: str, monkeypatch) -> None:
+    monkeypatch.setattr(import_module("evote.cli.ceremony"), "is_interactive", lambda: True)
+    invite_with_observers_first(prepare(3), "Holder")
+    assert "is an observer here" in said(f"ceremony join copy --as Holder --medium stick {options}", 1)
+    assert files_in("stick/circle") == ["invitation.json"]
+
+
+@pytest.mark.usefixtures("leaving")
+def test_observer_joins_by_name_and_is_told_that_the_seat_has_no_share(monkeypatch) -> None:
+    monkeypatch.setattr(import_module("evote.cli.ceremony"), "is_interactive", lambda: True)
+    monkeypatch.setattr(TerminalUI, "confirm", lambda *_: True)
+    invite_with_observers_first(prepare(3), "Olga")
+    assert "as the observer Olga, and get no share" in said("ceremony join copy --as olga --medium stick", 3)
+    assert files_in("stick/circle") == ["1-1.message", "invitation.json"]
+
+
+@pytest.mark.parametrize(
+    ("observer", "who", "words"),
+    [
+        ("h4", "h4", "declared absent"),
+        ("H1", "H1", "fits several people"),
+        ("HOLDER 4", "Holder 4", "fits several people"),
+        ("Olga", "", "is not in this key generation"),
+    ],
+)
+def test_word_that_may_mean_a_trustee_gives_no_observers_seat(observer: str, who: str, words: str) -> None:
+    invitation = invited(4, absent=[absentee("h4")], observers=[observer])
+    with pytest.raises(ParameterError, match=words):
+        invitation.index_of(who)
+
+
+@pytest.mark.parametrize("options", ["--out safe", "--code-file code"])
+def test_trustees_options_are_refused_if_the_server_calls_the_link_an_observers(
+    options: str, monkeypatch
+) -> None:
+    state = SimpleNamespace(meeting="online", you=RemotePerson("h1", "Holder", "observer", chair=False))
+    commands = import_module("evote.cli.remote.commands")
+    monkeypatch.setattr(commands, "is_interactive", lambda: True)
+    monkeypatch.setattr(commands, "connecting", lambda _: nullcontext((None, state)))
+    assert "this link is an observer's" in said(f"ceremony join --relay - {options}", 1)
+
+
+@pytest.mark.parametrize(
+    ("you", "who"),
+    [
+        (RemotePerson("h2", "Holder 1", "trustee", chair=False), ""),
+        (RemotePerson("h2", "Holder 2", "trustee", chair=False), "h1"),
+        (RemotePerson("h1", "h1", "observer", chair=False), "h1"),
+    ],
+)
+def test_server_cannot_seat_a_trustee_against_their_name_or_their_word(you: RemotePerson, who: str) -> None:
+    invitation = invited(4, observers=["h1"])
+    assert seat_of(invitation, RemotePerson("h1", "Holder 1", "trustee", chair=True), who) == 1
+    with pytest.raises(ParameterError) as raised:
+        seat_of(invitation, you, who)
+    assert raised.value.check == "RMT-1"

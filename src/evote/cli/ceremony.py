@@ -208,7 +208,7 @@ def join(directory: Path | None, who: str | None, address: str | None, medium: P
     if not medium and (is_link(address) if address else LINK_VARIABLE in os.environ):
         if yes:
             raise Refusal("With a link, --yes is not possible: a person must compare the number.")
-        join_by_link(address, directory, home, code_file, again=again)
+        join_by_link(address, directory, home, code_file, who=who or "", again=again)
         return
     if bool(address) == bool(medium):
         raise Refusal("Give either --relay or --medium.")
@@ -226,7 +226,16 @@ def join(directory: Path | None, who: str | None, address: str | None, medium: P
     dkg_steps.verify_not_joined(transport, invitation, me)
     if (trustee := invitation.participants[me - 1].trustee) and home is None:
         raise Refusal("Say with --out where your share file goes.")
+    # The relay can name an observer after any slip that a trustee might type, so only a person takes such a seat.
+    if not trustee and (yes or home or code_file):
+        raise Refusal(
+            "{who!r} is an observer here, and gets no share. A trustee gives their id: {ids}. An observer leaves out "
+            "--yes, --out and --code-file.",
+            who=who,
+            ids=", ".join(member.id for _, member in draft.policy.members),
+        )
     dkg_steps.show_trust_assumptions(invitation)
+    dkg_steps.show_seat(invitation, me)
     if not yes and not confirm("Do you agree?"):
         raise SystemExit(1)
     if trustee and home:

@@ -161,6 +161,13 @@ async function askToJoin(signal, invitation, seat, estimate, { isOwn, isRestarte
   estimate.then(({ seconds, slow }) => {
     if (slow) warning.append(notice("wait", t("This device is slow: everybody would wait about {usual}, perhaps three times as long. Use a faster computer if you can.", { usual: duration(seconds) })));
   }, () => {}); // prettier-ignore
+  // Only the server says whose link this is, and it could play a trustee whom it seats elsewhere.
+  const { name, trustee } = participants[seat - 1];
+  add(
+    trustee
+      ? notice("plain", t("You take part as the trustee {name}, and get a share. If that is not you, stop.", { name }))
+      : notice("wait", t("You take part as the observer {name}, and get no share. If you are a trustee, stop and tell the others: somebody else would get your share.", { name })),
+  );
   const consent = tick(t("I accept that no outside cryptographer has yet reviewed this way of making a key."), "consent");
   await ask(signal, consent.node, [submit(t("Join the meeting"), "join")], async () => {
     requireTicked([consent], t("Tick the box to join. If you do not accept, tell the organiser, who can hold the ceremony on a laptop."));

@@ -88,7 +88,7 @@ def trustee(
 
 
 def join_by_link(
-    link: str | None, copy: Path | None, shares: Path | None, code_file: Path | None, *, again: bool
+    link: str | None, copy: Path | None, shares: Path | None, code_file: Path | None, *, who: str, again: bool
 ) -> None:
     """Take part in the key meeting on a server, and in the drill."""
     if not is_interactive():
@@ -103,6 +103,11 @@ def join_by_link(
             )
         if state.meeting != "online":
             raise Refusal("No key meeting is open. To do what is due, type: evote trustee")
+        if state.you.role == "observer" and (shares or code_file):
+            raise Refusal(
+                "The server says that this link is an observer's, who gets no share. If you are a trustee, tell the "
+                "others. An observer leaves out --out and --code-file."
+            )
         files, code = TrusteeFiles.of(election, state, copy, shares), ""
         if state.you.role == "trustee":
             election.sync(files.copy)  # a folder that cannot be used must fail before anybody waits
@@ -110,7 +115,7 @@ def join_by_link(
                 draft, code = read_draft(files.copy), ask_code(state.you.name, code_file)
                 verify_trustee_code(draft.policy.find(state.you.id)[1], code, {}, draft)
         session = RemoteTrusteeSession(election, state, files)
-        session.join(code, again=again)
+        session.join(code, who=who, again=again)
         _say_what_is_due(election, session.state, files)
 
 

@@ -269,21 +269,33 @@ class Invitation(Document):
     def index_of(self, who: str) -> int:
         """Return the index, from 1, of the key generation participant with this trustee id or name.
 
-        Raises `ParameterError` if there is none.
+        The relay chooses the observers' names and the order, so neither may decide: an exact id is always that trustee.
+
+        Raises:
+            ParameterError: The word fits nobody, several people, or an absent trustee (DKG-1).
         """
-        for index, participant in enumerate(self.participants, 1):
-            if participant.trustee and who.casefold() == participant.trustee:
-                return index
-            if who.casefold() == participant.name.casefold():
-                return index
-        if who in (absent.trustee for absent in self.absent):
+        people = [InvitedParticipant.make(name=one.name, trustee=one.id) for _, one in self.policy.members]
+        fitting = [person for person in people if person.trustee == who]
+        if not fitting:
+            people += [person for person in self.participants if not person.trustee]
+            word = who.casefold()
+            fitting = [one for one in people if word and word in (one.trustee, one.name.casefold())]
+        if not fitting:
+            names = ", ".join(participant.trustee or participant.name for participant in self.participants)
+            raise ParameterError(
+                "{who!r} is not in this key generation; it has {names}.", who=who, names=names, check="DKG-1"
+            )
+        if len(fitting) > 1:
+            raise ParameterError(
+                "{who!r} fits several people. A trustee gives their exact id; an observer needs another name.",
+                who=who,
+                check="DKG-1",
+            )
+        if fitting[0] not in self.participants:
             raise ParameterError(
                 "{who!r} is declared absent, and fetches the share afterwards.", who=who, check="DKG-1"
             )
-        names = ", ".join(participant.trustee or participant.name for participant in self.participants)
-        raise ParameterError(
-            "{who!r} is not in this key generation; it has {names}.", who=who, names=names, check="DKG-1"
-        )
+        return self.participants.index(fitting[0]) + 1
 
     def unsafe_coalitions(self) -> list[tuple[int, ...]]:
         """Return the minimal sets of participants who could learn the private key by colluding, yet are no quorum.

@@ -24,25 +24,33 @@ from evote.office.remote_client.server_state import RemotePerson
 from evote.phrases import Phrase
 
 
-def seat_of(invitation: Invitation, you: RemotePerson) -> int:
+def seat_of(invitation: Invitation, you: RemotePerson, who: str = "") -> int:
     """Return the index, from 1, of a link's owner in a verified invitation.
 
+    Args:
+        you: Whom the server takes them for.
+        who: The id or name that they have given themselves, if any.
+
     Raises:
-        ParameterError: They are not invited, or somebody is absent: the number cannot vouch for an absent trustee's
-            keys, so the server could have made them (RMT-1).
+        ParameterError: They are not invited, the seat is not that of `who`, or somebody is absent: the number cannot
+            vouch for an absent trustee's keys, so the server could have made them (RMT-1).
     """
     if invitation.absent:
         raise ParameterError(
             "Over a server, every trustee must take part; nobody can be absent.", check="RMT-1"
         )
-    for index, person in enumerate(invitation.participants, 1):
-        if (
-            (person.trustee == you.id)
-            if you.role == "trustee"
-            else (not person.trustee and person.name == you.name)
-        ):
-            return index
-    raise ParameterError("This link has no place in the key meeting.", check="RMT-1")
+    seats = [(person.trustee, person.name) for person in invitation.participants]
+    own = (you.id if you.role == "trustee" else "", you.name)
+    if own not in seats:
+        raise ParameterError("This link has no place in the key meeting.", check="RMT-1")
+    index = seats.index(own) + 1
+    if who and invitation.index_of(who) != index:
+        raise ParameterError(
+            "The server gives this link another seat than that of {who!r}. Tell the other trustees.",
+            who=who,
+            check="RMT-1",
+        )
+    return index
 
 
 class KeyMeeting:

@@ -60,15 +60,20 @@ class KeyMeetingDialogue:
     keep_share: Callable[[Invitation, KeyRecord, str, KeyShareSecret], Trustee[Path]]
     _spent: set[str] = field(default_factory=set)
 
-    def run(self, *, again: bool = False) -> MadeKey | None:
-        """Return the key, or None if the meeting has ended otherwise. With `again`, the chair first starts again."""
+    def run(self, *, who: str = "", again: bool = False) -> MadeKey | None:
+        """Return the key, or None if the meeting has ended otherwise.
+
+        Args:
+            who: The id or name that the participant has given, if any; the server must seat them there.
+            again: The chair first starts again.
+        """
         relay = ServerRelay(self.election)
         if again:
             relay.start_again()
         while (state := self.election.state()).meeting == "online":
             with dkg_steps.wait_indicator() as wait:
                 invitation = await_invitation(relay, wait)
-            index = seat_of(invitation, state.you)
+            index = seat_of(invitation, state.you, who)
             if self._is_spent(relay, invitation, index):
                 self._replace_attempt(relay, state, is_chair=index == 1)
                 continue
@@ -113,13 +118,12 @@ class KeyMeetingDialogue:
 
     def _ask_consent(self, invitation: Invitation, index: int) -> None:
         description = Phrase(
-            "You take part as {name}. Be on a call with all the others, and keep this window open until the key is "
-            "made; allow half an hour.",
-            name=invitation.name(index),
+            "Be on a call with all the others, and keep this window open until the key is made; allow half an hour."
         )
         current_ui().begin_step(Phrase("Making the key"), description, invitation.mode, ())
         dkg_steps.show_trust_assumptions(invitation)
         tell("Needed to decrypt: {quorum}.", quorum=describe_quorum(invitation.policy))
+        dkg_steps.show_seat(invitation, index)
         if not confirm("Do you agree?"):
             raise QuitSession
 

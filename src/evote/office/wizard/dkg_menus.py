@@ -136,18 +136,31 @@ def _ask_share_folder(member: Member) -> Path:
     return ask_folder("Folder on that stick:", "share")
 
 
+def _choose_seat(draft: Draft, invitation: Invitation) -> int:
+    """Ask who is here. The relay names the observers, so they never stand beside the trustees of one's own copy."""
+    members = [member for _, member in draft.policy.members]
+    observers = [index for index, person in enumerate(invitation.participants, 1) if not person.trustee]
+    entries = list(map(describe_member, members))
+    if observers:
+        entries.append(Phrase("None of these trustees: I am an observer, and get no share"))
+    chosen = choose("Who are you?", entries)
+    if chosen < len(members):
+        return invitation.index_of(members[chosen].id)
+    names = [Phrase("{name} (observer, without a share)", name=invitation.name(index)) for index in observers]
+    return observers[choose("Who are you?", names)]
+
+
 def _join(directory: Path, draft: Draft, transport: Transport) -> None:
     """Guide a participant through distributed key generation, from accepting the invitation to saving their share."""
     with dkg_steps.wait_indicator() as wait:
         invitation = await_invitation(transport, wait)
     dkg_steps.verify_invitation_matches(draft, invitation)
+    index = _choose_seat(draft, invitation)
+    dkg_steps.verify_not_joined(transport, invitation, index)
     dkg_steps.show_trust_assumptions(invitation)
+    dkg_steps.show_seat(invitation, index)
     if not confirm("Do you agree?"):
         raise GoBack
-    index = 1 + choose(
-        "Who are you?", [Phrase("{who}", who=participant.name) for participant in invitation.participants]
-    )
-    dkg_steps.verify_not_joined(transport, invitation, index)
     trustee = invitation.participants[index - 1].trustee
     code = _ask_new_code(draft, draft.policy.find(trustee)[1]) if trustee else ""
 

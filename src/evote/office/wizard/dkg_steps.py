@@ -28,7 +28,7 @@ from evote.office.ceremony.dkg_runner import AttemptAborted, RoundRunner, WaitCa
 from evote.office.ceremony.dkg_transport import Transport, TransportUnavailable, UsbTransport, attempt_name
 from evote.office.ceremony.share_files import destroy_share_file
 from evote.office.ceremony.share_handover import read_share_files, write_share
-from evote.office.documents.bureau_members_text import describe_substitutions
+from evote.office.documents.bureau_members_text import describe_member, describe_substitutions
 from evote.office.review.key_coalition_check import coalition_remedy
 from evote.office.wizard.prompts import show_fingerprint, tell, tell_each, waiting
 from evote.office.wizard.runner import QuitSession
@@ -94,6 +94,20 @@ def show_trust_assumptions(invitation: Invitation) -> None:
         tell("Only people who are a lawful quorum anyway could take the key.")
     tell("Whoever set up several of these machines could cheat on all of them.")
     tell(UNREVIEWED)
+
+
+def show_seat(invitation: Invitation, index: int) -> None:
+    """Say whose seat a participant is about to take; it comes last before their consent."""
+    person = invitation.participants[index - 1]
+    if person.trustee:
+        member = describe_member(invitation.policy.find(person.trustee)[1])
+        tell("You take part as the trustee {who}, and get a share. If that is not you, stop.", who=member)
+    else:
+        tell(
+            "You take part as the observer {name}, and get no share. If you are a trustee, stop and tell the others: "
+            "somebody else would get your share.",
+            name=person.name,
+        )
 
 
 @contextmanager

@@ -82,11 +82,11 @@ class RemoteTrusteeSession:
     def _is_meeting(self) -> bool:
         return self.state.stage in _WAITING_STAGES or awaits_signatures(self.state, self._server.files.copy)
 
-    def join(self, chosen_code: str = "", *, again: bool = False) -> None:
+    def join(self, chosen_code: str = "", *, who: str = "", again: bool = False) -> None:
         """Take part in the key meeting, and then in the drill."""
         election, files = self._server.election, self._server.files
         keeper = NewShareKeeper(election, files, chosen_code)
-        made = KeyMeetingDialogue(election, files.copy, keeper.keep).run(again=again)
+        made = KeyMeetingDialogue(election, files.copy, keeper.keep).run(who=who, again=again)
         self._server.state = election.state()
         if self.state.you.role != "trustee":
             return
