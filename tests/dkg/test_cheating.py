@@ -24,7 +24,7 @@ from evote.errors import EvoteError, FaultyTrustee, StateError
 from evote.keys.dkg import joint_modulus_generation
 from evote.keys.dkg.broadcast_rounds import item_to_number
 from evote.keys.dkg.cheater_identification import BlameVerdict, assign_blame
-from evote.keys.dkg.messages import RoundItems, decode_body
+from evote.keys.dkg.messages import RoundItems, Transcript, decode_body, encode_body, sign_message
 from evote.keys.dkg.offline_trustee import combine_subshares
 from evote.keys.dkg.protocol import delta_of, subshare_context
 from support.dkg import EARLY, Attempt, absentee, flipped, invited, seeded
@@ -259,6 +259,20 @@ def test_absent_trustee_refuses_an_offset_of_another_width() -> None:
             made.keys, made.circle, made.sent.replace(rest=bytes(8) + made.sent.rest), away, own_key
         )
     assert refusal.value.check == "DKG-6"
+
+
+@pytest.mark.parametrize("box_key", [bytes(32), bytes(31)], ids=["small order", "wrong length"])
+def test_absent_trustee_refuses_a_forged_deal_from_an_unusable_key(box_key: bytes) -> None:
+    away = absentee("h4")
+    attempt = Attempt(invited(3, absent=[away]), 21).run()
+    forger, made = attempt.participants[0], attempt.participants[0].result
+    body = encode_body("keys", [box_key, forger._key.public])
+    first = (sign_message(forger._key, made.sent.invitation.digest(), 1, 1, body), *made.sent.first[1:])
+    (transcript := Transcript(made.sent.invitation)).add(first)
+    circle, sent = made.circle.replace(attempt=transcript.attempt), made.sent.replace(first=first)
+    with pytest.raises(FaultyTrustee) as refusal:
+        combine_subshares(made.keys, circle, sent, away, EncryptionKey(seeded("box", "h4")))
+    assert (refusal.value.check, refusal.value.subject) == ("DKG-6", "Holder 1")
 
 
 def test_absent_trustee_identifies_sender_of_wrong_dkg_subshare() -> None:

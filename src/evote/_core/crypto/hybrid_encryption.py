@@ -53,8 +53,11 @@ class EncryptionKey:
         return self._cipher(recipient, context).encrypt(_NONCE, plaintext, b"")
 
     def decrypt(self, sender: bytes, ciphertext: bytes, *context: bytes) -> bytes | None:
-        """Return the plaintext, or None if the ciphertext was altered or has another sender or context."""
-        with suppress(InvalidTag):
+        """Return the plaintext, or None if the ciphertext was altered or has another sender or context.
+
+        `sender` is untrusted: a key of small order or of the wrong length has sent nothing.
+        """
+        with suppress(InvalidTag, ValueError):
             return self._cipher(sender, context).decrypt(_NONCE, ciphertext, b"")
         return None
 
