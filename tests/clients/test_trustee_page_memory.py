@@ -95,11 +95,28 @@ def test_page_that_has_tested_a_new_key_signs_nothing_under_the_old_one(
     alice.until((hosted.folder / "inbox/alice/drill-shares.json").exists)
     alice.leave()
 
-    shutil.rmtree(hosted.folder)
-    shutil.copytree(kept.folder, hosted.folder)
+    shutil.rmtree(hosted.root)
+    shutil.copytree(kept.root, hosted.root)
     alice.open(alice.link)
     alice.unlock()
     alice.reads("this page signs nothing under the earlier one")
+    alice.leave()
+
+    # The others open the vote all the same. She counts it only by a decision, which the minutes mention.
+    hosted.run_until("decryption", players=("bruno", "chloe"))
+    alice.open(alice.link)
+    alice.set_clock(GRACE_ENDS)
+    alice.unlock()
+    alice.compare([alice.fingerprint(), None])
+    alice.decrypt()
+    alice.reaches("newer-key")
+    alice.unfold("[value=accept-risk]")
+    alice.tick("risk-accepted")
+    alice.press("accept-risk")
+    alice.reads("Your part of the decryption is sent")
+    hosted.play("bruno")
+    alice.reaches("minutes")
+    assert "[Alice Martin] Alice Martin tested a newer key" in alice.text()
 
 
 @pytest.mark.exhaustive

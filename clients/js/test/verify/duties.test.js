@@ -242,3 +242,28 @@ test("an early closing that lapses while it is being read is not signed", async 
   duty.context.now = () => given.now + 1;
   await assert.rejects(use(duty), { check: "AMD-1" });
 });
+
+/** Return a browser that has tested a newer key, whose drill it never saw pass. */
+async function withNewerKeyTested(given) {
+  const browser = await browserOf(given);
+  await browser.context.memory.set(`verify/replaced/${hex(browser.context.keys)}`, "tested");
+  return browser;
+}
+
+test("KEY-16: under a key that may have been replaced, the trustee decides, and says so before decrypting", async () => {
+  const duty = await prepare(DECRYPT, await withNewerKeyTested(DECRYPT));
+  await supply(duty, COMPARED);
+  await assert.rejects(use(duty), { check: "KEY-16", code: "open-need" });
+  await duty.stateReplacedKey();
+  const published = [];
+  await duty.decrypt({}, async (lines) => published.push(...lines));
+  assert.match(published.join(), /KEY-16/);
+});
+
+test("KEY-16: minutes that do not mention the newer key are not signed", async () => {
+  const { given } = FILE.accepted.find((one) => one.given.act === "minutes" && one.gives.stops === "");
+  const duty = await prepare(given, await withNewerKeyTested(given));
+  await assert.rejects(use(duty), { code: "open-need" });
+  duty.subject.act = { ...duty.subject.act, remarks: [duty.subject.act.remarks, ...duty.statements].join("\n") };
+  assert.deepEqual((await duty.review()).needs, []);
+});

@@ -33,13 +33,19 @@ export async function sign(visit, duty) {
 /** @param {Proposal} proposal */
 const signatureEntry = ({ name, election }) => `signed/${hex(election.keysDigest)}/${name}`;
 
-/** Name what the trustee has signed and the record lacks (RMT-24). @param {import("../verify/index.js").Duty<any>} duty */
-export const lackingNotices = ({ lacking }) =>
-  lacking.map(({ sentence, isProposed }) =>
+/** @param {NonNullable<import("../verify/index.js").Duty<any>["newerKey"]>} newerKey */
+export const newerKeyNotice = ({ sentence }) =>
+  notice("bad", sentence, t("Whoever kept that key can read the ballots. Tell the other trustees, and ask the organiser to abandon the vote and hold it again."));
+
+/** Name what the trustee has signed or tested, and the record lacks (RMT-24, KEY-16). @param {import("../verify/index.js").Duty<any>} duty */
+export const lackingNotices = ({ lacking, newerKey }) => [
+  ...(newerKey ? [newerKeyNotice(newerKey)] : []),
+  ...lacking.map(({ sentence, isProposed }) =>
     isProposed
       ? notice("plain", sentences(sentence, t("It is still proposed. If enough trustees have signed it, stop and ask them.")))
       : notice("wait", strong(t("An act that you signed is not in this record")), sentence, t("Unless you know that it was withdrawn or has lapsed, stop and ask the other trustees. The minutes will mention it.")),
-  );
+  ),
+];
 
 /** Say so if this browser has signed another version of the act. @param {Proposal} proposal */
 export async function otherVersionNotice(proposal) {

@@ -6,7 +6,7 @@ import { hex } from "../../src/bytes.js";
 import { signedDigest } from "../verify/acts.js";
 import { NotDue, Wrong, finalUseOf, prepareDecryption, prepareSigning, previewCount } from "../verify/index.js";
 import { nameOf } from "../verify/unrecorded-acts.js";
-import { lackingNotices, otherVersionNotice, testNotice, sign } from "./acts.js";
+import { lackingNotices, newerKeyNotice, otherVersionNotice, sign, testNotice } from "./acts.js";
 import { holdCheckingPeriod } from "./checking.js";
 import { checkCredentials } from "./credentials.js";
 import { addRemarks, postStatement, statementOnUncompared } from "./decisions.js";
@@ -114,7 +114,8 @@ export async function count(visit, signal) {
     });
   for (await checkPasted(); duty.needs.length; await checkPasted()) {
     const [need] = duty.needs;
-    if (need === "missing-ballots") await stopForMissingBallots(visit, signal, share, receipts);
+    if (need === "newer-key") await stopForNewerKey(signal, duty);
+    else if (need === "missing-ballots") await stopForMissingBallots(visit, signal, share, receipts);
     else if (ABOUT_FINGERPRINTS.includes(need)) break; // another tab has seen a difference: decrypting is refused, and the count starts again
     else if (duty.needs.includes("checking-list") || duty.needs.includes("no-complaints")) await holdCheckingPeriod(signal, receipts);
     else await checkCredentials(visit, signal, share, duty, receipts);
@@ -238,6 +239,25 @@ function stopForUncompared(visit, signal, share, duty) {
     requireTicked([decided], t("Only the committee can decide this. If it has, tick the box."));
     await sending(() => duty.decide("uncompared", () => postStatement(visit, share, statement)));
     return true;
+  });
+}
+
+/** Resolve only if the bureau counts all the same (KEY-16). @param {AbortSignal} signal @param {Duty} duty */
+function stopForNewerKey(signal, duty) {
+  signal.throwIfAborted();
+  const { newerKey } = duty;
+  show("newer-key", t("Stop: this key may have been replaced"), newerKey && newerKeyNotice(newerKey));
+  const decided = tick(t("The committee has decided so"), "risk-accepted");
+  const regardless = details(
+    t("The committee accepts the risk"),
+    p(t("This sentence goes into the minutes, under your name:")),
+    newerKey && quoted(newerKey.statement),
+    decided.node,
+    submit(t("State this, and go on"), "accept-risk", true),
+  );
+  return ask(signal, undefined, [regardless], () => {
+    requireTicked([decided], t("Only the committee can decide this. If it has, tick the box."));
+    return sending(() => duty.stateReplacedKey());
   });
 }
 

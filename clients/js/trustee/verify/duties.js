@@ -9,14 +9,14 @@ import { earlierOpening, entries, finalUseOf, isCancellation, read, recordDecryp
 import { NotDue, Unchecked, Wrong, ensure } from "./outcomes.js";
 import { clockOf, previewBox, verifyClosing, verifyNotLapsed, verifyProposal } from "./procedures.js";
 import { MAX_RECEIPT_CHARACTERS, explainLosses } from "./receipts.js";
-import { droppedRemarks, findUnrecorded, isStillProposed } from "./unrecorded-acts.js";
+import { describeNewerKey, droppedRemarks, findUnrecorded, isStillProposed } from "./unrecorded-acts.js";
 
 /** @typedef {import("./index.js").Context} Context */
 /** @typedef {import("./index.js").Proposal} Proposal */
 /** @typedef {import("./index.js").Closed} Closed */
 /** @typedef {import("./index.js").Preview} Preview */
 /** @typedef {Pick<import("../keys/index.js").KeyShare, "trustee" | "signAct" | "decrypt">} Share */
-/** @typedef {"second-opening" | "missing-ballots" | "difference" | "fingerprints" | "uncompared" | "voting-codes" | "nobody-decrypted" | "dispute" | "checking-list" | "no-complaints" | "paper-sheets" | "paper-act" | "signed-acts"} Need */
+/** @typedef {"newer-key" | "second-opening" | "missing-ballots" | "difference" | "fingerprints" | "uncompared" | "voting-codes" | "nobody-decrypted" | "dispute" | "checking-list" | "no-complaints" | "paper-sheets" | "paper-act" | "signed-acts"} Need */
 /** @typedef {Pick<Wrong, "check" | "code" | "subject" | "voters">} Refusal */
 
 /** Below this, a count is worth a warning even if the sealed minimum allows it. */
@@ -26,7 +26,7 @@ const FEW_BALLOTS = 5;
 const RULES = {
   "missing-ballots": "CKP-3", difference: "RMT-11", fingerprints: "RMT-11", "voting-codes": "ELG-11",
   "nobody-decrypted": "CAN-3", dispute: "CAN-2", "checking-list": "CKP-5", "no-complaints": "CKP-5", "paper-sheets": "PAP-3",
-  "paper-act": "PAP-3", "signed-acts": "RMT-24", "second-opening": "RMT-22", uncompared: "RMT-11",
+  "paper-act": "PAP-3", "signed-acts": "RMT-24", "second-opening": "RMT-22", uncompared: "RMT-11", "newer-key": "KEY-16",
 }; // prettier-ignore
 
 /** What a trustee has seen and answered during one visit. It outlasts a duty, and is never stored. */
@@ -39,6 +39,8 @@ export class Answers {
   uncompared = [];
   /** The digest of the seal or opening that the trustee signs although an earlier opening's time has passed. */
   reopened = "";
+  /** The id of the election that the trustee counts although they have tested a newer key. */
+  despiteNewerKey = "";
   /** References that were found missing, in case they could not be stored. @type {Set<string>} */
   missing = new Set();
   /** Those for which the bureau has accepted the risk. @type {Set<string>} */
@@ -199,6 +201,8 @@ export class Duty {
   inBox = [];
   /** What the trustee has signed, and the record lacks (RMT-24). @type {(import("./unrecorded-acts.js").UnrecordedAct & { isProposed: boolean })[]} */
   lacking = [];
+  /** Says that the trustee has tested a newer key (KEY-16). @type {ReturnType<typeof describeNewerKey> | undefined} */
+  newerKey;
   /** The lines of remarks that the trustee has signed, and these minutes lack. @type {string[]} */
   droppedRemarks = [];
   /** Whether to offer a field for the first fingerprint that the trustee sent, which this browser cannot know. */
@@ -233,11 +237,12 @@ export class Duty {
     return explainLosses(this.subject.election, this.missing.filter((reference) => !this.unknownKey.includes(reference)));
   }
 
-  /** The lines of RMT-24 that this duty must add to the remarks. An act that is still proposed may enter the record until there are minutes. */
+  /** The lines of RMT-24 and KEY-16 that this duty must add to the remarks. An act that is still proposed may enter the record until there are minutes. */
   get statements() {
-    const { kind, subject, lacking } = /** @type {Duty<any>} */ (this);
-    if (kind === "decrypt") return lacking.filter(({ isProposed }) => !isProposed).map(({ statement }) => statement);
-    if (kind === "minutes") return lacking.map(({ statement }) => statement).filter((line) => !subject.act.remarks.includes(line));
+    const { kind, subject, lacking, newerKey } = /** @type {Duty<any>} */ (this);
+    const told = newerKey ? [...lacking, { ...newerKey, isProposed: false }] : lacking;
+    if (kind === "decrypt") return told.filter(({ isProposed }) => !isProposed).map(({ statement }) => statement);
+    if (kind === "minutes") return told.map(({ statement }) => statement).filter((line) => !subject.act.remarks.includes(line));
     return [];
   }
 
@@ -256,7 +261,9 @@ export class Duty {
   }
 
   async #check() {
-    await verifyKeyNotReplaced(this.context.memory, this.subject.election.keysDigest, this.kind !== "seal" && this.kind !== "open");
+    const { election } = this.subject;
+    const hasNewerKey = await verifyKeyNotReplaced(this.context.memory, election.keysDigest, this.kind !== "seal" && this.kind !== "open");
+    this.newerKey = hasNewerKey ? describeNewerKey(election, this.trustee) : undefined;
     if ("closing" in this.subject) {
       this.missing = await this.#allMissing();
       const receipts = await Promise.all(this.missing.map(this.subject.closing.checkReceipts));
@@ -264,6 +271,7 @@ export class Duty {
     }
     /** @type {Need[]} */
     const needs = [];
+    if (hasNewerKey && this.kind === "decrypt" && this.answers.despiteNewerKey !== election.id) needs.push("newer-key");
     for (const { before, run } of CHECKS) {
       const need = before.includes(this.kind) && (await run(this));
       if (need) needs.push(need);
@@ -395,6 +403,12 @@ export class Duty {
   /** The trustee states that the bureau opens a vote again with this key, and that any ballots are lost (RMT-22). */
   async stateSecondOpening() {
     if ("digest" in this.subject) this.answers.reopened = hex(this.subject.digest);
+    await this.review();
+  }
+
+  /** The trustee states that the bureau counts under this key, although a newer one was tested (KEY-16). */
+  async stateReplacedKey() {
+    this.answers.despiteNewerKey = this.subject.election.id;
     await this.review();
   }
 

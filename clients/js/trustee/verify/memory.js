@@ -131,7 +131,8 @@ export async function recordReplacement(memory, address, keys, drill) {
 }
 
 /**
- * Check that this browser has not seen the key replaced. A newer key that may never have passed its drill stops no count.
+ * Check that this browser has not seen the key replaced. Once the vote is open, a newer key that may never have passed its drill
+ * is no refusal, since the committee may have given it up: return whether there is one, for the trustee to decide.
  *
  * Spec: KEY-16
  *
@@ -142,6 +143,7 @@ export async function recordReplacement(memory, address, keys, drill) {
 export async function verifyKeyNotReplaced(memory, keys, isOpened) {
   const drill = await recall(memory, `replaced/${hex(keys)}`);
   ensure(!drill || (isOpened && drill === "tested"), "KEY-16", "keys.json", isOpened ? "opened-replaced-key" : "replaced-key");
+  return Boolean(drill);
 }
 
 /** Spec: RMT-22. @param {Memory} memory @param {string} keys Digest of `keys.json`, in hexadecimal. */

@@ -48,6 +48,13 @@ export async function findUnrecorded(memory, election, trustee) {
   });
 }
 
+/** Word the like for a newer key, whose drill the server may have hidden (KEY-16). @param {ElectionFacts} election @param {string} trustee */
+export function describeNewerKey(election, trustee) {
+  const values = { name: nameOf(election, trustee), id: election.id.slice(0, 16) };
+  const sentence = t("{name} tested a newer key for this election, yet the vote was opened under the earlier one (rule KEY-16, election {id}).", values);
+  return { sentence, statement: inFirstLanguage(sentence, election) };
+}
+
 /**
  * Return whether an act could still enter the record. Its proposal alone will not do, since the server can leave that file there.
  *
