@@ -446,10 +446,11 @@ def test_dkg_starts_after_confirmation_with_chosen_participants(stick, tmp_path,
 
 
 def test_dkg_aborts_when_fingerprints_differ() -> None:
-    with answering("yes"):
-        dkg_menus.confirm_attempt_fingerprint()
+    with answering("yes") as seen:
+        dkg_steps.confirm_attempt_fingerprint()
+    assert "all four lines" in seen.text
     with answering("no"), pytest.raises(StateError, match="Begin a new attempt"):
-        dkg_menus.confirm_attempt_fingerprint()
+        dkg_steps.confirm_attempt_fingerprint()
 
 
 def test_joining_dkg_requires_consent_and_matching_election(stick, tmp_path, monkeypatch) -> None:

@@ -51,7 +51,13 @@ def test_dkg_completes_over_desk_relay_with_desk_and_cli_trustees(
         at.reply(".button", text=address).press("Holder 1").press("Yes")
         at.reply(".button", **dict.fromkeys(("secret", "again"), HOLDERS["Anne Lefèvre"]))
         assert "Fingerprint of this attempt" in at.text
-        assert "Switch this machine off" in at.press("Yes").fill(path=tmp_path / "h1").press_enter().text
+        at.press("Continue")
+        wait_until(lambda: "read them this one" in machines.said("h2"))
+        assert re.search(r"read them this one: ([0-9 ]{11})", machines.said("h2"))[1] in at.text
+        assert (
+            "Switch this machine off"
+            in at.press("Yes").press("Yes").fill(path=tmp_path / "h1").press_enter().text
+        )
         at.press("Continue")
         assert [one.wait(DEADLINE) for one in joined] == [0, 0]
     assert "Fingerprint of the public key" in at.go("elections/bureau/session/").wait().text

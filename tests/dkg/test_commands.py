@@ -19,6 +19,7 @@ from evote.errors import ParameterError, StateError
 from evote.keys.dkg.messages import OPENING_ROUND
 from evote.keys.dkg.participant import DkgParticipant
 from evote.keys.dkg.session_parameters import Invitation
+from evote.keys.dkg.short_authentication_string import NumberComparison, damm_digit
 from evote.manifest import Draft
 from evote.office.ceremony.dealer_key_generation import read_circle, save_deal
 from evote.office.ceremony.dkg_relay import Relay, serve_relay
@@ -46,7 +47,28 @@ class Others:
     def __init__(self, transport: Transport, numbers: tuple[int, ...], liar: int) -> None:
         self._transport, self._numbers, self._liar = transport, numbers, liar
         self._turns, self._refused = count(), set[int]()
+        self._comparisons: dict[int, NumberComparison] = {}
+        self._values: dict[int, bytes] = {}
         self.participants: list[DkgParticipant] = []
+        self.number = ""
+
+    def _compare(self, participant: DkgParticipant) -> None:
+        """Post what is due of RMT-3."""
+        relay, invitation, index = self._transport, participant.invitation, participant.index
+        name, everybody = attempt_name(invitation), invitation.access_structure.participants
+
+        def posted(place: str) -> list[bytes]:
+            is_complete = len(relay.senders(name, place)) == len(everybody)
+            return [relay.read(name, place, sender, 32) for sender in everybody] if is_complete else []
+
+        if index not in self._comparisons:
+            self._comparisons[index] = NumberComparison(invitation, participant.transcript.attempt, index)
+            relay.post(name, "commit", index, self._comparisons[index].commitment)
+        if index not in self._values and (commitments := posted("commit")):
+            self._values[index] = self._comparisons[index].reveal(commitments)
+            relay.post(name, "reveal", index, self._values[index])
+        if values := posted("reveal"):
+            self.number = self._comparisons[index].finish(values)
 
     def take_turn(self) -> None:
         assert next(self._turns) < 200, "the command waits for ever"
@@ -62,6 +84,10 @@ class Others:
                     self._liar = 0
             except AttemptAborted:
                 self._refused.add(participant.index)
+            # Over a relay, whoever has refused is still waiting for the others' openings.
+            self._refused |= self._transport.senders(attempt_name(participant.invitation), OPENING_ROUND)
+            if participant.transcript.first_round and not (self._transport.is_offline or self.number):
+                self._compare(participant)
 
 
 @pytest.fixture(autouse=True)
@@ -156,6 +182,36 @@ def test_trustee_joins_dkg_only_once_and_saves_key_share(others, way: str) -> No
         OFFICE, (made := present.participants[0].result).keys, beside={"circle.json": made.circle.to_bytes()}
     )
     said("ceremony check office --share safe/h1.share --code-file code")
+
+
+@pytest.mark.smoke
+@pytest.mark.parametrize("heard", ["the same", "another", "not from everybody"])
+def test_local_relay_gets_round_2_only_after_the_number_is_compared(others, monkeypatch, heard: str) -> None:
+    relay = Relay(Invitation.of(prepare(3)))
+    present = others(relay, 1, 3)
+
+    def hear(*_: object, **__: object) -> str:
+        present.take_turn()
+        assert 2 not in relay.senders("", 2)
+        return "12345678" + damm_digit("12345678") if heard == "another" else present.number
+
+    answers = iter([True, True, heard == "the same"])
+    monkeypatch.setattr(import_module("evote.cli.ceremony"), "is_interactive", lambda: True)
+    monkeypatch.setattr(TerminalUI, "confirm", lambda *_: next(answers))
+    monkeypatch.setattr(TerminalUI, "ask", hear)
+    with serve_relay(relay, "127.0.0.1", 0) as address:
+        ending = said(f"ceremony join copy --as h2 {OWN} --relay {address}", int(heard != "the same"))
+    assert "Comparing the number" in ending
+    assert files_in("safe") == (["h2.share"] if heard == "the same" else [])
+    assert (2 in relay.senders("", OPENING_ROUND)) == (2 not in relay.senders("", 2)) == (heard != "the same")
+
+
+@pytest.mark.smoke
+def test_cheater_is_named_over_a_local_relay(others) -> None:
+    others(relay := Relay(Invitation.of(prepare(3))), 2, 3, liar=2)
+    with serve_relay(relay, "127.0.0.1", 0) as address:
+        assert NAMED in (ending := said(f"{JOIN} --relay {address}", 1))
+    assert "read them this one" in ending
 
 
 def test_cheating_in_dkg_saves_no_key_share_and_names_cheater(others) -> None:

@@ -246,7 +246,7 @@ def test_wizard_completes_dkg_over_usb_drive(machines: CeremonyProcesses) -> Non
     holder.answer("Do you agree? (yes/no)", "yes")
     holder.answer_hidden("(hidden):", "brume tilleul 47 cargo vitrail")
     holder.answer_hidden("again", "brume tilleul 47 cargo vitrail")
-    holder.answer("Is it the same on every machine? (yes/no)", "yes")
+    holder.answer("Are all four lines the same on every machine? (yes/no)", "yes")
     holder.see("Plug in the USB stick")
     holder.answer("Folder on that stick:", str(machines.base / "h1"))
     holder.see("Switch this machine off")

@@ -247,9 +247,8 @@ def join(directory: Path | None, who: str | None, address: str | None, medium: P
         say("Written for {who}: {path}", who=file.header.name, path=path)
         return path
 
-    agree = str if yes else dkg_menus.confirm_attempt_fingerprint
     finished = dkg_steps.join_dkg(
-        directory, transport, DkgParticipant(invitation, me), code, agree=agree, save=save
+        directory, transport, DkgParticipant(invitation, me), code, is_attended=not yes, save=save
     )
     dkg_menus.show_generated_key(finished.keys)
 

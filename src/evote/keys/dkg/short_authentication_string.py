@@ -22,6 +22,8 @@ from evote.keys.dkg.session_parameters import Invitation
 
 VALUE_BYTES: Final = 32
 """The length of a participant's random value, and of the commitment to it."""
+COMPARISON_ROUNDS: Final = ("commit", "reveal")
+"""The places of these two on a relay: between rounds 1 and 2, and outside the hash chain."""
 _DIGITS: Final = 8
 _DAMM_TABLE: Final = (
     "0317598642", "7092154863", "4206871359", "1750983426", "6123045978",

@@ -23,6 +23,7 @@ from typing import Any, Final
 from evote.errors import ProtocolError, StateError, storage_error
 from evote.keys.dkg.messages import OPENING_ROUND, Transcript, max_message_bytes, max_rounds
 from evote.keys.dkg.session_parameters import Invitation
+from evote.keys.dkg.short_authentication_string import COMPARISON_ROUNDS, VALUE_BYTES
 from evote.office.ceremony.dkg_transport import (
     Transport,
     attempt_name,
@@ -30,7 +31,7 @@ from evote.office.ceremony.dkg_transport import (
     duplicate_message_error,
 )
 
-_PATH: Final = re.compile(r"/([0-9a-f]{16})/([0-9]{1,6})(?:/([1-9]))?")
+_PATH: Final = re.compile(r"/([0-9a-f]{16})/([0-9]{1,6}|commit|reveal)(?:/([1-9]))?")
 _IDLE_SECONDS: Final = 2.0  # seconds without a request, after which nobody is still reading
 _MAX_SHUTDOWN_SECONDS: Final = 60.0
 
@@ -38,7 +39,7 @@ _MAX_SHUTDOWN_SECONDS: Final = 60.0
 class Relay(Transport):
     """The relay server's in-memory store for the messages of one attempt at distributed key generation.
 
-    It stores only validly signed messages, so that after round 1 nobody can block a participant by posting first.
+    It stores only validly signed messages, so that from round 2 nobody can block a participant by posting first.
     Participants do not rely on this, and verify everything themselves.
 
     Attributes:
@@ -55,17 +56,18 @@ class Relay(Transport):
         self.last_request = time.monotonic()
         self._transcript = Transcript(invitation)
         self._lock = threading.Lock()
-        self._rounds: dict[int, dict[int, bytes]] = {}
-        self._delivered = Counter[tuple[int, int]]()
+        self._rounds: dict[int | str, dict[int, bytes]] = {}
+        self._delivered = Counter[tuple[int | str, int]]()
 
     def invitation(self) -> bytes:
         """Return the encoded invitation to this attempt at distributed key generation."""
         return self.session.to_bytes()
 
-    def post(self, attempt: str, round_number: int, sender: int, message: bytes) -> None:  # noqa: ARG002
+    def post(self, attempt: str, round_number: int | str, sender: int, message: bytes) -> None:  # noqa: ARG002
         """Store a key generation message if it is validly signed and its sender's first for the round.
 
-        It must belong to the current round, or reveal the sender's secret after an abort.
+        It must belong to the current round, or reveal the sender's secret after an abort. The values of RMT-3 are
+        not signed, and only have a length.
         """
         transcript = self._transcript
         participants = self.session.access_structure.participants
@@ -75,27 +77,30 @@ class Relay(Transport):
                     raise duplicate_message_error()
                 return
             is_due = round_number == transcript.next_round <= max_rounds(self.session)
-            is_signed_by = transcript.is_opening if round_number == OPENING_ROUND else transcript.is_from
-            if not (
-                sender in participants
-                and (is_due or round_number == OPENING_ROUND)
-                and is_signed_by(sender, message)
-            ):
+            if sender not in participants:
+                is_valid = False
+            elif round_number in COMPARISON_ROUNDS:
+                is_valid = bool(transcript.first_round) and len(message) == VALUE_BYTES
+            elif round_number == OPENING_ROUND:
+                is_valid = transcript.is_opening(sender, message)
+            else:
+                is_valid = is_due and transcript.is_from(sender, message)
+            if not is_valid:
                 raise bad_signature_error()
             (posted := self._rounds.setdefault(round_number, {}))[sender] = message
             if is_due and len(posted) == len(participants):
                 with suppress(ProtocolError):  # the participants will refuse it
                     transcript.add([posted[j] for j in participants])
 
-    def senders(self, attempt: str, round_number: int) -> set[int]:  # noqa: ARG002
+    def senders(self, attempt: str, round_number: int | str) -> set[int]:  # noqa: ARG002
         """Return the indices of the participants who have posted a message in a round of key generation."""
         return set(self._rounds.get(round_number, {}).copy())
 
-    def read(self, attempt: str, round_number: int, sender: int, limit: int) -> bytes:  # noqa: ARG002
+    def read(self, attempt: str, round_number: int | str, sender: int, limit: int) -> bytes:  # noqa: ARG002
         """Return the message that a participant posted in a round of key generation."""
         return self._rounds[round_number][sender]
 
-    def note_delivered(self, round_number: int, sender: int) -> None:
+    def note_delivered(self, round_number: int | str, sender: int) -> None:
         """Count one download of a message, so that `wait_for_readers` knows when the relay may stop."""
         with self._lock:
             self._delivered[round_number, sender] += 1
@@ -110,7 +115,7 @@ class Relay(Transport):
         """
         deadline = time.monotonic() + _MAX_SHUTDOWN_SECONDS
         participants = self.session.access_structure.participants
-        last = max(self._rounds, default=0)
+        last = max((number for number in self._rounds.copy() if isinstance(number, int)), default=0)
         readers = len(participants) * for_everybody
         while time.monotonic() < self.last_request + _IDLE_SECONDS or any(
             self._delivered[last, j] < readers for j in participants
@@ -171,11 +176,11 @@ class _RelayHandler(BaseHTTPRequestHandler):
             else:
                 self._respond(HTTPStatus.OK)
 
-    def _parse_path(self) -> tuple[int, int] | None:
+    def _parse_path(self) -> tuple[int | str, int] | None:
         """Return the round number and sender index (0 if absent) in the URL, or send 404 or 410 and return None."""
         match = _PATH.fullmatch(self.path)
         if match and match[1] == self.server.relay.name:
-            return int(match[2]), int(match[3] or 0)
+            return match[2] if match[2] in COMPARISON_ROUNDS else int(match[2]), int(match[3] or 0)
         self._respond(HTTPStatus.GONE if match else HTTPStatus.NOT_FOUND)
         return None
 

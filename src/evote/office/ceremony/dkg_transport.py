@@ -69,6 +69,7 @@ _ERROR_BY_STATUS: Final = {
 class Transport(ABC):
     """Stores and delivers the messages of key generation, by attempt name, round and sender.
 
+    Besides the numbered rounds, a relay has the two places of RMT-3: `commit` and `reveal`.
     Every method may raise `TransportUnavailable`.
 
     Attributes:
@@ -82,18 +83,18 @@ class Transport(ABC):
         """Return the encoded invitation to the current attempt at key generation; it is untrusted."""
 
     @abstractmethod
-    def post(self, attempt: str, round_number: int, sender: int, message: bytes) -> None:
+    def post(self, attempt: str, round_number: int | str, sender: int, message: bytes) -> None:
         """Publish a participant's message for a round of key generation.
 
         Repeating it is harmless; changing it raises `StateError`.
         """
 
     @abstractmethod
-    def senders(self, attempt: str, round_number: int) -> set[int]:
+    def senders(self, attempt: str, round_number: int | str) -> set[int]:
         """Return the indices of the participants who have posted a message in a round of key generation."""
 
     @abstractmethod
-    def read(self, attempt: str, round_number: int, sender: int, limit: int) -> bytes:
+    def read(self, attempt: str, round_number: int | str, sender: int, limit: int) -> bytes:
         """Return a participant's untrusted message for a round of key generation; empty if it exceeds `limit` bytes."""
 
 
@@ -144,7 +145,7 @@ class UsbTransport(Transport):
         except StorageError:  # the drive is in another machine
             raise TransportUnavailable from None
 
-    def post(self, attempt: str, round_number: int, sender: int, message: bytes) -> None:
+    def post(self, attempt: str, round_number: int | str, sender: int, message: bytes) -> None:
         """Write a key generation message to the USB drive atomically, unless its sender has one for this round."""
         with self._attempt_folder(attempt) as folder:
             path = folder / f"{round_number}-{sender}.message"
@@ -153,13 +154,13 @@ class UsbTransport(Transport):
             if not holds(path, message):
                 raise duplicate_message_error()
 
-    def senders(self, attempt: str, round_number: int) -> set[int]:
+    def senders(self, attempt: str, round_number: int | str) -> set[int]:
         """Return the indices of the participants whose message for a round of key generation is on the USB drive."""
         with self._attempt_folder(attempt) as folder:
             paths = paths_in(folder, f"{round_number}-[1-9].message")
             return {int(path.name.removesuffix(".message")[-1]) for path in paths}
 
-    def read(self, attempt: str, round_number: int, sender: int, limit: int) -> bytes:
+    def read(self, attempt: str, round_number: int | str, sender: int, limit: int) -> bytes:
         """Read a key generation message from the USB drive; empty if it is longer than `limit` bytes."""
         with self._attempt_folder(attempt) as folder:
             path = folder / f"{round_number}-{sender}.message"
@@ -204,14 +205,14 @@ class RelayClient(Transport):
         """Download the encoded invitation to key generation from the relay server."""
         return self._request("GET", "/invitation", Invitation.max_bytes)
 
-    def post(self, attempt: str, round_number: int, sender: int, message: bytes) -> None:
+    def post(self, attempt: str, round_number: int | str, sender: int, message: bytes) -> None:
         """Upload a participant's message for a round of key generation to the relay server."""
         self._request("PUT", f"/{attempt}/{round_number}/{sender}", 0, message)
 
-    def senders(self, attempt: str, round_number: int) -> set[int]:
+    def senders(self, attempt: str, round_number: int | str) -> set[int]:
         """Ask the relay server for the indices of the participants who have posted in a round of key generation."""
         return set(self._request("GET", f"/{attempt}/{round_number}", 9))
 
-    def read(self, attempt: str, round_number: int, sender: int, limit: int) -> bytes:
+    def read(self, attempt: str, round_number: int | str, sender: int, limit: int) -> bytes:
         """Download a participant's message for a round of key generation; empty if it exceeds `limit` bytes."""
         return self._request("GET", f"/{attempt}/{round_number}/{sender}", limit)

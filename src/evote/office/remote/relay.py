@@ -27,6 +27,7 @@ from evote.keys.dkg.messages import (
 from evote.keys.dkg.participant import DkgResult, TranscriptVerifier
 from evote.keys.dkg.protocol import JOINED
 from evote.keys.dkg.session_parameters import Invitation
+from evote.keys.dkg.short_authentication_string import COMPARISON_ROUNDS
 from evote.office.ceremony.dkg_transport import attempt_name
 from evote.office.remote.refusal import ExchangeRefusal, absent, judging, verify_size
 from evote.office.remote.stored_state import exchange_folder, make_private_folder
@@ -42,7 +43,7 @@ from evote.storage.files import (
 )
 
 OPENINGS: Final = str(OPENING_ROUND)
-_COMPARISON_ROUNDS: Final = ("commit", "reveal")  # of RMT-3, between rounds 1 and 2, outside the hash chain
+
 _COMPARISON_BYTES: Final = 32
 _ROUND: Final = re.compile(r"0|[1-9][0-9]{0,5}|commit|reveal")
 _MESSAGE: Final = re.compile(rf"({_ROUND.pattern})-([1-9])\.message")
@@ -109,7 +110,7 @@ class FileRelay:
     @cached_property
     def current_round(self) -> str:
         """The first round in which somebody has yet to post."""
-        rounds = ("1", *_COMPARISON_ROUNDS, *map(str, range(2, len(self._senders) + 3)))
+        rounds = ("1", *COMPARISON_ROUNDS, *map(str, range(2, len(self._senders) + 3)))
         return next(name for name in rounds if not self.is_complete(name))
 
     def awaited(self) -> list[int]:
@@ -153,12 +154,12 @@ class FileRelay:
         if round_name == OPENINGS:
             return self.is_complete("1")
         return round_name == self.current_round and (
-            round_name in _COMPARISON_ROUNDS or int(round_name) <= max_rounds(self.invitation)
+            round_name in COMPARISON_ROUNDS or int(round_name) <= max_rounds(self.invitation)
         )
 
     def _is_well_formed(self, round_name: str, sender: int, message: bytes) -> bool:
         """Tell whether a message is signed for its attempt, round and sender; those of RMT-3 only have a length."""
-        if round_name in _COMPARISON_ROUNDS:
+        if round_name in COMPARISON_ROUNDS:
             return len(message) == _COMPARISON_BYTES
         transcript, number = Transcript(self.invitation), int(round_name)
         if number == 1:
@@ -183,7 +184,7 @@ class FileRelay:
 
     def is_finished(self) -> bool:
         """Tell whether the last complete round is the one in which the participants sign for the key (DKG-P11)."""
-        if self.current_round in ("1", *_COMPARISON_ROUNDS):
+        if self.current_round in ("1", *COMPARISON_ROUNDS):
             return False
         return self._is_signature_for_key(str(int(self.current_round) - 1), 1)
 

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""One participant's attempt at key generation over a server, in the order that authenticates the others.
+"""One participant's attempt at key generation over a relay or a server, in the order that authenticates the others.
 
 Spec: RMT-1, RMT-3, RMT-7
 """
@@ -18,8 +18,7 @@ from evote.keys.dkg.participant import DkgParticipant, DkgResult
 from evote.keys.dkg.session_parameters import Invitation
 from evote.keys.dkg.short_authentication_string import VALUE_BYTES, NumberComparison, verify_heard_number
 from evote.office.ceremony.dkg_runner import NO_RELAY, RoundRunner, WaitCallback, refused_elsewhere_error
-from evote.office.ceremony.dkg_transport import TransportUnavailable, attempt_name
-from evote.office.remote_client.relay_transport import ServerRelay
+from evote.office.ceremony.dkg_transport import Transport, TransportUnavailable, attempt_name
 from evote.office.remote_client.server_state import RemotePerson
 from evote.phrases import Phrase
 
@@ -63,7 +62,7 @@ class KeyMeeting:
         unconfirmed: The indices of the others who have not yet been heard reading out the same number.
     """
 
-    def __init__(self, relay: ServerRelay, participant: DkgParticipant) -> None:
+    def __init__(self, relay: Transport, participant: DkgParticipant) -> None:
         self._relay, self._participant = relay, participant
         self._invitation, self._name = participant.invitation, attempt_name(participant.invitation)
         self._indices = self._invitation.access_structure.participants
@@ -157,6 +156,13 @@ class KeyMeeting:
                 check="RMT-3",
             )
         self.unconfirmed.remove(index)
+
+    def skip_comparison(self) -> str:
+        """Go on unattended, and return the nine digits. The participant must compare the attempt afterwards."""
+        self._verify_order(is_due=self._number)
+        self._may_see_number = True
+        self.unconfirmed.clear()
+        return self._number
 
     def search(self, wait: WaitCallback) -> tuple[KeyRecord, KeyShareSecret | None]:
         """Hold the rounds up to P10, and return the key and this trustee's secret share (None for an observer).

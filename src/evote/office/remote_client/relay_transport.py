@@ -26,10 +26,7 @@ from evote.office.remote_client.remote_election import RemoteElection
 
 
 class ServerRelay(Transport):
-    """Carries the messages of key generation through the server of a `RemoteElection`.
-
-    Besides the numbered rounds, it has the two places of RMT-3: `commit` and `reveal`.
-    """
+    """Carries the messages of key generation through the server of a `RemoteElection`."""
 
     is_offline = False
 

@@ -14,11 +14,10 @@ from typing import Final
 
 from evote._core.record.key_share import KeyShareSecret
 from evote._core.record.keys import KeyRecord
-from evote.errors import REFUSALS, CouldNotCheck, ParameterError
+from evote.errors import REFUSALS, CouldNotCheck
 from evote.keys.dkg.messages import OPENING_ROUND
 from evote.keys.dkg.participant import DkgParticipant
 from evote.keys.dkg.session_parameters import Invitation
-from evote.keys.dkg.short_authentication_string import format_number
 from evote.office.ceremony.dkg_runner import AttemptAborted, await_invitation
 from evote.office.ceremony.dkg_transport import TransportUnavailable, attempt_name
 from evote.office.documents.bureau_members_text import describe_quorum
@@ -28,7 +27,7 @@ from evote.office.remote_client.remote_election import RemoteElection
 from evote.office.remote_client.server_state import RemoteState
 from evote.office.trustee.api import Trustee
 from evote.office.wizard import dkg_steps
-from evote.office.wizard.prompts import ask, confirm, show_failure, tell, tell_each
+from evote.office.wizard.prompts import confirm, show_failure, tell
 from evote.office.wizard.runner import QuitSession
 from evote.office.wizard.ui import current_ui
 from evote.phrases import Phrase
@@ -133,7 +132,7 @@ class KeyMeetingDialogue:
             with dkg_steps.on_interrupt(_LEFT), dkg_steps.blame_on_abort(self.copy, is_offline=False):
                 with dkg_steps.wait_indicator() as wait:
                     meeting.begin(wait)
-                _compare_number(meeting, invitation)
+                dkg_steps.compare_number(meeting, invitation)
                 with dkg_steps.wait_indicator() as wait:
                     keys, secret = meeting.search(wait)
                 trustee = self.keep_share(invitation, keys, person.trustee, secret) if secret else None
@@ -148,30 +147,3 @@ class KeyMeetingDialogue:
         tell("The key is made, and everybody has signed for it.")
         dkg_steps.advise_restart()
         return MadeKey(attempt_name(invitation), keys, trustee)
-
-
-def _compare_number(meeting: KeyMeeting, invitation: Invitation) -> None:
-    """Take a participant through steps 4 to 6 of RMT-3; raise `ProtocolError` if they hear another number."""
-    description = Phrase(
-        "This shows that nobody stands between you and the others. If a second number is ever read out, even as a "
-        "correction, answer no: everybody then starts again."
-    )
-    current_ui().begin_step(Phrase("Comparing the number"), description, invitation.mode, ())
-    if meeting.is_chair:
-        tell("Read this number to everybody at once. Each of the others then reads it back:")
-    else:
-        while True:
-            try:
-                meeting.enter_number(
-                    ask(Phrase("Type the number that {name} reads out:", name=invitation.name(1)))
-                )
-                break
-            except ParameterError as error:
-                tell(error.phrase)
-        tell("It is this machine's number too. Read it back to everybody:")
-    tell_each([format_number(meeting.number)])
-    for index in tuple(meeting.unconfirmed):
-        question = Phrase(
-            "Have you heard {name} read out this number, and no other?", name=invitation.name(index)
-        )
-        meeting.confirm(index, is_same=confirm(question))

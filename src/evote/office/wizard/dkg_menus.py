@@ -11,7 +11,6 @@ from evote._core.manifest.draft import Draft
 from evote._core.manifest.trustee_threshold_policy import Member
 from evote._core.record.key_share import KeyShareFile
 from evote._core.record.keys import KeyRecord
-from evote.errors import StateError
 from evote.keys.dkg.participant import DkgParticipant
 from evote.keys.dkg.session_parameters import AbsentTrusteeKeys, Invitation
 from evote.office.ceremony.dealer_key_generation import verify_trustee_code
@@ -175,18 +174,8 @@ def _join(directory: Path, draft: Draft, transport: Transport) -> None:
         return result_with_retry(write, dkg_steps.HELP_WRITING, dkg_steps.CANCEL_DEAL)
 
     participant = DkgParticipant(invitation, index)
-    finished = dkg_steps.join_dkg(
-        directory, transport, participant, code, agree=confirm_attempt_fingerprint, save=save
-    )
+    finished = dkg_steps.join_dkg(directory, transport, participant, code, is_attended=True, save=save)
     show_generated_key(finished.keys)
-
-
-def confirm_attempt_fingerprint() -> None:
-    """Ask whether all machines show the same fingerprint for this key generation run; raise `StateError` if not."""
-    if not confirm("Is it the same on every machine?"):
-        raise StateError(
-            "Somebody else may be speaking for a participant. Begin a new attempt, by stick.", check="DKG-1"
-        )
 
 
 def show_generated_key(keys: KeyRecord) -> None:

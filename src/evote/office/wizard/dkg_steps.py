@@ -14,13 +14,14 @@ from evote._core.manifest.draft import Draft
 from evote._core.params import ParameterSet
 from evote._core.record import paths
 from evote._core.record.key_coalitions import describe_key_access
-from evote._core.record.key_share import KeyShareFile
+from evote._core.record.key_share import KeyShareFile, KeyShareSecret
 from evote._core.record.keys import KeyRecord
 from evote.errors import ParameterError, ProtocolError, StateError
 from evote.keys.dkg.cheater_identification import OpenedAttempt, assign_blame
 from evote.keys.dkg.offline_trustee import AbsentTrusteeFile, fetch_share, generate_absent_keys
 from evote.keys.dkg.participant import DealMessages, DkgParticipant, DkgResult, TranscriptVerifier
 from evote.keys.dkg.session_parameters import AbsentTrusteeKeys, Invitation
+from evote.keys.dkg.short_authentication_string import format_number
 from evote.keys.share_encryption import seal_key_share
 from evote.office.ceremony.dealer_key_generation import read_circle, read_verified_keys, save_deal
 from evote.office.ceremony.dkg_relay import Relay, serve_relay
@@ -29,8 +30,9 @@ from evote.office.ceremony.dkg_transport import Transport, TransportUnavailable,
 from evote.office.ceremony.share_files import destroy_share_file
 from evote.office.ceremony.share_handover import read_share_files, write_share
 from evote.office.documents.bureau_members_text import describe_member, describe_substitutions
+from evote.office.remote_client.key_meeting import KeyMeeting
 from evote.office.review.key_coalition_check import coalition_remedy
-from evote.office.wizard.prompts import show_fingerprint, tell, tell_each, waiting
+from evote.office.wizard.prompts import ask, confirm, show_fingerprint, show_lines, tell, tell_each, waiting
 from evote.office.wizard.runner import QuitSession
 from evote.office.wizard.ui import current_ui
 from evote.phrases import Phrase, printable
@@ -204,7 +206,9 @@ def _run_round(transport: Transport, party: TranscriptVerifier) -> None:
 def _show_attempt_fingerprint(party: TranscriptVerifier) -> None:
     """Show the fingerprint of this key generation run, which participants compare aloud to authenticate each other."""
     show_fingerprint(
-        "Fingerprint of this attempt", party.transcript.attempt, "It must be the same on every machine."
+        "Fingerprint of this attempt",
+        party.transcript.attempt,
+        "All four lines must be the same on every machine.",
     )
 
 
@@ -245,7 +249,7 @@ def join_dkg(
     participant: DkgParticipant,
     code: str,
     *,
-    agree: Callable[[], object],
+    is_attended: bool,
     save: Callable[[KeyShareFile], Path],
 ) -> DkgResult:
     """Take part in distributed key generation, and return its public result.
@@ -257,7 +261,7 @@ def join_dkg(
         transport: Carries the messages.
         participant: A fresh participant.
         code: The trustee's activation code; secret. Empty for an observer.
-        agree: Called after the attempt's fingerprint is shown; raises if that differs on another machine.
+        is_attended: Whether to go on only once a person has compared the attempt with the others.
         save: Writes the share file, and returns its path.
 
     Raises:
@@ -265,17 +269,8 @@ def join_dkg(
     """
     invitation = participant.invitation
     with on_interrupt(_ATTEMPT_OVER), blame_on_abort(directory, is_offline=transport.is_offline):
-        _run_round(transport, participant)
-        _show_attempt_fingerprint(participant)
-        if transport.is_offline:  # only then has every machine shown it
-            _run_round(transport, participant)
-        agree()
-        with wait_indicator() as wait:
-            runner = RoundRunner(transport, participant, wait)
-            while participant.message:
-                wait(Phrase("Making the key"))
-                runner.run_round()
-        keys, secret = participant.output()
+        make_key = _make_key_by_usb_drive if transport.is_offline else _make_key_by_relay
+        keys, secret = make_key(transport, participant, is_attended=is_attended)
         trustee = invitation.participants[participant.index - 1].trustee
         path = secret and save(seal_key_share(keys, trustee, secret, code, argon2_cost(invitation.sizes)))
     participant.sign_result()  # only now: a signature tells the others that this share is safely stored
@@ -293,6 +288,81 @@ def join_dkg(
     if is_file(directory / DRAFT_FILE) and not (transport.is_offline or ElectionFolder(directory).is_office):
         _store_result(directory, result, "")
     return result
+
+
+def _make_key_by_usb_drive(
+    transport: Transport, participant: DkgParticipant, *, is_attended: bool
+) -> tuple[KeyRecord, KeyShareSecret | None]:
+    """Hold the rounds up to P10. The number would cost two more turns of the stick, so the whole hash is compared."""
+    _run_round(transport, participant)
+    _show_attempt_fingerprint(participant)
+    _run_round(transport, participant)  # only now has every machine shown it
+    if is_attended:
+        confirm_attempt_fingerprint()
+    with wait_indicator() as wait:
+        runner = RoundRunner(transport, participant, wait)
+        while participant.message:
+            wait(Phrase("Making the key"))
+            runner.run_round()
+    return participant.output()
+
+
+def confirm_attempt_fingerprint() -> None:
+    """Raise `StateError` unless all machines show the same whole fingerprint: a forger can match any short part."""
+    if not confirm("Are all four lines the same on every machine?"):
+        raise StateError(
+            "Somebody else may be speaking for a participant. Begin a new attempt, by stick.", check="DKG-1"
+        )
+
+
+def _make_key_by_relay(
+    transport: Transport, participant: DkgParticipant, *, is_attended: bool
+) -> tuple[KeyRecord, KeyShareSecret | None]:
+    """Hold the rounds up to P10, with the number of RMT-3 between the first two."""
+    meeting = KeyMeeting(transport, participant)
+    try:
+        with wait_indicator() as wait:
+            meeting.begin(wait)
+        if is_attended:
+            caption = Phrase("Fingerprint of this attempt, needed only if it is refused:")
+            show_lines([caption, participant.transcript.attempt])
+            compare_number(meeting, participant.invitation)
+        else:
+            _show_attempt_fingerprint(participant)
+            number = format_number(meeting.skip_comparison())
+            tell("If the others compare a number, read them this one: {number}", number=number)
+    except BaseException:
+        meeting.abandon()
+        raise
+    with wait_indicator() as wait:
+        return meeting.search(wait)
+
+
+def compare_number(meeting: KeyMeeting, invitation: Invitation) -> None:
+    """Take a participant through steps 4 to 6 of RMT-3; raise `ProtocolError` if they hear another number."""
+    description = Phrase(
+        "This shows that nobody stands between you and the others. If a second number is ever read out, even as a "
+        "correction, answer no: everybody then starts again."
+    )
+    current_ui().begin_step(Phrase("Comparing the number"), description, invitation.mode, ())
+    if meeting.is_chair:
+        tell("Read this number to everybody at once. Each of the others then reads it back:")
+    else:
+        while True:
+            try:
+                meeting.enter_number(
+                    ask(Phrase("Type the number that {name} reads out:", name=invitation.name(1)))
+                )
+                break
+            except ParameterError as error:
+                tell(error.phrase)
+        tell("It is this machine's number too. Read it back to everybody:")
+    tell_each([format_number(meeting.number)])
+    for index in tuple(meeting.unconfirmed):
+        question = Phrase(
+            "Have you heard {name} read out this number, and no other?", name=invitation.name(index)
+        )
+        meeting.confirm(index, is_same=confirm(question))
 
 
 def argon2_cost(sizes: ParameterSet) -> PasswordCost:
@@ -333,7 +403,7 @@ def show_blame_verdict(opened: OpenedAttempt) -> bool:
     show_fingerprint(
         "Fingerprint of this attempt",
         opened.transcript().attempt,
-        "What follows holds only if this is the fingerprint that the participants compared.",
+        "What follows holds only if every participant's machine has shown all four lines of this fingerprint.",
     )
     match verdict.kind:
         case "two messages":
