@@ -12,8 +12,8 @@ verification.py  the library's verifier, on all that was simulated
 adversary.py     a scripted adversary
 residuosity.py   challenges (n, y); the only one of these files that has the factors
 
-A key that the trustees make together has its own argument, in `proofs/circle-secrecy.md`. Its step A is not
-proved, and not simulated.
+A key that the trustees make together has its own proof, in `proofs/circle-secrecy.md`. Its steps A and B are not
+simulated.
 
 circle.py         step C: the honest participants, and the planted modulus; begin here
 circle_rounds.py  steps D and E: their messages for that modulus

@@ -2,7 +2,7 @@
 """Distributed key generation: three to nine participants create a threshold Paillier key without a dealer. No I/O.
 
 No outside cryptographer has reviewed this protocol. To read it, start at `protocol.participant_steps`.
-Its proof of secrecy, which lacks one step, is in `proofs/circle-secrecy.md`.
+Its proof of secrecy is in `proofs/circle-secrecy.md`.
 
 Spec: DKG
 """
