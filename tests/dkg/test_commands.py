@@ -9,6 +9,7 @@ from importlib import import_module
 from itertools import count
 from pathlib import Path
 from types import SimpleNamespace
+from unittest.mock import Mock
 
 import pytest
 
@@ -28,6 +29,7 @@ from evote.office.ceremony.dkg_transport import RelayClient, Transport, UsbTrans
 from evote.office.remote_client.key_meeting import seat_of
 from evote.office.remote_client.server_state import RemotePerson
 from evote.office.trustee_usb_file_exchange import export_election
+from evote.office.wizard.remote.trustee_session import RemoteTrusteeSession
 from evote.storage.election.unsealed_key_record_reader import is_key_dealt, read_keys
 from fault_injection.scenario import command, working_in
 from support.dkg import Attempt, absentee, bureau_of, invited
@@ -385,3 +387,23 @@ def test_server_cannot_seat_a_trustee_against_their_name_or_their_word(you: Remo
     with pytest.raises(ParameterError) as raised:
         seat_of(invitation, you, who)
     assert raised.value.check == "RMT-1"
+
+
+def test_server_cannot_turn_a_trustee_into_an_observer_by_its_next_answer(monkeypatch) -> None:
+    first, second = (
+        Mock(meeting="online", you=RemotePerson("h1", name, role, chair=False))
+        for name, role in [("Holder 1", "trustee"), ("Holder", "observer")]
+    )
+    stick, seats = invite_with_observers_first(prepare(3), "Holder"), []
+
+    def decline(_: object, __: Invitation, index: int) -> None:
+        seats.append(index)
+        raise KeyboardInterrupt
+
+    dialogue = import_module("evote.office.wizard.dkg_key_meeting")
+    monkeypatch.setattr(dialogue, "ServerRelay", lambda _: stick)
+    monkeypatch.setattr(dialogue.KeyMeetingDialogue, "_ask_consent", decline)
+    session = RemoteTrusteeSession(Mock(state=lambda: second), first, Mock(copy=COPY))
+    with pytest.raises(KeyboardInterrupt):
+        session.join()
+    assert seats == [2]

@@ -24,7 +24,7 @@ from evote.office.documents.bureau_members_text import describe_quorum
 from evote.office.remote_client.key_meeting import KeyMeeting, seat_of
 from evote.office.remote_client.relay_transport import ServerRelay
 from evote.office.remote_client.remote_election import RemoteElection
-from evote.office.remote_client.server_state import RemoteState
+from evote.office.remote_client.server_state import RemotePerson, RemoteState
 from evote.office.trustee.api import Trustee
 from evote.office.wizard import dkg_steps
 from evote.office.wizard.prompts import confirm, show_failure, tell
@@ -59,10 +59,11 @@ class KeyMeetingDialogue:
     keep_share: Callable[[Invitation, KeyRecord, str, KeyShareSecret], Trustee[Path]]
     _spent: set[str] = field(default_factory=set)
 
-    def run(self, *, who: str = "", again: bool = False) -> MadeKey | None:
+    def run(self, you: RemotePerson, *, who: str = "", again: bool = False) -> MadeKey | None:
         """Return the key, or None if the meeting has ended otherwise.
 
         Args:
+            you: Whom the caller has taken the participant for. No later answer of the server changes that.
             who: The id or name that the participant has given, if any; the server must seat them there.
             again: The chair first starts again.
         """
@@ -72,7 +73,7 @@ class KeyMeetingDialogue:
         while (state := self.election.state()).meeting == "online":
             with dkg_steps.wait_indicator() as wait:
                 invitation = await_invitation(relay, wait)
-            index = seat_of(invitation, state.you, who)
+            index = seat_of(invitation, you, who)
             if self._is_spent(relay, invitation, index):
                 self._replace_attempt(relay, state, is_chair=index == 1)
                 continue

@@ -86,7 +86,7 @@ class RemoteTrusteeSession:
         """Take part in the key meeting, and then in the drill."""
         election, files = self._server.election, self._server.files
         keeper = NewShareKeeper(election, files, chosen_code)
-        made = KeyMeetingDialogue(election, files.copy, keeper.keep).run(who=who, again=again)
+        made = KeyMeetingDialogue(election, files.copy, keeper.keep).run(self.state.you, who=who, again=again)
         self._server.state = election.state()
         if self.state.you.role != "trustee":
             return
