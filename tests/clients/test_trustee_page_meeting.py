@@ -163,3 +163,24 @@ def test_observer_takes_part_in_the_key_meeting_without_a_code(
     denis.reads("Every key share is being tested")
     assert denis.screens == 2
     assert denis.tab.run("return location.hash") == ""
+
+
+@pytest.mark.exhaustive
+def test_page_marks_an_observer_among_the_names_to_tick(
+    stack: ExitStack, hosted: HostedElection, serve: Callable, visitor: Visitor
+) -> None:
+    hosted.exchange.open_key_meeting(observers=["Bruno Pettit", "Denis Roux"])
+    serve(hosted)
+    *others, own = (person.id for person in hosted.exchange.status().participants)
+    joined = stack.enter_context(ThreadPoolExecutor(1)).submit(hosted.join, *others)
+    denis = visitor(hosted, own)
+    denis.reaches("join")
+    denis.join()
+    denis.until(lambda: hosted.number)
+    denis.enter_number(hosted.number)
+    denis.wait_for("#number")
+    ticks = denis.text("fieldset")
+    denis.tick_names()
+    joined.result()
+    assert "Bruno Pettit, observer" in ticks
+    assert ticks.count("observer") == 1

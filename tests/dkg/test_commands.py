@@ -407,3 +407,15 @@ def test_server_cannot_turn_a_trustee_into_an_observer_by_its_next_answer(monkey
     with pytest.raises(KeyboardInterrupt):
         session.join()
     assert seats == [2]
+
+
+@pytest.mark.smoke
+def test_comparison_tells_an_observer_from_the_trustee_whose_name_they_imitate(others, monkeypatch) -> None:
+    relay = Relay(Invitation.of(prepare(3), observers=["Holder 2 "]))
+    others(relay, 2, 3, 4)
+    asked = []
+    monkeypatch.setattr(import_module("evote.cli.ceremony"), "is_interactive", lambda: True)
+    monkeypatch.setattr(TerminalUI, "confirm", lambda _, text, *__: asked.append(str(text)) or len(asked) < 4)
+    with serve_relay(relay, "127.0.0.1", 0) as address:
+        said(f"ceremony join copy --as h1 {OWN} --relay {address}", 1)
+    assert ["observer" in question for question in asked[1:]] == [False, False, True]

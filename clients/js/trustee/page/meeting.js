@@ -204,7 +204,8 @@ async function compareNumber(meeting, signal, { participants }, seat, offerResta
   const number = element("div", { class: "paper keep flow" }, seat !== 1 && h2(t("It matches. Now read it aloud yourself.")), element("p", { class: "large", id: "number" }, meeting.number));
   if (seat === 1) add(number);
   else conclude(number);
-  const others = participants.flatMap(({ name }, place) => (place + 1 === seat ? [] : [{ seat: place + 1, ...tick(name, "heard") }]));
+  // The server may have invented an observer whose name looks like a trustee's.
+  const others = participants.flatMap(({ name, trustee }, place) => (place + 1 === seat ? [] : [{ seat: place + 1, ...tick([name, !trustee && t(", observer")], "heard") }]));
   const heard = element("fieldset", {}, element("legend", {}, t("Tick each person when you hear them read this same number")), others.map(({ node }) => node));
   const actions = [submit(t("Make the key"), "make-key"), submit(t("I heard another number"), "other-number", true)];
   await ask(signal, heard, actions, async (pressed) => {

@@ -127,7 +127,7 @@ export function field(label, hint, attributes) {
 /** Attributes of a field for something that must reach no spelling service. */
 export const VERBATIM = { type: "text", spellcheck: "false", autocapitalize: "none", autocorrect: "off" };
 
-/** @param {Phrase} label @param {string} name */
+/** @param {import("./dom.js").Content} label @param {string} name */
 export function tick(label, name) {
   const input = element("input", { type: "checkbox", name });
   return { input, node: element("label", { class: "tick" }, input, element("span", {}, label)) };

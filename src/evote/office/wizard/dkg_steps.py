@@ -74,13 +74,16 @@ def show_dkg_participants(directory: Path, keys: KeyRecord) -> None:
         tell(describe_circle(keys, circle))
 
 
+def describe_seat(invitation: Invitation, index: int) -> Phrase | str:
+    """Name a participant, and mark an observer, to whom the relay may have given a name that looks like a trustee's."""
+    person = invitation.participants[index - 1]
+    return person.name if person.trustee else Phrase("{name} (observer, without a share)", name=person.name)
+
+
 def show_trust_assumptions(invitation: Invitation) -> None:
     """Show who takes part in distributed key generation, and which coalitions could learn the private key."""
     tell("The key of '{event}' is made by these people, each on their own machine:", event=invitation.event)
-    tell_each(
-        person.name if person.trustee else Phrase("{name} (observer, without a share)", name=person.name)
-        for person in invitation.participants
-    )
+    tell_each(describe_seat(invitation, index) for index in invitation.access_structure.participants)
     for sentence in describe_substitutions(invitation.policy):
         tell(sentence)
     for absent in invitation.absent:
@@ -360,7 +363,7 @@ def compare_number(meeting: KeyMeeting, invitation: Invitation) -> None:
     tell_each([format_number(meeting.number)])
     for index in tuple(meeting.unconfirmed):
         question = Phrase(
-            "Have you heard {name} read out this number, and no other?", name=invitation.name(index)
+            "Have you heard {name} read out this number, and no other?", name=describe_seat(invitation, index)
         )
         meeting.confirm(index, is_same=confirm(question))
 
