@@ -147,7 +147,8 @@ def test_dkg_stores_public_key_and_absent_trustee_fetches_key_share(others, way:
     else:
         transport, options = UsbTransport(Path("stick")), "--medium stick"
     present = others(transport, 1, 2, 3)
-    assert "Holder 4 is absent" in said(relay := f"ceremony relay office --absent copy {options}")
+    hosted = said(relay := f"ceremony relay office --absent copy {options}")
+    assert "Holder 4 is absent. Compare all four lines" in hosted
     keys = read_keys(OFFICE)
     assert keys == present.participants[2].result.keys
     assert [one.trustee for one in read_circle(OFFICE, keys).participants] == ["h1", "h2", "h3"]

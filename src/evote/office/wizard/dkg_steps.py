@@ -88,7 +88,10 @@ def show_trust_assumptions(invitation: Invitation) -> None:
         tell(sentence)
     for absent in invitation.absent:
         name = invitation.policy.find(absent.trustee)[1].name
-        tell("{name} is absent. Ask them whether this is the fingerprint of their keys:", name=name)
+        tell(
+            "{name} is absent. Compare all four lines with the fingerprint that they give for their keys:",
+            name=name,
+        )
         current_ui().show_digest(absent.digest())
     if coalitions := invitation.unsafe_coalitions():
         tell("Besides a lawful quorum, these people could take the key unseen, if they all cheat now:")
@@ -450,7 +453,7 @@ def prepare_absent_keys(directory: Path, draft: Draft, trustee: str, code: str, 
     show_fingerprint(
         "Fingerprint of your keys",
         file.public.digest(),
-        "Write it down: the key generation will ask you for it.",
+        "Write down all four lines: the key generation will ask you for them.",
     )
     return path
 
