@@ -9,7 +9,7 @@ from typing import Any, Final, NamedTuple
 from django.utils.translation import gettext as _
 
 from evote.office.readers.doubts import in_all_languages
-from evote.phrases import Phrase, Translated
+from evote.phrases import Translated
 from evote.storage.tables.header import column_letter
 from evote.storage.tables.open_questions import OpenQuestion
 from evote.storage.tables.reading import TableReader
@@ -40,7 +40,7 @@ def as_stored(questions: Iterable[OpenQuestion]) -> list[Stored]:
             "text": in_all_languages(each.text),
             "columns": dict(each.columns),
             "samples": [(place, in_all_languages(values)) for place, values in each.samples.items()],
-            "otherwise": in_all_languages(Phrase("{text}", text=each.otherwise)),
+            "otherwise": in_all_languages(each.otherwise),
         }
         for each in questions
         if each.kind == "columns"

@@ -11,10 +11,12 @@ from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
-from typing import Literal
+from typing import Final, Literal
 
 from evote.errors import ParameterError
 from evote.phrases import Joined, Phrase
+
+_NOTHING: Final = Joined("", [])
 
 
 @dataclass(frozen=True, slots=True)
@@ -43,7 +45,7 @@ class OpenQuestion:
     for_commands: Phrase
     columns: Mapping[str, Sequence[int]] = field(default_factory=dict)
     samples: Mapping[int, Phrase] = field(default_factory=dict, repr=False)
-    otherwise: Phrase | str = ""
+    otherwise: Phrase = _NOTHING
     has_hidden_rows: bool = False
     spellings: Mapping[str, str] = field(default_factory=dict, repr=False)
 

@@ -223,8 +223,8 @@ def _ways_to_answer(meanings: Mapping[str, Sequence[int]], *, has_hidden_rows: b
             arguments=", ".join(arguments),
         ),
         Phrase(
-            "If not, add --ignore-other-columns. If so, answer at a terminal, which shows the values, or give "
-            "evote roll import or evote lists import options such as {options}.",
+            "If not, add --ignore-other-columns. If so, answer at a terminal, which shows the values, or use the "
+            "import's options, such as {options}.",
             options=", ".join(options),
         ),
     )

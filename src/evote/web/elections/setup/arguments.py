@@ -130,7 +130,7 @@ def verify_own_origin(votes: Votes, name: str, draft: Draft) -> None:
 
 def _election_of(votes: Votes, name: str) -> Election | None:
     """Return None for a vote that cannot be read, whose trouble must not stop a new one."""
-    with suppress(EvoteError):
+    with suppress(EvoteError):  # damaged, closed, or under another key
         return votes.vote(name).draft
     with suppress(EvoteError, KeyError):  # a closed file keeps only its record
         return votes.sealed(name).manifest
