@@ -34,11 +34,10 @@ from voting_site.accounts.identifier_normalisation import (
     normal_number,
     number_field,
     verify_id_fits,
-    voter_id,
-    voter_users,
 )
 from voting_site.accounts.models import Account, read_number
 from voting_site.accounts.national_phones import describe_phones, read_phone
+from voting_site.accounts.voter_usernames import voter_id, voter_users
 from voting_site.languages import LANGUAGE_HEADINGS, read_language
 from voting_site.office.account_import import (
     CLEARED_FIELDS,
