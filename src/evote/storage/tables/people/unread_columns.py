@@ -200,9 +200,8 @@ class UnreadRollColumns(UnreadColumns):
                 return True
         if not (reader.has_chosen("weight") and cells.are_quantities):
             return False
-        return (
-            "weight" not in reader.header.positions or not cells.groups
-        )  # beside the votes, 1 and 2 may be statuses
+        # Beside the votes, a few numbers such as 1 and 2 may be statuses.
+        return "weight" not in reader.header.positions or not cells.groups
 
 
 def _ways_to_answer(meanings: Mapping[str, Sequence[int]], *, has_hidden_rows: bool) -> tuple[Phrase, Phrase]:
