@@ -45,12 +45,12 @@ READING = """
 import pathlib, sys, time
 from evote.manifest import Contest, toy_draft
 from evote.notices import collect_notices
-from evote.office import read_roll
+from evote.office import TableReader, read_roll
 draft = toy_draft(Contest.of_lists("Council", {"Blue": ["Ann"], "Green": ["Bob"]}, seats=1))
 data = pathlib.Path(sys.argv[1]).read_bytes()
 start = time.process_time()
 with collect_notices():
-    read_roll(data, draft)
+    read_roll(TableReader(data, ignore_other_columns=True, encoding=sys.argv[2]), draft)
 print(time.process_time() - start)
 """
 
@@ -92,15 +92,16 @@ def compare(other: Path) -> int:
             csv.writer(file).writerows(
                 [["Service" if cell == "Discipline" else cell for cell in next(rows)], *rows]
             )
-        rounds = [[reading_time(source, export) for source in sources] for _ in range(3)]
+        rounds = [[reading_time(source, export, encoding) for source in sources] for _ in range(3)]
         before, now = map(min, zip(*rounds, strict=True))
         ratios.append(now / before)
         sys.stdout.write(f"| {width} columns, {encoding} | {before:.2f} | {now:.2f} | {now / before:.2f} |\n")
     return int(max(ratios) > 1.2)
 
 
-def reading_time(source: Path, export: Path) -> float:
-    command = [sys.executable, "-c", READING, export]
+def reading_time(source: Path, export: Path, encoding: str) -> float:
+    # A code page must be named, since it would be a guess. It is detected all the same.
+    command = [sys.executable, "-c", READING, export, encoding.removeprefix("utf-8")]
     return float(subprocess.check_output(command, env=os.environ | {"PYTHONPATH": str(source)}))
 
 
@@ -117,6 +118,7 @@ def measure(folder: Path, file: Path, status: int) -> tuple[float, float]:
     """Import a file, which must end with this exit status; return the processor seconds and the peak megabytes."""
     limit = partial(resource.setrlimit, resource.RLIMIT_AS, (10**9, 10**9))
     command = [*EVOTE, "roll", "import", folder, file, "--rules", folder / "eligibility.csv"]
+    command.append("--ignore-other-columns")
     with subprocess.Popen(
         command,
         stdout=subprocess.DEVNULL,
