@@ -42,4 +42,5 @@ def test_count_states_the_missed_quorum_and_the_second_call_keeps_it(tmp_path: P
 
     said = " ".join(run("new", tmp_path / "second", "--second-round", office.folder).output.split())
     assert "the second round keeps the quorum (a quarter)" in said
-    assert Office(tmp_path / "second").draft.contests == (meeting,)
+    # A test's exemption from the minimum is left to the mode again.
+    assert Office(tmp_path / "second").draft.contests == (meeting.replace(accept_small=None),)

@@ -217,6 +217,10 @@ def test_second_round_from_version_2_record_reassigns_seats_of_twice_elected_can
             "suppleants-b": {"Nord": "Eve", "Sud": "Gus Hal"},
         },
     )
+    # A draft of that time stated `accept_small`.
+    office.revise(
+        office.draft.replace(contests=[one.replace(accept_small=True) for one in office.draft.contests])
+    )
     manifest = office.folder / "manifest.json"
     office.revise(
         Draft.from_edited_text(re.sub(r',\s*"substitutes_of": "[^"]*"', "", manifest.read_text()).encode())
