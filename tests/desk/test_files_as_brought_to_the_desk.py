@@ -65,4 +65,6 @@ def test_addresses_alone_give_voters_who_are_reached_at_them(at: Laptop) -> None
 @pytest.mark.parametrize("rules", ["rules-by-birth-name", "rules-empty-catch-all"])
 def test_rules_leave_the_names_alone(at: Laptop, rules: str) -> None:
     read(at, rules, "roll-birth-and-usual-names.csv", f"{rules}.csv")
+    if rules == "rules-by-birth-name":  # these read no contract
+        at.fill({"answer-columns": "none"}).press("Save the answers")
     assert [voter.name for voter in at.office.voters()] == ["Maëlle Aubert", "Yanis Benali", "Odile Carrel"]

@@ -13,14 +13,14 @@ from unittest.mock import Mock
 
 import pytest
 
-from dkg.simulated_participants import advance, falsify, invitation_on
+from dkg.simulated_participants import NumberExchange, advance, falsify, invitation_on
 from dkg.trustee_processes import code_of, office_of
 from evote.cli.terminal.wizard_ui import TerminalUI
 from evote.errors import ParameterError, StateError
 from evote.keys.dkg.messages import OPENING_ROUND
 from evote.keys.dkg.participant import DkgParticipant
 from evote.keys.dkg.session_parameters import Invitation
-from evote.keys.dkg.short_authentication_string import NumberComparison, damm_digit
+from evote.keys.dkg.short_authentication_string import damm_digit
 from evote.manifest import Draft
 from evote.office.ceremony.dealer_key_generation import read_circle, save_deal
 from evote.office.ceremony.dkg_relay import Relay, serve_relay
@@ -49,28 +49,8 @@ class Others:
     def __init__(self, transport: Transport, numbers: tuple[int, ...], liar: int) -> None:
         self._transport, self._numbers, self._liar = transport, numbers, liar
         self._turns, self._refused = count(), set[int]()
-        self._comparisons: dict[int, NumberComparison] = {}
-        self._values: dict[int, bytes] = {}
         self.participants: list[DkgParticipant] = []
-        self.number = ""
-
-    def _compare(self, participant: DkgParticipant) -> None:
-        """Post what is due of RMT-3."""
-        relay, invitation, index = self._transport, participant.invitation, participant.index
-        name, everybody = attempt_name(invitation), invitation.access_structure.participants
-
-        def posted(place: str) -> list[bytes]:
-            is_complete = len(relay.senders(name, place)) == len(everybody)
-            return [relay.read(name, place, sender, 32) for sender in everybody] if is_complete else []
-
-        if index not in self._comparisons:
-            self._comparisons[index] = NumberComparison(invitation, participant.transcript.attempt, index)
-            relay.post(name, "commit", index, self._comparisons[index].commitment)
-        if index not in self._values and (commitments := posted("commit")):
-            self._values[index] = self._comparisons[index].reveal(commitments)
-            relay.post(name, "reveal", index, self._values[index])
-        if values := posted("reveal"):
-            self.number = self._comparisons[index].finish(values)
+        self.exchange = NumberExchange(self._transport)
 
     def take_turn(self) -> None:
         assert next(self._turns) < 200, "the command waits for ever"
@@ -88,8 +68,10 @@ class Others:
                 self._refused.add(participant.index)
             # Over a relay, whoever has refused is still waiting for the others' openings.
             self._refused |= self._transport.senders(attempt_name(participant.invitation), OPENING_ROUND)
-            if participant.transcript.first_round and not (self._transport.is_offline or self.number):
-                self._compare(participant)
+            if participant.transcript.first_round and not (
+                self._transport.is_offline or self.exchange.number
+            ):
+                self.exchange.post_due(participant)
 
 
 @pytest.fixture(autouse=True)
@@ -196,7 +178,7 @@ def test_local_relay_gets_round_2_only_after_the_number_is_compared(others, monk
     def hear(*_: object, **__: object) -> str:
         present.take_turn()
         assert 2 not in relay.senders("", 2)
-        return "12345678" + damm_digit("12345678") if heard == "another" else present.number
+        return "12345678" + damm_digit("12345678") if heard == "another" else present.exchange.number
 
     answers = iter([True, True, heard == "the same"])
     monkeypatch.setattr(import_module("evote.cli.ceremony"), "is_interactive", lambda: True)

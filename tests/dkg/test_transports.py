@@ -11,7 +11,7 @@ from unittest.mock import Mock
 
 import pytest
 
-from dkg.simulated_participants import advance, falsify, invitation_on
+from dkg.simulated_participants import NumberExchange, advance, falsify, invitation_on
 from dkg.trustee_processes import CeremonyProcesses
 from evote.errors import ProtocolError, StateError, WrongFile
 from evote.keys.dkg.messages import decode_body
@@ -56,7 +56,16 @@ def machines(tmp_path: Path) -> Iterator[CeremonyProcesses]:
 
 def participate(transport: Transport, participants: list[DkgParticipant], until: str = "") -> None:
     """Take part beside other processes, up to a round or to the end."""
-    wait_until(lambda: all([advance(transport, one, until) for one in participants]))  # noqa: C419 - each has to advance
+    exchange = NumberExchange(transport)
+
+    def take_turn(participant: DkgParticipant) -> bool:
+        is_there = advance(transport, participant, until)
+        if participant.transcript.next_round == 2 and not transport.is_offline:
+            exchange.post_due(participant)
+            return is_there and bool(exchange.number)
+        return is_there
+
+    wait_until(lambda: all([take_turn(one) for one in participants]))  # noqa: C419 - each has to advance
 
 
 @pytest.mark.resilience
