@@ -159,7 +159,9 @@ def assert_exactly_or_named(
     elif found is not None and not reader.header.is_start_unclear:
         assert all(f"line {line}:" in said for line in (*layout.titles, *layout.nobody)), (shown, said)
         assert {noted.line for noted in reader.lines.doubts} <= set(layout.nobody), (shown, said)
-        is_told = f"--skip-line {format_lines(layout.nobody)}" in said or _shows_last_names(layout, said)
+        is_told = f"--skip-line {format_lines(layout.nobody)}" in said or _shows_last_names(
+            layout, reader, said
+        )
         assert found == expected or is_told, (shown, said)
     answered = TableReader(layout.data, skip_lines=layout.nobody, no_header=not layout.has_headings)
     if not layout.has_headings:
@@ -172,9 +174,11 @@ def assert_exactly_or_named(
     assert (answered.is_unclear, answered.lines.doubts) == (False, []), shown
 
 
-def _shows_last_names(layout: Layout, said: str) -> bool:
-    """Without headings, last names that half the people repeat could be departments: a note must show that column."""
+def _shows_last_names(layout: Layout, reader: TableReader, said: str) -> bool:
+    """Without headings, last names that half the people repeat could be departments: that column must be asked about."""
     last_names = {person.last for person in layout.people}
     if layout.has_headings or "last" not in layout.columns or 2 * len(last_names) > len(layout.people):
         return False
-    return f"The column “{column_letter(layout.columns.index('last'))}” was not read" in said
+    place = layout.columns.index("last")
+    is_noted = f"[{column_letter(place)}]" in said  # the letters' table meets no question
+    return is_noted or any(asked == place for asked, *_ in reader.lines.unread_values)
