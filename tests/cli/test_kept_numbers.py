@@ -129,6 +129,10 @@ def test_command_asks_about_omitted_proxies(
     monkeypatch.setattr("evote.cli.proxies.confirm", lambda _question: False)
     succeed(*command)
     assert office.proxies() == {"1005": "1006"}
+    file.write_text("giver,holder\n1001,1002\n")
+    monkeypatch.setattr("evote.cli.proxies.is_interactive", lambda: False)
+    succeed(*command, "--revoke-others")
+    assert office.proxies() == {"1001": "1002"}
 
 
 @pytest.mark.parametrize(

@@ -7,6 +7,7 @@ from importlib import import_module
 from pathlib import Path
 
 import pytest
+from openpyxl import Workbook
 
 from evote import Office
 from evote._core.manifest.templates import small_list_election
@@ -82,6 +83,22 @@ def test_terminal_asks(office: Office, tmp_path: Path, monkeypatch, *, entry, to
         False,
     )
     assert (shown[0], "[C] Nombre de mandats: 12, 40, 7, …" in shown) == ("None of them", True)
+
+
+@pytest.mark.parametrize(
+    ("entry", "electors"), [("None of them: the hidden rows count", 3), ("The hidden rows", 2)]
+)
+def test_terminal_asks_about_hidden_rows(
+    office: Office, tmp_path: Path, monkeypatch, entry, electors
+) -> None:
+    book = Workbook()
+    for row in (("Number", "Name"), (100, "Ada Roy"), (101, "Bo Duc"), (102, "Cy Lys")):
+        book.active.append(row)
+    book.active.row_dimensions[3].hidden = True
+    book.save(file := tmp_path / "roll.xlsx")
+    answer(monkeypatch, entry)
+    succeed("roll", "import", office.folder, file)
+    assert len(office.voters()) == electors
 
 
 def test_terminal_leaves_people_out_by_a_value(office: Office, tmp_path: Path, monkeypatch) -> None:

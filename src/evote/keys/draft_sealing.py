@@ -89,8 +89,7 @@ def propose_seal(
         attachments: All the files that the draft names, such as manifestos, by file name. A board publishes them.
 
     Raises:
-        ParameterError: The draft or the roll breaks a rule (MAN, WGT, BOX-1), the roll's reading has left a question
-            open (BOX-24), or an attachment is wrong (REC-4).
+        ParameterError: The draft or the roll breaks a rule (MAN, WGT, BOX-1), or an attachment is wrong (REC-4).
         VerificationError: The key is invalid or was dealt for another draft (KEY, MOD), or `circle` is not its (DKG-9).
 
     Spec: ACT-1
