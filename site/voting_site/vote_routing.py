@@ -31,6 +31,8 @@ SITE_PATHS: Final = (
     "/e/",
     "/office/",
     "/sign-out/",
+    "/state",
+    "/left/",
     "/delivery-reports/",
     "/emblem",
     "/legal-notice/",

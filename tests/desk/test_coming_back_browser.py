@@ -111,7 +111,7 @@ def test_typed_message_comes_back_until_it_is_sent(
 
         # The page is left alone, and signs out by itself.
         with page.expect_navigation():
-            page.evaluate("localStorage.setItem('active', `${document.body.dataset.who} 0`)")
+            page.evaluate("localStorage.setItem('evote:active:/', 0)")
         site.sign_in()
         page.goto(f"{messages}reminder/")
         expect(page.locator("[data-unsent]")).to_be_focused()

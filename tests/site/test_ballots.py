@@ -199,16 +199,23 @@ def test_sign_out_page_says_unknown_when_vote_status_is_unavailable(
 
 
 @pytest.mark.e2e
-@pytest.mark.parametrize(("fields", "seconds"), [({}, 120), ({"idle": ""}, 720)])
-def test_sign_out_page_stops_listing_contests_after_timeout(
-    site: LocalSite, fields: dict[str, str], seconds: int
-) -> None:
+def test_sign_out_page_lists_contests_once_and_never_to_whoever_comes_later(site: LocalSite) -> None:
     anna = signed_in(site, ANNA)
-    anna.post("/sign-out/", **fields)
-    site.clock.shift(seconds - 10)
-    assert "CSN, Médecine" in anna.visit("/signed-out/").text
-    site.clock.shift(20)
+    assert "CSN, Médecine" in anna.post("/sign-out/").text
     assert "CSN, Médecine" not in anna.visit("/signed-out/").text
+    assert "CSN, Médecine" not in signed_in(site, ANNA).post("/sign-out/", idle="").text
+    anna = signed_in(site, ANNA)
+    anna.http.post("/sign-out/", headers={"Origin": site.url}, follow_redirects=False)
+    site.clock.shift(130)
+    assert "CSN, Médecine" not in anna.visit("/signed-out/").text
+
+
+def test_only_an_active_pages_question_prolongs_the_session(site: LocalSite) -> None:
+    anna = signed_in(site, ANNA).visit("/scrutins/")
+    who = anna.page.body["data-who"]
+    for question, answer in (("?active", who), ("", who), ("", "")):
+        site.clock.shift(400)
+        assert anna.http.get(f"/state{question}").json()["who"] == answer
 
 
 def test_kiosk_sign_out_page_lists_only_contests_not_voted_then_returns_home(

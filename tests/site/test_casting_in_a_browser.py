@@ -130,10 +130,9 @@ def test_casting_fault_scenarios_show_true_vote_status_in_chromium(
         last = real.tabs["b" if "b" in real.tabs else "a"]
         expect(last.page.locator("main")).to_contain_text(told, use_inner_text=True)
         real.check()
-        if name == "page not held":  # much later it leaves, for a page that names the ballot
+        if name == "page not held":  # much later it leaves, for a page that tells the next person nothing
             last.page.clock.fast_forward(605_000)
-            last.heading("No vote of yours is recorded in:")
-            real.check()
+            last.reads("This page cannot tell whether your votes were recorded.")
 
 
 def switch_language(person: Person) -> None:
@@ -190,7 +189,7 @@ def test_stored_ballot_choice_is_erased_when_it_cannot_be_restored_after_languag
 def test_receipt_page_reports_outcome_of_proof_of_voting_email(served: LocalSite, browser: Browser) -> None:
     lina = Person(browser.new_context(**LARGE), served, "lina", "en")
     lina.sign_in()
-    lina.page.route("**/v1/voter", lambda route: route.abort())  # or the page would leave with the session
+    lina.page.route("**/state", lambda route: route.abort())  # or the page would leave with the session
     lina.click("Vote")
     lina.choose("blank")
     lina.confirm()

@@ -232,7 +232,7 @@ def test_kiosk_browser_keeps_no_voter_data_after_sign_out(kiosk: LocalSite, brow
         person.reads("Have you printed or photographed your receipt?")
         person.click("Yes, sign out")
         expect(start).to_be_visible()
-        assert page.evaluate("localStorage.length") == 0
+        assert page.evaluate("Object.keys(localStorage)") == ["evote:active:/"]
         assert not {"sessionid", "text"} & {cookie["name"] for cookie in context.cookies()}
         page.go_back()
         assert reference not in page.content()
@@ -292,7 +292,7 @@ def test_kiosk_tells_a_delayed_outcome_without_its_receipt_after_idle_sign_out(
     assert page.locator("#receipt").is_hidden()
     assert anna.identity["name"] not in anna.text("body")
     page.clock.fast_forward(65_000)
-    expect(page).to_have_url(f"{kiosk.url}/")
+    anna.reads("For your safety, the session ended")
 
 
 def test_site_serves_only_sealed_list_statements(site: LocalSite) -> None:

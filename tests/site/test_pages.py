@@ -169,14 +169,14 @@ def test_session_can_be_extended_and_ends_when_another_tab_changes_user(
         expect(anna.find("Stay signed in")).to_be_hidden()
     hugo = Person(anna.page.context, served, "hugo", "en")
     hugo.sign_in()
-    expect(anna.page).to_have_url(f"{served.url}/?left")  # the page named her
-    anna.reads("Someone signed in or out in another tab")
+    expect(anna.page).to_have_url(f"{served.url}/left/")  # the page named her
+    anna.reads("Somebody signed in or out")
     other = anna.page.context.new_page()
     other.goto(f"{served.url}/scrutins/")
     expect(other.get_by_role("link", name=hugo.identity["name"])).to_be_visible()
     other.locator("#sign-out").click()
     expect(other).to_have_url(f"{served.url}/signed-out/")
-    expect(hugo.page).to_have_url(f"{served.url}/?left")
+    expect(hugo.page).to_have_url(f"{served.url}/left/")
 
 
 def test_slow_sign_out_is_not_mistaken_for_sign_out_in_another_tab(

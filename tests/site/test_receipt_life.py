@@ -28,8 +28,7 @@ def voted(site: LocalSite, browser: Browser, size: dict[str, Any]) -> tuple[Pers
     anna.sign_in()
     anna.visit(f"/scrutins/{site.place}/{CONTEST}/")
     anna.choose(CHOICES["a"])
-    with anna.page.expect_response("**/v1/voter"):
-        return anna, anna.confirm()
+    return anna, anna.confirm()
 
 
 def reloads(person: Person, reference: str, *, is_saved: bool) -> None:
@@ -83,7 +82,7 @@ def test_receipt_leaves_every_tab_and_is_shown_to_no_later_voter(
     context.clock.fast_forward(21_000)
     for person in (anna, second):
         has_left(person, reference)
-    second.wait_for(check.value.is_closed)
+    check.value.wait_for_url("**/left/")
 
     paul = served.person(context, "paul", "en")
     paul.page = anna.page
@@ -107,7 +106,7 @@ def test_tab_that_comes_to_the_front_shows_nothing_until_the_site_has_answered(
     main, comes_to_front = anna.page.locator("main"), "document.dispatchEvent(new Event('visibilitychange'))"
     anna.page.context.clock.pause_at(anna.run("return Date.now()") / 1000 + 5)
     held = []
-    anna.page.route("**/v1/voter", lambda route: held.append(route))  # noqa: PLW0108 - no builtin
+    anna.page.route("**/state", lambda route: held.append(route))  # noqa: PLW0108 - no builtin
     anna.run(comes_to_front)
     expect(main).to_have_css("opacity", "0")
     anna.wait_for(lambda: held)
@@ -115,7 +114,7 @@ def test_tab_that_comes_to_the_front_shows_nothing_until_the_site_has_answered(
     expect(main).to_have_css("opacity", "1")
     assert anna.reference() == reference
 
-    anna.page.unroute("**/v1/voter")
+    anna.page.unroute("**/state")
     served.person(anna.page.context, "paul", "en").sign_in()
     anna.run(comes_to_front)
     has_left(anna, reference)
@@ -154,7 +153,7 @@ def test_sign_out_in_another_tab_takes_the_receipt_and_loses_no_unsaved_one(
         anna.click("Save my receipt")
     anna.click("Sign out")
     anna.heading("You are signed out")
-    assert anna.run("return localStorage.length") == 0
+    assert anna.run("return Object.keys(localStorage)") == ["evote:active:/"]
     assert "evote:receipt" not in anna.run(STORED)
 
 
@@ -217,9 +216,9 @@ def test_sign_out_without_a_network_ends_the_session(served: LocalSite, browser:
 def test_page_does_not_pile_up_questions_to_a_silent_site(served: LocalSite, browser: Browser) -> None:
     anna, _reference = voted(served, browser, LARGE)
     held = []
-    anna.page.route("**/v1/voter", lambda route: held.append(route))  # noqa: PLW0108 - no builtin
+    anna.page.route("**/state", lambda route: held.append(route))  # noqa: PLW0108 - no builtin
     anna.wait_for(lambda: anna.page.clock.run_for(5000) or held)
-    anna.page.clock.run_for(30_000)
+    anna.page.clock.run_for(60_000)
     anna.run("return fetch('/proof/').then(() => true)")  # any further question has been noted by then
     assert len(held) == 1
     held.pop().abort()

@@ -81,7 +81,7 @@ class EmbeddedSite:
     @property
     def application(self) -> ASGIApp:
         votes = self.votes.asgi(authenticate=lambda request: request.cookies.get("member"))
-        return Starlette(routes=[Route("/login", _login), Mount("/votes", votes)])
+        return Starlette(routes=[Route("/login", _login), Route("/logout", _logout), Mount("/votes", votes)])
 
     def person(self, context: BrowserContext, name: str, language: str) -> Person:
         return Member(context, self, name, language)
@@ -100,6 +100,12 @@ def _login(request: Request) -> Response:
         )
     response = RedirectResponse(asked["next"], 303)
     response.set_cookie("member", asked["member"], httponly=True)
+    return response
+
+
+def _logout(_request: Request) -> Response:
+    response = HTMLResponse("Goodbye")
+    response.delete_cookie("member")
     return response
 
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-3.0-or-later
-// The tabs of one browser, without a DOM: the site's controller, state machine, idle timer and kept ballots, and the client.
+// The tabs of one browser, without a DOM: the site's controller, state machine, session and kept ballots, and the client.
 // tabs.py sends one command a line. When nothing more can happen, the reply says what the tabs show and ask for.
 
 import { createInterface } from "node:readline";
@@ -27,7 +27,7 @@ for (const name of ["importKey", "encrypt", "decrypt", "verify", "deriveBits", "
   };
 }
 
-const [{ Client }, { Controller }, { Kept, KeptCredential, KeptReceipt }, { IdleTimer }] = await Promise.all(
+const [{ Client }, { Controller }, { Kept, KeptCredential, KeptReceipt }, { Session }] = await Promise.all(
   ["client/client", "site/controller", "site/kept", "site/session"].map((name) => import(`${process.argv[2]}/${name}.js`)),
 );
 
@@ -46,7 +46,7 @@ let acts = [];
 let count = 0;
 const base64 = (bytes) => Buffer.from(bytes ?? []).toString("base64");
 
-/** A page: what page.js and vote.js connect in a browser. */
+/** A page: what page-life.js and vote.js connect in a browser. */
 class Page {
   held = false;
   signedOut = false;
@@ -55,24 +55,25 @@ class Page {
   constructor({ tab, settings, ...session }) {
     this.tab = tab;
     const act = (name) => acts.push({ tab, act: name });
-    this.timer = new IdleTimer(session, storage, {
+    this.timer = new Session({ ...session, entries: { who: "who", active: "active" } }, storage, {
       isHeld: () => this.held && !this.showsReceipt,
+      canSignOut: () => true,
       warn() {},
-      keepAlive: () => act("keep alive"),
+      ask: (isActive) => isActive && act("keep alive"),
       signOut: () => act("sign out"),
-      signOutInPlace: async () => act("sign out in place"),
-      signedOut: () => ((this.signedOut = true), this.controller?.signedOut()),
+      signOutInPlace: () => act("sign out in place"),
+      clear: () => ((this.signedOut = true), this.controller?.signedOut()),
       leave: (idle) => act(idle ? "leave idle" : "leave"),
     });
     if (!settings) return;
     this.controller = new Controller(settings, {
       kept: new Kept(storage, settings.place, settings.key),
-      keptReceipt: new KeptReceipt(storageIn(storedByTab[tab]), settings.place, settings.key),
+      keptReceipt: new KeptReceipt(storageIn(storedByTab[tab]), settings.place, settings.receiptKey),
       credential: new KeptCredential(storageIn(storedByTab[tab]), settings.credentialKey),
       connect: async () => new Client(settings.api, this.fetch, { voter: settings.voter }),
       changed: () => (this.showsReceipt = this.controller.view.part === "receipt"),
       hold: (held) => (this.held = held),
-      announce: () => this.timer.news(),
+      announce: () => this.timer.renew(),
       pause: (wait) => new Promise((go) => setTimeout(go, wait)),
       reportCopy: async () => {},
     });
@@ -102,13 +103,12 @@ const COMMANDS = {
   load: (page) => tabs.set(page.tab, new Page(page)),
   unload({ tab }) {
     tabs.get(tab)?.controller?.left();
-    tabs.get(tab)?.timer.left();
     tabs.delete(tab);
   },
   press({ tab, button, given }) {
     const { timer, controller } = tabs.get(tab);
     timer.renew();
-    if (button === "sign out") timer.asked();
+    if (button === "sign out") timer.signingOut();
     else controller[button](given);
   },
   answer: ({ id, status, body }) => unanswered.get(id)?.(status && new Response(Buffer.from(body, "base64"), { status })),

@@ -119,7 +119,7 @@ class Tabs:
         self._late: list[tuple[dict[str, Any], httpx.Request | httpx.Response]] = []
         self._ballots: dict[str, str] = {}  # by tracking code
         self._audited: set[str] = set()
-        self._opened = False
+        self._opened, self._who = False, ""
         self._at_sign_out: dict[str, bool] | None = None
         self._tell("restart")
 
@@ -228,7 +228,8 @@ class Tabs:
             token = _between('name="page_voter" value="', '"', html)
             texts = _texts(_between('<template id="texts">', "</template>", html))
             self.pages[tab] = Page(path, token, self._register()[CONTEST], texts)
-        session = {"who": _between('data-who="', '"', html), "length": 600_000, "reloaded": reloaded}
+        self._who = _between('data-who="', '"', html)
+        session = {"who": self._who, "length": 600_000, "isRevisited": reloaded}
         self._tell("load", tab=tab, settings=settings, **session)
         if tab not in self.pages:
             self._unload(tab)
@@ -241,7 +242,7 @@ class Tabs:
     def _act(self, tab: str, act: str) -> None:
         """Do what an idle timer asks for."""
         if act == "keep alive":
-            self._browser.http.get("/")
+            self._browser.http.get("/state?active")
         elif act == "sign out in place":
             self._sign_out(tab, idle=True, in_place=True)
         else:
@@ -262,12 +263,13 @@ class Tabs:
         if not in_place:
             self._unload(tab)
         if fate == "fails":
+            http.cookies.set(f"signed-out-{self._who}", "1")  # as the page does
             return
         answer = self._send(request)
         if fate == "answer lost":
             return
         http.cookies.extract_cookies(answer)
-        self._signed_in, self._at_sign_out = None, self._by_title()
+        self._signed_in, self._at_sign_out = None, None if idle else self._by_title()
         if not in_place:
             self._show_signed_out(just_now=True)
 

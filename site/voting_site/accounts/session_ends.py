@@ -9,6 +9,7 @@ from typing import Final
 from django.utils.crypto import salted_hmac
 
 KIOSK_SECONDS: Final = 120
+"""Idle time after which a kiosk signs the voter out, since somebody else may be standing there."""
 
 
 def sign_in_label(session_key: str | None) -> str:
@@ -17,5 +18,5 @@ def sign_in_label(session_key: str | None) -> str:
 
 
 def has_signed_out(cookies: Mapping[str, str], session_key: str | None) -> bool:
-    """Tell whether `sign-out.js` has noted this session's end, of which the site may not have heard."""
+    """Tell whether `page-life.js` has noted this session's end, of which the site may not have heard."""
     return bool(session_key) and f"signed-out-{sign_in_label(session_key)}" in cookies

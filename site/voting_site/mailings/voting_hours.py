@@ -4,6 +4,7 @@
 from __future__ import annotations
 
 from datetime import datetime
+from itertools import chain
 from typing import Literal
 
 from django.utils.translation import gettext as _
@@ -11,9 +12,10 @@ from django.utils.translation import gettext as _
 from evote.web._hosting.screens.counting_notices import counting_notices
 from evote.web._hosting.screens.paper_notices import PaperNotices
 from evote.web._hosting.screens.time_formatting import day_and_time, time_with_zone, zone_words
+from evote.web._hosting.screens.vote_state import VoteState
 from evote.web._hosting.screens.vote_status import VoteStatus, vote_status_of
 from voting_site.elections.registry import served_elections
-from voting_site.presentation.page_context import event_suspensions, overall_status
+from voting_site.presentation.page_context import overall_status
 
 _PaperDetail = Literal["all", "hours-and-secrecy", "hours"]
 """How much is said of paper voting. Text messages are billed by length, and leave the rest to the site."""
@@ -37,7 +39,7 @@ def further_notices(paper: _PaperDetail | None = "all") -> list[str]:
     """Return the current vote's suspended ballots, how it may end, and how to vote on paper."""
     lines = []
     if not overall_status().suspended:
-        titles = dict.fromkeys(title for title, _reason in event_suspensions())
+        titles = dict.fromkeys(chain(*VoteState(served_elections()).suspended.values()))
         lines += [_("Suspended for now: %(ballot)s") % {"ballot": title} for title in titles]
     if overall_status().phase in ("before", "open"):
         lines += counting_notices(

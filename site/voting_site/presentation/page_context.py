@@ -16,12 +16,10 @@ from django.utils.html import format_html
 from django.utils.timezone import get_current_timezone_name
 
 from evote._core.manifest.contests import AnyContest
-from evote.office.documents.question_text import contest_name
 from evote.web._hosting.screens import voter_contests as library_contests
 from evote.web._hosting.screens.contexts import election_context, voter_context
 from evote.web._hosting.screens.question_text import Subject, subject_of
 from evote.web._hosting.screens.rendering import TEXT_SIZES
-from evote.web._hosting.screens.suspended_contests import suspension_reasons
 from evote.web._hosting.screens.time_formatting import zone_words
 from evote.web._hosting.screens.vote_status import PHASES, VOTING_PHASES, VoteStatus, vote_status_of
 from evote.web._hosting.screens.voter_contests import VoterContest, is_closing_near
@@ -32,11 +30,10 @@ from voting_site.accounts.voter_usernames import voter_id
 from voting_site.bilingual_settings import in_language
 from voting_site.elections.registry import served_elections
 from voting_site.presentation.accessibility_status import accessibility_status
+from voting_site.serving.middleware import ANONYMOUS_PATHS
 from voting_site.setting_dependent_phrases import organiser_name, provider_name, support_contact
 from voting_site.support import support_for
 from voting_site.votes import current_vote
-
-"""Idle time after which a kiosk signs the voter out, since somebody else may be standing there."""
 
 _HOME_PAGE_TOPICS = 8
 
@@ -128,16 +125,6 @@ def topics_of(contests: Iterable[AnyContest], room: int | None = None) -> list[s
     return shorter if room and len(titles) > room and len(shorter) > 1 else titles
 
 
-def event_suspensions() -> list[tuple[str, str]]:
-    """Name each contest that would take ballots now if it were not suspended, with the published reason."""
-    return [
-        (contest_name(served.manifest, contest), reason)
-        for served in served_elections()
-        if vote_status_of(served).phase in VOTING_PHASES
-        for contest, reason in suspension_reasons(served.public).items()
-    ]
-
-
 def _event_context() -> dict[str, Any]:
     if not (elections := served_elections()):
         return {"event": organiser_name()}
@@ -145,7 +132,6 @@ def _event_context() -> dict[str, Any]:
         **election_context(elections, overall_status()),
         "subject": event_subject(),
         "topics": event_topics,  # called only by the page that shows them
-        "suspensions": event_suspensions,  # likewise
         "offers_audit": any(served.manifest.ballot_audit is not False for served in elections),
     }
 
@@ -155,12 +141,17 @@ def messages_go_to_desk() -> bool:
     return bool(current_vote().rehearsal or settings.EMAIL_BACKEND.endswith(".MailToDesk"))
 
 
-def _assistance() -> str:
+def assistance() -> str:
     """Return whom to contact and how, as HTML, for every sentence that sends a voter to them."""
     if not (support := support_for()):
         return support_contact()
     links = render_to_string("parts/contact.html", {"support": support})
     return format_html("{} ({})", support_contact(), links)
+
+
+def who_is_signed_in(request: HttpRequest) -> str:
+    """Return what stands for the sign-in in its pages; "" for nobody."""
+    return sign_in_label(request.session.session_key) if request.user.is_authenticated else ""
 
 
 def base_context(request: HttpRequest) -> dict[str, Any]:
@@ -177,9 +168,10 @@ def base_context(request: HttpRequest) -> dict[str, Any]:
         "zone": get_current_timezone_name(),
         "zone_words": zone_words(),
         "support": support_for(vote),
-        "assistance": _assistance(),
+        "assistance": assistance(),
         **voter_context(voter_contests(request)),
-        "who": sign_in_label(request.session.session_key),
+        "who": who_is_signed_in(request),
+        "ignores_session": request.path_info in ANONYMOUS_PATHS,
         "openid": settings.OPENID
         and not vote.rehearsal
         and {"name": provider_name(), "cps": settings.PRO_SANTE_CONNECT},

@@ -16,8 +16,8 @@ from evote.web._hosting.screens.rendering import TEXT_SIZES
 from evote.web._hosting.security_headers import CSP_HEADER, HEADERS, page_policy
 from voting_site.languages import offered_languages, preferred_language, staff_languages
 
-ANONYMOUS_PATHS = ("/proof/", "/proof/offline.html", "/proof/units.json", "/r", "/attendance/")
-"""Pages on which session cookies are ignored, so that the site cannot know who checks a ballot."""
+ANONYMOUS_PATHS = ("/proof/", "/proof/offline.html", "/proof/units.json", "/r", "/attendance/", "/left/")
+"""Pages on which session cookies are ignored, so that the site cannot know who checks a ballot, or names nobody."""
 _STAFF_PATHS = ("/office/", "/bureau/", "/help-desk/")
 
 _DOWNLOAD_COOKIE = "awaiting-download"

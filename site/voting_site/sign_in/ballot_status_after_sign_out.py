@@ -28,7 +28,7 @@ from voting_site.votes import current_vote
 COOKIE: Final = "ballots"
 TOKEN_SECONDS: Final = 3600
 COOKIE_SECONDS: Final = 120
-"""The cookie's lifetime: enough for a detour to the OpenID provider or a change of language, and no longer."""
+"""The cookie's lifetime: enough for a detour to the OpenID provider. The page that shows it deletes it."""
 KIOSK_WARNING_SECONDS: Final = 20
 _BY_PROXY: Final = "+"  # after the id of a contest
 
@@ -37,31 +37,26 @@ BallotStates = list[tuple[str, str, bool]]
 
 
 def with_ballot_summary(request: HttpRequest, response: HttpResponse, voter: str | None) -> HttpResponse:
-    """Let the page after a sign-out list the ballots of a voter, whom `voter_leaving` has named before it."""
-    ballot_states, idle = None if voter is None else _ballot_states(voter), "idle" in request.POST
+    """Let the page after a sign-out list the ballots of a voter, whom `voter_leaving` has named before it.
+
+    After an idle sign-out it lists none: whoever reads it may be the next person.
+    """
+    ballot_states = None if voter is None or "idle" in request.POST else _ballot_states(voter)
     if settings.KIOSK:
-        return response if idle else _kiosk_warning(request, response, ballot_states or [])
+        return _kiosk_warning(request, response, ballot_states or [])
     if ballot_states is None:
         delete_summary_cookie(response)
     else:
         response.set_cookie(
             COOKIE,
             signing.dumps(ballot_states, salt=COOKIE, compress=True),
-            max_age=_cookie_seconds(idle=idle),
+            max_age=COOKIE_SECONDS,
             path=reverse("signed-out"),
             secure=settings.SESSION_COOKIE_SECURE,
             httponly=True,
             samesite="Lax",
         )
     return response
-
-
-def _cookie_seconds(*, idle: bool) -> int:
-    """Return the lifetime in seconds of the cookie that tells the signed-out page which ballots were recorded.
-
-    It is longer after a sign-out for inactivity, since that page may wait for a whole session lifetime.
-    """
-    return COOKIE_SECONDS + (int(settings.SESSION_COOKIE_AGE) if idle else 0)
 
 
 def _kiosk_warning(
@@ -92,9 +87,7 @@ def page_context(request: HttpRequest) -> dict[str, object]:
     """
     voter = _voter_signed_in(request)
     try:
-        ballots = _titles(
-            signing.loads(request.COOKIES.get(COOKIE, ""), salt=COOKIE, max_age=_cookie_seconds(idle=True))
-        )
+        ballots = _titles(signing.loads(request.COOKIES.get(COOKIE, ""), salt=COOKIE, max_age=COOKIE_SECONDS))
     except signing.BadSignature:
         ballots = None
     token = "" if voter is None else signing.dumps(voter, salt=_token_salt())
@@ -132,7 +125,11 @@ def _ballot_states(voter: str) -> BallotStates | None:
     Such a failure must not prevent signing out.
     """
     try:
-        ballots = [ballot for ballot in ballots_of(voter) if ballot.vote_status.phase != "before"]
+        ballots = [
+            one
+            for one in ballots_of(voter)
+            if one.vote_status.phase != "before" and not one.vote_status.ending
+        ]
     except (EvoteError, OSError):
         return None
     return [

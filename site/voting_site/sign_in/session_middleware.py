@@ -22,6 +22,8 @@ class SessionMiddleware(middleware.SessionMiddleware):
 
     def process_response(self, request: HttpRequest, response: HttpResponse) -> HttpResponse:
         """Save the session, if it still exists. Django would otherwise replace the page with a bare error."""
+        if request.path_info == "/state" and "active" not in request.GET:
+            return response  # a page that asks by itself prolongs no session
         try:
             return super().process_response(request, response)
         except SessionInterrupted:

@@ -46,7 +46,11 @@ from voting_site.outbox.messaging import send_code, send_notice
 from voting_site.outbox.status import code_wait_minutes
 from voting_site.presentation.page_context import has_voting_codes, messages_go_to_desk
 from voting_site.setting_dependent_phrases import support_contact
-from voting_site.sign_in.ballot_status_after_sign_out import voter_leaving, with_ballot_summary
+from voting_site.sign_in.ballot_status_after_sign_out import (
+    delete_summary_cookie,
+    voter_leaving,
+    with_ballot_summary,
+)
 from voting_site.sign_in.codes import is_code_queued, is_out_of_attempts, last_valid_code, new_code, use_code
 from voting_site.sign_in.forms import CodeForm, NumberForm, SignInForm
 from voting_site.sign_in.links import account_with_secret
@@ -298,7 +302,11 @@ def provider_state(value: str) -> str:
 @require_GET
 def signed_out(request: HttpRequest) -> HttpResponse:
     """Show the page that follows signing out: which of the voter's ballots are recorded, and what to do next."""
-    return redirect("home") if request.user.is_authenticated else render(request, "accounts/signed-out.html")
+    if request.user.is_authenticated:
+        return redirect("home")
+    response = render(request, "accounts/signed-out.html")
+    delete_summary_cookie(response)  # or the next person would get the same by a reload, or by «back»
+    return response
 
 
 def redirect_off_site(request: HttpRequest, address: str) -> HttpResponse:

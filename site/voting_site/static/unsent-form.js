@@ -68,7 +68,9 @@ try {
     sessionStorage.setItem("organiser", organiser);
   }
   document.querySelector("form[action$='/sign-out/']")?.addEventListener("submit", (event) => {
-    if (/** @type {SubmitEvent} */ (event).submitter?.getAttribute("name") !== "idle") sessionStorage.clear();
+    if (/** @type {SubmitEvent} */ (event).submitter?.getAttribute("name") === "idle") return;
+    sessionStorage.clear();
+    for (const form of forms) form.removeAttribute("data-typed");
   });
   if (organiser) {
     // A form that is sent too late leads to the sign-in, and straight back.
@@ -76,7 +78,7 @@ try {
     sessionStorage.removeItem("sent");
     document.querySelector("main")?.addEventListener("submit", ({ target }) => keep("sent", target), { capture: true });
 
-    // An idle page of the office leaves by itself (see sign-out.js), so its form waits until it is opened again.
+    // An idle page of the office leaves by itself (see page-life.js), so its form waits until it is opened again.
     putBack("interrupted");
     for (const form of forms) form.addEventListener("input", () => form.toggleAttribute("data-typed", true));
     addEventListener("signedout", () => keep("interrupted", document.querySelector("main form[data-typed]")));

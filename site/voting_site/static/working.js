@@ -35,6 +35,7 @@ async function begin(source, pressed) {
     await pause(SHOWN_AFTER / 5);
     if (pending !== own) return;
     if (isWatched && !hasCookie()) return end();
+    if (turn % 100 === 99) dispatchEvent(new Event("news")); // whoever waits for an answer is there: see page-life.js
     if (turn === 4) {
       const text = (page && page.dataset.progressText) || document.querySelector("meta[name=working]").content;
       bar.setAttribute("aria-label", text);

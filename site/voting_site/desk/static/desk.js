@@ -133,20 +133,14 @@ for (const field of all("[data-saved-as-typed]")) {
   });
 }
 
-// On a server, typing counts as being there.
-if (document.body.dataset.awake) {
-  let told = Date.now();
-  addEventListener("input", () => {
-    if (Date.now() - told < 60_000) return;
-    told = Date.now();
-    fetch(document.body.dataset.awake);
-  });
-}
+/** Whoever watches work go on is there: see page-life.js. */
+const isWatching = () => dispatchEvent(new Event("news"));
 
 /** Show how far work has come, until the session asks its next question. */
 async function follow(work) {
   for (;;) {
     const state = await fetch(work.dataset.from).then((answer) => answer.json());
+    isWatching();
     if (!state.busy || state.lines !== Number(work.dataset.lines)) return;
     if (state.title && one("#working").textContent !== state.title) one("#working").textContent = state.title;
     if (state.total) one("progress").value = state.done / state.total;
@@ -232,6 +226,7 @@ async function keepUpToDate(notice) {
       if (response.type === "opaqueredirect") break; // signed out
       if (!response.ok) throw new Error(response.statusText);
       await update(response);
+      isWatching();
       failures = 0;
     } catch {
       failures += 1;

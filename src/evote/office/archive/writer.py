@@ -166,12 +166,12 @@ def pack_record(directory: Location, out: Location) -> None:
     closed = end_of_voting(directory)
     sink = _TarSink(local_path(out), "record", closed)
     with _writing(sink.abort):
-        for name, path in sorted(_regular_files(record.path)):
+        for name, path in sorted(regular_files(record.path)):
             sink.add(name, read_bounded(path, max_file_bytes(name)))
         sink.finish()
 
 
-def _regular_files(top: Location) -> Iterator[tuple[str, Location]]:
+def regular_files(top: Location) -> Iterator[tuple[str, Location]]:
     """Yield the relative name and path of each regular file, skipping leftovers of interrupted writes."""
     for entry in walk_files(top):
         if not entry.name.startswith(".") and entry.kind == "file":
@@ -211,7 +211,7 @@ def _unencrypted_files(context: BoxContext, settings: ArchiveSettings) -> dict[s
     tops |= {path.name: f"superseded/{path.name}" for path in paths_in(directory, "record-????????")}
     for top, name in tops.items():
         if is_folder(directory / top):
-            found |= {f"{name}/{below}": path for below, path in _regular_files(directory / top)}
+            found |= {f"{name}/{below}": path for below, path in regular_files(directory / top)}
     for name in (DRAFT_FILE, *(f"ceremony/{name}" for name in CEREMONY_FILES)):
         if is_file(directory / name):
             found[f"election/{name}"] = directory / name

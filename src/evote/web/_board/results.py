@@ -8,16 +8,14 @@ Spec: DOC-3, ARC-4, BBD-12
 
 from __future__ import annotations
 
-import tarfile
 from collections.abc import Mapping
-from io import SEEK_END, BytesIO
+from io import SEEK_END
 from typing import BinaryIO
 
-from evote._internal.joined_file import join_parts
 from evote.board.tables import RECORD
 from evote.board.transactions import changed_row_error, open_in, sizes_in
 from evote.errors import CouldNotCheck, EncodingError, VerificationError
-from evote.office.archive.writer import tar_member
+from evote.office.archive.record_tar import open_tar
 from evote.office.documents.render import lay_out_documents, notice_missing_pdf, typeset
 from evote.office.endings import end_of_voting
 from evote.storage.election.record_folder import RecordFolder
@@ -60,23 +58,8 @@ def open_archive(public: Mapping[str, bytes]) -> BinaryIO:
     Reading raises `CouldNotCheck` if a row has gone, or has another length, since this call.
     """
     time = end_of_voting(StoragePath(RowStorage(public)))
-    files = list(sizes_in(public, RECORD).items())  # a row's name is also its name in the archive
-    sizes = []
-    for _, size in files:
-        sizes += [tarfile.BLOCKSIZE, size, -size % tarfile.BLOCKSIZE]
-    end = 2 * tarfile.BLOCKSIZE
-    sizes.append(end + -(sum(sizes) + end) % tarfile.RECORDSIZE)
-
-    def open_part(index: int) -> BinaryIO:
-        number, part = divmod(index, 3)  # each file has a header, its contents, and padding
-        if number == len(files) or part == 2:
-            return BytesIO(bytes(sizes[index]))
-        name, size = files[number]
-        if part == 0:
-            return BytesIO(tar_member(name, size, time).tobuf(tarfile.USTAR_FORMAT))
-        return _open_unchanged(public, name, size)
-
-    return join_parts(sizes, open_part)
+    sizes = sizes_in(public, RECORD)  # a row's name is also its name in the archive
+    return open_tar(sizes, time, lambda name: _open_unchanged(public, name, sizes[name]))
 
 
 def _open_unchanged(public: Mapping[str, bytes], name: str, size: int) -> BinaryIO:

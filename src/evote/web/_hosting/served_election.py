@@ -11,7 +11,7 @@ from collections.abc import Callable, Hashable, Sequence
 from contextlib import suppress
 from pathlib import Path
 from threading import Lock
-from typing import TYPE_CHECKING, Final, Generic, TypeVar
+from typing import TYPE_CHECKING, BinaryIO, Final, Generic, TypeVar
 
 from evote._core.manifest.contests import AnyContest
 from evote._core.record import paths
@@ -20,6 +20,7 @@ from evote._core.record.signed_acts import Seal
 from evote._internal.clock import Clock, system_clock
 from evote._internal.host_process import notice_fork, reset_after_fork
 from evote.errors import CouldNotCheck, EvoteError, ParameterError, StateError
+from evote.office.archive.record_tar import open_record_tar
 from evote.office.box.election_phase import Phase
 from evote.office.box.integrity_problem_types import Alert, log_alert
 from evote.office.box.proxies import Proxy
@@ -208,6 +209,10 @@ class ServedElection(ShownElection):
     def published_names(self) -> list[str]:
         """The names of the result files that exist."""
         return [path.name for path in paths_in(self.published)]
+
+    def open_cancelled_record(self) -> BinaryIO:
+        """Open `record.tar`."""
+        return open_record_tar(self.folder)
 
     @property
     def restore_state(self) -> RestoreState:

@@ -23,6 +23,7 @@ _PAGES: Final = {
     "contest-lists": "lists/{}/",
     "profession": "attachments/{}",
     "revoke-proxy": "revoke-proxy",
+    "cancelled-record": "cancelled/record.tar",
     "attendance": "attendance/{}/",
 }
 

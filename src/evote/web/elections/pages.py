@@ -92,6 +92,17 @@ def _personal_context(visit: Visit, served: MountedElection, ballots: list[Voter
     return contexts.voter_context(ballots) | {"voter_name": served.name_of(visit.voter), "opened": opened}
 
 
+def state(visit: Visit, served: MountedElection) -> Response:
+    """Tell an open page who is signed in, and the vote's state. Their visit goes on, perhaps past the closing."""
+    ballots = _ballots(visit, served) if visit.voter and not served.is_purged else []
+    return visit.tell_state(contexts.voter_context(ballots) | {"voter_name": visit.voter})
+
+
+def left(visit: Visit, _served: MountedElection) -> Response:
+    """Say why a page has gone."""
+    return visit.show("left.html", _("This page was closed"), {"onward": visit.url("dashboard")})
+
+
 def revoke(visit: Visit, served: MountedElection) -> Response:
     """Revoke the member's proxy, if the form was made for them."""
     if _is_own_form(visit):
@@ -175,6 +186,13 @@ def record_checker(_visit: Visit, _served: MountedElection) -> Response:
     """Send `trustee.html`, in which anybody can verify the record offline."""
     headers = PAGE_HEADERS | {"Content-Disposition": 'attachment; filename="trustee.html"'}
     return Response(read_trustee_page(), headers=headers, media_type="application/octet-stream")
+
+
+def cancelled_record(visit: Visit, served: MountedElection) -> Response:
+    """Send the record of a cancelled vote."""
+    if not served.public.cancellation:
+        return not_found(visit)
+    return OpenFileResponse(served.open_cancelled_record(), "application/x-tar", PAGE_HEADERS)
 
 
 def published_file(visit: Visit, served: MountedElection, file: str) -> Response:

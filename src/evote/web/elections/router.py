@@ -43,6 +43,7 @@ class _Page(NamedTuple):
     view: Callable[..., Response]
     is_personal: bool = False
     methods: tuple[str, ...] = ("GET", "HEAD")
+    needs_voter: bool = True
 
 
 _PAGES: Final = (
@@ -52,6 +53,8 @@ _PAGES: Final = (
     _Page("revoke-proxy", pages.revoke, is_personal=True, methods=("POST",)),
     _Page(r"attendance/([\w.-]+)/", pages.proof_of_voting, is_personal=True, methods=("GET", "POST")),
     _Page("copied/", pages.copied, is_personal=True, methods=("POST",)),
+    _Page("state", pages.state, is_personal=True, needs_voter=False),
+    _Page("left/", pages.left),
     _Page("lists/([^/]+)/", pages.contest_page),
     _Page("attachments/([^/]+)", pages.attachment),
     _Page("proof/", pages.check),
@@ -59,6 +62,7 @@ _PAGES: Final = (
     _Page("r", pages.scanned),
     _Page("results/", pages.results),
     _Page(r"results/trustee\.html", pages.record_checker),
+    _Page(r"cancelled/record\.tar", pages.cancelled_record),
     _Page("published/([^/]+)", pages.published_file),
 )
 
@@ -159,8 +163,9 @@ class Router:
             return PlainTextResponse(
                 "Method Not Allowed", 405, PAGE_HEADERS | {"Allow": ", ".join(known.methods)}
             )
-        if known.is_personal and not visit.voter:
-            return visit.ask_to_sign_in(page if "GET" in known.methods else "")
+        if known.is_personal and known.needs_voter and not visit.voter:
+            with using_locale(visit.locale):
+                return visit.ask_to_sign_in(page)
         served = self._served(visit.name, visit.request.scope)
         if served is None or _may_be_overdue(served):
             self._votes.note_waiting(visit.name)

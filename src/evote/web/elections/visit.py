@@ -23,6 +23,7 @@ from evote.web._hosting.screens.contexts import election_context
 from evote.web._hosting.screens.page_locale import FixedLocale
 from evote.web._hosting.screens.page_locale import gettext as _
 from evote.web._hosting.screens.rendering import TEXT_SIZES, render_screen
+from evote.web._hosting.screens.vote_state import state_answer
 from evote.web._hosting.screens.vote_status import vote_status_of
 from evote.web._hosting.screens.voter_contests import VoterContest
 from evote.web._hosting.security_headers import CSP_HEADER, HEADERS, page_policy
@@ -97,6 +98,11 @@ class Visit:
         return served.derive_secret(f"visit: {purpose}", f"{self._visit_secret} {self.voter}")
 
     @property
+    def who(self) -> str:
+        """What stands for the member in their pages, and tells no name; "" for nobody."""
+        return self.served.derive_secret("page", self.voter)[:16] if self.served and self.voter else ""
+
+    @property
     def csrf_token(self) -> str:
         """What shows that a post comes from a page that was made for this voter."""
         return self.served.derive_secret("form", self.voter) if self.served else ""
@@ -151,6 +157,11 @@ class Visit:
 
     def ask_to_sign_in(self, page: str) -> Response:
         """Send the visitor to the host's sign-in, which is to bring them back to a page of this vote."""
+        if (
+            self.request.method == "POST"
+        ):  # the page's policy lets no form lead to a sign-in on another origin
+            context = {"text": _("Nothing was sent."), "onward": self.url("sign-in")}
+            return self._respond("embedded/message.html", _("Your session has ended."), context, 401)
         language = self.request.query_params.get("lang")
         query = f"?lang={language}" if language in self.languages else ""
         return self.redirect(self._sign_in_url(self.path + page + query))
@@ -165,8 +176,17 @@ class Visit:
 
     def show(self, screen: str, title: str, context: Mapping[str, Any], status: int = 200) -> Response:
         """Show a screen of the sealed vote."""
-        known = election_context([self.served], vote_status_of(self.served)) if self.served else {}
-        return self._respond(screen, title, {**known, **context}, status)
+        return self._respond(screen, title, {**self._election_context(), **context}, status)
+
+    def tell_state(self, context: Mapping[str, Any]) -> Response:
+        """Answer an open page's question. That keeps the visit's cookie for as long as the page is in use."""
+        context = {**self._election_context(), "assistance": self.assistance, **context}
+        response = Response(state_answer(self.who, context), 200, PAGE_HEADERS, "application/json")
+        self._set_cookies(response)
+        return response
+
+    def _election_context(self) -> dict[str, Any]:
+        return election_context([self.served], vote_status_of(self.served)) if self.served else {}
 
     @property
     def assistance(self) -> Markup:
@@ -193,6 +213,7 @@ class Visit:
             "cookie_path": f"{settings.path}/",
             "now": int(self.served.clock() if self.served else system_clock()),
             "session_seconds": SESSION_SECONDS,
+            "who": self.who,
             "text_size": size if size in TEXT_SIZES else "1",
         }
         page = render_screen("embedded/frame.html", self, {**frame, **context}).encode()

@@ -12,6 +12,7 @@ from evote.web._hosting.screens.counting_notices import counting_notices
 from evote.web._hosting.screens.proxy_notices import proxy_notices
 from evote.web._hosting.screens.question_text import subject_of
 from evote.web._hosting.screens.shown_election import ShownElection
+from evote.web._hosting.screens.vote_state import VoteState
 from evote.web._hosting.screens.vote_status import VoteStatus
 from evote.web._hosting.screens.voter_contests import VoterContest, contests_without_candidates
 
@@ -25,6 +26,7 @@ def election_context(elections: Sequence[ShownElection], status: VoteStatus) -> 
         "event": manifests[0].event,
         "phase": status.phase,
         "vote_status": status,
+        "vote_state": VoteState(elections),
         "counting_notices": counting_notices(() if is_over else manifests, is_closed=is_closed),
         "is_test": manifests[0].mode == "TEST",
         "has_voting_codes": any(manifest.issuer for manifest in manifests),
@@ -43,6 +45,7 @@ def dashboard_context(
     voter: str, ballots: Sequence[VoterContest], elections: Sequence[ShownElection]
 ) -> dict[str, Any]:
     """Return what `dashboard.html` shows besides the ballots."""
+    ballots = [one for one in ballots if not one.vote_status.ending]
     return {
         "done": sum(one.state == "voted" for one in ballots),
         "all": len(ballots),
@@ -78,6 +81,7 @@ def ballot_context(
         "last": is_last,
         "audit": served.manifest.ballot_audit is not False,
         "needsCode": issuer is not None,
+        "receiptKey": session_key(f"receipt of {ballot.storage_name}"),
         "draftKey": session_key(ballot.url),  # for a choice, while the language changes
         "credentialKey": session_key(f"credential of {issuer}"),
     }

@@ -65,6 +65,13 @@ def ending_of(folder: Path, public: PublicElection, now: float) -> Ending | None
     return Ending.of(public, now, lambda: event.reason if (event := read_abandonment(folder)) else "")
 
 
+def extension_reason(public: PublicElection) -> str:
+    """Return the published reason of the last change of hours, if voting now closes later than was sealed; or ""."""
+    if public.timetable.closes <= public.manifest.timetable.closes or early_closing(public):
+        return ""
+    return next(one.reason for one in reversed(public.amendments) if isinstance(one.change, HoursChange))
+
+
 def early_closing(public: PublicElection) -> Amendment | None:
     """Return the last change of hours, if it brought the closing forward."""
     closes, found = public.manifest.timetable.closes, None

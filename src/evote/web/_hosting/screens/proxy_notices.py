@@ -31,7 +31,7 @@ class ProxyNotice(NamedTuple):
 def proxy_notices(voter: str, elections: Iterable[ShownElection]) -> Iterator[ProxyNotice]:
     """Yield a notice for each such proxy of a voter."""
     for served in elections:
-        for proxy in served.proxies(voter):
+        for proxy in () if served.ending else served.proxies(voter):
             is_given = proxy.giver == voter
             if not (is_given or proxy.revoked):
                 continue

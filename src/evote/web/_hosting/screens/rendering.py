@@ -75,8 +75,8 @@ class Host(Protocol):
         """Return the offer of a proof of voting as markup, or ""."""
 
 
-def render_screen(template: str, host: Host, context: Mapping[str, Any]) -> Markup:
-    """Render a template in the active locale."""
+def render_screen(template: str, host: Host | None, context: Mapping[str, Any]) -> Markup:
+    """Render a template in the active locale. A part that links to no page needs no host."""
     return isolate_names(_environment().get_template(template).render(context, host=host))
 
 

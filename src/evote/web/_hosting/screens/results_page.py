@@ -17,8 +17,7 @@ from evote.web._hosting.screens.time_formatting import from_timestamp
 
 def results_context(served_elections: Sequence[ShownElection], *, is_counted: bool) -> dict[str, Any]:
     """Return what `results.html` shows. There are no figures unless every election `is_counted`."""
-    endings = {served: served.ending for served in served_elections}
-    counted = [served for served in endings if not endings[served]] if is_counted else []
+    counted = [served for served in served_elections if not served.ending] if is_counted else []
     acts = {
         served: served.record.read(paths.MINUTES, MinutesAct)
         for served in counted
@@ -40,7 +39,8 @@ def results_context(served_elections: Sequence[ShownElection], *, is_counted: bo
     ]
     ended = from_timestamp(max(act.time for act in acts.values())) if acts else None
     has_other_files = any(election["other_files"] for election in elections)
-    context = {"elections": elections, "endings": endings, "ended": ended, "has_other_files": has_other_files}
+    context = {"elections": elections, "ended": ended, "has_other_files": has_other_files}
+    context["shows_result"] = bool(elections)
     context["has_record"] = any(served.is_published for served in counted)
     context["has_paper"] = any(served.public.manifest.paper for served in counted)
     return context

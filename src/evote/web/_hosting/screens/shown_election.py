@@ -6,7 +6,7 @@ from __future__ import annotations
 from abc import ABC, abstractmethod
 from collections.abc import Sequence
 from functools import cached_property
-from typing import Protocol
+from typing import BinaryIO, Protocol
 
 from evote._core.manifest.contests import AnyContest
 from evote._core.manifest.sealed_manifest import Manifest
@@ -96,6 +96,10 @@ class ShownElection(ABC):
     def published_names(self) -> list[str]:
         """The names of the result files that exist."""
 
+    @abstractmethod
+    def open_cancelled_record(self) -> BinaryIO:
+        """Open `record.tar` of a cancelled vote. It is never stored, since events may still enter the record."""
+
     @property
     def is_provisional(self) -> bool:
         """Whether the result is shown while the minutes lack signatures."""
@@ -124,7 +128,8 @@ class ShownElection(ABC):
     def url(self, page: str, *parts: str) -> str:
         """Return the address of one of this election's pages, or "" if the host has no such page.
 
-        The pages are `vote`, `vote-by-proxy`, `contest-lists`, `printed-lists`, `profession` and `revoke-proxy`.
+        The pages are `vote`, `vote-by-proxy`, `contest-lists`, `printed-lists`, `profession`, `revoke-proxy` and
+        `cancelled-record`.
         """
 
     @property

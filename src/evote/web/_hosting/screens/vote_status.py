@@ -9,7 +9,7 @@ from datetime import datetime
 from evote._internal.clock import Clock, system_clock
 from evote.office.box.election_phase import Phase, is_past_grace
 from evote.web._hosting.page_memo import once_per_page
-from evote.web._hosting.screens.endings import Ending, early_closing_reason
+from evote.web._hosting.screens.endings import Ending, early_closing_reason, extension_reason
 from evote.web._hosting.screens.paper_notices import PaperNotices
 from evote.web._hosting.screens.restore_notices import RestoreState, restore_notice
 from evote.web._hosting.screens.shown_election import ShownElection
@@ -35,6 +35,7 @@ class VoteStatus:
         paper: Its paper channels with the hours in force, if it has any.
         clock: The server's.
         awaits_organiser: Whether voting is over, and a gap keeps the vote from being counted.
+        extended: The published reason for which its closing was put off, until voting has ended.
     """
 
     phase: str
@@ -50,6 +51,13 @@ class VoteStatus:
     paper: PaperNotices | None = None
     clock: Clock = field(default=system_clock, compare=False)
     awaits_organiser: bool = False
+    extended: str = ""
+
+    @property
+    def is_notable(self) -> bool:
+        """Whether every page states it: it is over, or does not run as it was sealed."""
+        is_changed = self.suspended or self.restore or self.extended or self.closed_early
+        return self.phase not in ("before", "open") or bool(is_changed)
 
     @property
     def open_paper(self) -> PaperNotices | None:
@@ -130,4 +138,5 @@ def vote_status_of(served: ShownElection) -> VoteStatus:
         paper,
         served.clock,
         awaits_organiser=phase == "closed" and served.is_held_up,
+        extended=extension_reason(public) if phase in ("before", "open") else "",
     )

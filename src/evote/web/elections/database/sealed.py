@@ -141,3 +141,7 @@ class DatabaseElection(MountedElection):
         """Open one of `published_names`."""
         rows = self._stage.rows
         return open_archive(rows.public) if name == _ARCHIVE else rows.results.open(name)
+
+    def open_cancelled_record(self) -> BinaryIO:
+        """Open `record.tar`."""
+        return open_archive(self._stage.rows.public)

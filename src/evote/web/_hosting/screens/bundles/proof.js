@@ -3863,6 +3863,7 @@ async function answer2(typed = field.value) {
   verdict.replaceChildren(text("checking"));
   const said = await check(typed).catch(failure);
   if (question2 !== questions) return;
+  dispatchEvent(new Event("news"));
   const wrong = said.matches("span");
   fault.replaceChildren(...wrong ? [said] : []);
   verdict.replaceChildren(...wrong ? [] : [said]);

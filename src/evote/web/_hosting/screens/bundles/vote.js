@@ -1291,7 +1291,7 @@ var Kept = class {
 };
 var KeptReceipt = class {
   #kept;
-  /** @param {Storage} storage The tab's. @param {string} place As for the voter's ballots. @param {string} key Likewise. */
+  /** @param {Storage} storage The tab's. @param {string} place As for the voter's ballots. @param {string} key Ends with the session. */
   constructor(storage2, place, key) {
     this.#kept = new Kept(storage2, `evote:receipt:${place}`, key);
   }
@@ -1397,6 +1397,7 @@ function zoneNote(time) {
 var written = (time) => tell(time, offsetAt(time)) + zoneNote(time);
 
 // src/evote/web/_hosting/screens/static/receipt.js
+var UNAUTHORIZED = 401;
 var find3 = (selector) => document.querySelector(`#receipt ${selector}`);
 var SAMPLE = { code: "0000-0000-0000", reference: "A".repeat(159), sections: ["–"], weight: 2 };
 function draw({ code, reference, sections, weight }, time) {
@@ -1446,23 +1447,8 @@ function erase() {
   const section = document.querySelector("#receipt");
   section.hidden = true;
   section.replaceChildren();
-  closeChecks();
 }
-var checkAddress = () => `${document.body.dataset.path}proof/`;
-var checks = [];
-function openCheck() {
-  const tab = open(checkAddress(), find3(".reference").textContent);
-  if (!tab) return;
-  checks.push(tab);
-  tab.addEventListener("focus", () => dispatchEvent(new Event("focus")));
-}
-function closeChecks() {
-  for (const tab of checks.splice(0))
-    try {
-      if (tab.location.pathname === checkAddress()) tab.close();
-    } catch {
-    }
-}
+var openCheck = () => open(`${document.body.dataset.path}proof/`, find3(".reference").textContent);
 function markTaken() {
   for (const one of document.querySelectorAll("#receipt .onward")) one.classList.remove("second");
 }
@@ -1495,9 +1481,8 @@ function offer(done) {
   });
   for (const one of document.querySelectorAll(".print")) one.addEventListener("click", () => print());
   addEventListener("beforeprint", () => find3(".evidence")?.toggleAttribute("open", true));
-  addEventListener("afterprint", taken);
+  addEventListener("afterprint", () => find3(".unsaved")?.replaceChildren(find3(".unsaved").dataset.printed));
   find3(".open").addEventListener("click", openCheck);
-  addEventListener("pagehide", closeChecks);
   for (const [button, place] of [[".copy", ".reference"], [".copy-code", ".code"]])
     find3(button).addEventListener("click", async ({ target }) => {
       const copied = await copy2(find3(place));
@@ -1526,57 +1511,11 @@ async function sendAttendance(event) {
   try {
     const answer = await fetch(form2.action, { method: "POST", body: new URLSearchParams(new FormData(form2)), redirect: "manual" });
     const page = new DOMParser().parseFromString(await answer.text(), "text/html");
-    status.replaceChildren(answer.type === "opaqueredirect" ? text2(".ended") : page.querySelector("#mailing") ?? text2(".unknown"));
+    status.replaceChildren(answer.type === "opaqueredirect" || answer.status === UNAUTHORIZED ? text2(".ended") : page.querySelector("#mailing") ?? text2(".unknown"));
   } catch {
     status.replaceChildren(text2(".unknown"));
   }
   button.ariaDisabled = null;
-}
-
-// src/evote/web/_hosting/screens/static/signed-in.js
-var MILLISECONDS_BETWEEN_QUESTIONS = 5e3;
-var MILLISECONDS_FOR_AN_ANSWER = 3e3;
-var UNAUTHORIZED = 401;
-var FORBIDDEN = 403;
-var ANOTHER_VOTER = 412;
-async function isSignedOut({ api, voter, holder }) {
-  const headers = { "Evote-Voter": encodeURIComponent(holder ?? voter) };
-  try {
-    const { status, type } = await fetch(`${api}/voter`, { headers, cache: "no-store", redirect: "manual" });
-    return type === "opaqueredirect" || [UNAUTHORIZED, FORBIDDEN, ANOTHER_VOTER].includes(status);
-  } catch {
-    return false;
-  }
-}
-function watchSignIn(settings2, leave2) {
-  const { body } = document;
-  const stop2 = new AbortController();
-  const listen = (event, handle) => addEventListener(event, handle, { capture: true, passive: true, signal: stop2.signal });
-  const end = () => {
-    if (!stop2.signal.aborted && leave2()) stop2.abort();
-  };
-  const ask = async () => await isSignedOut(settings2) && end();
-  listen("visibilitychange", async () => {
-    if (document.hidden) return;
-    body.classList.add("asking");
-    await Promise.race([ask(), new Promise((go) => setTimeout(go, MILLISECONDS_FOR_AN_ANSWER))]);
-    body.classList.remove("asking");
-  });
-  listen("focus", ({ target }) => target === window && ask());
-  let used = Date.now();
-  for (const event of ["pointerdown", "keydown", "wheel"]) listen(event, () => used = Date.now());
-  const isAbandoned = () => !body.dataset.who && Date.now() - used > 1e3 * Number(body.dataset.session);
-  let isAsking = false;
-  const timer = setInterval(() => {
-    if (isAbandoned()) return end();
-    if (isAsking) return;
-    isAsking = true;
-    ask().finally(() => isAsking = false);
-  }, MILLISECONDS_BETWEEN_QUESTIONS);
-  stop2.signal.addEventListener("abort", () => clearInterval(timer));
-  listen("signedout", () => stop2.abort());
-  addEventListener("submit", ({ defaultPrevented }) => defaultPrevented || stop2.abort());
-  return ask;
 }
 
 // src/evote/web/_hosting/screens/static/slips.js
@@ -1676,7 +1615,7 @@ var listening = form && listenToChoice();
 var drawing = Promise.allSettled([listening]);
 var controller = new Controller({ ...settings, label: find5("#opened")?.dataset.label }, {
   kept,
-  keptReceipt: new KeptReceipt(storage("sessionStorage"), settings.place, settings.key),
+  keptReceipt: new KeptReceipt(storage("sessionStorage"), settings.place, settings.receiptKey),
   credential: new KeptCredential(storage("sessionStorage"), settings.credentialKey),
   progress: (done, of) => find5("#progress")?.setAttribute("value", done / of),
   changed: () => drawing = drawing.then(render).catch(console.error),
@@ -1692,7 +1631,6 @@ var controller = new Controller({ ...settings, label: find5("#opened")?.dataset.
   pause: (milliseconds) => new Promise((go) => (setTimeout(go, milliseconds), addEventListener("online", go, { once: true }))),
   reportCopy: () => fetch(`${document.body.dataset.path}copied/`, { method: "POST", headers: { "X-CSRFToken": find5("[name=csrfmiddlewaretoken]").value } })
 });
-var askSignIn = document.body.dataset.who ? void 0 : watchSignIn(settings, leave);
 addEventListener("signedout", signedOut);
 addEventListener("pagehide", () => controller.left());
 find5("#evidence a").addEventListener("click", () => controller.taken());
@@ -1709,13 +1647,6 @@ function signedOut() {
   controller.signedOut();
   if (controller.receipt) erase();
 }
-function leave() {
-  signedOut();
-  if (controller.view.held) return false;
-  find5("main").hidden = true;
-  location.replace(document.body.dataset.path);
-  return true;
-}
 async function listenToChoice() {
   form.addEventListener("submit", async (event) => {
     event.preventDefault();
@@ -1731,6 +1662,7 @@ async function listenToChoice() {
   const [carried] = await carriedOver;
   if (!carried) return;
   restoreFields(fields, carried.subarray(1));
+  form.dispatchEvent(new Event("input", { bubbles: true }));
   resumeAtRecap = Boolean(carried[0]);
 }
 function review() {
@@ -1799,9 +1731,6 @@ async function render() {
 function receiptShown() {
   order.forget();
   if (controller.state.taken) markTaken();
-  (askSignIn ??= watchSignIn(settings, leave))();
-  addEventListener("pagehide", erase);
-  addEventListener("pageshow", ({ persisted }) => persisted && location.reload());
 }
 var text = (name) => find5(`[data-for="${name}"]`, find5("#texts").content).cloneNode(true);
 var sentences = (names) => names.flatMap((name) => [text(name), " "]);

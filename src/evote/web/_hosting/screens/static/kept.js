@@ -90,7 +90,7 @@ export class Kept {
 export class KeptReceipt {
   #kept;
 
-  /** @param {Storage} storage The tab's. @param {string} place As for the voter's ballots. @param {string} key Likewise. */
+  /** @param {Storage} storage The tab's. @param {string} place As for the voter's ballots. @param {string} key Ends with the session. */
   constructor(storage, place, key) {
     this.#kept = new Kept(storage, `evote:receipt:${place}`, key);
   }

@@ -180,6 +180,7 @@ async function answer(typed = field.value) {
   verdict.replaceChildren(text("checking"));
   const said = await check(typed).catch(failure);
   if (question !== questions) return;
+  dispatchEvent(new Event("news")); // see page-life.js
   const wrong = said.matches("span");
   fault.replaceChildren(...(wrong ? [said] : []));
   verdict.replaceChildren(...(wrong ? [] : [said]));

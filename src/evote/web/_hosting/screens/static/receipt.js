@@ -5,6 +5,7 @@ import { qrText } from "../client/index.js";
 import { qrPicture } from "./qr-picture.js";
 import { now, written } from "./time.js";
 
+const UNAUTHORIZED = 401;
 const find = (selector) => document.querySelector(`#receipt ${selector}`);
 
 /** As long as any: a browser that can draw this one can draw the voter's. */
@@ -67,34 +68,16 @@ export async function rehearse() {
   }
 }
 
-/** Take the acknowledgement off the page, with the file behind its button and the tabs that check it. */
+/** Take the acknowledgement off the page, with the file behind its button. */
 export function erase() {
   URL.revokeObjectURL(find(".save")?.href);
   const section = document.querySelector("#receipt");
   section.hidden = true;
   section.replaceChildren();
-  closeChecks();
 }
 
-const checkAddress = () => `${document.body.dataset.path}proof/`;
-/** The tabs of «Check it now». They know no voter, so they last no longer than this page. @type {Window[]} */
-const checks = [];
-
-function openCheck() {
-  const tab = open(checkAddress(), find(".reference").textContent); // its name: addresses stay in histories
-  if (!tab) return;
-  checks.push(tab);
-  tab.addEventListener("focus", () => dispatchEvent(new Event("focus"))); // see signed-in.js
-}
-
-function closeChecks() {
-  for (const tab of checks.splice(0))
-    try {
-      if (tab.location.pathname === checkAddress()) tab.close();
-    } catch {
-      // it has gone on to another site
-    }
-}
+/** The tab's name brings the reference along: addresses stay in histories. */
+const openCheck = () => open(`${document.body.dataset.path}proof/`, find(".reference").textContent);
 
 /** Let the way onward be the main action again. */
 export function markTaken() {
@@ -136,9 +119,9 @@ export function offer(done) {
   });
   for (const one of document.querySelectorAll(".print")) one.addEventListener("click", () => print());
   addEventListener("beforeprint", () => find(".evidence")?.toggleAttribute("open", true)); // the reference must be on the paper
-  addEventListener("afterprint", taken);
+  // Browsers do not tell whether anything was printed, so the voter is asked.
+  addEventListener("afterprint", () => find(".unsaved")?.replaceChildren(find(".unsaved").dataset.printed));
   find(".open").addEventListener("click", openCheck);
-  addEventListener("pagehide", closeChecks);
   for (const [button, place] of [[".copy", ".reference"], [".copy-code", ".code"]])
     find(button).addEventListener("click", async ({ target }) => {
       const copied = await copy(find(place));
@@ -172,7 +155,7 @@ async function sendAttendance(event) {
     // A redirect leads to the sign-in, which may be on an origin that this page must not ask.
     const answer = await fetch(form.action, { method: "POST", body: new URLSearchParams(new FormData(form)), redirect: "manual" });
     const page = new DOMParser().parseFromString(await answer.text(), "text/html");
-    status.replaceChildren(answer.type === "opaqueredirect" ? text(".ended") : (page.querySelector("#mailing") ?? text(".unknown")));
+    status.replaceChildren(answer.type === "opaqueredirect" || answer.status === UNAUTHORIZED ? text(".ended") : (page.querySelector("#mailing") ?? text(".unknown")));
   } catch {
     status.replaceChildren(text(".unknown"));
   }

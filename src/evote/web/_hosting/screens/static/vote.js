@@ -9,7 +9,6 @@ import { Controller } from "./controller.js";
 import { Kept, KeptCredential, KeptReceipt } from "./kept.js";
 import { auditCode, drawAuditCode, drawRecap } from "./recap.js";
 import { draw, drawQr, erase, markTaken, offer, rehearse } from "./receipt.js";
-import { watchSignIn } from "./signed-in.js";
 import { onDeliberatePress } from "./slips.js";
 import { now } from "./time.js";
 import { drawCodeField, listenToCode } from "./voting-code.js";
@@ -59,7 +58,7 @@ let drawing = Promise.allSettled([listening]);
 
 const controller = new Controller({ ...settings, label: find("#opened")?.dataset.label }, {
   kept,
-  keptReceipt: new KeptReceipt(storage("sessionStorage"), settings.place, settings.key),
+  keptReceipt: new KeptReceipt(storage("sessionStorage"), settings.place, settings.receiptKey),
   credential: new KeptCredential(storage("sessionStorage"), settings.credentialKey),
   progress: (done, of) => find("#progress")?.setAttribute("value", done / of),
   changed: () => (drawing = drawing.then(render).catch(console.error)),
@@ -76,10 +75,7 @@ const controller = new Controller({ ...settings, label: find("#opened")?.dataset
   reportCopy: () => fetch(`${document.body.dataset.path}copied/`, { method: "POST", headers: { "X-CSRFToken": find("[name=csrfmiddlewaretoken]").value } }),
 });
 
-/** A choice must leave with its voter too. The voting site tells its own pages of a sign-out, which a host does not. */
-let askSignIn = document.body.dataset.who ? undefined : watchSignIn(settings, leave);
-
-addEventListener("signedout", signedOut);
+addEventListener("signedout", signedOut); // see page-life.js
 addEventListener("pagehide", () => controller.left());
 find("#evidence a").addEventListener("click", () => controller.taken());
 for (const link of all("a[hreflang]")) link.addEventListener("click", changeLanguage);
@@ -99,15 +95,6 @@ function signedOut() {
   if (controller.receipt) erase(); // at once: the next page may be slow to come
 }
 
-/** Take the receipt away from a voter who is signed out, and then the page, which names them. */
-function leave() {
-  signedOut();
-  if (controller.view.held) return false; // it names nobody, and has yet to tell what became of a ballot
-  find("main").hidden = true;
-  location.replace(document.body.dataset.path);
-  return true;
-}
-
 async function listenToChoice() {
   form.addEventListener("submit", async (event) => {
     event.preventDefault();
@@ -124,6 +111,7 @@ async function listenToChoice() {
   const [carried] = await carriedOver;
   if (!carried) return;
   restoreFields(fields, carried.subarray(1));
+  form.dispatchEvent(new Event("input", { bubbles: true })); // see vote-state.js
   resumeAtRecap = Boolean(carried[0]);
 }
 
@@ -198,10 +186,6 @@ async function render() {
 function receiptShown() {
   order.forget();
   if (controller.state.taken) markTaken();
-  (askSignIn ??= watchSignIn(settings, leave))(); // a receipt can come late
-  // A browser may keep a page for its «back» button, and the next voter may press that.
-  addEventListener("pagehide", erase);
-  addEventListener("pageshow", ({ persisted }) => persisted && location.reload());
 }
 
 const text = (name) => find(`[data-for="${name}"]`, find("#texts").content).cloneNode(true);
