@@ -11,6 +11,7 @@ from types import SimpleNamespace
 import pytest
 import time_machine
 
+from evote import KeyPolicy
 from evote._core.manifest.hospital_election_drafts import invented_demonstration_draft
 from evote._core.manifest.regime import REGIMES
 from evote._core.record.key_share import ShareDestruction
@@ -443,6 +444,13 @@ def test_dkg_starts_after_confirmation_with_chosen_participants(stick, tmp_path,
     assert invitation.participants == formed.participants
     assert "Olga (observer, without a share)" in seen.text
     assert "Claire Petit (observer" not in seen.text
+
+
+def test_trustee_whom_a_server_names_like_an_observer_is_shown_as_a_trustee() -> None:
+    policy = KeyPolicy.of({"a": "Ann", "b": "Ben", "e": "Eve (observer, without a share)"}, threshold=2)
+    with answering() as seen:
+        dkg_steps.show_trust_assumptions(Invitation.of(draft((contest("one"),), policy=policy)))
+    assert "Eve (observer, without a share) (trustee)" in seen.text
 
 
 def test_dkg_aborts_when_fingerprints_differ() -> None:

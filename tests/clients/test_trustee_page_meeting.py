@@ -183,4 +183,5 @@ def test_page_marks_an_observer_among_the_names_to_tick(
     denis.tick_names()
     joined.result()
     assert "Bruno Pettit, observer" in ticks
+    assert "Bruno Petit, trustee" in ticks  # or a trustee could be named "Eve, observer"
     assert ticks.count("observer") == 1

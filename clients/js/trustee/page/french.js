@@ -6,6 +6,7 @@ export default {
   "(equal)": "(ex æquo)",
   ", chair": ", qui préside la réunion",
   ", observer": ", en qualité d'observateur",
+  ", trustee": ", en qualité de détenteur",
   "1. One of you sends the list of tracking codes": "1. L'un de vous diffuse la liste des codes de vérification",
   "1. Send this fingerprint to all the other trustees": "1. Envoyez cette empreinte à tous les autres détenteurs",
   "16 letters. Spaces and capitals do not matter.": "16 lettres. Les espaces et les majuscules sont sans importance.",

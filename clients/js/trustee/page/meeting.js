@@ -17,6 +17,9 @@ import { duration, listed, t } from "./words.js";
 /** Milliseconds between looks for another participant's refusal, while a screen waits for its user. */
 const WATCH = 1500;
 
+/** The server chooses the names, which can imitate another name or a role. So every seat's role follows. @param {string} trustee */
+const role = (trustee) => (trustee ? t(", trustee") : t(", observer"));
+
 /** Take part in the current attempt. It is never repeated: only the chair's press starts another. @param {Visit} visit @param {AbortSignal} signal */
 export async function meet(visit, signal) {
   const api = visit.api.until(signal);
@@ -132,7 +135,7 @@ async function askToJoin(signal, invitation, seat, estimate, { isOwn, isRestarte
   const people = participants.map(({ name, trustee }, place) => [
     name,
     place === 0 && t(", chair"),
-    !trustee && t(", observer"),
+    role(trustee),
     place + 1 === seat && t(" (you)"),
   ]);
   const coalitions = invitation.unsafeCoalitions().map((seats) => listed(seats.map((one) => participants[one - 1].name)));
@@ -204,8 +207,7 @@ async function compareNumber(meeting, signal, { participants }, seat, offerResta
   const number = element("div", { class: "paper keep flow" }, seat !== 1 && h2(t("It matches. Now read it aloud yourself.")), element("p", { class: "large", id: "number" }, meeting.number));
   if (seat === 1) add(number);
   else conclude(number);
-  // The server may have invented an observer whose name looks like a trustee's.
-  const others = participants.flatMap(({ name, trustee }, place) => (place + 1 === seat ? [] : [{ seat: place + 1, ...tick([name, !trustee && t(", observer")], "heard") }]));
+  const others = participants.flatMap(({ name, trustee }, place) => (place + 1 === seat ? [] : [{ seat: place + 1, ...tick([name, role(trustee)], "heard") }]));
   const heard = element("fieldset", {}, element("legend", {}, t("Tick each person when you hear them read this same number")), others.map(({ node }) => node));
   const actions = [submit(t("Make the key"), "make-key"), submit(t("I heard another number"), "other-number", true)];
   await ask(signal, heard, actions, async (pressed) => {

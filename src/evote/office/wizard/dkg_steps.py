@@ -74,10 +74,12 @@ def show_dkg_participants(directory: Path, keys: KeyRecord) -> None:
         tell(describe_circle(keys, circle))
 
 
-def describe_seat(invitation: Invitation, index: int) -> Phrase | str:
-    """Name a participant, and mark an observer, to whom the relay may have given a name that looks like a trustee's."""
+def describe_seat(invitation: Invitation, index: int) -> Phrase:
+    """Name a participant, always with their role: a name that the relay chose can imitate another name, or a role."""
     person = invitation.participants[index - 1]
-    return person.name if person.trustee else Phrase("{name} (observer, without a share)", name=person.name)
+    if person.trustee:
+        return describe_member(invitation.policy.find(person.trustee)[1])
+    return Phrase("{name} (observer, without a share)", name=person.name)
 
 
 def show_trust_assumptions(invitation: Invitation) -> None:
@@ -108,7 +110,7 @@ def show_seat(invitation: Invitation, index: int) -> None:
     """Say whose seat a participant is about to take; it comes last before their consent."""
     person = invitation.participants[index - 1]
     if person.trustee:
-        member = describe_member(invitation.policy.find(person.trustee)[1])
+        member = describe_seat(invitation, index)
         tell("You take part as the trustee {who}, and get a share. If that is not you, stop.", who=member)
     else:
         tell(
