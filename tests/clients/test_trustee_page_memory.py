@@ -102,7 +102,16 @@ def test_page_that_has_tested_a_new_key_signs_nothing_under_the_old_one(
     alice.reads("this page signs nothing under the earlier one")
     alice.leave()
 
-    # The others open the vote all the same. She counts it only by a decision, which the minutes mention.
+    # The others open the vote all the same. She is warned before she gives the voters its id.
+    hosted.run_until("scheduled", players=("bruno", "chloe"))
+    alice.open(alice.link)
+    alice.press("show-id")
+    alice.unlock()
+    alice.election_id()
+    assert "Alice Martin tested a newer key" in alice.text()
+    alice.leave()
+
+    # She counts it only by a decision, which the minutes mention.
     hosted.run_until("decryption", players=("bruno", "chloe"))
     alice.open(alice.link)
     alice.set_clock(GRACE_ENDS)
@@ -117,6 +126,11 @@ def test_page_that_has_tested_a_new_key_signs_nothing_under_the_old_one(
     hosted.play("bruno")
     alice.reaches("minutes")
     assert "[Alice Martin] Alice Martin tested a newer key" in alice.text()
+    alice.sign_minutes()
+    hosted.play("bruno")
+    alice.end()
+    alice.wait_for("#announcement")
+    assert "Reservation" not in alice.text("#announcement")
 
 
 @pytest.mark.exhaustive

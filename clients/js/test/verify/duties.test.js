@@ -267,3 +267,12 @@ test("KEY-16: minutes that do not mention the newer key are not signed", async (
   duty.subject.act = { ...duty.subject.act, remarks: [duty.subject.act.remarks, ...duty.statements].join("\n") };
   assert.deepEqual((await duty.review()).needs, []);
 });
+
+test("KEY-16: the announcement has a reservation if the others have adopted minutes that do not mention the newer key", async () => {
+  const { given } = FILE.accepted.find((one) => one.given.duty === "announce" && one.gives.lacking?.length === 0);
+  for (const drill of ["tested", "passed"]) {
+    const context = contextOf(filesOf(given.record), { pool, now: () => given.now });
+    await context.memory.set(`verify/replaced/${hex(context.keys)}`, drill);
+    assert.match((await announceEnd(shareOf(given.trustee), context)).text, /KEY-16/);
+  }
+});

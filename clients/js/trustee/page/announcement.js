@@ -24,7 +24,7 @@ export async function showAnnouncement(visit, signal) {
       h2(t("Announce the end to the voters")),
       p(t("Each trustee sends this by the committee's own e-mail or chat, and not through the voting site. Voters can then tell that the published minutes are those that you signed.")),
       disagrees && notice("bad", t("This page finds another outcome than the minutes. Send the whole text, and have somebody independent of the operator run “evote verify” on the record.")),
-      lacking.length > 0 && notice("bad", t("This record lacks something that you signed. Send the whole text, and tell the other trustees too.")),
+      lacking.length > 0 && notice("bad", t("This record lacks something that you signed or tested. Send the whole text, and tell the other trustees too.")),
       !hasMemory && notice("wait", t("This browser remembers no part in this count, so it cannot tell whether an act that you signed is missing. If you can, announce from the browser in which you signed.")),
       quoted(text),
       copyButton(text, t("Copy the announcement")),

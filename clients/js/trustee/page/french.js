@@ -733,7 +733,7 @@ export default {
   "This record has another election id than the one that you entered. Check the id, and that you downloaded the right election and round. If both are right, tell the committee.": "Ce dossier porte un autre identifiant que celui que vous avez saisi. Vérifiez l'identifiant, et que vous avez téléchargé la bonne élection et le bon tour. Si c'est le cas, prévenez le bureau.",
   "This record is not finished": "Ce dossier n'est pas achevé",
   "This record is not valid": "Ce dossier n'est pas valide",
-  "This record lacks something that you signed. Send the whole text, and tell the other trustees too.": "Il manque dans ce dossier un acte que vous avez signé. Envoyez le texte en entier, et prévenez aussi les autres détenteurs.",
+  "This record lacks something that you signed or tested. Send the whole text, and tell the other trustees too.": "Il manque dans ce dossier un acte que vous avez signé, ou une clé que vous avez essayée. Envoyez le texte en entier, et prévenez aussi les autres détenteurs.",
   "This sentence goes into the minutes, under your name:": "Cette phrase sera inscrite au procès-verbal, sous votre nom :",
   "This share file belongs to {name}. Choose your own.": "Ce fichier de fragment appartient à {name}. Choisissez le vôtre.",
   "This share file is damaged, or belongs to another key. Choose the file of this election. If it is the right one, tell the other trustees.": "Ce fichier de fragment est endommagé ou appartient à une autre clé. Choisissez celui de cette élection. Si c'est le bon, prévenez les autres détenteurs.",

@@ -5,7 +5,8 @@ import { readHex } from "../../src/bytes.js";
 import { Refused } from "../../src/errors.js";
 import { runDrill } from "../keys/index.js";
 import { Wrong, recordReplacement, verifyElection, verifyKeyNotReplaced } from "../verify/index.js";
-import { electionId, signAct } from "./acts.js";
+import { describeNewerKey } from "../verify/unrecorded-acts.js";
+import { electionId, newerKeyNotice, signAct } from "./acts.js";
 import { count } from "./count.js";
 import { offerToDestroy } from "./destruction.js";
 import { lead, notice } from "./dom.js";
@@ -181,7 +182,9 @@ async function offerElectionId(visit, signal) {
   if (visit.state.you.role !== "trustee" || document.getElementById("election-id")) return;
   if (!visit.share) await ask(signal, undefined, [submit(t("Show the election id"), "show-id", true)], () => {});
   const share = await unlock(visit, signal, t("With your code, this page checks that the election was sealed under your key."));
-  add(electionId((await verifyElection(visit.context(share, signal))).id));
+  const election = await verifyElection(visit.context(share, signal));
+  const hasNewerKey = await verifyKeyNotReplaced(memory, share.keys.digest, true);
+  add(hasNewerKey && newerKeyNotice(describeNewerKey(election, share.trustee.id)), electionId(election.id));
   showStatus(visit.state);
 }
 

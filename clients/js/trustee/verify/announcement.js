@@ -8,10 +8,10 @@ import { hex } from "../../src/bytes.js";
 import { t } from "../page/words.js";
 import { signedDigest } from "./acts.js";
 import { isSame } from "./kinds.js";
-import { entries, read, signedActs } from "./memory.js";
+import { entries, hasNewerKey, read, signedActs } from "./memory.js";
 import { NotDue } from "./outcomes.js";
 import { verifyAdoption } from "./procedures.js";
-import { findUnrecorded, inFirstLanguage, nameOf } from "./unrecorded-acts.js";
+import { describeNewerKey, findUnrecorded, inFirstLanguage, nameOf } from "./unrecorded-acts.js";
 
 /**
  * Verify the ended record against what this browser has seen and signed.
@@ -35,6 +35,10 @@ export async function announceEnd({ trustee: { id: trustee } }, context) {
   const reservations = (await findUnrecorded(context.memory, election, trustee))
     .filter((one) => !adopted.remarks.includes(one.statement) || (one.kind === "paper" && placeOf(one.digest) > figuresAt))
     .map(({ sentence }) => sentence);
+
+  // The others can count, and adopt the minutes, without this trustee (KEY-16).
+  const newerKey = describeNewerKey(election, trustee);
+  if ((await hasNewerKey(context.memory, election.keysDigest)) && !adopted.remarks.includes(newerKey.statement)) reservations.push(newerKey.sentence);
 
   for (const [index, { kind, act, digest: other }] of signed.entries()) {
     if (kind !== "minutes") continue;

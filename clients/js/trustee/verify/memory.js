@@ -146,6 +146,9 @@ export async function verifyKeyNotReplaced(memory, keys, isOpened) {
   return Boolean(drill);
 }
 
+/** Tell whether this browser has tested a newer key, whatever came of it. @param {Memory} memory @param {Uint8Array} keys Digest of `keys.json`. */
+export const hasNewerKey = async (memory, keys) => Boolean(await recall(memory, `replaced/${hex(keys)}`));
+
 /** Spec: RMT-22. @param {Memory} memory @param {string} keys Digest of `keys.json`, in hexadecimal. */
 export async function verifyKeyUnused(memory, keys) {
   const isUsed = (await recall(memory, `served/${keys}`)) || (await recall(memory, `election/${keys}`))?.opened;

@@ -63,6 +63,11 @@ class KeyNotes:
     keys: KeyRecord
     share_file: Location | None = None
 
+    @property
+    def is_replaced(self) -> bool:
+        """Whether a note says that a newer key was tested, by more than an equal title."""
+        return bool(self._found("replaced", "outdated"))
+
     def verify_not_replaced(self) -> None:
         """Raise `StateError` if a note says that another key has replaced this one."""
         files = self._found("replaced", "outdated")

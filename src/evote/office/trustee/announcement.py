@@ -18,6 +18,7 @@ from evote._core.record.sealed_election_data import PublicElection
 from evote._core.record.signed_acts import MinutesAct
 from evote.errors import TooEarly
 from evote.languages import translate
+from evote.office.ceremony.replaced_keys import KeyNotes
 from evote.office.trustee.history import ShownRecord, remember_record
 from evote.office.trustee.memory import TrusteeMemory
 from evote.office.trustee.unrecorded_acts import UnrecordedAct, find_unrecorded
@@ -37,7 +38,7 @@ class EndAnnouncement:
     Attributes:
         text: To send as it is, in the election's first language.
         digest: Of the adopted minutes, in hexadecimal, as verifiers print it.
-        lacking: The reservations in the text: what was signed on this machine, and is not in the record.
+        lacking: The reservations in the text: what was signed or tested on this machine, and is not in the record.
         has_memory: Whether this machine remembers a part in the count. If not, it knows of no reservation.
     """
 
@@ -78,7 +79,8 @@ def announce_end(
     election = state.election
     adopted = state.minutes
     shown = ShownRecord(folder, election)
-    memory = TrusteeMemory(election, None if share_file is None else as_location(share_file))
+    share_file = None if share_file is None else as_location(share_file)
+    memory = TrusteeMemory(election, share_file)
     has_memory = bool(memory.shown or memory.signed_acts)
     remember_record(shown, memory)
     reservations = [
@@ -87,6 +89,12 @@ def announce_end(
         if not _is_settled(found, adopted, shown, memory)
     ]
     reservations += _other_minutes(election, adopted, memory)
+    if KeyNotes(folder, election.keys, share_file).is_replaced:  # the others can count without this trustee
+        reservations.append(
+            Phrase(
+                "A newer key was made for this election, yet the vote was opened under the earlier one (rule KEY-16)."
+            )
+        )
     digest = adopted.signed_bytes().hex()
     language = election.manifest.languages[0]
     first = Phrase(

@@ -22,7 +22,9 @@ def show_announcement(directory: Path, workers: int | None = None) -> None:
             "missing. If you can, announce from the machine on which you signed."
         )
     if announcement.lacking:
-        tell("This record lacks something that was signed on this machine. Tell the other trustees too.")
+        tell(
+            "This record lacks something that was signed or tested on this machine. Tell the other trustees too."
+        )
     tell(
         "Each trustee sends this to the electors, on the committee's own channel and not through the voting site:"
     )

@@ -16,6 +16,7 @@ from evote.errors import CouldNotCheck, StateError
 from evote.office import RemoteElection
 from evote.office.ceremony.dealer_key_generation import RandomCodes
 from evote.office.ceremony.share_handover import hand_over, read_share_files, write_share
+from evote.office.trustee.announcement import announce_end
 from evote.office.trustee.api import Trustee
 from evote.office.trustee.preparation import prepare_duty
 from evote.storage.election.unsealed_key_record_reader import SUPERSEDED
@@ -162,6 +163,20 @@ def test_vote_that_was_opened_under_the_replaced_key_is_closed_only_as_the_refus
     assert caught.value.check == "KEY-16"
     remove_named_files(str(caught.value))
     assert kept.play("alice")
+
+
+def test_vote_that_others_counted_under_the_replaced_key_is_announced_with_a_reservation(
+    tmp_path, monkeypatch
+):
+    hosted = HostedElection.create(tmp_path / "site").run_until("scheduled")
+    kept = hosted.copy_to(tmp_path / "kept")
+    hosted.deal_on_laptop()
+    hosted.run_until("seal")
+    with monkeypatch.context() as elsewhere:
+        elsewhere.setenv("EVOTE_STATE_HOME", str(tmp_path / "elsewhere"))
+        kept.run_until("ended")
+        assert not announce_end(kept.folder).lacking
+    assert "KEY-16" in announce_end(kept.folder).text
 
 
 def test_copy_from_a_server_refuses_the_old_key_wherever_it_is_taken(tmp_path, monkeypatch):
