@@ -21,13 +21,15 @@ from support import honest_server
 from support.embedded_site import VOTE, on_both_hosts
 from support.local_site import LocalSite
 from support.site_browser import LARGE, Person
-from support.site_stages import CLOSES
+from support.site_stages import CLOSES, PASSWORD
 from support.tabs import CHOICES, CONTEST
 from support.waiting import wait_until
 
 pytestmark = pytest.mark.e2e
 OTHER_CONTEST = "cspm-1"
-VOTED = re.compile(r"\bVoted\b|You have voted|(vote|ballot) is recorded|You have finished voting|(is|are) final")
+VOTED = re.compile(
+    r"\bVoted\b|You have voted|(vote|ballot) is recorded|You have finished voting|(is|are) final"
+)
 
 
 def site_routes(site: LocalSite) -> Iterator[str]:
@@ -338,3 +340,31 @@ def test_receipt_outlives_a_look_at_the_check_page_and_a_cancelled_print_but_not
     anna.sign_in()
     anna.page.goto(ballot)
     assert anna.run("return JSON.parse(settings.textContent).receiptKey") != key
+
+
+def test_a_forgotten_tab_does_not_sign_out_an_organiser_who_works_on_the_desk(
+    served: LocalSite, browser: Browser
+) -> None:
+    from django.contrib.auth.models import Permission, User
+
+    User.objects.get(username="member").user_permissions.add(
+        Permission.objects.get(codename="prepare_elections")
+    )
+    context = browser.new_context(**LARGE)
+    context.clock.install()
+    forgotten, working = (served.person(context, "anna", "en") for _ in range(2))
+    fields = {"username": "member", "password": PASSWORD}
+    forgotten.visit("/office/sign-in/")
+    for name, value in fields.items():
+        forgotten.page.fill(f"[name={name}]", value)
+    with forgotten.page.expect_navigation():
+        forgotten.follow("main button")
+    forgotten.visit("/bureau/")
+    working.visit("/office/desk/")
+    expect(working.page.locator("body[data-stays]")).to_be_visible()
+    for _ in range(3):
+        working.page.keyboard.press("Shift")
+        forgotten.stays_for(400)
+
+    working.click("Sign out")
+    forgotten.page.wait_for_url("**/left/?office")
