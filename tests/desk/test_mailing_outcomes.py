@@ -22,6 +22,10 @@ pytestmark = pytest.mark.e2e
 
 SEND, RETRY, LIST = "Send to the voters", "Try again for any who did not get it", "/e/club/bureau/messages/"
 NOBODY, UNTOLD = "Nobody is known to have got it", "extended, and the voters have not been told"
+ENDED, MOST_FAILED = (
+    "Sending has ended. Up to nine failures may be hidden.",
+    "Most voters may not have got it",
+)
 EVERYBODY = [f"m{number}" for number in range(1, 8)]
 UNKNOWN_USER, FILTERED, LATER = "550 5.1.1 No such user", "550 Mail rejete. ofr_506", "450 4.2.0 Later"
 SMALLEST_TOTAL = "voting_site.mailings.progress.SMALLEST_TOTAL"
@@ -193,13 +197,36 @@ def test_retry_of_a_reminder_does_not_show_whether_one_address_failed(
     deliver(site, smtp, answer, ["m2", "m3"])
     shown = desk.visit(LIST).text
     assert "Voters concerned: 7" in shown
-    assert "Sent to those who can be reached. Fewer than ten messages failed, if any." in shown
+    assert ENDED in shown
     assert "M2" not in shown
     overview(site)
     site.cast({"3": "comptes=yes comite=ada-roy"})
     assert retry(site, smtp) == ["m2"]
     assert "put back in the queue" in desk.text
     assert desk.visit(LIST).text == shown
+
+
+def test_reminder_that_failed_for_most_says_so_without_a_number(
+    site: Site, smtp: SmtpServer, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    desk = open_vote(site)
+    order(site, "reminder")
+    deliver(site, smtp, FILTERED, EVERYBODY[:6])
+    assert MOST_FAILED in overview(site)
+    shown = desk.visit(LIST).text
+    assert MOST_FAILED in shown
+    assert ENDED not in shown
+    monkeypatch.setattr(WAKE_SENDER, lambda: None)
+
+    def shown_once_failed_for(count: int) -> str:
+        desk.visit(LIST).press(RETRY)
+        deliver(site, smtp, FILTERED, EVERYBODY[:count])
+        return desk.visit(LIST).text
+
+    assert shown_once_failed_for(5) == shown
+    few = shown_once_failed_for(4)  # so few could be addresses that the organiser knows to be bad
+    assert ENDED in few
+    assert shown_once_failed_for(0) == few
 
 
 @pytest.mark.exhaustive
@@ -251,7 +278,7 @@ def test_reminder_with_many_failures_shows_that_its_retry_runs(
     desk.press(RETRY)
     assert all(words in desk.text for words in ("still trying", "at least 3", "Stop sending"))
     assert deliver(site, smtp) == EVERYBODY[:4]
-    assert "Sent to those who can be reached" in overview(site)
+    assert ENDED in overview(site)
 
 
 @pytest.mark.exhaustive

@@ -23,6 +23,8 @@ from voting_site.outbox.models import (
 
 SMALLEST_TOTAL: Final = 10
 """Failed reminders are counted in tens: one failure would tell that the voter with a known bad address abstains."""
+SMALLEST_MAJORITY: Final = 5
+"""If most of them failed, that is told from this many on: fewer could all be addresses that are known to be bad."""
 
 
 @dataclass(frozen=True)
@@ -33,7 +35,8 @@ class Progress:
         is_pending: Whether it is scheduled, or has messages to send.
         is_stalled: Whether those wait for a provider that fails, or is at its daily limit.
         has_failed: Whether it was tried for everybody, and the provider confirmed nothing.
-        cause: If so, the most frequent status of its messages; empty if that is secret or unknown.
+        has_mostly_failed: Whether most of a reminder's messages failed, while `unconfirmed` is rounded to 0.
+        cause: If `has_failed`, the most frequent status of its messages; empty if that is secret or unknown.
         addressed: How many voters it has concerned so far.
         sent: For how many of them the provider accepted it; None if that is secret or unknown.
         unconfirmed: For how many it refused, also for now, or did not answer.
@@ -43,6 +46,7 @@ class Progress:
     is_pending: bool
     is_stalled: bool
     has_failed: bool
+    has_mostly_failed: bool
     cause: str
     addressed: int
     sent: int | None
@@ -57,14 +61,14 @@ def progress_of(mailing: Mailing) -> Progress:
     retried = pending.filter(attempts__gt=0).exclude(status=NOT_WRITTEN)
     untried, retries = pending.exclude(pk__in=retried), retried.exclude(status=UNREACHABLE).count()
     addressed, unconfirmed = mailing.addressed + retried.count(), mailing.unconfirmed + retries
+    is_tried = not (is_scheduled or untried.exists())
     has_failed = (
-        mailing.kind != Mailing.Kind.INVITATION
-        and mailing.sent == 0
-        and unconfirmed > 0
-        and not (is_scheduled or untried.exists())
+        mailing.kind != Mailing.Kind.INVITATION and mailing.sent == 0 and unconfirmed > 0 and is_tried
     )
-    sent = mailing.sent
+    sent, has_mostly_failed = mailing.sent, False
     if mailing.is_confidential:
+        is_most = is_tried and 2 * unconfirmed > addressed
+        has_mostly_failed = is_most and SMALLEST_MAJORITY <= unconfirmed < SMALLEST_TOTAL
         sent, unconfirmed = None, unconfirmed // SMALLEST_TOTAL * SMALLEST_TOTAL
         # Staying unfinished for one known bad address would tell that its owner abstains.
         if not has_failed and retries < SMALLEST_TOTAL:
@@ -73,6 +77,7 @@ def progress_of(mailing: Mailing) -> Progress:
         is_pending=is_scheduled or pending.exists(),
         is_stalled=any(_is_held(name) and pending.filter(channel=name).exists() for name in (EMAIL, TEXT)),
         has_failed=has_failed,
+        has_mostly_failed=has_mostly_failed,
         cause=_main_cause(mailing) if has_failed else "",
         addressed=addressed,
         sent=sent,
