@@ -70,3 +70,22 @@ def test_asking_for_another_sign_in_code_shows_what_was_typed_and_leaves_it_in_n
     expect(anna.field("Ordre registration number")).to_have_value("12354")
     anna.page.reload()
     expect(anna.field("Voter ID")).to_have_value("")
+
+
+@pytest.mark.e2e
+@pytest.mark.parametrize("has_news", [False, True])
+def test_correcting_what_was_typed_shows_it(served: LocalSite, browser: Browser, has_news: bool) -> None:
+    with browser.new_context(**PHONE) as context:
+        anna = Person(context, served, "anna", "en")
+        anna.visit("/sign-in/?lang=en")
+        anna.write("Voter ID", "ANNA7K2M")
+        anna.write("Ordre registration number", "12354")
+        anna.click("Send me a sign-in code")
+        anna.heading("Enter your sign-in code")
+        anna.page.wait_for_load_state()
+        if has_news:  # the page replaces a text that is outdated, and the link in it
+            anna.run("document.querySelector('#news').append('Outdated')")
+            expect(anna.page.locator("#news")).not_to_contain_text("Outdated")
+        anna.click("Correct what I typed")
+        expect(anna.field("Voter ID")).to_have_value("ANNA7K2M")
+        expect(anna.field("Ordre registration number")).to_have_value("12354")

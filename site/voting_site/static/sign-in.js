@@ -40,10 +40,11 @@ function keepTypedFields() {
   if (document.body.classList.contains("kiosk")) return;
   const kept = document.querySelector("[name=typed]"); // a field, so that it outlasts a wrong code
   if (kept) kept.value ||= forCode;
-  for (const link of document.querySelectorAll("a.again"))
-    link.addEventListener("click", ({ ctrlKey, metaKey, shiftKey }) => {
-      if (!ctrlKey && !metaKey && !shiftKey) leaveTyped(TO_SIGN_IN_PAGE, kept.value); // another tab would not take it
-    });
+  // On the document, since the news of a code replace their link.
+  document.addEventListener("click", ({ target, ctrlKey, metaKey, shiftKey }) => {
+    if (ctrlKey || metaKey || shiftKey) return; // another tab would not take it
+    if (target.closest("a.again")) leaveTyped(TO_SIGN_IN_PAGE, kept.value);
+  });
   const form = document.querySelector("[name=identifier]")?.form;
   if (!form) return;
   const fields = [form.identifier, form.number].filter(Boolean);
