@@ -87,6 +87,20 @@ def test_saving_removes_only_candidates_named_in_confirmation(at: Laptop) -> Non
     assert [one.name for one in at.press("Take them off").office.draft.options] == ["Ada Roy"]
 
 
+def test_correcting_a_spelling_removes_nobody(at: Laptop) -> None:
+    at.begin("board").save(BOARD).step("ballots/").save({"b0-0-lines": "Ada Roy\nBo Duck\nSy Lys"})
+    assert [one.name for one in at.office.draft.options] == ["Ada Roy", "Bo Duck", "Sy Lys"]
+    at.step("ballots/").save({"b0-0-lines": "Ada Rey\nDi Val\nSy Lys"})
+    assert [text_of(one) for one in at.page.select("#leaving li")] == ["Essai – Bo Duck"]
+
+
+def test_candidate_who_resembles_another_is_not_taken_for_a_correction(at: Laptop) -> None:
+    at.begin("board").save(BOARD | {"b0-0-lines": "Ada Roy\nAda Rey\nCy Lys"}).step("ballots/")
+    for lines in ("Ada Roy\nCy Lys", "Ada Roye\nCy Lys"):  # one new name corrects one old name at most
+        at.save({"b0-0-lines": lines})
+        assert [text_of(one) for one in at.page.select("#leaving li")] == ["Essai – Ada Rey"]
+
+
 def test_roll_reimport_removes_voters_only_after_confirmation(at: Laptop) -> None:
     folder = at.begin("board").step("electors/").read(roll(1, 1, 1)).office.folder
     assert "Take 1 elector off the roll? Not in “table.csv”: N3." in at.read(roll(1, 1)).alert

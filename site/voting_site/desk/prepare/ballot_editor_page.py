@@ -114,7 +114,7 @@ def _edit(request: HttpRequest, status: ElectionStatus, context: dict[str, Any])
                 )
             if changed != draft:
                 verify_current(request, desk_election, "ballots")
-            removed = removed_candidates(status, draft, changed)
+            removed = removed_candidates(status, draft, changed, is_typed=True)
             if removed and form.get("agreed") != digest_of(removed):
                 context |= {"leaving": removed, "agreed": digest_of(removed), "focus": "leaving"}
                 return False
