@@ -13,6 +13,7 @@ from unittest.mock import MagicMock, Mock
 
 import pytest
 import time_machine
+from django.conf import settings
 
 from evote import Office
 from evote._core.manifest.hospital_election_drafts import replay_2024
@@ -100,6 +101,19 @@ def test_hospital_demo_offers_pro_sante_connect_sign_in(
     evote_site("demo", folder)
     mocks.site.assert_called_once()
     mocks.provider.assert_called_once_with(demo.PROVIDER_PORT, folder / "voters.csv")
+
+
+def test_restarted_demo_keeps_the_secret_under_which_browsers_hold_receipts(
+    mocks: SimpleNamespace, tmp_path: Path, tmp_path_factory: pytest.TempPathFactory
+) -> None:
+    found: list[str] = []
+    mocks.site.side_effect = lambda *_, **__: found.append(settings.SECRET_KEY)
+    for name in ("demo", "other"):
+        shutil.copytree(stage(tmp_path_factory, "open"), tmp_path / name)
+    for name in ("demo", "demo", "other"):
+        evote_site("demo", tmp_path / name)
+    assert found[0] == found[1] != found[2]
+    assert (tmp_path / "demo" / "secret").stat().st_mode & 0o077 == 0
 
 
 def test_demo_voting_codes_are_made_for_its_election(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:

@@ -32,6 +32,7 @@ from evote.manifest import Draft
 from evote.office import EligibilityRules, read_roll
 from evote.office.readers.roll.prepared_roll import PreparedRoll
 from evote.office.setup.election_folder_creation import import_roll
+from evote.storage.files import write_durably
 from evote.testing.demo.scripted_bureau import (
     adopt_minutes,
     hold_ceremony,
@@ -41,7 +42,7 @@ from evote.testing.demo.scripted_bureau import (
 )
 from evote.testing.demo.synthetic_voters import VotingPlan, cast_all
 from evote.verify import Engine
-from voting_site.configuration import FOLDER
+from voting_site.configuration import FOLDER, SECRET_FILE
 from voting_site.demo.candidate_statement_pdfs import bind_professions
 from voting_site.demo.voting_codes import WARNING, DemoIssuer, load_codes
 
@@ -240,13 +241,21 @@ def configure(folder: Path) -> None:
     os.environ |= {
         "ELECTIONS": str(folder / "election"),
         "HOST": f"localhost:{PORT}",
-        "SECRET": os.environ.get("SECRET") or secrets.token_hex(32),
+        "SECRET": os.environ.get("SECRET") or _secret_of(folder),
         "SITE_DATABASE": str(folder / "site.db"),
         "DJANGO_SETTINGS_MODULE": "voting_site.settings",
         "WITHOUT_TLS": "1",
         "EMAIL_BACKEND": os.environ.get("EMAIL_BACKEND", "django.core.mail.backends.console.EmailBackend"),
         "OPENID_SECRET": "demonstration",
     }
+
+
+def _secret_of(folder: Path) -> str:
+    """Return the site's secret. It outlasts a restart, since sessions and unsaved receipts depend on it."""
+    file = folder / SECRET_FILE
+    if not file.exists():
+        write_durably(file, secrets.token_hex(32).encode(), mode=0o600)
+    return file.read_text(encoding="utf-8")
 
 
 def serve(folder: Path, template: str | None = None, *, credentials: bool = False) -> None:
