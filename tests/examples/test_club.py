@@ -210,4 +210,6 @@ def test_every_adapter_refuses_another_origin_a_members_paths(client) -> None:
         for page in ("results/", "v1/record/checkpoint", "trustee/"):
             assert status(page, site) == 404
     assert status("v1/voter", "same-origin") == status("v1/voter", "none") == 404
+    for page in ("v1/ballot", "revoke-proxy"):  # as an old browser sends it
+        assert client.post(f"/votes/agm/{page}", headers={"Origin": "https://blog.test"}).status_code == 403
     assert client.get("/votes/agm/v1/voter").status_code == 404

@@ -459,6 +459,26 @@ def test_turnout_and_log_become_public_only_after_closing(site, monkeypatch) -> 
             assert nobody.get(path).status_code == expected, (phase, path)
 
 
+def test_origin_decides_for_a_browser_that_sends_no_fetch_metadata(site_of) -> None:
+    """WEB-4"""
+    ada = site_of(host="vote.example.org:443/agm", origins=["https://app.example.org"]).device("ada")
+
+    def status(origin: str, host: str) -> int:
+        ada.http.headers.update({"Origin": origin, "Host": host})
+        return ada.get("/voter").status_code
+
+    for host in ("vote.example.org", "backend:8000"):  # a proxy may rewrite it
+        assert status("https://vote.example.org", host) == status("https://app.example.org", host) == 200
+        for origin in (
+            "https://blog.example.org",
+            "http://vote.example.org",
+            "https://vote.example.org:8443",
+            "null",
+        ):
+            assert status(origin, host) == 403
+    assert status("https://alias.example.org", "alias.example.org") == 200
+
+
 @pytest.mark.parametrize("relation", ["same-site", "cross-site"])
 def test_only_a_named_origin_may_use_a_sign_in(site_of, relation: str) -> None:
     """WEB-4"""

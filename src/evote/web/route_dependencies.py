@@ -14,7 +14,7 @@ from contextlib import suppress
 from dataclasses import dataclass, field
 from functools import partial
 from typing import Annotated, Any, BinaryIO, Final, Literal, TypeVar, cast
-from urllib.parse import unquote
+from urllib.parse import unquote, urlsplit
 
 from anyio import CapacityLimiter, sleep
 from anyio.to_thread import run_sync
@@ -165,7 +165,7 @@ class Service:
 
         See WEB-4 and WEB-5. A synchronous hook runs in a thread.
         """
-        if is_from_another_origin(request, self.origins):
+        if is_from_another_origin(request, self.host, self.origins):
             # The host's CORS middleware may have told the browser that this origin is welcome.
             raise AnotherOrigin
         found: Any
@@ -202,10 +202,17 @@ def parse_origins(origins: Iterable[str]) -> frozenset[str]:
     return frozenset(parsed)
 
 
-def is_from_another_origin(request: Request, allowed: Container[str] = ()) -> bool:
-    """Tell whether the browser says that another origin, not in `allowed`, made this request, other than by a link."""
-    if request.headers.get("Origin", "") in allowed:
+def is_from_another_origin(request: Request, url: str, allowed: Container[str] = ()) -> bool:
+    """Tell whether the browser says that another origin, not in `allowed`, made this request, other than by a link.
+
+    `url` is the service's public address, as `base_url` returns it.
+    """
+    origin = request.headers.get("Origin", "")
+    if origin in allowed:
         return False
+    if "Sec-Fetch-Site" not in request.headers:
+        # An old browser names only the origin, and a program or a link names none.
+        return bool(origin) and not _is_own_origin(origin, request, url)
     is_link = (
         request.method == "GET"
         and request.headers.get("Sec-Fetch-Mode") == "navigate"
@@ -213,6 +220,14 @@ def is_from_another_origin(request: Request, allowed: Container[str] = ()) -> bo
         and request.headers.get("Sec-Fetch-Dest") not in ("embed", "frame", "iframe", "object")
     )
     return request.headers.get("Sec-Fetch-Site") in ("same-site", "cross-site") and not is_link
+
+
+def _is_own_origin(origin: str, request: Request, url: str) -> bool:
+    """Compare with `url`, since a proxy may rewrite `Host`, and with `Host`, since a site may have several names."""
+    public = urlsplit(url)
+    if origin == f"{public.scheme}://{request.headers.get('Host')}":
+        return True
+    return origin in parse_origins([f"{public.scheme}://{public.netloc}"])
 
 
 async def _service(request: Request) -> Service:  # FastAPI would run a plain function in a thread
