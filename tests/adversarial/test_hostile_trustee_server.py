@@ -143,6 +143,8 @@ def test_link_comes_from_argument_environment_or_pipe_and_is_never_kept(tmp_path
     ("answer", "kind", "check"),
     [
         (Answer(401, b""), StateError, "RMT-19"),
+        (Answer(401, b'{"message": "", "check": "RMT-19"}'), StateError, "RMT-19"),
+        (Answer(401, b'{"message": "", "check": "RMT-17"}'), CouldNotCheck, "RMT-17"),
         (Answer(404, b"<html>"), StateError, "RMT-20"),
         (Answer(307, b""), CouldNotCheck, "RMT-20"),
         (Answer(503, b""), CouldNotCheck, "RMT-20"),

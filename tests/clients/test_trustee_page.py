@@ -598,3 +598,22 @@ def test_server_cannot_choose_the_election_id_or_whose_fingerprint_is_asked_for(
     assert "From Alice Martin" not in alice.text()
     assert alice.text("#seat") == "Alice Martin"
     assert page.locator("#mode").is_visible()
+
+
+def test_proxy_that_drops_the_token_is_named_and_the_link_works_once_it_is_mended(
+    hosted: HostedElection, stack: ExitStack, visitor: Visitor
+) -> None:
+    dropped = {b"authorization"}
+
+    async def proxy(scope: dict, receive: Callable, send: Callable) -> None:
+        headers = [header for header in scope.get("headers", ()) if header[0] not in dropped]
+        await hosted.app({**scope, "headers": headers}, receive, send)
+
+    stack.enter_context(hosted.serve(proxy))
+    alice = visitor(hosted, "alice")
+    alice.until(lambda: "the header Authorization" in alice.text("body") or alice.screen == "link")
+    assert alice.screen != "link"
+    assert "Check your connection" not in alice.text("body")
+    dropped.clear()
+    alice.until(lambda: "Alice Martin" in alice.text("body"))
+    assert "the header Authorization" not in alice.text("body")

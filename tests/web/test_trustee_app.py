@@ -118,6 +118,7 @@ def test_link_shows_only_instructions_and_the_file_when_trustees_use_their_own_c
 
 def test_any_origin_may_call_without_cookies_and_read_errors() -> None:
     client = HostedElection.create().client()
+    client.headers["Authorization"] = "Bearer unknown"
     preflight, refused = client.options("share", headers={"Origin": "null"}), client.get("state")
     assert preflight.status_code == 204
     assert "Authorization" in preflight.headers["access-control-allow-headers"]
@@ -137,6 +138,13 @@ def test_any_origin_may_call_without_cookies_and_read_errors() -> None:
 def test_every_route_needs_a_token() -> None:
     client = HostedElection.create().client()
     assert {client.request(*route.split()).status_code for route in ROUTES} == {401}
+
+
+@pytest.mark.parametrize("headers", [{}, {"Authorization": "Basic cHJveHk6"}])
+def test_request_without_a_token_is_not_called_an_invalid_link(headers: dict[str, str]) -> None:
+    answer = HostedElection.create().client().get("state", headers=headers)
+    assert (answer.status_code, answer.json()["check"]) == (401, "RMT-17")
+    assert "Authorization" in answer.json()["message"]
 
 
 def test_token_is_stored_as_hash_and_ends_when_replaced_revoked_or_renamed() -> None:

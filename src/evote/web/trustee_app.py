@@ -42,7 +42,7 @@ from evote.board.api import Board
 from evote.errors import EncodingError, EvoteError
 from evote.languages import LANGUAGES, Language, translate
 from evote.office.remote.exchange import Exchange
-from evote.office.remote.refusal import ExchangeRefusal
+from evote.office.remote.refusal import ExchangeRefusal, missing_token
 from evote.software import read_trustee_page
 from evote.web._board.exchange import BoardExchange
 from evote.web.app import SILENT, ResponseGuard
@@ -199,8 +199,9 @@ async def _seat(request: Request, service: Service) -> ServedSeat:
     exchange, hook = service.exchange, service.authenticate
     if hook is None:
         scheme, _, token = request.headers.get("authorization", "").partition(" ")
-        token = token.strip() if scheme.lower() == "bearer" else ""
-        return await service.call(lambda: exchange.seat(exchange.identify(token)))
+        if scheme.lower() != "bearer":
+            raise missing_token()
+        return await service.call(lambda: exchange.seat(exchange.identify(token.strip())))
     found: Awaitable[str] | str = await run_sync(hook, request)
     return await service.call(exchange.seat, await found if inspect.isawaitable(found) else found)
 

@@ -35,6 +35,22 @@ function install(refusesAt = "") {
   return seen;
 }
 
+// First, since the page asks once.
+test("the memory asks once for persistent storage, without waiting for the answer, and the cache does not", async () => {
+  install();
+  const asked = [];
+  const storage = { persist: () => new Promise((_, reject) => asked.push(reject)) };
+  Object.defineProperty(globalThis, "navigator", { value: { storage }, configurable: true });
+  await cache.set("link", "x");
+  await memory.get("box");
+  assert.equal(asked.length, 0);
+  await memory.set("box", "root");
+  await memory.set("key", "digest");
+  assert.equal(asked.length, 1);
+  asked[0](new TypeError("Storage is disabled."));
+  await memory.set("box", "root");
+});
+
 test("a value is written durably and read back, and the database is closed", async () => {
   const seen = install();
   await memory.set("box", "root");

@@ -857,6 +857,7 @@ export default {
   "Your code": "Votre code",
   "Your files do not match the election": "Vos fichiers ne concordent pas avec l'élection",
   "Your files lack the sealed keys of some voters. They may be outdated: get the newest from the issuer. If they are the newest, somebody else made these keys.": "Les clés scellées de certains électeurs manquent dans vos fichiers. Ceux-ci sont peut-être périmés : reprenez-les sur le poste émetteur. S'ils sont à jour, ces clés ont été créées par un tiers.",
+  "Your link did not reach the voting site: a proxy or web server removes the header Authorization. Ask the organiser to have it passed on. A new link will not help.": "Votre lien n'est pas parvenu au site de vote : un proxy ou un serveur web supprime l'en-tête Authorization. Demandez à l'organisateur de le faire transmettre. Un nouveau lien n'y changera rien.",
   "Your link": "Votre lien",
   "Your part of the decryption is sent. The results come next.": "Votre part du déchiffrement est envoyée. Les résultats viennent ensuite.",
   "Your place in this meeting is already taken": "Votre place dans cette réunion est déjà prise",

@@ -37,16 +37,31 @@ async function transact(mode, act) {
   }
 }
 
+const get = (/** @type {string} */ key) => transact("readonly", (store) => store.get(key));
+const put = (/** @type {string} */ key, /** @type {unknown} */ value) => transact("readwrite", (store) => store.put(value, key));
+
+let hasAskedToPersist = false;
+
+/** Ask the browser not to evict the store. Firefox asks its user, who may never answer, so nothing waits for this. */
+async function askToPersist() {
+  if (hasAskedToPersist) return;
+  hasAskedToPersist = true;
+  await navigator.storage.persist();
+}
+
 /** One store for all elections. Its methods reject if the browser refuses. */
 export const memory = {
-  get: (/** @type {string} */ key) => transact("readonly", (store) => store.get(key)),
-  set: (/** @type {string} */ key, /** @type {unknown} */ value) => transact("readwrite", (store) => store.put(value, key)),
+  get,
+  set(/** @type {string} */ key, /** @type {unknown} */ value) {
+    askToPersist().catch(() => {});
+    return put(key, value);
+  },
 };
 
 /** The same store, for what the page can do without. */
 export const cache = {
-  get: (/** @type {string} */ key) => memory.get(key).catch(() => undefined),
-  set: (/** @type {string} */ key, /** @type {unknown} */ value) => memory.set(key, value).catch(() => undefined),
+  get: (/** @type {string} */ key) => get(key).catch(() => undefined),
+  set: (/** @type {string} */ key, /** @type {unknown} */ value) => put(key, value).catch(() => undefined),
 };
 
 /** Where the encrypted file is cached. It is `true` if the trustee opened a file that is not to be kept. @param {Uint8Array} keys @param {string} trustee */

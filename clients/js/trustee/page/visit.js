@@ -14,7 +14,7 @@ import { isOwnCopy, serverWords } from "./server_words.js";
 import { cache, exclusively, memory, shareEntry } from "./storage.js";
 import { duration, t } from "./words.js";
 
-/** @typedef {"answered" | "silent" | "later-release"} Contact What the last poll gave. */
+/** @typedef {"answered" | "silent" | "later-release" | "token-lost"} Contact What the last poll gave. */
 
 /** @typedef {"" | "key" | "act"} Forgotten Nothing; a key that was made in the trustee's name; or an act under a dealer's key. */
 
@@ -100,7 +100,9 @@ export class Visit extends EventTarget {
       contact = error instanceof Unchecked && error.code === "version" ? "later-release" : "silent";
       this.deleted = error instanceof ServiceError && error.status === 404 && !error.passing;
       this.fileClosed = error instanceof ServiceError && error.status === 409 && error.check === "ARC-6";
-      this.revoked = this.deleted || this.fileClosed || (error instanceof ServiceError && error.status === 401);
+      const isUnknown = error instanceof ServiceError && error.status === 401;
+      if (isUnknown && error.check === "RMT-17") contact = "token-lost"; // the link may be good, so the polls go on
+      this.revoked = this.deleted || this.fileClosed || (isUnknown && contact !== "token-lost");
     }
     showFrame(this, this.revoked ? "answered" : contact, this.#forgotten === "key", this.#startedEmpty || this.#forgotten === "act");
     if (this.revoked || this.state?.revision !== before) this.dispatchEvent(new Event("change"));
@@ -184,6 +186,8 @@ function showFrame({ api, state, share, invitedMode }, contact, unknownKey, star
     byId("notices"),
     (contact === "later-release" || (state && hasUnknownDuty(state))) && notice("wait", UNKNOWN_VERSION),
     contact === "silent" && notice("wait", t("The server does not answer. Check your connection, and keep this page open: it tries again by itself.")),
+    contact === "token-lost" &&
+      notice("wait", t("Your link did not reach the voting site: a proxy or web server removes the header Authorization. Ask the organiser to have it passed on. A new link will not help.")),
     startedEmpty &&
       !["drill", "ready", "seal"].includes(state?.stage) && // until then there is nothing to remember
       notice(

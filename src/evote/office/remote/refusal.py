@@ -16,6 +16,10 @@ from evote.phrases import Phrase
 
 _MAX_CLOCK_SKEW: Final = 24 * 3600  # seconds
 RefusalKind = Literal["unknown", "forbidden", "absent", "conflict", "replaced", "too-large", "invalid"]
+MISSING_TOKEN: Final = Phrase(
+    "Your link did not reach the voting site: a proxy or web server removes the header Authorization. "
+    "Ask the organiser to have it passed on. A new link will not help."
+)
 
 
 class ExchangeRefusal(EvoteError):
@@ -74,3 +78,8 @@ def judging() -> Iterator[None]:
     except REFUSALS as error:
         kind: RefusalKind = "conflict" if isinstance(error, StateError) else "invalid"
         raise ExchangeRefusal(error.phrase, kind=kind, check=error.check) from None
+
+
+def missing_token() -> ExchangeRefusal:
+    """Return the refusal of a request without a bearer token. Every client sends one, so it was lost on the way."""
+    return ExchangeRefusal(MISSING_TOKEN, kind="unknown", check="RMT-17")

@@ -27,6 +27,7 @@ from urllib.parse import unquote, urlsplit
 
 from evote.errors import CouldNotCheck, EvoteError, ParameterError, StateError, reason_of
 from evote.languages import Language
+from evote.office.remote.refusal import MISSING_TOKEN
 from evote.phrases import Phrase, printable
 
 _LINK: Final = re.compile(
@@ -215,6 +216,13 @@ class ApiConnection:
         )
 
     def _error_for(self, answer: Answer) -> EvoteError:
+        message, check = f"HTTP {answer.status}", ""
+        with suppress(ValueError, RecursionError):
+            match json.loads(answer.body):
+                case {"message": str(said), "check": str(rule)}:
+                    message, check = self.shown(said), rule if _RULE.fullmatch(rule) else ""
+        if answer.status == HTTPStatus.UNAUTHORIZED and check == "RMT-17":
+            return CouldNotCheck(MISSING_TOKEN, check=check)
         if answer.status == HTTPStatus.UNAUTHORIZED:
             return StateError(
                 "The server does not know this link; it may have been replaced. Ask the organiser for a new one.",
@@ -228,11 +236,6 @@ class ApiConnection:
             )
         if answer.status not in _REFUSALS:
             return self._no_answer(f"HTTP {answer.status}")
-        message, check = f"HTTP {answer.status}", ""
-        with suppress(ValueError, RecursionError):
-            match json.loads(answer.body):
-                case {"message": str(said), "check": str(rule)}:
-                    message, check = self.shown(said), rule if _RULE.fullmatch(rule) else ""
         refusal = ServerRefusal("The server refuses: {reason}", reason=message, check=check or "RMT-20")
         refusal.status = answer.status
         return refusal
