@@ -20,6 +20,7 @@ PUBLIC = {
     **dict.fromkeys(("lists/", "lists/*/*/", "lists/*/*.pdf", "professions/*/*"), GET),
     **dict.fromkeys(("proof/", "proof/offline.html", "proof/units.json", "r"), GET),
     **dict.fromkeys(("program/", "program/SHA256SUMS", "results/trustee.html"), GET),
+    **dict.fromkeys(("state", "left/", "results/*/record.tar"), GET),
     **dict.fromkeys(("eligibility/", "legal-notice/", "personal-data/", "accessibility/"), GET),
     **dict.fromkeys(("sign-in/", "sign-in/code/", "sign-in/openid/", "sign-in/openid/number/"), BOTH),
     **dict.fromkeys(("sign-in/link/", "recover/", "attendance/", "office/sign-in/"), BOTH),
@@ -28,7 +29,13 @@ PUBLIC = {
         ("sign-out/", "sign-in/passkey/", "sign-in/passkey/options/", "delivery-reports/*"), POST
     ),
 }
-WITHOUT_COOKIES = ("proof/", "proof/offline.html", "proof/units.json", "r")  # no form has a token there
+WITHOUT_COOKIES = (
+    "proof/",
+    "proof/offline.html",
+    "proof/units.json",
+    "r",
+    "left/",
+)  # no form has a token there
 SIGNED_IN = {
     **dict.fromkeys(("profile/", "scrutins/", "scrutins/*/*/", "scrutins/*/*/attendance.pdf"), GET),
     **dict.fromkeys(("profile/passkeys/", "profile/passkeys/options/", "profile/passkeys/remove/"), POST),

@@ -94,7 +94,7 @@ class Router:
         app: ASGIApp
         if name == STATIC:
             app = static_response(library_files(), page, scope)
-        elif is_personal(scope["path"]) and is_from_another_origin(Request(scope)):
+        elif is_personal(scope["path"]) and is_from_another_origin(Request(scope), self._settings.url):
             # The host's CORS middleware may have told the browser that this origin is welcome.
             app = ResponseGuard(error_response(AnotherOrigin()))
         elif is_name(name) and (not slash or page == "trustee"):
