@@ -214,6 +214,8 @@ def test_no_page_outlives_its_voter(served: LocalSite, browser: Browser, way: st
         "delayed host": lambda: by_the_host_with_a_delay(anna),
     }[way]()
     are_clear(tabs)
+    if not served.is_embedded and way != "next voter":
+        wait_until(lambda: not anna.page.request.get(f"{served.url}/state").json()["who"])
     for _ in range(3):  # through her receipt, her ballot and her list of ballots
         if not anna.run("return navigation.canGoBack"):
             break
@@ -237,12 +239,11 @@ def test_every_page_says_that_the_vote_was_cancelled(served: LocalSite, browser:
         comes_to_show(tab, lambda shown: "was cancelled" in shown and not VOTED.search(shown))
         assert "A burst pipe" in tab.inner_text("#vote-state")
 
-    anna.page.clock.fast_forward(16_000)
+    anna.page.clock.fast_forward(61_000)
     says_so(anna.page)  # without a touch
     assert anna.reference() == reference  # it may be evidence
     says_so(anna.page)
     for tab, address in zip(tabs, addresses, strict=True):
-        tab.evaluate("document.dispatchEvent(new Event('visibilitychange'))")
         if tab.locator("#vote-state").count():
             says_so(tab)
         if tab.goto(address).ok or tab.locator("#reference").count():  # no other address belongs to a vote
@@ -330,8 +331,11 @@ def test_receipt_outlives_a_look_at_the_check_page_and_a_cancelled_print_but_not
         anna.click("Save my receipt")
     key = anna.run("return JSON.parse(settings.textContent).receiptKey")
 
-    with anna.page.expect_response("**/state"):
-        anna.visit("/proof/")
+    anna.page.clock.install()
+    anna.visit("/proof/")
+    with anna.page.expect_request("**/state") as question:
+        anna.page.clock.fast_forward(61_000)
+    assert ("cookie" in question.value.all_headers()) == served.is_embedded  # the site is not told who checks
     expect(anna.page.locator("#menu").get_by_text("My ballots")).to_be_visible()
     anna.page.goto(ballot)
     assert anna.reference() == reference
@@ -368,3 +372,30 @@ def test_a_forgotten_tab_does_not_sign_out_an_organiser_who_works_on_the_desk(
 
     working.click("Sign out")
     forgotten.page.wait_for_url("**/left/?office")
+
+
+@pytest.mark.parametrize("kiosk", [{}, {"KIOSK": "1"}], ids=["site", "kiosk"])
+def test_the_receipts_own_button_signs_out_and_the_other_tab_leaves_once(
+    serve_site: Callable[..., LocalSite], browser: Browser, kiosk: dict[str, str]
+) -> None:
+    site, context = serve_site(**kiosk), browser.new_context(**LARGE)
+    context.clock.install()
+    lina, other = (site.person(context, "lina", "en") for _ in range(2))
+    lina.sign_in()
+    other.visit("/scrutins/")
+    lina.click("Vote")
+    lina.choose("blank")
+    lina.confirm()
+    held = []
+    lina.page.route("**/sign-out/", lambda route: held.append(route))  # noqa: PLW0108 - no builtin
+    lina.follow("#receipt .onward")  # which asks about the receipt
+    lina.run("setTimeout(() => document.querySelector('#receipt .onward').click())")
+    lina.wait_for(lambda: held)
+    other.heading("This page was closed")
+    other.page.wait_for_load_state("networkidle")
+    other.run("window.isSamePage = true")
+    other.page.evaluate("new Promise((go) => setTimeout(go, 1500))")
+    assert other.run("return window.isSamePage")
+    with lina.page.expect_navigation():
+        held[0].continue_()
+    assert not context.request.get(f"{site.url}/state").json()["who"]

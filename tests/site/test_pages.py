@@ -203,6 +203,7 @@ def test_page_marked_to_stay_open_hides_voter_name_after_idle_sign_out(
     with lina.page.expect_response("**/sign-out/"):
         alone(lina, 605)
     expect(lina.page.get_by_text(lina.identity["name"])).to_have_count(0)
+    expect(lina.page.locator("[name=page_voter]")).to_have_count(0)
     expect(lina.page).to_have_url(f"{served.url}/scrutins/")
     lina.page.context.new_page().goto(f"{served.url}/scrutins/")
     expect(lina.page.context.pages[1].get_by_role("heading", name="Sign in")).to_be_visible()

@@ -93,8 +93,10 @@ def _personal_context(visit: Visit, served: MountedElection, ballots: list[Voter
 
 
 def state(visit: Visit, served: MountedElection) -> Response:
-    """Tell an open page who is signed in, and the vote's state. Their visit goes on, perhaps past the closing."""
-    ballots = _ballots(visit, served) if visit.voter and not served.is_purged else []
+    """Tell an open page who is signed in, and the vote's state."""
+    # This also prolongs their visit, which may span the closing (BOX-8).
+    is_needed = "active" in visit.request.query_params or vote_status_of(served).phase == "grace"
+    ballots = _ballots(visit, served) if is_needed and visit.voter and not served.is_purged else []
     return visit.tell_state(contexts.voter_context(ballots) | {"voter_name": visit.voter})
 
 

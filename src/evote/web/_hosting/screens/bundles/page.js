@@ -4,6 +4,11 @@
 // src/evote/web/_hosting/screens/static/session.js
 var ENDED = "ended ";
 var MILLISECONDS_OF_WARNING = 6e4;
+function sharedVoter(entries2, length2, storage2) {
+  if (Date.now() - Number(storage2.getItem(entries2.active)) > length2) storage2.removeItem(entries2.who);
+  return voterIn(storage2.getItem(entries2.who));
+}
+var voterIn = (entry) => !entry || entry.startsWith(ENDED) ? "" : entry;
 var Session = class {
   #who;
   #length;
@@ -21,8 +26,8 @@ var Session = class {
   #stage = "watching";
   /**
    * @param {object} session
-   * @param {string} [session.who] Stands for the voter, and tells no name; "" for nobody. A page that was made without
-   *   a look at the session has none, and belongs to whoever the server names first.
+   * @param {string} [session.who] Stands for the voter, and tells no name; "" for nobody. Without it, the page
+   *   belongs to whoever the server names first.
    * @param {number} session.length In milliseconds.
    * @param {boolean} session.isRevisited Whether the page was reloaded, or comes from the history: no sign of life.
    * @param {boolean} [session.stays] The page never leaves; it only tells the others that somebody is here.
@@ -31,16 +36,16 @@ var Session = class {
    * @param {Pick<Storage, "getItem" | "setItem" | "removeItem">} storage
    * @param {Page} page
    */
-  constructor({ who: who2, length, isRevisited: isRevisited2, stays = false, entries: entries2 }, storage, page) {
+  constructor({ who: who2, length: length2, isRevisited: isRevisited2, stays = false, entries: entries2 }, storage2, page) {
     this.#who = who2;
-    this.#length = length;
+    this.#length = length2;
     this.#stays = stays;
     this.#entries = entries2;
-    this.#storage = storage;
+    this.#storage = storage2;
     this.#page = page;
     const isNew = Boolean(who2) && this.#shared !== who2;
     if (isNew || !isRevisited2 && (who2 || !stays)) this.#touch();
-    if (who2 !== void 0) this.#share();
+    this.#share();
     if (isNew && !stays) page.ask(false);
   }
   /** Whether this page's voter is signed in, for all that it knows. */
@@ -49,7 +54,7 @@ var Session = class {
   }
   /** Finish a sign-out that this page has overtaken. Call it once, when the page can submit its form. */
   start() {
-    if (this.#who && this.#shared === ENDED + this.#who) this.#signOut();
+    if (this.#who && this.#shared === ENDED + this.#who) this.#signOut(false);
     else this.look();
   }
   /** Somebody has done something, or has something new to read. */
@@ -62,7 +67,7 @@ var Session = class {
   answered(who2) {
     this.#who ??= who2;
     if (who2 === this.#who) {
-      if (this.#stage === "watching" && this.#shared !== ENDED + who2) this.#share();
+      if (this.#stage === "watching") this.#share();
     } else {
       this.#end = who2 ? "replaced" : this.#end || "ended";
       if (this.#shared === this.#who) this.#storage.removeItem(this.#entries.who);
@@ -99,7 +104,7 @@ var Session = class {
   /** @param {number} idle */
   #endOf(idle) {
     const shared = this.#shared;
-    if (this.#who !== void 0 && shared && shared !== this.#who && !shared.startsWith(ENDED)) return "replaced";
+    if (this.#who !== void 0 && voterIn(shared) && shared !== this.#who) return "replaced";
     if (this.#end) return this.#end;
     if (this.#who && shared === ENDED + this.#who) return "ended";
     return idle > this.#length ? "idle" : "";
@@ -115,21 +120,21 @@ var Session = class {
   }
   #leave() {
     const isIdle = this.#end === "idle" && this.#page.canSignOut();
-    if (this.#stage === "watching" && isIdle) return this.#signOut();
+    if (this.#stage === "watching" && isIdle) return this.#signOut(true);
     if (this.#stage === "staying" && this.#end !== "replaced" && Math.abs(Date.now() - this.#seen) <= this.#length) return;
     this.#stage = "gone";
     this.#page.leave(isIdle);
   }
-  #signOut() {
+  /** @param {boolean} idle */
+  #signOut(idle) {
     this.signingOut();
-    this.#page.signOut();
+    this.#page.signOut(idle);
   }
   get #shared() {
     return this.#storage.getItem(this.#entries.who) ?? "";
   }
   #share() {
-    if (!this.#who) this.#storage.removeItem(this.#entries.who);
-    else if (this.#shared !== ENDED + this.#who) this.#storage.setItem(this.#entries.who, this.#who);
+    if (this.#who && this.#shared !== ENDED + this.#who) this.#storage.setItem(this.#entries.who, this.#who);
   }
   #shareEnd() {
     if (this.#who) this.#storage.setItem(this.#entries.who, ENDED + this.#who);
@@ -143,12 +148,13 @@ var Session = class {
 var MILLISECONDS_FOR_AN_ANSWER = 3e3;
 var MILLISECONDS_TO_SIGN_OUT = 3e4;
 var MILLISECONDS_TO_READ_A_SUMMARY = 3e4;
-var SECONDS_BETWEEN_QUESTIONS = { hidden: 60, told: 15, untold: 5 };
+var SECONDS_BETWEEN_QUESTIONS = { public: 60, hidden: 60, told: 15, untold: 5 };
 var UNAUTHORIZED = 401;
 var FORBIDDEN = 403;
 var { body } = document;
 var { home = "/", scope = "/", session: seconds } = body.dataset;
-var { who } = body.dataset;
+var length = 1e3 * Number(seconds);
+var madeFor = body.dataset.who;
 var all = (selector) => [.../** @type {NodeListOf<HTMLElement>} */
 document.querySelectorAll(selector)];
 var button = (
@@ -157,7 +163,7 @@ var button = (
 );
 var isKiosk = body.classList.contains("kiosk");
 var hasFields = all("main :is(textarea, input:not([type=hidden]))").length > 0;
-var isWatched = !("stays" in body.dataset) && Boolean(who || isKiosk || who === void 0 && hasFields);
+var isWatched = !("stays" in body.dataset) && Boolean(madeFor || isKiosk || madeFor === void 0 && hasFields);
 var isKept = () => "keep" in body.dataset;
 var entries = { who: `evote:who:${home}`, active: `evote:active:${scope}` };
 function sharedStorage() {
@@ -169,18 +175,28 @@ function sharedStorage() {
     return { getItem: own.get.bind(own), setItem: own.set.bind(own), removeItem: own.delete.bind(own) };
   }
 }
+var storage = sharedStorage();
+var who = madeFor;
+if (who === void 0 && isWatched) who = sharedVoter(entries, length, storage);
+if (madeFor === void 0 && who && !button) who = void 0;
+var sendsCookie = () => Boolean(madeFor) || isWatched && !button && who !== "";
 var asked = Date.now();
 var unanswered = 0;
 async function ask(isActive = false) {
   asked = Date.now();
   unanswered++;
+  const isPersonal = sendsCookie();
   try {
-    const answer = await fetch(`${home}state${isActive ? "?active" : ""}`, { redirect: "manual", referrerPolicy: "no-referrer" });
-    if (answer.type === "opaqueredirect" || [UNAUTHORIZED, FORBIDDEN].includes(answer.status)) return answered("");
-    if (!answer.ok) return;
-    const told = await answer.json();
+    const answer = await fetch(`${home}state${isActive && madeFor ? "?active" : ""}`, {
+      credentials: isPersonal ? "same-origin" : "omit",
+      headers: { "Accept-Language": document.documentElement.lang },
+      redirect: "manual",
+      referrerPolicy: "no-referrer"
+    });
+    const isRefused = answer.type === "opaqueredirect" || [UNAUTHORIZED, FORBIDDEN].includes(answer.status);
+    const told = isRefused ? { who: "" } : await answer.json();
     if (typeof told.who !== "string") return;
-    answered(told.who);
+    if (isPersonal) answered(told.who);
     dispatchEvent(new CustomEvent("answer", { detail: told }));
   } catch {
   } finally {
@@ -190,9 +206,12 @@ async function ask(isActive = false) {
 function answered(signedIn) {
   if (!isWatched) return;
   who ??= signedIn;
-  if (!signedIn) forgetTabsSecrets();
-  for (const one of all("[data-signed-in]")) one.hidden = !who;
+  if (!signedIn) forgetLastVoter();
   session.answered(signedIn);
+}
+function forgetLastVoter() {
+  storage.removeItem(entries.who);
+  forgetTabsSecrets();
 }
 function forgetTabsSecrets() {
   try {
@@ -218,15 +237,15 @@ var [navigation] = (
   performance.getEntriesByType("navigation")
 );
 var isRevisited = ["reload", "back_forward"].includes(navigation?.type);
-var session = new Session({ who, length: 1e3 * Number(seconds), isRevisited, stays: !isWatched, entries }, sharedStorage(), {
+var session = new Session({ who, length, isRevisited, stays: !isWatched, entries }, storage, {
   isHeld: () => isKept() && !all("#receipt:not([hidden])").length,
   // a receipt leaves with its voter
-  canSignOut: () => Boolean(button && (who || isKiosk)),
-  warn: (soon) => all(".leaving").forEach((one) => one.hidden = !(soon && who)),
+  canSignOut: () => Boolean(button && (madeFor || isKiosk)),
+  warn: (soon) => all(".leaving").forEach((one) => one.hidden = !(soon && madeFor)),
   ask,
-  signOut() {
+  signOut(idle) {
     blank();
-    button?.setAttribute("name", "idle");
+    if (idle) button?.setAttribute("name", "idle");
     button?.click();
   },
   signOutInPlace() {
@@ -239,7 +258,10 @@ var session = new Session({ who, length: 1e3 * Number(seconds), isRevisited, sta
     fetch(form.action, { method: "POST", body: fields, redirect: "manual" }).catch(() => {
     }).finally(noteSignOut);
   },
-  clear,
+  clear() {
+    clear();
+    for (const one of all("[name=page_voter]")) one.remove();
+  },
   leave(idle) {
     blank();
     location.replace(home + (idle ? "signed-out/?idle" : `left/${"officer" in body.dataset ? "?office" : ""}`));
@@ -249,7 +271,7 @@ function watchSignOut() {
   let submitted = -Infinity;
   const signingOut = () => {
     session.signingOut();
-    if (isWatched) blank();
+    if (isWatched) setTimeout(blank);
   };
   addEventListener("submit", ({ target, defaultPrevented }) => {
     if (defaultPrevented || /** @type {HTMLFormElement} */
@@ -269,24 +291,27 @@ function watchSignOut() {
 function watchServer() {
   document.addEventListener("visibilitychange", async () => {
     if (document.hidden) return;
-    body.classList.toggle("asking", isWatched && who !== "");
+    body.classList.toggle("asking", isWatched && sendsCookie());
     session.look();
     await Promise.race([ask(), new Promise((go) => setTimeout(go, MILLISECONDS_FOR_AN_ANSWER))]);
     body.classList.remove("asking");
   });
-  if (!isWatched) return;
-  addEventListener("focus", () => unanswered || ask());
-  if (who === void 0) ask();
+  addEventListener("focus", () => isWatched && sendsCookie() && !unanswered && ask());
+  if (isWatched && who === void 0) ask();
+  const followsVote = all("#vote-state").length > 0;
   setInterval(() => {
-    const pause = SECONDS_BETWEEN_QUESTIONS[document.hidden ? "hidden" : button ? "told" : "untold"];
-    if ((session.hasVoter || who === void 0) && !unanswered && Math.abs(Date.now() - asked) >= 1e3 * pause) ask();
+    const isPersonal = isWatched && (session.hasVoter || who === void 0) && sendsCookie();
+    if (!isPersonal && (document.hidden || !followsVote || body.classList.contains("left"))) return;
+    const pause = SECONDS_BETWEEN_QUESTIONS[!isPersonal ? "public" : document.hidden ? "hidden" : button ? "told" : "untold"];
+    if (!unanswered && Math.abs(Date.now() - asked) >= 1e3 * pause) ask();
   }, 1e3);
 }
 function forgetSummary() {
   document.querySelector("#at-sign-out")?.remove();
   for (const one of all("#not-told")) one.hidden = false;
 }
-if (who === "") forgetTabsSecrets();
+if (madeFor === "") forgetLastVoter();
+for (const one of all("[data-signed-in]")) one.hidden = !who;
 if (isKiosk) for (const form of document.forms) form.autocomplete = "off";
 setInterval(() => session.look(), 1e3);
 for (const event of ["pointerdown", "click", "keydown", "wheel", "input"])
@@ -294,8 +319,9 @@ for (const event of ["pointerdown", "click", "keydown", "wheel", "input"])
 addEventListener("news", () => session.renew());
 addEventListener("storage", ({ key, newValue }) => {
   if (key !== null && key !== entries.who) return;
-  if (newValue && !newValue.startsWith("ended ")) forgetSummary();
-  session.sharedChanged();
+  if (voterIn(newValue)) forgetSummary();
+  if (isWatched && who && !newValue && !sendsCookie()) session.answered("");
+  else session.sharedChanged();
 });
 setTimeout(forgetSummary, MILLISECONDS_TO_READ_A_SUMMARY);
 addEventListener("pagehide", ({ persisted }) => persisted && (isWatched ? body.remove() : forgetSummary()));
@@ -390,7 +416,7 @@ function follow(state) {
     const left = state.dataset.until ? Math.max(0, Number(state.dataset.until) - +now() / 1e3) : Infinity;
     if (countdown && left < Infinity) drawCountdown(countdown, left);
     if (!left && Date.now() >= nextQuestion) {
-      if (nextQuestion) ask();
+      if (nextQuestion && !document.hidden) ask();
       nextQuestion = Date.now() + 5e3 + 25e3 * Math.random();
     }
     if (state.dataset.state === atLoad.state || !mayReload(state)) return;

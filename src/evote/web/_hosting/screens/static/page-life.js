@@ -11,26 +11,27 @@
 // Other scripts set data-keep while the page shows what cannot be had again. They send the event «news» when there is
 // something new to read, and listen to «signedout» and «answer».
 
-import { Session } from "./session.js";
+import { Session, sharedVoter, voterIn } from "./session.js";
 
 const MILLISECONDS_FOR_AN_ANSWER = 3000;
 const MILLISECONDS_TO_SIGN_OUT = 30_000;
 const MILLISECONDS_TO_READ_A_SUMMARY = 30_000;
 /** A site with a sign-out button of ours tells its tabs through the storage, so they have less to ask. */
-const SECONDS_BETWEEN_QUESTIONS = { hidden: 60, told: 15, untold: 5 };
+const SECONDS_BETWEEN_QUESTIONS = { public: 60, hidden: 60, told: 15, untold: 5 };
 const UNAUTHORIZED = 401;
 const FORBIDDEN = 403;
 
 const { body } = document;
 const { home = "/", scope = "/", session: seconds } = body.dataset;
-let { who } = body.dataset;
+const length = 1000 * Number(seconds);
+const madeFor = body.dataset.who;
 /** @param {string} selector */
 const all = (selector) => [.../** @type {NodeListOf<HTMLElement>} */ (document.querySelectorAll(selector))];
 const button = /** @type {HTMLButtonElement | null} */ (document.querySelector("#sign-out"));
 const isKiosk = body.classList.contains("kiosk");
 const hasFields = all("main :is(textarea, input:not([type=hidden]))").length > 0;
 /** A page that knows no voter may still be given a reference. At a kiosk, whatever was typed leaves too. */
-const isWatched = !("stays" in body.dataset) && Boolean(who || isKiosk || (who === undefined && hasFields));
+const isWatched = !("stays" in body.dataset) && Boolean(madeFor || isKiosk || (madeFor === undefined && hasFields));
 const isKept = () => "keep" in body.dataset;
 const entries = { who: `evote:who:${home}`, active: `evote:active:${scope}` };
 
@@ -45,6 +46,14 @@ function sharedStorage() {
   }
 }
 
+const storage = sharedStorage();
+let who = madeFor;
+// The site must not learn who checks a ballot, so such a page goes by the other tabs. Only a host that tells no tab of its
+// sign-outs has to be asked, if a member was here.
+if (who === undefined && isWatched) who = sharedVoter(entries, length, storage);
+if (madeFor === undefined && who && !button) who = undefined;
+const sendsCookie = () => Boolean(madeFor) || (isWatched && !button && who !== "");
+
 let asked = Date.now();
 let unanswered = 0;
 
@@ -56,15 +65,19 @@ let unanswered = 0;
 export async function ask(isActive = false) {
   asked = Date.now();
   unanswered++;
+  const isPersonal = sendsCookie();
   try {
-    // Without the page's address, or the site could tell who checks a ballot.
-    const answer = await fetch(`${home}state${isActive ? "?active" : ""}`, { redirect: "manual", referrerPolicy: "no-referrer" });
+    const answer = await fetch(`${home}state${isActive && madeFor ? "?active" : ""}`, {
+      credentials: isPersonal ? "same-origin" : "omit",
+      headers: { "Accept-Language": document.documentElement.lang },
+      redirect: "manual",
+      referrerPolicy: "no-referrer",
+    });
     // A host that lets only its members in answers the others in its own way.
-    if (answer.type === "opaqueredirect" || [UNAUTHORIZED, FORBIDDEN].includes(answer.status)) return answered("");
-    if (!answer.ok) return;
-    const told = await answer.json();
+    const isRefused = answer.type === "opaqueredirect" || [UNAUTHORIZED, FORBIDDEN].includes(answer.status);
+    const told = isRefused ? { who: "" } : await answer.json();
     if (typeof told.who !== "string") return;
-    answered(told.who);
+    if (isPersonal) answered(told.who);
     dispatchEvent(new CustomEvent("answer", { detail: told }));
   } catch {
     // the next question may be answered
@@ -77,9 +90,14 @@ export async function ask(isActive = false) {
 function answered(signedIn) {
   if (!isWatched) return;
   who ??= signedIn;
-  if (!signedIn) forgetTabsSecrets();
-  for (const one of all("[data-signed-in]")) one.hidden = !who;
+  if (!signedIn) forgetLastVoter();
   session.answered(signedIn);
+}
+
+/** The server has said that nobody is signed in. */
+function forgetLastVoter() {
+  storage.removeItem(entries.who);
+  forgetTabsSecrets();
 }
 
 /** A voter's key and the tab's receipts do not outlast their session (see kept.js). */
@@ -111,14 +129,14 @@ function blank() {
 
 const [navigation] = /** @type {PerformanceNavigationTiming[]} */ (performance.getEntriesByType("navigation"));
 const isRevisited = ["reload", "back_forward"].includes(navigation?.type);
-const session = new Session({ who, length: 1000 * Number(seconds), isRevisited, stays: !isWatched, entries }, sharedStorage(), {
+const session = new Session({ who, length, isRevisited, stays: !isWatched, entries }, storage, {
   isHeld: () => isKept() && !all("#receipt:not([hidden])").length, // a receipt leaves with its voter
-  canSignOut: () => Boolean(button && (who || isKiosk)),
-  warn: (soon) => all(".leaving").forEach((one) => (one.hidden = !(soon && who))),
+  canSignOut: () => Boolean(button && (madeFor || isKiosk)),
+  warn: (soon) => all(".leaving").forEach((one) => (one.hidden = !(soon && madeFor))),
   ask,
-  signOut() {
+  signOut(idle) {
     blank(); // first, so that nothing asks whether to save a receipt
-    button?.setAttribute("name", "idle"); // nobody asked for it
+    if (idle) button?.setAttribute("name", "idle");
     button?.click();
   },
   signOutInPlace() {
@@ -127,7 +145,10 @@ const session = new Session({ who, length: 1000 * Number(seconds), isRevisited, 
     fields.set("idle", "");
     fetch(form.action, { method: "POST", body: fields, redirect: "manual" }).catch(() => {}).finally(noteSignOut);
   },
-  clear,
+  clear() {
+    clear();
+    for (const one of all("[name=page_voter]")) one.remove(); // it would get the next person a list of the ballots cast
+  },
   leave(idle) {
     blank();
     // `left/` is made without a look at the session, which a sign-out on its way may not have ended yet.
@@ -140,7 +161,7 @@ function watchSignOut() {
   let submitted = -Infinity;
   const signingOut = () => {
     session.signingOut();
-    if (isWatched) blank();
+    if (isWatched) setTimeout(blank); // a form that has left the page is not sent, and the receipt has one
   };
   addEventListener("submit", ({ target, defaultPrevented }) => {
     if (defaultPrevented || /** @type {HTMLFormElement} */ (target).action !== button?.form?.action) return;
@@ -162,18 +183,20 @@ function watchServer() {
   // Whoever opens this tab may be the next voter, so it shows nothing until the site has answered.
   document.addEventListener("visibilitychange", async () => {
     if (document.hidden) return;
-    body.classList.toggle("asking", isWatched && who !== "");
+    body.classList.toggle("asking", isWatched && sendsCookie());
     session.look();
     await Promise.race([ask(), new Promise((go) => setTimeout(go, MILLISECONDS_FOR_AN_ANSWER))]);
     body.classList.remove("asking");
   });
-  if (!isWatched) return;
-  addEventListener("focus", () => unanswered || ask());
-  if (who === undefined) ask();
+  addEventListener("focus", () => isWatched && sendsCookie() && !unanswered && ask());
+  if (isWatched && who === undefined) ask();
+  const followsVote = all("#vote-state").length > 0;
   setInterval(() => {
-    const pause = SECONDS_BETWEEN_QUESTIONS[document.hidden ? "hidden" : button ? "told" : "untold"];
+    const isPersonal = isWatched && (session.hasVoter || who === undefined) && sendsCookie();
+    if (!isPersonal && (document.hidden || !followsVote || body.classList.contains("left"))) return;
+    const pause = SECONDS_BETWEEN_QUESTIONS[!isPersonal ? "public" : document.hidden ? "hidden" : button ? "told" : "untold"];
     // One at a time: questions to a slow site would take up the connections that the ballot needs.
-    if ((session.hasVoter || who === undefined) && !unanswered && Math.abs(Date.now() - asked) >= 1000 * pause) ask();
+    if (!unanswered && Math.abs(Date.now() - asked) >= 1000 * pause) ask();
   }, 1000);
 }
 
@@ -183,7 +206,8 @@ function forgetSummary() {
   for (const one of all("#not-told")) one.hidden = false;
 }
 
-if (who === "") forgetTabsSecrets();
+if (madeFor === "") forgetLastVoter();
+for (const one of all("[data-signed-in]")) one.hidden = !who;
 if (isKiosk) for (const form of document.forms) form.autocomplete = "off";
 setInterval(() => session.look(), 1000);
 for (const event of ["pointerdown", "click", "keydown", "wheel", "input"]) // programs and scrolling are nobody
@@ -191,8 +215,9 @@ for (const event of ["pointerdown", "click", "keydown", "wheel", "input"]) // pr
 addEventListener("news", () => session.renew());
 addEventListener("storage", ({ key, newValue }) => {
   if (key !== null && key !== entries.who) return;
-  if (newValue && !newValue.startsWith("ended ")) forgetSummary();
-  session.sharedChanged();
+  if (voterIn(newValue)) forgetSummary();
+  if (isWatched && who && !newValue && !sendsCookie()) session.answered("");
+  else session.sharedChanged();
 });
 setTimeout(forgetSummary, MILLISECONDS_TO_READ_A_SUMMARY);
 // A browser may keep a page for its «back» button, and the next voter may press that.

@@ -10,11 +10,26 @@ const MILLISECONDS_OF_WARNING = 60_000;
  * @property {() => boolean} canSignOut
  * @property {(soon: boolean) => void} warn Of the end of an idle session.
  * @property {(isActive: boolean) => void} ask Ask the server who is signed in. An active voter's session is prolonged.
- * @property {() => void} signOut Sign out, and go to the page that says so.
+ * @property {(idle: boolean) => void} signOut Sign out, and go to the page that says so.
  * @property {() => void} signOutInPlace
  * @property {() => void} clear Take away all that tells who was there, or what they chose.
  * @property {(idle: boolean) => void} leave Go away; `idle` if this page has signed out for that reason.
  */
+
+/**
+ * Return who the other tabs say is signed in, or "".
+ *
+ * @param {{ who: string, active: string }} entries
+ * @param {number} length Of a session. Whoever was idle for longer is forgotten.
+ * @param {Pick<Storage, "getItem" | "removeItem">} storage
+ */
+export function sharedVoter(entries, length, storage) {
+  if (Date.now() - Number(storage.getItem(entries.active)) > length) storage.removeItem(entries.who);
+  return voterIn(storage.getItem(entries.who));
+}
+
+/** Return the voter in the tabs' entry, unless they have signed out. @param {string | null} entry */
+export const voterIn = (entry) => (!entry || entry.startsWith(ENDED) ? "" : entry);
 
 export class Session {
   #who;
@@ -34,8 +49,8 @@ export class Session {
 
   /**
    * @param {object} session
-   * @param {string} [session.who] Stands for the voter, and tells no name; "" for nobody. A page that was made without
-   *   a look at the session has none, and belongs to whoever the server names first.
+   * @param {string} [session.who] Stands for the voter, and tells no name; "" for nobody. Without it, the page
+   *   belongs to whoever the server names first.
    * @param {number} session.length In milliseconds.
    * @param {boolean} session.isRevisited Whether the page was reloaded, or comes from the history: no sign of life.
    * @param {boolean} [session.stays] The page never leaves; it only tells the others that somebody is here.
@@ -54,7 +69,7 @@ export class Session {
     const isNew = Boolean(who) && this.#shared !== who;
     // A page for nobody may be where an idle tab has just gone.
     if (isNew || (!isRevisited && (who || !stays))) this.#touch();
-    if (who !== undefined) this.#share();
+    this.#share();
     // The page may have been on its way while its voter left.
     if (isNew && !stays) page.ask(false);
   }
@@ -66,7 +81,7 @@ export class Session {
 
   /** Finish a sign-out that this page has overtaken. Call it once, when the page can submit its form. */
   start() {
-    if (this.#who && this.#shared === ENDED + this.#who) this.#signOut();
+    if (this.#who && this.#shared === ENDED + this.#who) this.#signOut(false);
     else this.look();
   }
 
@@ -81,7 +96,7 @@ export class Session {
   answered(who) {
     this.#who ??= who;
     if (who === this.#who) {
-      if (this.#stage === "watching" && this.#shared !== ENDED + who) this.#share();
+      if (this.#stage === "watching") this.#share();
     } else {
       this.#end = who ? "replaced" : this.#end || "ended";
       if (this.#shared === this.#who) this.#storage.removeItem(this.#entries.who);
@@ -122,7 +137,7 @@ export class Session {
   /** @param {number} idle */
   #endOf(idle) {
     const shared = this.#shared;
-    if (this.#who !== undefined && shared && shared !== this.#who && !shared.startsWith(ENDED)) return "replaced";
+    if (this.#who !== undefined && voterIn(shared) && shared !== this.#who) return "replaced";
     if (this.#end) return this.#end;
     if (this.#who && shared === ENDED + this.#who) return "ended";
     return idle > this.#length ? "idle" : "";
@@ -140,16 +155,17 @@ export class Session {
 
   #leave() {
     const isIdle = this.#end === "idle" && this.#page.canSignOut();
-    if (this.#stage === "watching" && isIdle) return this.#signOut();
+    if (this.#stage === "watching" && isIdle) return this.#signOut(true);
     // An answer that came after the end has as long to be read as any page, unless the next voter is there.
     if (this.#stage === "staying" && this.#end !== "replaced" && Math.abs(Date.now() - this.#seen) <= this.#length) return;
     this.#stage = "gone";
     this.#page.leave(isIdle);
   }
 
-  #signOut() {
+  /** @param {boolean} idle */
+  #signOut(idle) {
     this.signingOut();
-    this.#page.signOut();
+    this.#page.signOut(idle);
   }
 
   get #shared() {
@@ -157,8 +173,7 @@ export class Session {
   }
 
   #share() {
-    if (!this.#who) this.#storage.removeItem(this.#entries.who);
-    else if (this.#shared !== ENDED + this.#who) this.#storage.setItem(this.#entries.who, this.#who);
+    if (this.#who && this.#shared !== ENDED + this.#who) this.#storage.setItem(this.#entries.who, this.#who);
   }
 
   #shareEnd() {

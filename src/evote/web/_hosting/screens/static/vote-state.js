@@ -61,7 +61,7 @@ function follow(state) {
     const left = state.dataset.until ? Math.max(0, Number(state.dataset.until) - +now() / 1000) : Infinity;
     if (countdown && left < Infinity) drawCountdown(countdown, left);
     if (!left && Date.now() >= nextQuestion) {
-      if (nextQuestion) ask();
+      if (nextQuestion && !document.hidden) ask();
       nextQuestion = Date.now() + 5000 + 25_000 * Math.random(); // not everybody in the same second
     }
     if (state.dataset.state === atLoad.state || !mayReload(state)) return;
