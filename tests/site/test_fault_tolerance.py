@@ -83,8 +83,11 @@ def test_lost_receipt_is_recovered_after_session_end_or_closed_tab(
     anna.reads(ON_THE_WAY)
     expect(anna.page.locator("[value=blank]")).to_have_count(0)  # nobody who comes by sees the choice
     anna.page.context.clear_cookies()  # the session ends
+    with anna.page.expect_response("**/state"):
+        anna.run("dispatchEvent(new Event('focus'))")
     proxy.late.clear()
-    anna.page.wait_for_url(lambda url: "cspm-1/" not in url)  # the receipt is for nobody else
+    anna.reads("Your session has ended.")
+    expect(anna.page.locator("#receipt")).to_be_hidden()  # it is for nobody else
 
     anna.sign_in()
     anna.click("Get my receipt")
@@ -110,7 +113,8 @@ def test_two_voters_sharing_a_browser_keep_votes_separate(
 ) -> None:
     site, _ = place
     computer = browser.new_context(**LARGE)
-    computer.add_init_script("setInterval = () => 0")  # the timers of a page in the background sleep
+    # The timers of a page in the background sleep, and this browser lets no tab tell another.
+    computer.add_init_script("setInterval = () => 0; Storage.prototype.setItem = () => { throw new Error() }")
     paul = site.person(computer, "paul", "en")
     paul.sign_in()
     paul.click("Vote")

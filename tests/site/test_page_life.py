@@ -9,6 +9,7 @@ import time
 from collections.abc import Callable, Iterator
 from io import BytesIO
 from itertools import product
+from pathlib import Path
 
 import pytest
 from playwright.sync_api import Browser, BrowserContext, Page, expect
@@ -19,9 +20,10 @@ from evote.office.amendments import apply_amendment, propose_cancellation
 from evote.web.elections.router import _PAGES
 from support import honest_server
 from support.embedded_site import VOTE, on_both_hosts
+from support.hosted_browser import browser_site
 from support.local_site import LocalSite
 from support.site_browser import LARGE, Person
-from support.site_stages import CLOSES, PASSWORD
+from support.site_stages import CLOSES
 from support.tabs import CHOICES, CONTEST
 from support.waiting import wait_until
 
@@ -232,22 +234,24 @@ def amend(site: LocalSite, change: object) -> None:
 def test_every_page_says_that_the_vote_was_cancelled(served: LocalSite, browser: Browser) -> None:
     anna, reference, tabs = with_every_page_open(served, browser)
     addresses = [tab.url for tab in tabs]
+    missing = next((tab.url for tab in tabs if served.is_embedded and "does not exist" in tab.title()), "")
     propose_cancellation(served.election, reason="A burst pipe", now=time.time())
     apply_amendment(served.election, actor="bea", now=time.time())
 
     def says_so(tab: Page) -> None:
         comes_to_show(tab, lambda shown: "was cancelled" in shown and not VOTED.search(shown))
-        assert "A burst pipe" in tab.inner_text("#vote-state")
+        expect(tab.locator("#vote-state")).to_contain_text("A burst pipe")
 
     anna.page.clock.fast_forward(61_000)
     says_so(anna.page)  # without a touch
     assert anna.reference() == reference  # it may be evidence
     says_so(anna.page)
     for tab, address in zip(tabs, addresses, strict=True):
-        if tab.locator("#vote-state").count():
+        if address != missing:  # it belongs to no vote
             says_so(tab)
-        if tab.goto(address).ok or tab.locator("#reference").count():  # no other address belongs to a vote
-            says_so(tab)
+            with anna.page.context.new_page() as fresh:
+                fresh.goto(address)
+                says_so(fresh)
 
     record = anna.page.request.get(served.url + anna.find("Download the public record").get_attribute("href"))
     with tarfile.open(fileobj=BytesIO(record.body())) as archive:
@@ -347,31 +351,21 @@ def test_receipt_outlives_a_look_at_the_check_page_and_a_cancelled_print_but_not
 
 
 def test_a_forgotten_tab_does_not_sign_out_an_organiser_who_works_on_the_desk(
-    served: LocalSite, browser: Browser
+    browser: Browser, tmp_path: Path
 ) -> None:
-    from django.contrib.auth.models import Permission, User
+    with browser_site(browser, tmp_path) as site:
+        working = site.organiser.page
+        working.context.clock.install()
+        working.goto(f"{site.address}/office/desk/")
+        forgotten = Person(working.context, site, "anna", "en")
+        forgotten.page.goto(f"{site.address}/legal-notice/")
+        expect(forgotten.page.locator("#sign-out")).to_be_visible()
+        for _ in range(3):
+            working.keyboard.press("Shift")
+            forgotten.stays_for(400)
 
-    User.objects.get(username="member").user_permissions.add(
-        Permission.objects.get(codename="prepare_elections")
-    )
-    context = browser.new_context(**LARGE)
-    context.clock.install()
-    forgotten, working = (served.person(context, "anna", "en") for _ in range(2))
-    fields = {"username": "member", "password": PASSWORD}
-    forgotten.visit("/office/sign-in/")
-    for name, value in fields.items():
-        forgotten.page.fill(f"[name={name}]", value)
-    with forgotten.page.expect_navigation():
-        forgotten.follow("main button")
-    forgotten.visit("/bureau/")
-    working.visit("/office/desk/")
-    expect(working.page.locator("body[data-stays]")).to_be_visible()
-    for _ in range(3):
-        working.page.keyboard.press("Shift")
-        forgotten.stays_for(400)
-
-    working.click("Sign out")
-    forgotten.page.wait_for_url("**/left/?office")
+        working.click("#sign-out")
+        forgotten.page.wait_for_url("**/left/?office")
 
 
 @pytest.mark.parametrize("kiosk", [{}, {"KIOSK": "1"}], ids=["site", "kiosk"])

@@ -49,9 +49,11 @@ def test_home_page_counts_down_and_reloads_at_opening(sealed_site: LocalSite, br
     expect(countdown).not_to_have_text(first)
     anna.sent.clear()
     anna.page.clock.fast_forward(86400_000)
+    anna.stays_for(31)  # the server says that nothing has changed
+    sealed_site.clock.shift(86400)
     with anna.page.expect_navigation():
-        anna.page.clock.fast_forward(31_000)
-    anna.stays_for(31)
+        anna.page.clock.run_for(31_000)
+    sealed_site.clock.shift(-86400)
     assert [one.url for one in anna.sent if one.is_navigation_request()] == [f"{sealed_site.url}/"]
     anna.sign_in()
     assert anna.page.get_by_role("link", name=re.compile("^Voter –")).count() == 0

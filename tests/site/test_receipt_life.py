@@ -115,7 +115,7 @@ def test_tab_that_comes_to_the_front_shows_nothing_until_the_site_has_answered(
     assert anna.reference() == reference
 
     anna.page.unroute("**/state")
-    served.person(anna.page.context, "paul", "en").sign_in()
+    anna.page.context.clear_cookies()
     anna.run(comes_to_front)
     has_left(anna, reference)
 

@@ -171,9 +171,7 @@ def test_browser_with_unconfirmed_ballot_stores_neither_code_nor_key_nor_signatu
     assert kept == [held[0].request.post_data]
     assert anna.run("return Promise.all([indexedDB.databases(), caches.keys()])") == [[], []]
     assert anna.run("return Object.keys(sessionStorage)") == ["evote:credential"]
-    assert anna.run("return localStorage.length") == (
-        1 if anna.site.is_embedded else 2
-    )  # with the idle timer's
+    assert anna.run("return localStorage.length") == 3  # with the two entries that the tabs share
     stored = anna.run("return JSON.stringify([localStorage, sessionStorage, history.state, name])")
     traces = [
         stored,

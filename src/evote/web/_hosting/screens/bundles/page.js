@@ -4,6 +4,7 @@
 // src/evote/web/_hosting/screens/static/session.js
 var ENDED = "ended ";
 var MILLISECONDS_OF_WARNING = 6e4;
+var MILLISECONDS_TO_READ = 3e4;
 function sharedVoter(entries2, length2, storage2) {
   if (Date.now() - Number(storage2.getItem(entries2.active)) > length2) storage2.removeItem(entries2.who);
   return voterIn(storage2.getItem(entries2.who));
@@ -121,7 +122,8 @@ var Session = class {
   #leave() {
     const isIdle = this.#end === "idle" && this.#page.canSignOut();
     if (this.#stage === "watching" && isIdle) return this.#signOut(true);
-    if (this.#stage === "staying" && this.#end !== "replaced" && Math.abs(Date.now() - this.#seen) <= this.#length) return;
+    const timeToRead = { idle: this.#length, ended: MILLISECONDS_TO_READ, replaced: -1, "": -1 }[this.#end];
+    if (this.#stage === "staying" && Math.abs(Date.now() - this.#seen) <= timeToRead) return;
     this.#stage = "gone";
     this.#page.leave(isIdle);
   }
@@ -147,7 +149,6 @@ var Session = class {
 // src/evote/web/_hosting/screens/static/page-life.js
 var MILLISECONDS_FOR_AN_ANSWER = 3e3;
 var MILLISECONDS_TO_SIGN_OUT = 3e4;
-var MILLISECONDS_TO_READ_A_SUMMARY = 3e4;
 var SECONDS_BETWEEN_QUESTIONS = { public: 60, hidden: 60, told: 15, untold: 5 };
 var UNAUTHORIZED = 401;
 var FORBIDDEN = 403;
@@ -255,7 +256,7 @@ var session = new Session({ who, length, isRevisited, stays: !isWatched, entries
     );
     const fields = new FormData(form);
     fields.set("idle", "");
-    fetch(form.action, { method: "POST", body: fields, redirect: "manual" }).catch(() => {
+    fetch(form.action, { method: "POST", body: fields }).catch(() => {
     }).finally(noteSignOut);
   },
   clear() {
@@ -307,8 +308,11 @@ function watchServer() {
   }, 1e3);
 }
 function forgetSummary() {
-  document.querySelector("#at-sign-out")?.remove();
-  for (const one of all("#not-told")) one.hidden = false;
+  const instead = (
+    /** @type {HTMLTemplateElement} */
+    document.querySelector("#not-told")
+  );
+  document.querySelector("#at-sign-out")?.replaceWith(instead.content);
 }
 if (madeFor === "") forgetLastVoter();
 for (const one of all("[data-signed-in]")) one.hidden = !who;
@@ -323,7 +327,7 @@ addEventListener("storage", ({ key, newValue }) => {
   if (isWatched && who && !newValue && !sendsCookie()) session.answered("");
   else session.sharedChanged();
 });
-setTimeout(forgetSummary, MILLISECONDS_TO_READ_A_SUMMARY);
+setTimeout(forgetSummary, MILLISECONDS_TO_READ);
 addEventListener("pagehide", ({ persisted }) => persisted && (isWatched ? body.remove() : forgetSummary()));
 addEventListener("pageshow", ({ persisted }) => persisted && isWatched && location.reload());
 watchSignOut();
@@ -331,13 +335,16 @@ watchServer();
 session.start();
 
 // src/evote/web/_hosting/screens/static/time.js
-var { zone, zoneWords, here, days, months, pattern, offset, now: served } = document.body.dataset;
+var { zone, zoneWords, here, days, months, pattern, offset, now: served } = (
+  /** @type {Record<string, string>} */
+  document.body.dataset
+);
 var french = document.documentElement.lang === "fr";
 var DAY = 864e5;
 function offsetAt(time) {
-  if (offset && Math.abs(time - 1e3 * served) < DAY) return 1e3 * offset;
+  if (offset && Math.abs(+time - 1e3 * +served) < DAY) return 1e3 * +offset;
   const [there, utc] = [zone, "UTC"].map((timeZone) => time.toLocaleString("sv", { timeZone }).replace(" ", "T"));
-  return /* @__PURE__ */ new Date(`${there}Z`) - /* @__PURE__ */ new Date(`${utc}Z`);
+  return Date.parse(`${there}Z`) - Date.parse(`${utc}Z`);
 }
 function tell(time, ahead) {
   const local = new Date(+time + ahead);
@@ -346,11 +353,11 @@ function tell(time, ahead) {
   const clock = french ? `${hour} h${minute ? ` ${two(minute)}` : ""}` : `${two(hour)}:${two(minute)}`;
   const [weekday, month] = [days.split(",")[(local.getUTCDay() + 6) % 7], months.split(",")[local.getUTCMonth()]];
   const parts = [weekday, french && day === 1 ? "1er" : day, month, local.getUTCFullYear(), clock];
-  return pattern.replace(/\$(\d)/g, (_, place) => parts[place]);
+  return pattern.replace(/\$(\d)/g, (_, place) => `${parts[place]}`);
 }
 var clocks = () => [Date.now(), performance.now()];
 var begun = clocks();
-var now = () => new Date(served ? 1e3 * served + Math.max(...clocks().map((clock, i) => clock - begun[i])) : Date.now());
+var now = () => new Date(served ? 1e3 * +served + Math.max(...clocks().map((clock, i) => clock - begun[i])) : Date.now());
 function zoneNote(time) {
   const own = -6e4 * time.getTimezoneOffset();
   return ` (${zoneWords}${own === offsetAt(time) ? "" : `${french ? " " : ""}; ${tell(time, own)} ${here}`})`;

@@ -26,13 +26,16 @@ THE SOFTWARE.
 */
 
 // src/evote/web/_hosting/screens/static/time.js
-var { zone, zoneWords, here, days, months, pattern, offset, now: served } = document.body.dataset;
+var { zone, zoneWords, here, days, months, pattern, offset, now: served } = (
+  /** @type {Record<string, string>} */
+  document.body.dataset
+);
 var french = document.documentElement.lang === "fr";
 var DAY = 864e5;
 function offsetAt(time2) {
-  if (offset && Math.abs(time2 - 1e3 * served) < DAY) return 1e3 * offset;
+  if (offset && Math.abs(+time2 - 1e3 * +served) < DAY) return 1e3 * +offset;
   const [there, utc] = [zone, "UTC"].map((timeZone) => time2.toLocaleString("sv", { timeZone }).replace(" ", "T"));
-  return /* @__PURE__ */ new Date(`${there}Z`) - /* @__PURE__ */ new Date(`${utc}Z`);
+  return Date.parse(`${there}Z`) - Date.parse(`${utc}Z`);
 }
 function tell(time2, ahead) {
   const local = new Date(+time2 + ahead);
@@ -41,11 +44,11 @@ function tell(time2, ahead) {
   const clock = french ? `${hour} h${minute ? ` ${two(minute)}` : ""}` : `${two(hour)}:${two(minute)}`;
   const [weekday, month] = [days.split(",")[(local.getUTCDay() + 6) % 7], months.split(",")[local.getUTCMonth()]];
   const parts = [weekday, french && day === 1 ? "1er" : day, month, local.getUTCFullYear(), clock];
-  return pattern.replace(/\$(\d)/g, (_, place) => parts[place]);
+  return pattern.replace(/\$(\d)/g, (_, place) => `${parts[place]}`);
 }
 var clocks = () => [Date.now(), performance.now()];
 var begun = clocks();
-var now = () => new Date(served ? 1e3 * served + Math.max(...clocks().map((clock, i) => clock - begun[i])) : Date.now());
+var now = () => new Date(served ? 1e3 * +served + Math.max(...clocks().map((clock, i) => clock - begun[i])) : Date.now());
 function zoneNote(time2) {
   const own = -6e4 * time2.getTimezoneOffset();
   return ` (${zoneWords}${own === offsetAt(time2) ? "" : `${french ? " " : ""}; ${tell(time2, own)} ${here}`})`;

@@ -1370,13 +1370,16 @@ function drawRecap(stage, place) {
 }
 
 // src/evote/web/_hosting/screens/static/time.js
-var { zone, zoneWords, here, days, months, pattern, offset, now: served } = document.body.dataset;
+var { zone, zoneWords, here, days, months, pattern, offset, now: served } = (
+  /** @type {Record<string, string>} */
+  document.body.dataset
+);
 var french = document.documentElement.lang === "fr";
 var DAY = 864e5;
 function offsetAt(time) {
-  if (offset && Math.abs(time - 1e3 * served) < DAY) return 1e3 * offset;
+  if (offset && Math.abs(+time - 1e3 * +served) < DAY) return 1e3 * +offset;
   const [there, utc] = [zone, "UTC"].map((timeZone) => time.toLocaleString("sv", { timeZone }).replace(" ", "T"));
-  return /* @__PURE__ */ new Date(`${there}Z`) - /* @__PURE__ */ new Date(`${utc}Z`);
+  return Date.parse(`${there}Z`) - Date.parse(`${utc}Z`);
 }
 function tell(time, ahead) {
   const local = new Date(+time + ahead);
@@ -1385,11 +1388,11 @@ function tell(time, ahead) {
   const clock = french ? `${hour} h${minute ? ` ${two(minute)}` : ""}` : `${two(hour)}:${two(minute)}`;
   const [weekday, month] = [days.split(",")[(local.getUTCDay() + 6) % 7], months.split(",")[local.getUTCMonth()]];
   const parts = [weekday, french && day === 1 ? "1er" : day, month, local.getUTCFullYear(), clock];
-  return pattern.replace(/\$(\d)/g, (_, place) => parts[place]);
+  return pattern.replace(/\$(\d)/g, (_, place) => `${parts[place]}`);
 }
 var clocks = () => [Date.now(), performance.now()];
 var begun = clocks();
-var now = () => new Date(served ? 1e3 * served + Math.max(...clocks().map((clock, i) => clock - begun[i])) : Date.now());
+var now = () => new Date(served ? 1e3 * +served + Math.max(...clocks().map((clock, i) => clock - begun[i])) : Date.now());
 function zoneNote(time) {
   const own = -6e4 * time.getTimezoneOffset();
   return ` (${zoneWords}${own === offsetAt(time) ? "" : `${french ? " " : ""}; ${tell(time, own)} ${here}`})`;

@@ -11,11 +11,10 @@
 // Other scripts set data-keep while the page shows what cannot be had again. They send the event «news» when there is
 // something new to read, and listen to «signedout» and «answer».
 
-import { Session, sharedVoter, voterIn } from "./session.js";
+import { MILLISECONDS_TO_READ, Session, sharedVoter, voterIn } from "./session.js";
 
 const MILLISECONDS_FOR_AN_ANSWER = 3000;
 const MILLISECONDS_TO_SIGN_OUT = 30_000;
-const MILLISECONDS_TO_READ_A_SUMMARY = 30_000;
 /** A site with a sign-out button of ours tells its tabs through the storage, so they have less to ask. */
 const SECONDS_BETWEEN_QUESTIONS = { public: 60, hidden: 60, told: 15, untold: 5 };
 const UNAUTHORIZED = 401;
@@ -143,7 +142,7 @@ const session = new Session({ who, length, isRevisited, stays: !isWatched, entri
     const form = /** @type {HTMLFormElement} */ (button?.form);
     const fields = new FormData(form);
     fields.set("idle", "");
-    fetch(form.action, { method: "POST", body: fields, redirect: "manual" }).catch(() => {}).finally(noteSignOut);
+    fetch(form.action, { method: "POST", body: fields }).catch(() => {}).finally(noteSignOut);
   },
   clear() {
     clear();
@@ -202,8 +201,8 @@ function watchServer() {
 
 /** The page after a sign-out says which ballots were cast: to their voter, and not to whoever comes next. */
 function forgetSummary() {
-  document.querySelector("#at-sign-out")?.remove();
-  for (const one of all("#not-told")) one.hidden = false;
+  const instead = /** @type {HTMLTemplateElement} */ (document.querySelector("#not-told"));
+  document.querySelector("#at-sign-out")?.replaceWith(instead.content);
 }
 
 if (madeFor === "") forgetLastVoter();
@@ -219,7 +218,7 @@ addEventListener("storage", ({ key, newValue }) => {
   if (isWatched && who && !newValue && !sendsCookie()) session.answered("");
   else session.sharedChanged();
 });
-setTimeout(forgetSummary, MILLISECONDS_TO_READ_A_SUMMARY);
+setTimeout(forgetSummary, MILLISECONDS_TO_READ);
 // A browser may keep a page for its «back» button, and the next voter may press that.
 addEventListener("pagehide", ({ persisted }) => persisted && (isWatched ? body.remove() : forgetSummary()));
 addEventListener("pageshow", ({ persisted }) => persisted && isWatched && location.reload());

@@ -3,6 +3,8 @@
 
 const ENDED = "ended ";
 const MILLISECONDS_OF_WARNING = 60_000;
+/** How long a voter who has signed out is still told, without their name, what became of a ballot. */
+export const MILLISECONDS_TO_READ = 30_000;
 
 /**
  * @typedef {object} Page
@@ -156,8 +158,9 @@ export class Session {
   #leave() {
     const isIdle = this.#end === "idle" && this.#page.canSignOut();
     if (this.#stage === "watching" && isIdle) return this.#signOut(true);
-    // An answer that came after the end has as long to be read as any page, unless the next voter is there.
-    if (this.#stage === "staying" && this.#end !== "replaced" && Math.abs(Date.now() - this.#seen) <= this.#length) return;
+    // An answer that came after the end must be read. An idle voter may come back for it, unless the next one is there.
+    const timeToRead = { idle: this.#length, ended: MILLISECONDS_TO_READ, replaced: -1, "": -1 }[this.#end];
+    if (this.#stage === "staying" && Math.abs(Date.now() - this.#seen) <= timeToRead) return;
     this.#stage = "gone";
     this.#page.leave(isIdle);
   }
