@@ -218,11 +218,12 @@ def test_no_page_outlives_its_voter(served: LocalSite, browser: Browser, way: st
     are_clear(tabs)
     if not served.is_embedded and way != "next voter":
         wait_until(lambda: not anna.page.request.get(f"{served.url}/state").json()["who"])
-    for _ in range(3):  # through her receipt, her ballot and her list of ballots
-        if not anna.run("return navigation.canGoBack"):
-            break
+    history = anna.page.context.new_cdp_session(anna.page)
+    for entry in reversed(
+        history.send("Page.getNavigationHistory")["entries"][-4:-1]
+    ):  # her ballot, and before
         with anna.page.expect_event("framenavigated"):
-            anna.run("setTimeout(() => history.back())")
+            history.send("Page.navigateToHistoryEntry", {"entryId": entry["id"]})
         tells_nothing(anna.page, reference)
 
 

@@ -28,7 +28,7 @@ def state(request: HttpRequest) -> HttpResponse:
             "voter_name": voter_id(request.user),
             "kiosk": settings.KIOSK,
         }
-        context["assistance"] = assistance() if status.missed else ""
+        context["assistance"] = assistance() if status.missed or context["vote_state"].ended else ""
         if status.phase == "grace" or "active" in request.GET:  # this also admits to the grace period (BOX-8)
             context |= voter_context(voter_contests(request))
     answer = state_answer(who_is_signed_in(request), context)

@@ -23,7 +23,7 @@ _PAGES: Final = {
     "contest-lists": "lists/{}/",
     "profession": "attachments/{}",
     "revoke-proxy": "revoke-proxy",
-    "cancelled-record": "cancelled/record.tar",
+    "cancelled-record": "published/record.tar",
     "attendance": "attendance/{}/",
 }
 

@@ -190,15 +190,10 @@ def record_checker(_visit: Visit, _served: MountedElection) -> Response:
     return Response(read_trustee_page(), headers=headers, media_type="application/octet-stream")
 
 
-def cancelled_record(visit: Visit, served: MountedElection) -> Response:
-    """Send the record of a cancelled vote."""
-    if not served.public.cancellation:
-        return not_found(visit)
-    return OpenFileResponse(served.open_cancelled_record(), "application/x-tar", PAGE_HEADERS)
-
-
 def published_file(visit: Visit, served: MountedElection, file: str) -> Response:
     """Send the minutes, a table of results, or the record's archive."""
+    if file == "record.tar" and served.public.cancellation:
+        return OpenFileResponse(served.open_cancelled_record(), "application/x-tar", PAGE_HEADERS)
     if file not in served.published_names:
         return not_found(visit)
     kind = guess_type(file)[0] or "application/octet-stream"

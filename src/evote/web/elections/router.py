@@ -62,7 +62,6 @@ _PAGES: Final = (
     _Page("r", pages.scanned),
     _Page("results/", pages.results),
     _Page(r"results/trustee\.html", pages.record_checker),
-    _Page(r"cancelled/record\.tar", pages.cancelled_record),
     _Page("published/([^/]+)", pages.published_file),
 )
 
