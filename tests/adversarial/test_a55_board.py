@@ -12,6 +12,7 @@ from adversarial.linking_attack import chance, found_in, needles
 from evote import SqlBoard
 from evote._core.protocol.ballot_verification import square_digest
 from evote._core.record.ballot import Ballot
+from evote.board.batch_keys import batch_keys
 from evote.board.log import published_ballots
 from evote.keys.sealed_election import slot_key_of
 from evote.storage.sql_board.database import Database as BoardDatabase
@@ -74,6 +75,7 @@ def test_only_the_secret_with_a_copy_from_during_the_vote_links_voters_to_ballot
         assert found_in(so_far, needles(ballot, square)) == []
     assert not any(voter.encode() in so_far for voter in VOTERS)
 
+    (batch_key,) = batch_keys(vote.board._context).values()
     database.values.clear()
     vote.finish(CLOSES)
     touched = [owner[value] for value in database.values if value in owner]
@@ -84,8 +86,11 @@ def test_only_the_secret_with_a_copy_from_during_the_vote_links_voters_to_ballot
     for order in guesses:
         assert sum(ballots[voter] == ballot for voter, ballot in zip(order, log, strict=False)) <= chance(1)
 
-    # The control: the secret names each ballot's row.
-    names = {slot_key_of(vote.secret).name(sha256(ballot).digest()).hex(): ballot for ballot in log}
+    # The secret names no row. The control: the batch's key, which is gone now, named each ballot's.
+    lasting = {slot_key_of(vote.secret).name(sha256(ballot).digest()).hex() for ballot in log}
+    assert lasting.isdisjoint(name.rpartition("/")[2] for name, _ in waiting)
+    assert not vote.board._context.tables.keys
+    names = {batch_key.name(sha256(ballot).digest()).hex(): ballot for ballot in log}
     assert {owner[name]: names[name.rpartition("/")[2]] for name, _ in waiting} == ballots
     left = repr(database.in_order_of_writing(""))
     assert not any(name in left for name in (*names, *owner))

@@ -32,7 +32,7 @@ def test_a_kill_leaves_a_whole_vote_or_a_free_name(site: Site, every: int):
         text=True,
     ) as program:
         for place in count(1, every):
-            site.sql("DROP TABLE IF EXISTS evote_board")
+            site.sql("DROP TABLE IF EXISTS evote_board, evote_keys")
             site.votes._votes.close()
             site.set_time(OPENS - 600)
             print(place, file=program.stdin, flush=True)

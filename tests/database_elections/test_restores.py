@@ -12,9 +12,12 @@ from support.two_servers import Site
 from support.waiting import wait_until
 
 pytestmark = pytest.mark.resilience
-BACK_UP = "CREATE TABLE backup AS SELECT * FROM evote_board"
+BACK_UP = (
+    "CREATE TABLE backup AS SELECT * FROM evote_board; CREATE TABLE keys_backup AS SELECT * FROM evote_keys"
+)
 PUT_BACK = (
-    "BEGIN; LOCK evote_board; DELETE FROM evote_board; INSERT INTO evote_board SELECT * FROM backup; COMMIT"
+    "BEGIN; LOCK evote_board; DELETE FROM evote_board; INSERT INTO evote_board SELECT * FROM backup; "
+    "DELETE FROM evote_keys; INSERT INTO evote_keys SELECT * FROM keys_backup; COMMIT"
 )
 LOSS = "earlier data was put back, so ballots may have been lost"
 

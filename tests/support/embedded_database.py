@@ -12,8 +12,8 @@ import sqlalchemy as sa
 from evote import KeyPolicy
 from evote.board import gaps
 from evote.board.api import context_of
-from evote.storage.sql_board.api import create_table
 from evote.storage.sql_board.database import Database
+from evote.storage.sql_board.key_table import KEYS, create_tables
 from evote.storage.sql_board.table import ROWS
 from evote.testing.simulated_trustees import SimulatedTrustees
 from evote.web import Notification, Vote
@@ -86,13 +86,22 @@ def draw_lists(vote: Vote) -> None:
 def dump(address: str) -> list[dict]:
     """Return every row, as a backup holds it."""
     with Database(address, create=False).begin() as connection:
-        return [dict(row._mapping) for row in connection.execute(sa.select(ROWS))]
+        tables = [table for table in (ROWS, KEYS) if sa.inspect(connection).has_table(table.name)]
+        return [
+            {**row._mapping, "table": table.name}
+            for table in tables
+            for row in connection.execute(sa.select(table))
+        ]
 
 
 def load(address: str, rows: list[dict]) -> str:
     """Make a database hold just these rows, and return its address."""
-    create_table(database := Database(address, create=True))
+    create_tables(database := Database(address, create=True))
     with database.begin() as connection:
-        connection.execute(sa.delete(ROWS))
-        connection.execute(sa.insert(ROWS), rows)
+        for table in (ROWS, KEYS):
+            connection.execute(sa.delete(table))
+            if own := [row for row in rows if row.get("table", ROWS.name) == table.name]:
+                connection.execute(
+                    sa.insert(table), [{one.name: row[one.name] for one in table.c} for row in own]
+                )
     return address

@@ -57,7 +57,8 @@ def test_key_is_replaced_while_votes_run_and_lagging_workers_go_on(host, caplog)
     updated = host.another(key=BOTH)
     updated.votes.tick()
     assert "The others are no longer needed" in caplog.text
-    host.cast("1", "together")
+    host.cast("1", "together")  # which makes its batch's key under the old key alone
+    updated.votes.tick()
     final = host.another(key=NEW_KEY)
     final.cast("2", "renewal")
     assert final.votes["prepared"].status().stage == "key"

@@ -80,8 +80,9 @@ class Board:
         private: Table,
         transactions: Transactions,
         running: Running | None = None,
+        keys: Table | None = None,
     ) -> None:
-        tables = Tables(public, private, transactions, identity_of(secret))
+        tables = Tables(public, private, transactions, identity_of(secret), keys)
         if secret.election.manifest.attachments and tables.state().stage == "new":
             verify_can_propose(secret)
         self._context = Context(secret, slot_key_of(secret), tables, running)

@@ -7,6 +7,7 @@ Spec: BBD-2, BOX-4, BOX-6 to BOX-8
 from __future__ import annotations
 
 from collections.abc import Callable
+from functools import partial
 from typing import Final
 
 from evote._core.crypto.fixed_base_exponentiation import adaptive_power
@@ -23,6 +24,7 @@ from evote._core.protocol.record_building.log import publication_slot
 from evote._core.record.ballot import Ballot
 from evote._core.record.ballot_reference import Receipt, make_receipt
 from evote._core.record.sealed_election_data import PublicElection, verify_not_cancelled
+from evote.board.batch_keys import batch_keys, begin_batch, with_lasting_key
 from evote.board.context import Context
 from evote.board.copies import WITH_COPIES, Found, Stored, find_copy, find_copy_unlocked, seen_row
 from evote.board.gaps import look, note_row, remember
@@ -92,12 +94,12 @@ def find_receipt(board: Context, data: bytes) -> Receipt:
     except InvalidBallot:
         pass  # it is refused below, like any ballot that the box lacks
     else:
-        found = _find_same(board, election, ballot, data, find_copy_unlocked)
+        found = _find_same(election, ballot, data, partial(find_copy_unlocked, board))
         if found:
             board.tables.confirm()  # the cast that wrote these rows may still be waiting for a standby (BBD-11)
             return _sign_receipt(board, election, ballot, found.due)
 
-    # A cancellation and the closing delete the rows by which a ballot is found (BBD-16, BBD-4).
+    # A cancellation and the closing delete the rows by which a ballot is found (BBD-16, BBD-3).
     verify_not_cancelled(election)
     if board.tables.state().stage in ("closed", "decrypt", "minutes", "ended"):
         raise StateError("The vote is closed; look the ballot up in the published record.", check="BOX-6")
@@ -109,18 +111,14 @@ def _sign_receipt(board: Context, election: PublicElection, ballot: Ballot, due:
 
 
 def _find_same(
-    board: Context,
-    election: PublicElection,
-    ballot: Ballot,
-    data: bytes,
-    find: Callable[[Context, bytes, bytes], Found | None],
+    election: PublicElection, ballot: Ballot, data: bytes, find: Callable[[bytes, bytes], Found | None]
 ) -> Found | None:
     """Look in the box for a ballot with these very bytes."""
     try:
         square = square_digest(election, election.selection_item(ballot)[0].ciphertext)
     except REFUSALS:  # such a ballot was never accepted
         return None
-    found = find(board, square, data)
+    found = find(square, data)
     if found and found.is_same:
         return found
     return None
@@ -147,7 +145,7 @@ def _verify_open(board: Context, state: State, voter: str, now: int) -> None:
         raise NotOpen("The vote is over.", check="BOX-8")
 
     # During it, only from a voter who was connected (BBD-14).
-    if now >= hours.closes and not is_connected(board, voter, hours.closes):
+    if now >= hours.closes and not is_connected(board, state, voter, hours.closes):
         raise NotOpen("The vote is over.", check="BOX-8")
 
     # Never before the act of opening, or before the opening time.
@@ -158,7 +156,6 @@ def _verify_open(board: Context, state: State, voter: str, now: int) -> None:
 def _store(board: Context, voter: str, ballot: Ballot, data: bytes, square: bytes, now: int) -> int:
     """Commit the mark and the ballot, and return the time at which the ballot will be published."""
     mark = mark_name(board, voter, ballot.contest)
-    sealed = board.slot_key.seal(data, square, slot=0)  # a board keeps that time in the row's name
     tables = board.tables
     with tables.locked() as state:
         # Steps 3 and 4 again, since this voter may have cast, or the vote closed, while the proof was verified.
@@ -167,7 +164,8 @@ def _store(board: Context, voter: str, ballot: Ballot, data: bytes, square: byte
         _verify_open(board, state, voter, now)
 
         # The box holds no copy of the ballot, waiting or published (BAL-4).
-        if find_copy(board, square, data):
+        keys = batch_keys(board)
+        if find_copy(board, with_lasting_key(board, state, *keys.values()), square, data):
             raise copied_ballot_error()
 
         # The rule on gaps (GAP-1). A held vote is not frozen, but its note may already vouch for every ballot.
@@ -178,11 +176,13 @@ def _store(board: Context, voter: str, ballot: Ballot, data: bytes, square: byte
         # The three rows of a cast (BBD-3), and the note.
         due = publication_slot(board.election_at(state), now, state.frozen)
         if not looked.state.is_cancel_only:
+            key = keys.get(due) or begin_batch(board, due)
+            sealed = key.seal(data, square, slot=0)  # a board keeps that time in the row's name
             tables.add(
                 {
                     mark: b"%d" % looked.note.minute,
                     f"{WAITING}{due}/{sealed.key.hex()}": sealed.sealed,
-                    **seen_row(board, Stored(square, data, due)),
+                    **seen_row(key, Stored(square, data, due)),
                 }
             )
             tables.write(private=note_row(looked.note))
@@ -194,13 +194,13 @@ def _store(board: Context, voter: str, ballot: Ballot, data: bytes, square: byte
 
 def _due_of_repeated_ballot(board: Context, state: State, ballot: Ballot, data: bytes) -> int:
     """Return when a ballot from a voter who has a mark is published, or raise `AlreadyVoted`. Hold the lock."""
-    # The closing has deleted the ballot's row `seen/…`, but a query for it would still tell the database whose it
-    # was (BBD-4).
+    # The closing has deleted the rows by which a ballot is found (BBD-3).
     if state.stage not in WITH_COPIES:
         raise already_voted_error()
 
     # Any ballot in the box gets its receipt, or whoever signs in as a voter could find theirs.
-    found = _find_same(board, board.election_at(state), ballot, data, find_copy)
+    keys = with_lasting_key(board, state, *batch_keys(board).values())
+    found = _find_same(board.election_at(state), ballot, data, partial(find_copy, board, keys))
     if not found:
         raise already_voted_error()
     return found.due

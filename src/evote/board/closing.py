@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Closing the vote on a board: the act that commits to the ballots and to who has voted.
 
-Spec: BBD-4, ACT-3 to ACT-5, ACT-9, ACT-10
+Spec: ACT-3 to ACT-5, ACT-9, ACT-10
 """
 
 from __future__ import annotations
@@ -57,10 +57,7 @@ def propose_closing(board: Context, state: State, now: int) -> None:
 
 
 def log_closing(board: Context, state: State, act: SignedAct) -> None:
-    """Log the signed closing, and delete the rows that detect copies, and those of the grace period.
-
-    The former name each ballot under the secret, and the database can pair them with the marks.
-    """
+    """Log the signed closing, and delete the rows that detect copies, and those of the grace period."""
     rows = {**log_documents(board, state, {Kind.CLOSE: {paths.CLOSE: act}}), act_path("close"): None}
     rows[RECORD + paths.CLOSING_CHECKPOINT] = rows[RECORD + CHECKPOINT]
     deleted = {**deleted_rows(board), **deleted_connections(board)}

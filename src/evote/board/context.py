@@ -3,11 +3,12 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Mapping
+from collections.abc import Callable, Mapping, Sequence
 from dataclasses import replace
 from hashlib import sha256
 from typing import Final, NamedTuple
 
+from evote._core.crypto.key_wrapping import WrappingKey
 from evote._core.protocol.gaps import Memory
 from evote._core.protocol.slot_key import SlotKey
 from evote._core.record import paths
@@ -49,6 +50,7 @@ class Context:
     """One board. Threads can share it.
 
     Attributes:
+        wrapping_keys: What the erasable keys are stored under. `Elections` sets the site's keys.
         memory: The last note that this process has seen; several while threads overlap.
         serves_url: Whether a real vote that has no url yet gets that of `tables`. A command's may be mistyped.
         on_news: Called under the lock after a write that changes the status, and that a scheduler could miss.
@@ -61,6 +63,7 @@ class Context:
     ) -> None:
         self.secret = secret
         self.slot_key = slot_key
+        self.wrapping_keys: Sequence[WrappingKey] = (WrappingKey(slot_key.key),)
         self.tables = tables
         self.running = running or Running()
         self.memory: set[Memory] = set()

@@ -3,19 +3,23 @@
 
 A row `seen/…` is written together with a voter's mark. If a published ballot led to a query for that row, any voter
 could send the log's ballots one by one, and the database would see whose each is. So before a ballot is published, it
-enters the single row `published`, which every cast searches. Its `seen/…` is then never asked for again.
+enters the single row `published`, which every cast searches. Its `seen/…` is then never asked for again, and is
+deleted with its batch's key.
 Once that row is long, a process keeps a sorted copy, and reads only the row's digest until that changes.
 
-Spec: BBD-3, BBD-4, BAL-4
+Spec: BBD-3, BAL-4
 """
 
 from __future__ import annotations
 
 from bisect import bisect_left
+from collections import Counter
 from collections.abc import Iterable
 from hashlib import sha256
 from typing import Final, NamedTuple
 
+from evote._core.protocol.slot_key import SlotKey
+from evote.board.batch_keys import present_batch_keys, with_lasting_key
 from evote.board.context import Context, PublishedCopy
 from evote.board.tables import NO_ROWS, Rows
 
@@ -47,43 +51,55 @@ class Found(NamedTuple):
     due: int
 
 
-def find_copy(board: Context, square: bytes, ballot: bytes) -> Found | None:
-    """Look for a ballot with this square; the caller holds the lock, and the closing is not logged yet."""
-    return _find(board, _published_line(board, square), square, ballot)
+def find_copy(board: Context, keys: Iterable[SlotKey], square: bytes, ballot: bytes) -> Found | None:
+    """Look for a ballot with this square, given the waiting ballots' keys. The caller holds the lock."""
+    # A published ballot must not lead to a query for its row `seen/…` (BBD-3).
+    return _find_published(board, square, ballot) or _find_waiting(board, keys, square, ballot)
 
 
 def find_copy_unlocked(board: Context, square: bytes, ballot: bytes) -> Found | None:
     """Look for it without the lock, which anybody could otherwise keep from the voters; None after the closing."""
     # In this order. The closing deletes `published`, so a state that was read first could be followed by an empty
     # row, and then by a query for the row `seen/…` of a published ballot.
-    published = _published_line(board, square)
-    if board.tables.state().stage not in WITH_COPIES:
+    published = _find_published(board, square, ballot)
+    state = board.tables.state()
+    if state.stage not in WITH_COPIES:
         return None
-    return _find(board, published, square, ballot)
-
-
-def _find(board: Context, published: bytes, square: bytes, ballot: bytes) -> Found | None:
-    # A published ballot must not lead to a query for its row `seen/…` (BBD-3).
     if published:
-        digest, due = _digest_and_time(published[_DIGEST:])
-        return Found(is_same=digest == _digest(ballot), due=due)
+        return published
+    keys = with_lasting_key(board, state, *present_batch_keys(board).values())
+    # Its batch may have been published in between.
+    return _find_waiting(board, keys, square, ballot) or _find_published(board, square, ballot)
 
-    seen = board.tables.private.get(_seen_name(board, square))
-    if not seen:
-        return None
-    digest, due = _digest_and_time(seen)
-    return Found(is_same=digest == _keyed_digest(board, ballot), due=due)
+
+def _find_published(board: Context, square: bytes, ballot: bytes) -> Found | None:
+    if line := _published_line(board, square):
+        digest, due = _digest_and_time(line[_DIGEST:])
+        return Found(is_same=digest == _digest(ballot), due=due)
+    return None
+
+
+def _find_waiting(board: Context, keys: Iterable[SlotKey], square: bytes, ballot: bytes) -> Found | None:
+    for key in keys:
+        if seen := board.tables.private.get(_seen_name(key, square)):
+            digest, due = _digest_and_time(seen)
+            return Found(is_same=digest == _keyed_digest(key, ballot), due=due)
+    return None
 
 
 def _digest_and_time(data: bytes) -> tuple[bytes, int]:
     return data[:-_TIME], int.from_bytes(data[-_TIME:])
 
 
-def seen_row(board: Context, stored: Stored) -> dict[str, bytes]:
+def seen_row(key: SlotKey, stored: Stored) -> dict[str, bytes]:
     """Return the row by which the copies of a waiting ballot are found."""
-    return {
-        _seen_name(board, stored.square): _keyed_digest(board, stored.ballot) + stored.due.to_bytes(_TIME)
-    }
+    return {_seen_name(key, stored.square): _keyed_digest(key, stored.ballot) + stored.due.to_bytes(_TIME)}
+
+
+def seen_rows_until(board: Context, time: int) -> list[str]:
+    """Return the names of those rows for the batches that are due by a time, in order."""
+    rows = board.tables.private.rows(_SEEN)
+    return [name for name, data in rows.items() if _digest_and_time(data)[1] <= time]
 
 
 def published_row(board: Context, ballots: Iterable[Stored]) -> Rows:
@@ -101,9 +117,21 @@ def published_row(board: Context, ballots: Iterable[Stored]) -> Rows:
     return {_PUBLISHED: row, _PUBLISHED_DIGEST: sha256(row).digest()}
 
 
-def count_seen(board: Context) -> int:
+def count_published(board: Context) -> int:
+    """Return how many ballots are in the log, or about to enter it."""
+    return board.tables.private.sizes(_PUBLISHED).get(_PUBLISHED, 0) // _LINE
+
+
+def count_findable(board: Context) -> int:
     """Return for how many ballots a copy can be found."""
-    return len(board.tables.private.names(_SEEN))
+    private = board.tables.private
+    row = private.get(_PUBLISHED, b"")
+    published = Counter(
+        _digest_and_time(row[start : start + _LINE])[1] for start in range(0, len(row), _LINE)
+    )
+    seen = Counter(_digest_and_time(data)[1] for data in private.rows(_SEEN).values())
+    # While a batch is being published, first the one and then the other has all of it.
+    return (published | seen).total()
 
 
 def deleted_rows(board: Context) -> Rows:
@@ -148,13 +176,13 @@ def _line_of(lines: bytes, square: bytes) -> bytes:
     return lines[start : start + _LINE] if start >= 0 else b""
 
 
-def _seen_name(board: Context, square: bytes) -> str:
-    return _SEEN + board.slot_key.square_name(square).hex()
+def _seen_name(key: SlotKey, square: bytes) -> str:
+    return _SEEN + key.square_name(square).hex()
 
 
 def _digest(ballot: bytes) -> bytes:
     return sha256(ballot).digest()[:_DIGEST]
 
 
-def _keyed_digest(board: Context, ballot: bytes) -> bytes:
-    return board.slot_key.name(sha256(ballot).digest())
+def _keyed_digest(key: SlotKey, ballot: bytes) -> bytes:
+    return key.name(sha256(ballot).digest())

@@ -11,7 +11,7 @@ from hashlib import sha256
 from typing import Final
 
 from evote.board.context import Context
-from evote.board.copies import WITH_COPIES, count_seen
+from evote.board.copies import WITH_COPIES, count_findable
 from evote.board.publishing import ballots_in_box
 from evote.board.sealing import verify_can_propose
 from evote.board.tables import LOCK, RECORD, STATE, VOTED, Tables, damaged_row, different_ages
@@ -83,5 +83,5 @@ def verify_whole(board: Context) -> None:
         raise different_ages()
 
     # Until the closing, a copy of each would be found (BAL-4).
-    if state.stage in WITH_COPIES and count_seen(board) != marks:
+    if state.stage in WITH_COPIES and count_findable(board) != marks:
         raise different_ages()

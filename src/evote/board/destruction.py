@@ -12,6 +12,7 @@ from evote._core.record import paths
 from evote._core.record.key_share import ShareDestruction, verify_statement
 from evote._core.record.signed_acts import MinutesAct
 from evote.board.context import Context
+from evote.board.erasable_keys import erased_rows
 from evote.board.state import State
 from evote.board.stored_shares import share_row
 from evote.board.tables import INBOX, inbox_row
@@ -39,7 +40,9 @@ def receive_destruction(board: Context, state: State, trustee: str, data: bytes)
     if has_destroyed(board, trustee):
         return
     # By a commit, so that remarks which come meanwhile are judged again.
-    board.tables.commit(state, private={inbox_row(trustee, DESTROYED): data, share_row(trustee): None})
+    board.tables.commit(
+        state, private={inbox_row(trustee, DESTROYED): data, **erased_rows(share_row(trustee))}
+    )
 
 
 def has_destroyed(board: Context, trustee: str) -> bool:

@@ -14,9 +14,11 @@ from evote._core.record import paths
 from evote._core.record.amendments import Amendment
 from evote._core.record.log_entry import Kind
 from evote._core.record.operations_audit_log import Event
+from evote.board.batch_keys import erased_batch_keys
 from evote.board.casting import WAITING
 from evote.board.context import Context, act_path, amendment_name
 from evote.board.copies import deleted_rows
+from evote.board.erasable_keys import erased_rows
 from evote.board.grace import deleted_connections
 from evote.board.log import log_documents
 from evote.board.notes import notes_row, read_notes
@@ -56,7 +58,7 @@ def log_cancellation(board: Context, state: State, act: Amendment) -> None:
     board.tables.commit(
         state,
         {**rows, **cleared},
-        {SERVER_SHARE: None},
+        {**erased_rows(SERVER_SHARE), **erased_batch_keys(board)},
         stage="cancelled",
         pending=b"",
         amending=None,
@@ -76,7 +78,7 @@ def finish_ending(board: Context, state: State, now: int) -> bool:
         private = board.tables.private
         rows.update(dict.fromkeys([*private.names(WAITING), *private.names("shares/")]))
         rows.update(dict.fromkeys(_partial_decryptions(board)))
-        rows.update({**deleted_rows(board), **deleted_connections(board)})
+        rows.update({**deleted_rows(board), **deleted_connections(board), **erased_batch_keys(board)})
     board.tables.commit(state, private=rows)
     return True
 

@@ -33,7 +33,10 @@ from evote._core.protocol.gaps import (
 )
 from evote._core.record.amendments import HoursChange
 from evote.board.context import Context
+from evote.board.erasable_keys import encrypted_rows
+from evote.board.server_key import SERVER_SHARE, read_server_share
 from evote.board.state import State
+from evote.board.stored_shares import read_share_file, share_row
 from evote.board.tables import STORED_TIME_NOTE, VOTED, Rows, read_stored_time_note, step_row
 from evote.errors import EncodingError, ParameterError, StateError
 
@@ -161,6 +164,12 @@ def _read_note(board: Context) -> Note | None:
         return Note.make(time=0, ballots=_count_marks(board))
 
 
+def ballots_cast(board: Context) -> int:
+    """Return how many ballots the box has taken."""
+    note = _read_note(board)
+    return note.ballots if note else _count_marks(board)
+
+
 def _count_marks(board: Context) -> int:
     return len(board.tables.private.names(VOTED))
 
@@ -175,7 +184,22 @@ def _first_note(board: Context, state: State, found: Look) -> tuple[State, Note]
         gap.replace(is_final=gap.reason is None and may_have_counted(gap.since, gap.until, found))
         for gap in state.gaps
     )
-    return board.tables.take_step(state, {STORED_TIME_NOTE: None}, gaps=gaps if stored else state.gaps), note
+    return board.tables.take_step(
+        state, {STORED_TIME_NOTE: None, **_erasable_shares(board)}, gaps=gaps if stored else state.gaps
+    ), note
+
+
+def _erasable_shares(board: Context) -> Rows:
+    """Return the rows that put the shares of an earlier release under erasable keys."""
+    shares = {
+        share_row(one.id): read_share_file(board, one.id) for one in board.secret.election.keys.trustees
+    }
+    if SERVER_SHARE in board.tables.private:
+        shares[SERVER_SHARE] = read_server_share(board)
+    rows: dict[str, bytes | None] = {}
+    for row, data in shares.items():
+        rows |= encrypted_rows(board, row, data) if data else {}
+    return rows
 
 
 def verify_not_held(state: State) -> None:

@@ -14,6 +14,7 @@ from evote._core.record.signatures import SignedAct
 from evote.board.context import Context
 from evote.board.count import end_record
 from evote.board.destruction import can_be_signed_again, destroyed_shares
+from evote.board.erasable_keys import erased_rows
 from evote.board.gaps import answer_lines, verify_not_held
 from evote.board.links import linked_ids
 from evote.board.server_key import SERVER_SHARE
@@ -82,7 +83,7 @@ def end_log(board: Context, state: State) -> None:
 
     if not state.remarks_closed:
         # A commit of its own: the next signs a checkpoint over the act, which the database sees even if it fails.
-        state = board.tables.commit(state, private={SERVER_SHARE: None}, remarks_closed=True)
+        state = board.tables.commit(state, private=erased_rows(SERVER_SHARE), remarks_closed=True)
     end_record(board, state, act)
 
 

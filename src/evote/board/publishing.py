@@ -10,19 +10,23 @@ Spec: BBD-3, BOX-9
 from __future__ import annotations
 
 from bisect import insort
-from collections.abc import Container, Iterable, Iterator, Mapping
+from collections.abc import Container, Iterable, Iterator, Mapping, Sequence
+from contextlib import suppress
 from hashlib import sha256
 from typing import Final, NamedTuple
 
 from evote._core.protocol.record_building.log import publication_order
-from evote._core.protocol.slot_key import SealedBallot
+from evote._core.protocol.slot_key import SealedBallot, SlotKey
 from evote._core.record.log_tiles import TILE_WIDTH
+from evote.board.batch_keys import batch_keys, erased_batch_keys, with_lasting_key
 from evote.board.casting import WAITING
 from evote.board.context import Context
-from evote.board.copies import Stored, published_row
+from evote.board.copies import Stored, count_published, published_row, seen_rows_until
+from evote.board.gaps import ballots_cast
 from evote.board.log import head_of, log_ballots, published_ballots
 from evote.board.state import State
-from evote.board.tables import damaged_row
+from evote.board.tables import NO_ROWS, damaged_row
+from evote.errors import StateError
 
 _PASS_BYTES: Final = 256 << 20  # of ballots held at once: 15,000 for ten lists
 _DELETED_AT_ONCE: Final = 1000  # casts wait for each transaction
@@ -36,7 +40,7 @@ class _Ordered(NamedTuple):
 
 
 def publish_frozen(board: Context, state: State) -> State:
-    """Append every ballot of the frozen batch to the log by leaf hash, then delete its rows. Safe to resume."""
+    """Append every ballot of the frozen batch to the log by leaf hash, then delete its rows and key. It can resume."""
     due = {name: time for name, time in _waiting_rows(board) if time <= state.frozen}
     if not due and state.published == state.frozen:  # a commit would make other processes start again
         return state
@@ -45,28 +49,45 @@ def publish_frozen(board: Context, state: State) -> State:
     logged: Container[bytes] = ()
     if any(time <= state.published for time in due.values()):
         logged = _published_leaves(board, state)
+    # A key is erased only once its whole batch is in the log, so a row without one needs no reading.
+    keys = batch_keys(board)
+    unread = {
+        name: time
+        for name, time in due.items()
+        if time > state.published or time in keys or state.has_lasting_rows
+    }
 
     # Each pass reads all rows of the batch, and appends the ballots with the next lowest leaf hashes (BBD-3, BOX-9).
-    has_more = bool(due)
+    has_more = bool(unread)
     while has_more:
         unpublished = (
             ballot
-            for ballot in _opened(board, due)
+            for ballot in _opened(board, state, unread)
             if ballot.leaf > state.after and ballot.leaf not in logged
         )
         ordered, has_more = _lowest(unpublished)
         state = _append(board, state, ordered)
 
     # Rows are deleted only once all are in the log, and in the order of their names (BBD-3).
-    names = list(due)
+    # While a ballot is missing, its key stays, in case a good copy of its row is found (BBD-25).
+    is_whole = _lacks_no_ballot(board)
+    names = [*(seen_rows_until(board, state.frozen) if is_whole else ()), *due]
     for start in range(0, len(names), _DELETED_AT_ONCE):
         state = board.tables.commit(state, private=dict.fromkeys(names[start : start + _DELETED_AT_ONCE]))
-    return board.tables.commit(state, after=b"", published=state.frozen)
+    spent = erased_batch_keys(board, state.frozen) if is_whole else NO_ROWS
+    return board.tables.commit(state, private=spent, after=b"", published=state.frozen)
+
+
+def _lacks_no_ballot(board: Context) -> bool:
+    """Tell whether every ballot that was cast is published, or waits in a later batch."""
+    with board.tables.locked() as state:  # or a cast could hide a loss
+        waiting = sum(time > state.frozen for _, time in _waiting_rows(board))
+        return count_published(board) + waiting >= ballots_cast(board)
 
 
 def ballots_in_box(board: Context, state: State) -> int:
     """Count the ballots that are published or waiting, and check each row on the way."""
-    waiting = {leaf for leaf, _ in _opened(board, dict(_waiting_rows(board)))}
+    waiting = {leaf for leaf, _ in _opened(board, state, dict(_waiting_rows(board)))}
     return len(waiting | _published_leaves(board, state))
 
 
@@ -85,17 +106,24 @@ def _waiting_rows(board: Context) -> Iterator[tuple[str, int]]:
         yield name, int(due)
 
 
-def _opened(board: Context, rows: Mapping[str, int]) -> Iterator[_Ordered]:
+def _opened(board: Context, state: State, rows: Mapping[str, int]) -> Iterator[_Ordered]:
+    batches = batch_keys(board)
     for name, due in rows.items():
+        keys = with_lasting_key(board, state, *([batches[due]] if due in batches else []))
         sealed = board.tables.private.get(name)
-        if sealed is None:
+        if sealed is None or not keys:
             raise damaged_row(name)
-        _, _, key = name.rpartition("/")
-        # Opening needs neither `square` nor `slot`, and fails if the ballot was altered (BOX-4).
-        square, ballot = board.slot_key.open(
-            SealedBallot(key=bytes.fromhex(key), square=b"", slot=0, sealed=sealed)
-        )
+        square, ballot = _open(keys, bytes.fromhex(name.rpartition("/")[2]), sealed)
         yield _Ordered(_leaf_of(ballot), Stored(square, ballot, due))
+
+
+def _open(keys: Sequence[SlotKey], name: bytes, sealed: bytes) -> tuple[bytes, bytes]:
+    # Opening needs neither `square` nor `slot`, and fails if the ballot was altered (BOX-4).
+    ballot = SealedBallot(key=name, square=b"", slot=0, sealed=sealed)
+    for key in keys[:-1]:
+        with suppress(StateError):  # it may be under the next
+            return key.open(ballot)
+    return keys[-1].open(ballot)
 
 
 def _lowest(ballots: Iterable[_Ordered]) -> tuple[list[_Ordered], bool]:

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A key that the server holds: its only share is a private row, encrypted under a key from the board's secret.
+"""A key that the server holds: its only share is a private row, encrypted under an erasable key.
 
 From the closing on, the server verifies under the lease. While it takes several steps in a row, it verifies the proof
 of a ballot with the same bytes only once.
@@ -11,12 +11,12 @@ from __future__ import annotations
 
 from typing import Final
 
-from evote._core.crypto.key_wrapping import WrappingKey
 from evote._core.manifest.trustee_threshold_policy import SERVER
 from evote._core.record.key_share import KeyShare, KeyShareSecret
 from evote.board.context import Context
+from evote.board.erasable_keys import decrypt_row, encrypted_rows, read_key
 from evote.board.features import NO_SERVER_KEY
-from evote.board.tables import Rows, damaged_row
+from evote.board.tables import Rows
 from evote.errors import ParameterError
 from evote.keys.share_encryption import secret_of_share
 
@@ -28,19 +28,22 @@ def is_server_held(board: Context) -> bool:
     return board.secret.election.manifest.policy.is_server_held
 
 
-def server_share_row(board: Context, share: KeyShare) -> Rows:
-    """Return the private row that holds the server's secret share."""
-    secret = secret_of_share(board.secret.election.keys, share).to_bytes()
-    return {SERVER_SHARE: WrappingKey(board.slot_key.key).encrypt(secret, SERVER_SHARE.encode())}
+def server_share_rows(board: Context, share: KeyShare) -> Rows:
+    """Return the private rows that hold the server's secret share."""
+    return encrypted_rows(board, SERVER_SHARE, secret_of_share(board.secret.election.keys, share).to_bytes())
+
+
+def read_server_share(board: Context) -> bytes:
+    """Return the secret of that share."""
+    stored = board.tables.private.get(SERVER_SHARE, b"")
+    # Release 0.7.0 has encrypted it under the secret's own key.
+    return decrypt_row(read_key(board, SERVER_SHARE) or board.slot_key, SERVER_SHARE, stored)
 
 
 def answer_as_trustee(board: Context, duty: str, now: int) -> dict[str, bytes]:
     """Verify the public rows as a trustee would, and return the server's answer: to `decrypt`, or to an act's name."""
     if board.server_trustee is None:
         raise ParameterError(NO_SERVER_KEY, check="BBD-7")
-    row = board.tables.private.get(SERVER_SHARE, b"")
-    secret = WrappingKey(board.slot_key.key).decrypt(row, SERVER_SHARE.encode())
-    if secret is None:
-        raise damaged_row(SERVER_SHARE)
+    secret = read_server_share(board)
     share = KeyShare.of(board.secret.election.keys, SERVER, KeyShareSecret.from_bytes(secret))
     return board.server_trustee(board.tables.public, duty, share, now)

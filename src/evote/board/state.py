@@ -65,12 +65,14 @@ class State(_Course):
     Attributes:
         history: A digest that is chained over all steps.
         url: That of the site which runs a real vote, from its seal on.
+        has_lasting_rows: Whether release 0.7.0 or an earlier one has taken ballots, under the secret's own key.
     """
 
     version: Literal[2] = 2
     history: Bytes = b""
     gaps: Gaps = ()
     url: str = ""
+    has_lasting_rows: Literal[True] | None = None
 
     def after_step(self, private: Mapping[str, bytes | None], **changes: object) -> State:
         """Return the state after a step that writes these private rows. The other fields cover the public ones."""
@@ -140,6 +142,8 @@ class StoredState(_Course):
     def upgraded(self, gaps: Gaps) -> State:
         """Return the same state in the present layout."""
         state = State.make(**dict(self) | {"version": 2, "gaps": gaps})
+        if state.stage in ("vote", "close"):
+            state = state.replace(has_lasting_rows=True)
         if state.stage == "vote" and state.pending:  # an extension, as release 0.6.0 has stored it
             return state.replace(pending=b"", amending=state.pending)
         return state

@@ -27,6 +27,7 @@ from evote._core.record.signatures import SignedAct
 from evote._core.record.signed_acts import Closing, MinutesAct, Opening
 from evote.board.amendments import settle_amendment
 from evote.board.answers import receive_answer
+from evote.board.batch_keys import batch_keys
 from evote.board.closing import log_closing, propose_closing
 from evote.board.context import ACTS, Context, act_path, amendment_name
 from evote.board.count import (
@@ -210,6 +211,9 @@ def _follow_vote(board: Context, state: State, this: Pass) -> _Progress:
     """Freeze the batch that is due, publish it, and after the last one propose the closing."""
     now = this.now
     election = board.election_at(state)
+
+    # A lost key stops every cast, so the organiser is told at once (BBD-25).
+    batch_keys(board)
 
     # The closing follows the last batch (BBD-14).
     if state.frozen >= election.timetable.grace_ends:

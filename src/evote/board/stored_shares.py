@@ -8,11 +8,12 @@ from __future__ import annotations
 
 from typing import Final
 
-from evote._core.record.key_share import ShareCheck, verify_statement
+from evote._core.record.key_share import KeyShareFile, ShareCheck, verify_statement
 from evote.board.context import Context
+from evote.board.erasable_keys import decrypt_row, missing_key_error, read_key
 from evote.board.state import State
 from evote.board.tables import inbox_row
-from evote.errors import VerificationError
+from evote.errors import EncodingError, VerificationError
 
 CHECKED: Final = "checked.json"
 
@@ -20,6 +21,21 @@ CHECKED: Final = "checked.json"
 def share_row(trustee: str) -> str:
     """Return the name of the private row that holds a trustee's share file."""
     return f"share-file/{trustee}"
+
+
+def read_share_file(board: Context, trustee: str) -> bytes | None:
+    """Return a trustee's share file, if it is stored."""
+    row = share_row(trustee)
+    key, stored = read_key(board, row), board.tables.private.get(row)
+    if stored is None:
+        return None
+    if key:
+        return decrypt_row(key, row, stored)
+    try:  # release 0.7.0 has stored the file as it is
+        KeyShareFile.from_bytes(stored)
+    except EncodingError:
+        raise missing_key_error(row) from None
+    return stored
 
 
 def last_check(board: Context, trustee: str) -> ShareCheck | None:

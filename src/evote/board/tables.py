@@ -9,8 +9,10 @@ The public table has `record/`, and under `acts/` the act that awaits signatures
     note               a `Note`, which every cast and pass rewrites
     documents          the digest of each file of the record outside the log
     voted/…            the minute of a vote, named by a keyed hash of contest and voter
-    waiting/TIME/…     a ballot under the slot key, named by a keyed hash of it, until its publication at TIME
-    seen/…             that keyed hash and TIME, named by a keyed hash of the squared ciphertext, until the closing
+    waiting/TIME/…     a ballot under its batch's key, named by a keyed hash of it, until its publication at TIME
+    seen/…             that keyed hash and TIME, named by a keyed hash of the squared ciphertext, as long
+    batch/TIME         the mark of that key
+    key/…              an erasable key. A database keeps these rows in a table of their own.
     published          for each published ballot, 40 bytes: digests of its square and of itself, and TIME
     published-digest   the SHA-256 of that row
     connected/…        empty; named by a keyed hash of a voter and the closing time, until the closing
@@ -20,8 +22,8 @@ The public table has `record/`, and under `acts/` the act that awaits signatures
     committee          those of them that the station has posted
     notes, failure     a `Notes`, and why the last pass has failed
     dropped/…          empty; named by an amendment that somebody had signed, and that did not take effect
-    share-file/…       a trustee's encrypted share file
-    server-share       the share of a key that the server holds, until the minutes are fixed or the vote is cancelled
+    share-file/…       a trustee's encrypted share file, under an erasable key
+    server-share       likewise the share of a server-held key, until the minutes are fixed or the vote is cancelled
     token/…            the SHA-256 of a participant's token
     inbox/…            the decryption shares of a trustee who is still sending, and statements about key shares
     changes/…          how often a trustee's remarks have changed the proposed minutes
@@ -65,6 +67,7 @@ RECORD: Final = "record/"
 LOCK: Final = "lock"
 STATE: Final = "state"
 INBOX: Final = "inbox/"
+KEY: Final = "key/"
 VOTED: Final = "voted/"
 STORED_TIME_NOTE: Final = "time-note"
 _DOCUMENTS: Final = "documents"
@@ -137,6 +140,7 @@ class Tables:
         public: All that trustees read.
         record: Its folder `record`.
         private: The rest.
+        keys: Its erasable keys.
         url: That of the site for which this process works, or "".
     """
 
@@ -146,7 +150,10 @@ class Tables:
         private: Table,
         transactions: Transactions,
         secret: bytes,
+        keys: Table | None = None,
     ) -> None:
+        self._keys = private if keys is None else keys
+        self.keys = ReadOnlyView(self._keys, KEY)
         self._public = public
         self._private = private
         self._transactions = transactions
@@ -211,7 +218,9 @@ class Tables:
 
     def write(self, public: Rows = NO_ROWS, private: Rows = NO_ROWS) -> None:
         """Write rows; the caller holds the lock."""
-        for table, rows in ((self._public, public), (self._private, private)):
+        keys = {name: data for name, data in private.items() if name.startswith(KEY)}
+        others = {name: data for name, data in private.items() if name not in keys}
+        for table, rows in ((self._public, public), (self._private, others), (self._keys, keys)):
             delete_from(table, [name for name, data in rows.items() if data is None])
             for name, data in rows.items():
                 if data is not None:
@@ -220,7 +229,7 @@ class Tables:
     def add(self, private: Mapping[str, bytes]) -> None:
         """Write private rows that are known to be new, in half the statements; the caller holds the lock."""
         for name, data in private.items():
-            insert_into(self._private, name, data)
+            insert_into(self._keys if name.startswith(KEY) else self._private, name, data)
 
     def commit(
         self, state: State, public: Rows = NO_ROWS, private: Rows = NO_ROWS, **changes: object

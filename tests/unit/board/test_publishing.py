@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""BBD-3, BBD-4: batches, the order in which their rows are touched, and what the closing deletes."""
+"""BBD-3: batches, the order in which their rows are touched, and what the closing deletes."""
 
 from __future__ import annotations
 
@@ -103,6 +103,7 @@ def test_ballot_that_is_sent_after_the_closing_leads_to_no_query_for_its_deleted
     vote.use(vote.store | {"private": Watched(vote.store["private"]), "transaction": nullcontext})
     for awaited in ("trustees", "trustees", "ended"):  # after the closing, the decryption and the minutes
         assert vote.ask_once(CLOSES) == awaited
+        asked.clear()
         with refused(AlreadyVoted, "BOX-7"):
             vote.board.cast("voter-a", ballot, CLOSES)
         assert asked.isdisjoint(seen)

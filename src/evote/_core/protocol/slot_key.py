@@ -77,6 +77,10 @@ class SlotKey:
         """Return an HMAC under this key, domain-separated by `purpose`."""
         return hmac.digest(self.key, purpose + b"\x00" + data, hashlib.sha256)
 
+    def combined_with(self, secret: bytes) -> SlotKey:
+        """Return a key that can be computed only from both this one and a random secret."""
+        return SlotKey(_VERSION_2 + self._derive(b"erasable", secret))
+
     @property
     def mark(self) -> bytes:
         """The public 8-byte identifier of this key for unpublished ballots."""

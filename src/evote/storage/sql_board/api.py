@@ -21,9 +21,10 @@ from evote.board.sealing import verify_can_propose
 from evote.board.state import State
 from evote.board.steps import Awaited, Pass, run_pass
 from evote.board.tables import LOCK, STATE
-from evote.errors import ParameterError, StateError, StorageError, verify_type
+from evote.errors import ParameterError, StateError, verify_type
 from evote.keys.sealed_election import SealedElection
 from evote.storage.sql_board.database import Database
+from evote.storage.sql_board.key_table import KeyTable, create_tables, insert_board, purge_keys
 from evote.storage.sql_board.leases import Leases
 from evote.storage.sql_board.running import SharedRunning
 from evote.storage.sql_board.table import ROWS, SqlTable, no_board_error
@@ -39,8 +40,9 @@ class SqlBoard(Board):
     connections of their own to an address, or `EVOTE_CONNECTIONS`. A database server takes the lock from a worker that
     is silent for 10 seconds; SQLite cannot.
 
-    Elections can share the database, where all are in the table `evote_board`. To delete one, stop the workers, and
-    run `DELETE FROM evote_board WHERE origin = '…'`; the digest of its key stays. MySQL is accepted, but not tested.
+    Elections can share the database, where all are in the tables `evote_board` and `evote_keys`. To delete one, stop
+    the workers, and delete from both `WHERE origin = '…'`; the digest of its key stays. MySQL is accepted, but not
+    tested.
 
     **A real vote follows the clock of PostgreSQL or MariaDB.** Pass your own present time as every `now`: it only tells
     how long a ballot has waited since it came. A real vote's batch is published, and the vote closed, 30 seconds after
@@ -70,6 +72,7 @@ class SqlBoard(Board):
         origin = secret.election.manifest.origin
         if not database.has_table(ROWS):
             raise no_board_error(origin)
+        create_tables(database)
         self._open(secret, database, origin, is_live=applies_to(secret.election.manifest))
 
     def _open(
@@ -87,7 +90,8 @@ class SqlBoard(Board):
         private = SqlTable(database, origin, "private")
         leases = Leases(database, private, lambda: tables.locked())  # noqa: PLW0108 - they are made below
         self._running = SharedRunning(database, leases, is_live=is_live, clock=clock)
-        self._attach(secret, public, private, database, self._running)
+        self._database = database
+        self._attach(secret, public, private, database, self._running, KeyTable(database, origin, "private"))
         tables = self._context.tables
 
     @classmethod
@@ -119,11 +123,10 @@ class SqlBoard(Board):
         """
         public_rows, private_rows = _first_rows(secret, public, private)
         database = _connect(secret, url, create=True)
-        create_table(database)
+        create_tables(database)
         origin = secret.election.manifest.origin
-        tables = {part: SqlTable(database, origin, part) for part in ("public", "private")}
         with database.begin():  # of two that run at once, the primary key stops one
-            if LOCK in tables["private"]:
+            if LOCK in SqlTable(database, origin, "private"):
                 raise StateError(
                     "This database already has the board of {origin}. Open it with SqlBoard(secret, url), or give "
                     "the new election another origin.",
@@ -131,9 +134,7 @@ class SqlBoard(Board):
                     check="BBD-11",
                 )
             claim_key(database, secret.election.keys, origin)
-            for part, rows in (("private", {LOCK: b"", **private_rows}), ("public", public_rows)):
-                for name in sorted(rows):  # any other order could pair a voter's rows anew (BBD-3)
-                    tables[part].insert(name, rows[name])
+            insert_board(database, origin, public_rows, {LOCK: b"", **private_rows})
         return cls(secret, url)
 
     def slot(self, voter: str, contest: str, now: datetime | float | None = None) -> Slot:
@@ -150,6 +151,7 @@ class SqlBoard(Board):
         is_from_person = given.drawings or given.remarks  # who will not call again
         if applies_to(self._context.secret.election.manifest) and not is_from_person:
             self._running.leases.note_scheduler()
+        purge_keys(self._database)
         return outcome
 
     def continue_vote(
@@ -189,13 +191,3 @@ def _connect(secret: SealedElection, url: str, *, create: bool) -> Database:
     if secret.election.manifest.mode == "REAL":
         database.verify_durable()
     return database
-
-
-def create_table(database: Database) -> None:
-    """Make the table, unless the database has it."""
-    try:
-        with database.begin() as connection:
-            ROWS.create(connection, checkfirst=True)
-    except StorageError:
-        if not database.has_table(ROWS):  # or else another election has just made it
-            raise

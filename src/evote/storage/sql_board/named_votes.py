@@ -4,8 +4,9 @@
 Each vote has a random key, which encrypts all that could name a voter, and is stored under the site's keys. Its rows
 have the origin `vote NAME`, which no election can have, in four parts:
 
-    vote       key/ID: the vote key under a site key. Under the vote key: secret, roll, names, draft, accounts, and
-               during the preparation index and file/…. In clear: what was notified, and each job's problems.
+    vote       Under the vote key: secret, roll, names, draft, accounts, and during the preparation index and file/….
+               In clear: what was notified, and each job's problems. In `evote_keys`, key/ID: the vote key under a
+               site key.
     private    the lock, the leases, the row that wakes the scheduler, and the board's private table
     public     the board's public table
     results    the minutes and tables, once the record has been verified
@@ -28,17 +29,15 @@ from typing import Final, Literal
 from evote._core.crypto.key_wrapping import WrappingKey
 from evote._core.encoding.canonical_document_base import Document
 from evote._core.encoding.fields import Bytes, Digest, Time
-from evote.board.tables import LOCK, STATE, damaged_row
+from evote.board.erasable_keys import NO_KEY, missing_key_error, renewed_row
+from evote.board.tables import KEY, LOCK, STATE, damaged_row
 from evote.errors import CouldNotCheck, EncodingError, StorageError, WrongFile
 from evote.phrases import Phrase
 from evote.storage.sql_board.database import Database
+from evote.storage.sql_board.key_table import KeyTable
 from evote.storage.sql_board.table import SqlTable, read_of_origins
 
-_KEY: Final = "key/"
 _CHANGED: Final = "changed"
-NO_KEY: Final = Phrase(
-    "No key of this site opens the vote. Set EVOTE_KEY to the key that last did, or add that key after a comma."
-)
 
 
 class VoteEntry(Document):
@@ -124,7 +123,9 @@ class VoteRows:
         self.private = SqlTable(database, self.origin, "private")
         self.public = SqlTable(database, self.origin, "public")
         self.results = SqlTable(database, self.origin, "results")
-        self._site_keys = site_keys
+        self.site_keys = site_keys
+        self._vote_keys = KeyTable(database, self.origin, "vote")
+        self._board_keys = KeyTable(database, self.origin, "private")
 
     @contextmanager
     def locked(self, *, is_bookkeeping: bool = False) -> Iterator[VoteEntry]:
@@ -174,7 +175,13 @@ class VoteRows:
         """Delete every row, and free the name; the caller holds the lock."""
         for table in (self.plain, self.public, self.results, self.private):
             table.delete_all(table.names(""))
+        self.erase_keys()
         del vote_list(self.database)[self.name]
+
+    def erase_keys(self) -> None:
+        """Delete the vote key and the board's keys; the caller holds the lock."""
+        for table in (self._vote_keys, self._board_keys):
+            table.delete_all(table.names(""))
 
     # The vote key
 
@@ -185,41 +192,60 @@ class VoteRows:
     @cached_property
     def key(self) -> WrappingKey:
         """The vote key. Read it before you take the lock, since it may have to be stored under the newest site key."""
-        for site_key in self._site_keys:
-            row = _KEY + site_key.id
-            if (stored := self.plain.get(row)) is None:
+        wrapped = self._wrapped_keys()
+        for site_key in self.site_keys:
+            row = KEY + site_key.id
+            if (stored := wrapped.get(row)) is None:
                 continue
             if (secret := site_key.decrypt(stored, self._purpose(row))) is None:
                 self.current_entry()
                 raise damaged_row(row)
-            if site_key is not self._site_keys[0]:
+            if site_key is not self.site_keys[0]:
                 with suppress(StorageError):  # the scheduler tries again
                     self._add_newest_key(WrappingKey(secret))
             return WrappingKey(secret)
         self.current_entry()
-        raise CouldNotCheck(NO_KEY, check="BBD-21")
+        raise CouldNotCheck(NO_KEY, check="BBD-21") if wrapped else missing_key_error(self.origin)
+
+    def _wrapped_keys(self) -> dict[str, bytes]:
+        """Return the rows of the vote key. Release 0.7.0 kept them among the others, from where they are moved."""
+        former = self.plain.rows(KEY)
+        if former:
+            with suppress(StorageError), self.locked(is_bookkeeping=True):  # the next process tries again
+                for row, data in self.plain.rows(KEY).items():
+                    self._vote_keys[row] = data
+                    del self.plain[row]
+        return former | self._vote_keys.rows(KEY)
 
     def has_site_key(self) -> bool:
         """Tell whether the vote key is stored under any key that this site has."""
-        return not set(self.key_ids()).isdisjoint(key.id for key in self._site_keys)
+        return not set(self.key_ids()).isdisjoint(key.id for key in self.site_keys)
 
     def renew_key(self) -> None:
-        """Store the vote key under the newest site key, unless it is. The older rows stay, for workers that lag."""
+        """Store every key under the newest site key, unless it is. The older copies stay, for workers that lag."""
         key = self.key
-        if self._site_keys[0].id not in self.key_ids():
+        if self.site_keys[0].id not in self.key_ids() or self._renewed_board_keys():
             self._add_newest_key(key)
+
+    def _renewed_board_keys(self) -> dict[str, bytes]:
+        stored = self._board_keys.rows("")
+        renewed = {row: renewed_row(self.site_keys, row, data) for row, data in stored.items()}
+        return {row: data for row, data in renewed.items() if data != stored[row]}
 
     def _add_newest_key(self, key: WrappingKey) -> None:
         with self.locked():  # which refuses after an erasure
             self._store_key(key)
+            self._board_keys.update(self._renewed_board_keys())
 
     def _store_key(self, key: WrappingKey) -> None:
-        newest = self._site_keys[0]
-        self.plain[_KEY + newest.id] = newest.encrypt(key.secret, self._purpose(_KEY + newest.id))
+        newest = self.site_keys[0]
+        self._vote_keys[KEY + newest.id] = newest.encrypt(key.secret, self._purpose(KEY + newest.id))
 
     def key_ids(self) -> list[str]:
         """Return the ids of all the site keys under which the vote key is, and so any backup may hold it."""
-        return [row.removeprefix(_KEY) for row in self.plain.names(_KEY)]
+        return [
+            row.removeprefix(KEY) for row in sorted({*self.plain.names(KEY), *self._vote_keys.names(KEY)})
+        ]
 
     # Encrypted rows
 

@@ -53,7 +53,9 @@ class RowFolder(MemoryStorage):
 
     def write(self, name: str, data: bytes, *, mode: int = 0o644) -> None:
         """Create or replace a file."""
-        handle = f"{len(data)}-{hmac.digest(self._rows.key.secret, data, 'sha256')[:16].hex()}"
+        # The name is stored in clear, and the cipher's key is the vote key's HMAC of a text that a file could hold.
+        naming_key = hmac.digest(self._rows.key.secret, b"evote/file-names", "sha256")
+        handle = f"{len(data)}-{hmac.digest(naming_key, data, 'sha256')[:16].hex()}"
         super().write(name, handle.encode(), mode=mode)
         self._written[handle] = bytes(data)
 

@@ -13,6 +13,7 @@ import re
 import sys
 from collections import defaultdict
 from collections.abc import Collection, ItemsView, Iterator, MutableMapping, Sequence
+from functools import cache
 from typing import Any, BinaryIO, Final
 from zlib import crc32
 
@@ -42,83 +43,98 @@ def _text(length: int) -> sa.types.TypeEngine[str]:
     )
 
 
-ROWS: Final = sa.Table(
-    TABLE,
-    sa.MetaData(),
-    sa.Column("origin", _text(200), primary_key=True),
-    sa.Column("part", _text(7), primary_key=True),
-    sa.Column("name", _text(300), primary_key=True),
-    sa.Column("piece", sa.Integer, primary_key=True, autoincrement=False),
-    sa.Column("data", sa.LargeBinary().with_variant(MEDIUMBLOB(), "mysql"), nullable=False),
-    mysql_engine="InnoDB",
-)
+def rows_table(name: str) -> sa.Table:
+    """Return a table of rows."""
+    table = sa.Table(
+        name,
+        sa.MetaData(),
+        sa.Column("origin", _text(200), primary_key=True),
+        sa.Column("part", _text(7), primary_key=True),
+        sa.Column("name", _text(300), primary_key=True),
+        sa.Column("piece", sa.Integer, primary_key=True, autoincrement=False),
+        sa.Column("data", sa.LargeBinary().with_variant(MEDIUMBLOB(), "mysql"), nullable=False),
+        mysql_engine="InnoDB",
+    )
+    sa.event.listen(table, "after_create", _keep_to_owner)
+    return table
 
 
-@sa.event.listens_for(ROWS, "after_create")
-def _keep_to_owner(_table: sa.Table, connection: sa.Connection, **_: object) -> None:
+def _keep_to_owner(table: sa.Table, connection: sa.Connection, **_: object) -> None:
     """Platforms such as Supabase grant every new table to public roles."""
     if connection.dialect.name == "postgresql":
-        postgresql.keep_to_owner(connection, TABLE)
+        postgresql.keep_to_owner(connection, table.name)
 
 
-# Built once, since building a statement takes longer than running it.
-_OF_PART: Final = (ROWS.c.origin == sa.bindparam("of_origin"), ROWS.c.part == sa.bindparam("of_part"))
-_OF_NAME: Final = (*_OF_PART, ROWS.c.name == sa.bindparam("of_name"))
-_GET: Final = sa.select(ROWS.c.data).where(*_OF_NAME).order_by(ROWS.c.piece)
-_HAS: Final = sa.select(ROWS.c.piece).where(*_OF_NAME, ROWS.c.piece == 0)
-_NAMES: Final = sa.select(ROWS.c.name).where(*_OF_PART, ROWS.c.piece == 0)
-_ALL: Final = sa.select(ROWS.c.name, ROWS.c.data).where(*_OF_PART).order_by(ROWS.c.name, ROWS.c.piece)
-_UPDATE: Final = sa.update(ROWS).where(*_OF_NAME).values(data=sa.bindparam("new"))
-_DELETE: Final = sa.delete(ROWS).where(*_OF_NAME)
-_DELETE_ALL: Final = sa.delete(ROWS).where(*_OF_PART, ROWS.c.name.in_(sa.bindparam("names", expanding=True)))
-_DELETE_ARRAY: Final = sa.delete(ROWS).where(
-    *_OF_PART, ROWS.c.name == sa.any_(sa.bindparam("names", type_=sa.ARRAY(sa.Text)))
-)
-_PRESENT: Final = _NAMES.where(ROWS.c.name.in_(sa.bindparam("names", expanding=True)))
-_PIECES: Final = sa.select(ROWS.c.piece).where(*_OF_NAME).order_by(ROWS.c.piece)
-_LENGTH: Final = sa.select(sa.func.length(ROWS.c.data)).where(*_OF_NAME, ROWS.c.piece == sa.bindparam("last"))
-_PIECE: Final = sa.select(ROWS.c.data).where(
-    *_OF_NAME,
-    ROWS.c.piece == sa.bindparam("wanted"),
-    # Every row has a piece 0, so only the last one's number tells whether it is still the same row.
-    sa.exists(sa.select(ROWS.c.piece).where(*_OF_NAME, ROWS.c.piece == sa.bindparam("last")).correlate(None)),
-)
-_OF_ORIGINS: Final = sa.select(ROWS.c.origin, ROWS.c.name, ROWS.c.data).where(
-    ROWS.c.origin.in_(sa.bindparam("origins", expanding=True)),
-    ROWS.c.part == sa.bindparam("of_part"),
-    ROWS.c.name.in_(sa.bindparam("names", expanding=True)),
-)
-_INSERT: Final = sa.insert(ROWS)
+ROWS: Final = rows_table(TABLE)
+
+
+class _Statements:
+    """Those for one table. They are built once, since building a statement takes longer than running it."""
+
+    def __init__(self, table: sa.Table) -> None:
+        row = table.c
+        of_part = (row.origin == sa.bindparam("of_origin"), row.part == sa.bindparam("of_part"))
+        of_name = (*of_part, row.name == sa.bindparam("of_name"))
+        is_among = row.name.in_(sa.bindparam("names", expanding=True))
+        self.of_part = of_part
+        self.get = sa.select(row.data).where(*of_name).order_by(row.piece)
+        self.has = sa.select(row.piece).where(*of_name, row.piece == 0)
+        self.names = sa.select(row.name).where(*of_part, row.piece == 0)
+        self.all = sa.select(row.name, row.data).where(*of_part).order_by(row.name, row.piece)
+        self.insert = sa.insert(table)
+        self.update = sa.update(table).where(*of_name).values(data=sa.bindparam("new"))
+        self.delete = sa.delete(table).where(*of_name)
+        self.delete_all = sa.delete(table).where(*of_part, is_among)
+        self.delete_array = sa.delete(table).where(
+            *of_part, row.name == sa.any_(sa.bindparam("names", type_=sa.ARRAY(sa.Text)))
+        )
+        self.present = self.names.where(is_among)
+        self.pieces = sa.select(row.piece).where(*of_name).order_by(row.piece)
+        is_last = row.piece == sa.bindparam("last")
+        self.length = sa.select(sa.func.length(row.data)).where(*of_name, is_last)
+        self.piece = sa.select(row.data).where(
+            *of_name,
+            row.piece == sa.bindparam("wanted"),
+            # Every row has a piece 0, so only the last one's number tells whether it is still the same row.
+            sa.exists(sa.select(row.piece).where(*of_name, is_last).correlate(None)),
+        )
+        # A server makes a range of a pattern only where its collation allows. SQLite's LIKE ignores case.
+        self.like = _ByPrefix(table, self, row.name.like(sa.bindparam("pattern"), escape="!"))
+        self.between = _ByPrefix(table, self, row.name.between(sa.bindparam("first"), sa.bindparam("last")))
 
 
 class _ByPrefix:
     """The queries for the rows whose names meet a condition."""
 
-    def __init__(self, condition: sa.ColumnElement[bool]) -> None:
-        self.names = _NAMES.where(condition)
-        self.rows = _ALL.where(condition)
+    def __init__(self, table: sa.Table, whole: _Statements, condition: sa.ColumnElement[bool]) -> None:
+        self.names = whole.names.where(condition)
+        self.rows = whole.all.where(condition)
         # MariaDB reads a piece to tell its length, so it is asked only for each row's last one.
         ends = (
-            sa.select(ROWS.c.name, sa.func.count().label("pieces"), sa.func.max(ROWS.c.piece).label("last"))
-            .where(*_OF_PART, condition)
-            .group_by(ROWS.c.name)
+            sa.select(table.c.name, sa.func.count().label("pieces"), sa.func.max(table.c.piece).label("last"))
+            .where(*whole.of_part, condition)
+            .group_by(table.c.name)
             .subquery()
         )
-        length = sa.select(sa.func.length(ROWS.c.data)).where(
-            *_OF_PART, ROWS.c.name == ends.c.name, ROWS.c.piece == ends.c.last
+        length = sa.select(sa.func.length(table.c.data)).where(
+            *whole.of_part, table.c.name == ends.c.name, table.c.piece == ends.c.last
         )
         self.sizes = sa.select(ends.c.name, ends.c.pieces, length.scalar_subquery())
 
 
-# A server makes a range of a pattern only where its collation allows. SQLite's LIKE ignores case.
-_LIKE: Final = _ByPrefix(ROWS.c.name.like(sa.bindparam("pattern"), escape="!"))
-_BETWEEN: Final = _ByPrefix(ROWS.c.name.between(sa.bindparam("first"), sa.bindparam("last")))
+_statements_of = cache(_Statements)
+_OF_ORIGINS: Final = sa.select(ROWS.c.origin, ROWS.c.name, ROWS.c.data).where(
+    ROWS.c.origin.in_(sa.bindparam("origins", expanding=True)),
+    ROWS.c.part == sa.bindparam("of_part"),
+    ROWS.c.name.in_(sa.bindparam("names", expanding=True)),
+)
 
 
 class SqlTable(MutableMapping[str, bytes]):
     """One part of an election's rows. It is written only under the board's lock, so plain statements suffice."""
 
-    def __init__(self, database: Database, origin: str, part: str) -> None:
+    def __init__(self, database: Database, origin: str, part: str, table: sa.Table = ROWS) -> None:
+        self._sql = _statements_of(table)
         self._database = database
         self._origin = origin
         self._part = part
@@ -126,7 +142,7 @@ class SqlTable(MutableMapping[str, bytes]):
         self._downloads = SharedFiles()
 
     def __getitem__(self, name: str) -> bytes:
-        pieces = self._database.read(_GET, {**self._where, "of_name": name})
+        pieces = self._database.read(self._sql.get, {**self._where, "of_name": name})
         if pieces:
             return b"".join(data for (data,) in pieces)
         if self._part == "private" and name == STATE:  # or the board would begin the election again
@@ -134,11 +150,11 @@ class SqlTable(MutableMapping[str, bytes]):
         raise KeyError(name)
 
     def __contains__(self, name: object) -> bool:
-        return bool(self._database.read(_HAS, {**self._where, "of_name": name}))
+        return bool(self._database.read(self._sql.has, {**self._where, "of_name": name}))
 
     def __setitem__(self, name: str, data: bytes) -> None:
         if name == LOCK:  # the other writers wait for an update, but would not find a row that is deleted
-            if not self._database.write(_UPDATE, {**self._where, "of_name": name, "new": data}):
+            if not self._database.write(self._sql.update, {**self._where, "of_name": name, "new": data}):
                 raise no_board_error(self._origin)
             return
         del self[name]
@@ -150,10 +166,12 @@ class SqlTable(MutableMapping[str, bytes]):
         checksum = crc32(data) % _CHECKSUMS
         for index, start in enumerate(range(0, max(len(data), 1), _PIECE_BYTES)):
             piece = checksum + index if index else 0
-            self._database.write(_INSERT, {**key, "piece": piece, "data": data[start : start + _PIECE_BYTES]})
+            self._database.write(
+                self._sql.insert, {**key, "piece": piece, "data": data[start : start + _PIECE_BYTES]}
+            )
 
     def __delitem__(self, name: str) -> None:
-        self._database.write(_DELETE, {**self._where, "of_name": name})
+        self._database.write(self._sql.delete, {**self._where, "of_name": name})
 
     def delete_all(self, names: Collection[str]) -> None:
         """Delete those of these rows that exist, in few statements."""
@@ -161,11 +179,11 @@ class SqlTable(MutableMapping[str, bytes]):
         if (
             ordered and self._database.is_postgresql
         ):  # with old statistics, each statement reads the whole part
-            self._database.write(_DELETE_ARRAY, {**self._where, "names": ordered})
+            self._database.write(self._sql.delete_array, {**self._where, "names": ordered})
             return
         for start in range(0, len(ordered), _NAMES_AT_ONCE):
             self._database.write(
-                _DELETE_ALL, {**self._where, "names": ordered[start : start + _NAMES_AT_ONCE]}
+                self._sql.delete_all, {**self._where, "names": ordered[start : start + _NAMES_AT_ONCE]}
             )
 
     def names(self, prefix: str) -> list[str]:
@@ -186,12 +204,15 @@ class SqlTable(MutableMapping[str, bytes]):
 
     def _by_prefix(self, prefix: str) -> tuple[_ByPrefix, dict[str, str]]:
         if self._database.is_sqlite:
-            return _BETWEEN, {**self._where, "first": prefix, "last": prefix + chr(sys.maxunicode)}
-        return _LIKE, {**self._where, "pattern": re.sub("[!%_]", r"!\g<0>", prefix) + "%"}
+            return self._sql.between, {**self._where, "first": prefix, "last": prefix + chr(sys.maxunicode)}
+        return self._sql.like, {**self._where, "pattern": re.sub("[!%_]", r"!\g<0>", prefix) + "%"}
 
     def present(self, names: Collection[str]) -> set[str]:
         """Return those of a few names that exist, from one query."""
-        return {name for (name,) in self._database.read(_PRESENT, {**self._where, "names": sorted(names)})}
+        return {
+            name
+            for (name,) in self._database.read(self._sql.present, {**self._where, "names": sorted(names)})
+        }
 
     def identity(self, name: str) -> Identity:
         """Return what the database says of itself, and of a short row."""
@@ -203,7 +224,7 @@ class SqlTable(MutableMapping[str, bytes]):
         Raises `KeyError` if there is none. Reading raises `CouldNotCheck` if the row has changed or gone since.
         """
         row = {**self._where, "of_name": name}
-        pieces = [piece for (piece,) in self._database.read(_PIECES, row)]
+        pieces = [piece for (piece,) in self._database.read(self._sql.pieces, row)]
         if not pieces:
             raise KeyError(name)
         if len(pieces) == 1:
@@ -216,20 +237,20 @@ class SqlTable(MutableMapping[str, bytes]):
             return found[0][0]
 
         def open_piece(index: int) -> BinaryIO:
-            return self._downloads.open(f"{name} {index}", fetch(_PIECE, wanted=pieces[index]))
+            return self._downloads.open(f"{name} {index}", fetch(self._sql.piece, wanted=pieces[index]))
 
-        sizes = [_PIECE_BYTES] * (len(pieces) - 1) + [fetch(_LENGTH)]
+        sizes = [_PIECE_BYTES] * (len(pieces) - 1) + [fetch(self._sql.length)]
         return join_parts(sizes, open_piece)
 
     def __iter__(self) -> Iterator[str]:
-        return (name for (name,) in self._database.read(_NAMES, self._where))
+        return (name for (name,) in self._database.read(self._sql.names, self._where))
 
     def __len__(self) -> int:
-        return len(self._database.read(_NAMES, self._where))
+        return len(self._database.read(self._sql.names, self._where))
 
     def items(self) -> ItemsView[str, bytes]:
         """Return all rows from one query, so that they are of one moment."""
-        return _joined(self._database.read(_ALL, self._where)).items()
+        return _joined(self._database.read(self._sql.all, self._where)).items()
 
 
 def read_of_origins(

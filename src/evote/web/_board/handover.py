@@ -6,15 +6,19 @@ Spec: BBD-16, BBD-17
 
 from __future__ import annotations
 
+from collections.abc import Sequence
+
+from evote._core.crypto.key_wrapping import WrappingKey
 from evote._core.protocol.gaps import Note
 from evote._core.record.key_share import KeyShareFile
 from evote.board.api import identity_of, verify_secret
 from evote.board.context import Context
+from evote.board.erasable_keys import encrypted_rows
 from evote.board.gaps import note_row
 from evote.board.links import token_row
 from evote.board.notes import notes_row
 from evote.board.sealing import propose_seal
-from evote.board.server_key import is_server_held, server_share_row
+from evote.board.server_key import is_server_held, server_share_rows
 from evote.board.stored_shares import share_row
 from evote.board.tables import LOCK, Rows, Tables
 from evote.board.transactions import InMemory
@@ -30,7 +34,7 @@ from evote.storage.files import is_file, read_bounded
 
 
 def first_rows(
-    exchange: Exchange, secret: SealedElection, host_key: HostKey
+    exchange: Exchange, secret: SealedElection, host_key: HostKey, site_keys: Sequence[WrappingKey] = ()
 ) -> tuple[dict[str, bytes], dict[str, bytes]]:
     """Return the public and the private rows of a new board, with its seal proposed. The folder is only read.
 
@@ -44,13 +48,14 @@ def first_rows(
     private: dict[str, bytes] = {}
     tables = Tables(public, private, InMemory(), identity_of(secret))
     board = Context(secret, slot_key_of(secret), tables)
+    board.wrapping_keys = site_keys or board.wrapping_keys
     snapshot = Snapshot(exchange.office.folder, exchange.office.clock())
-    rows = {**_tokens(snapshot), **_stored_shares(snapshot, secret), **_choices(board, snapshot)}
+    rows = {**_tokens(snapshot), **_stored_shares(board, snapshot), **_choices(board, snapshot)}
     note = read_note(snapshot.directory)  # a database may have been put back to the preparation
     rows.update(note_row(Note.make(time=note.time if note else int(snapshot.now))))
     if is_server_held(board):
         share = open_server_share(snapshot.directory, secret.election.keys, host_key)
-        rows.update(server_share_row(board, share))
+        rows.update(server_share_rows(board, share))
     propose_seal(board, tables.take_step(tables.state(), gaps=note.gaps if note else ()))
     tables.write(private={**rows, LOCK: None})
     return public, private
@@ -64,14 +69,13 @@ def _tokens(snapshot: Snapshot) -> Rows:
     }
 
 
-def _stored_shares(snapshot: Snapshot, secret: SealedElection) -> Rows:
-    keys = secret.election.keys
-    files = {one.id: share_path(snapshot.directory, one.id, keys.digest().hex()) for one in keys.trustees}
-    return {
-        share_row(trustee): read_bounded(path, KeyShareFile.max_bytes)
-        for trustee, path in files.items()
-        if is_file(path)
-    }
+def _stored_shares(board: Context, snapshot: Snapshot) -> Rows:
+    keys = board.secret.election.keys
+    rows: dict[str, bytes | None] = {}
+    for trustee in keys.trustees:
+        if is_file(path := share_path(snapshot.directory, trustee.id, keys.digest().hex())):
+            rows |= encrypted_rows(board, share_row(trustee.id), read_bounded(path, KeyShareFile.max_bytes))
+    return rows
 
 
 def _choices(board: Context, snapshot: Snapshot) -> Rows:

@@ -14,12 +14,13 @@ from typing import Any, BinaryIO, Final, NoReturn
 from evote._core.record.key_share import ShareCheck
 from evote.board.api import Board, context_of
 from evote.board.destruction import has_destroyed
+from evote.board.erasable_keys import encrypted_rows
 from evote.board.last_signatures import end_log
 from evote.board.links import receive_file
 from evote.board.notes import read_notes
 from evote.board.remarks import set_remarks
 from evote.board.state import State
-from evote.board.stored_shares import CHECKED, receive_check, share_row
+from evote.board.stored_shares import CHECKED, read_share_file, receive_check, share_row
 from evote.errors import CouldNotCheck, EvoteError
 from evote.languages import Language, using_zone
 from evote.office.remote import stored_shares
@@ -102,7 +103,7 @@ class BoardSeat:
         """Return this trustee's stored share file. A board has none of another key than its own."""
         self._require_role("trustee")
         board = context_of(self._board)
-        data = board.tables.private.get(share_row(self.participant.id))
+        data = read_share_file(board, self.participant.id)
         if data is None or keys not in ("", board.secret.election.keys.digest().hex()):
             raise stored_shares.none_stored()
         return data
@@ -113,7 +114,7 @@ class BoardSeat:
         board, trustee = context_of(self._board), self.participant.id
         file = stored_shares.parse_own_share(data, trustee)
         with board.tables.locked():
-            if (stored := board.tables.private.get(share_row(trustee))) == data:
+            if (stored := read_share_file(board, trustee)) == data:
                 return
             if not read_notes(board).stores_shares or has_destroyed(board, trustee):
                 raise stored_shares.not_kept()
@@ -121,7 +122,7 @@ class BoardSeat:
                 raise stored_shares.of_another_key()
             if stored is not None:
                 raise stored_shares.another_stored()
-            board.tables.write(private={share_row(trustee): data})
+            board.tables.write(private=encrypted_rows(board, share_row(trustee), data))
 
     def post_remarks(self, text: str) -> None:
         """Add the new lines of this text to the minutes. The station's are the committee's, and bear no name."""

@@ -11,8 +11,8 @@ from __future__ import annotations
 import json
 import logging
 from collections.abc import Iterable
-from functools import lru_cache
 from threading import Lock
+from weakref import WeakKeyDictionary
 
 from evote.errors import EvoteError
 from evote.office.box.election_phase import Phase
@@ -21,6 +21,8 @@ from evote.web._hosting.screens.shown_election import ShownElection
 
 log = logging.getLogger("evote.web")
 _reading = Lock()  # reading every ballot takes seconds, and many voters may ask at once
+_units = WeakKeyDictionary[ShownElection, tuple[bytes, tuple[int, ...]]]()
+"""With the log's head. An election holds its vote's secrets, which must not outlast the closing of its file."""
 
 
 def page_settings(served: ShownElection) -> dict[str, object]:
@@ -67,15 +69,21 @@ def units_of(served: ShownElection) -> tuple[int, ...]:
         return ()
     try:
         with _reading:
-            return served.record.while_still(lambda: _read_units(served, served.record.head()))
+            return served.record.while_still(lambda: _kept_units(served))
     except EvoteError as error:  # only labels are missing; ballots can still be checked
         log.error("The ballots of the log cannot be read: %s", type(error).__name__)  # noqa: TRY400 - no traceback
         return ()
 
 
-@lru_cache(maxsize=16)
-def _read_units(served: ShownElection, _head: bytes) -> tuple[int, ...]:
-    """Read `units_of`. `_head` is only the cache key, so the log is read again when it grows."""
+def _kept_units(served: ShownElection) -> tuple[int, ...]:
+    """Read the log again only when it has grown."""
+    head = served.record.head()
+    if (kept := _units.get(served)) is None or kept[0] != head:
+        kept = _units[served] = (head, _read_units(served))
+    return kept[1]
+
+
+def _read_units(served: ShownElection) -> tuple[int, ...]:
     election = served.public
     indexes = {unit.id: index for index, unit in enumerate(election.manifest.counting.units)}
     ballots = (item.ballot for item in served.record.log(election).items())

@@ -25,6 +25,7 @@ from evote.office.archive.purge import closure_delays, two_years_after, verify_t
 from evote.office.remote.refusal import ExchangeRefusal
 from evote.office.remote.status import ExchangeStatus
 from evote.phrases import Phrase
+from evote.storage.sql_board.key_table import purge_keys, unpurged_keys
 from evote.storage.sql_board.named_votes import Superseded, VoteEntry
 from evote.web._board.record_box import RecordBox
 from evote.web._hosting.deliveries import StoredDeliveries
@@ -46,7 +47,7 @@ _DAMAGED: Final = Phrase("Its database was damaged.")
 def close_file(stage: Stage) -> list[Phrase]:
     """Ask the trustees to destroy their shares, erase the vote's key if that is due, and say what is left."""
     if isinstance(stage, ClosedFile):
-        return describe_erasure(stage.votes, stage.rows)
+        return _leftovers(stage)
     if not isinstance(stage, OnBoard):
         raise not_ended_error()
     try:
@@ -57,12 +58,19 @@ def close_file(stage: Stage) -> list[Phrase]:
         kept = _close_damaged(stage)
     if kept:
         return [kept]
-    left = describe_erasure(stage.votes, stage.rows)
+    left = _leftovers(stage)
     if left and stage.rows.entry.source:
         left.insert(
             0, Phrase("The folder from which this vote was hosted still has its roll. Delete that folder.")
         )
     return left
+
+
+def _leftovers(stage: Stage) -> list[Phrase]:
+    database = stage.rows.database
+    purge_keys(database)
+    left = describe_erasure(stage.votes, stage.rows)
+    return [*left, *unpurged_keys(database, at_once=True)] if left else []
 
 
 def _close_ended(stage: OnBoard) -> Phrase | None:
@@ -120,6 +128,7 @@ def _erase(stage: OnBoard, entry: VoteEntry, holders: Mapping[str, str], abandon
     note_erasure(rows, stage.votes.settings.clock())
     rows.plain.delete_all(set(rows.plain.names("")) - {NOTIFIED, REPORTED})
     rows.private.delete_all(set(rows.private.names("")) - {LOCK})
+    rows.erase_keys()
     rows.plain[_SHARE_HOLDERS] = json.dumps(holders).encode()
     rows.write_entry(entry.replace(stage="closed", abandoned=abandoned, is_settled=False))
 

@@ -23,8 +23,8 @@ from evote.office.organiser_api import Office
 from evote.office.readers.roll.prepared_roll import PreparedRoll
 from evote.office.remote.stored_state import mark_hosted
 from evote.storage.file_location_type import Location, StoragePath
-from evote.storage.sql_board.api import create_table
 from evote.storage.sql_board.database import Database
+from evote.storage.sql_board.key_table import create_tables
 from evote.storage.sql_board.named_votes import Superseded, VoteEntry, VoteRows, read_entry
 from evote.storage.sql_board.row_folder import RowFolder
 from evote.web.elections.database.preparation import PreparedVote, roll_bytes
@@ -145,7 +145,7 @@ def is_sealed(rows: VoteRows) -> bool:
 def commit_vote(rows: VoteRows, write: Write, former: VoteRows | None = None) -> bool:
     """Store a vote, in place of `former` unless that has been sealed meanwhile."""
     database = rows.database
-    create_table(database)
+    create_tables(database)
     if former:  # a transaction belongs to one `Database`
         former = VoteRows(database, former.name, former.entry, ())
     try:

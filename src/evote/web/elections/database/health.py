@@ -8,10 +8,11 @@ from collections.abc import Callable, Iterator
 from functools import partial
 from typing import TYPE_CHECKING, Final
 
+from evote.board.erasable_keys import NO_KEY
 from evote.errors import CouldNotCheck
 from evote.phrases import Phrase
 from evote.storage.sql_board.database import Database
-from evote.storage.sql_board.named_votes import NO_KEY
+from evote.storage.sql_board.key_table import unpurged_keys
 from evote.storage.sql_board.table import SqlTable
 from evote.web._hosting.host import describe_failure
 from evote.web._hosting.installation import restart_notice
@@ -61,6 +62,7 @@ class DatabaseHealth(HealthCheck):
         if self._votes.settings.notify and running and not any("notify" in one.callbacks for one in running):
             yield _NO_NOTIFY
         yield from vanished_votes(database)
+        yield from unpurged_keys(database)
         yield from overdue_erasures(self._votes, database)
 
     def _of_vote(self, name: str) -> Iterator[Phrase]:
@@ -85,7 +87,7 @@ def _try_a_write(database: Database) -> Iterator[Phrase]:
 def _of_stage(stage: Stage) -> Iterator[Phrase]:
     entry = stage.rows.current_entry()
     if entry.stage != "closed":
-        if not stage.rows.has_site_key():
+        if stage.rows.key_ids() and not stage.rows.has_site_key():
             yield NO_KEY
             return
         stage.rows.renew_key()

@@ -105,7 +105,7 @@ def _verify_ready(office: Office[Location], facts: Snapshot) -> None:
 
 def _with_tested_key(votes: DatabaseVotes, rows: VoteRows, office: Office[Location]) -> creation.Write:
     exchange = Exchange(office.folder, clock=votes.settings.clock, key=votes.settings.key)
-    board = NewBoard.of(exchange, exchange.office.propose_secret(), votes.settings.key)
+    board = NewBoard.of(exchange, exchange.office.propose_secret(), votes.settings.key, rows)
     encrypted = creation.description_rows(office.folder, office.draft, office.voters())
 
     def write() -> None:

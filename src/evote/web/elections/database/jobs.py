@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import logging
 import math
+import time
 from collections.abc import Iterator
 from contextlib import ExitStack, contextmanager, suppress
 from functools import lru_cache
@@ -16,6 +17,7 @@ from typing import TYPE_CHECKING, Final
 from evote._internal.clock import system_clock
 from evote.errors import EvoteError, StorageError
 from evote.phrases import Phrase
+from evote.storage.sql_board.key_table import purge_keys
 from evote.storage.sql_board.named_votes import Superseded, VoteEntry, read_versions, vote_list
 from evote.web._hosting.job_runner import JobRunner, Versions
 from evote.web._hosting.jobs.job import BaseJob, BusyError, Run
@@ -29,6 +31,7 @@ if TYPE_CHECKING:
     from evote.web.elections.database.votes import DatabaseVotes
 
 log = logging.getLogger("evote.web")
+_PURGE_AGAIN_SECONDS: Final = 60  # casts wait during each attempt
 _STEP_SECONDS: Final = 3600  # as long as a step's lease is renewed
 
 
@@ -82,6 +85,7 @@ class DatabaseJobs(JobRunner[str]):
         self._stages: dict[str, Stage] = {}
         self._fresh_versions: dict[str, object] = {}
         self._clock_offset = 0.0
+        self._next_purge = 0.0
         jobs = (_AdvanceJob(self), *message_jobs(self), _SettleJob(self))
         super().__init__(jobs, RowProblems(lambda name: self.stage(name).rows), self.now)
 
@@ -162,6 +166,8 @@ class DatabaseJobs(JobRunner[str]):
         self._fresh_versions = dict(read_versions(database, unsettled)) if database else {}
         self._key_renewal.run(listed)
         self.votes.review_open_stages()
+        if database and time.monotonic() >= self._next_purge and not purge_keys(database):
+            self._next_purge = time.monotonic() + _PURGE_AGAIN_SECONDS
 
     def _versions(self, vote: str) -> Versions:
         """The first call after `_work` costs no query."""

@@ -12,6 +12,7 @@ from contextlib import suppress
 from typing import TYPE_CHECKING
 
 from evote.errors import EvoteError
+from evote.storage.sql_board.key_table import list_keys
 from evote.web._hosting.host_key_checks import OLDER_KEYS_UNUSED, are_others_older
 from evote.web.elections.database.job_rows import RowHeartbeat
 
@@ -28,6 +29,7 @@ class KeyRenewal:
         self._votes = votes
         self._heartbeat = heartbeat
         self._renewed: dict[bytes, list[str]] = {}  # by the vote's entry
+        self._listed_keys: list[tuple[str, ...]] = []
         self._has_freed_older_keys = False
 
     def run(self, entries: Mapping[str, bytes]) -> None:
@@ -35,6 +37,11 @@ class KeyRenewal:
         keys = self._votes.settings.key.keys
         if len(keys) < 2:
             return
+        # A worker that lags may also make a batch's key.
+        if (
+            listed := list_keys(database) if (database := self._votes.database()) else []
+        ) != self._listed_keys:
+            self._renewed, self._listed_keys = {}, listed
         new = {name: entry for name, entry in entries.items() if entry not in self._renewed}
         for name, entry in new.items():
             with suppress(EvoteError):  # `check` names it, and the next look tries again

@@ -84,7 +84,7 @@ class OnBoard(SealedStage):
                 board = context_of(self._board)
                 board.memory, board.on_news = self.votes.memories.of(self.rows), self.rows.wake
                 board.tables.url, board.serves_url = self.votes.settings.url, self.votes.serves_url
-                board.server_trustee = answer_as_server
+                board.server_trustee, board.wrapping_keys = answer_as_server, self.rows.site_keys
             return self._board
 
     @cached_property

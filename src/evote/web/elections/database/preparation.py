@@ -30,6 +30,7 @@ from evote.office.remote.snapshot import Snapshot
 from evote.office.remote.status import ExchangeStatus
 from evote.office.setup.validation import read_ceremony
 from evote.storage.file_location_type import Location, StoragePath
+from evote.storage.sql_board.key_table import insert_board
 from evote.storage.sql_board.named_votes import VoteRows
 from evote.storage.sql_board.row_folder import RowFolder, RowFolders, erase_folder
 from evote.storage.sql_board.used_keys import claim_key, owner_of
@@ -110,18 +111,16 @@ class NewBoard:
     private: dict[str, bytes]
 
     @classmethod
-    def of(cls, exchange: Exchange, secret: SealedElection, host_key: HostKey) -> NewBoard:
+    def of(cls, exchange: Exchange, secret: SealedElection, host_key: HostKey, rows: VoteRows) -> NewBoard:
         """Propose the seal, and carry over what the trustees have left in the folder."""
-        public, private = first_rows(exchange, secret, host_key)
+        public, private = first_rows(exchange, secret, host_key, rows.site_keys)
         return cls(secret.election.keys, without_attachments(secret).to_secret_bytes(), public, private)
 
     def store(self, rows: VoteRows) -> None:
         """Write it all; the caller holds the lock."""
         claim_key(rows.database, self.keys, rows.origin)
         rows.write(SECRET, self.secret)
-        for table, new in ((rows.private, self.private), (rows.public, self.public)):
-            for name, data in sorted(new.items()):
-                table.insert(name, data)
+        insert_board(rows.database, rows.origin, self.public, self.private)
 
 
 def roll_bytes(voters: Sequence[RegisteredVoter]) -> bytes:
@@ -230,7 +229,7 @@ class Preparation(Stage):
         roll = roll_with_units(voters, office.draft)
         circle = read_circle(office.folder, keys)
         secret = propose_seal(office.draft, keys, drill, roll, circle, attachments=office.attachments())
-        return NewBoard.of(vote, secret, HostKey((self.rows.key,)))
+        return NewBoard.of(vote, secret, HostKey((self.rows.key,)), self.rows)
 
     def _hand_over(self, _folder: RowFolder, board: NewBoard | None) -> None:
         if board is None:

@@ -26,6 +26,7 @@ from evote.office.readers.roll.prepared_roll import PreparedRoll
 from evote.office.remote.saved_problems import Problem
 from evote.storage.sql_board.address import checked_address
 from evote.storage.sql_board.database import Database
+from evote.storage.sql_board.key_table import create_tables
 from evote.storage.sql_board.named_votes import Superseded, VoteEntry, VoteRows, read_entry, vote_list
 from evote.storage.sql_board.table import ROWS
 from evote.web._hosting import job_runner
@@ -92,7 +93,9 @@ class DatabaseVotes(Votes):
     def database(self) -> Database | None:
         """Return the database, unless no vote was ever created in it."""
         database = self._connect()
-        self._has_table = self._has_table or bool(database and database.has_table(ROWS))
+        if not self._has_table and database and database.has_table(ROWS):
+            create_tables(database)
+            self._has_table = True
         return database if self._has_table else None
 
     def _database_time(self) -> float:
