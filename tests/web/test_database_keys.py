@@ -45,7 +45,7 @@ def restored(address: str, rows: list[dict], now: float, **options) -> DatabaseH
 def opens(host: DatabaseHost) -> bool:
     try:
         return bool(host.stage().rows.key)
-    except CouldNotCheck:
+    except (CouldNotCheck, StateError):
         return False
 
 

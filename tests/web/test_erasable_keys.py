@@ -36,7 +36,7 @@ def with_two_ballots(host: DatabaseHost) -> DatabaseHost:
     host.open()
     host.cast("1", "together")
     host.at(CLOSES - 60)
-    host.cast("2", "renewal")  # who is also admitted to the grace period
+    host.cast("2", "together")  # who is also admitted to the grace period
     return host
 
 
@@ -86,7 +86,7 @@ def test_lost_key_is_never_made_again_and_the_vote_goes_on_once_it_is_back(host)
     load(host.address, [row for row in whole if not row["name"].startswith("key/batch/")])
     with pytest.raises(AssertionError, match="BBD-25"):
         host.cast("3", "together")
-    host.at(CLOSES - 30)
+    host.another().votes.tick()
     assert "Restore the table evote_keys" in " ".join(host.votes.check())
     assert not [name for name in keys_in(dump(host.address)) if "batch" in name]
 
