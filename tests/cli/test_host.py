@@ -79,6 +79,33 @@ def test_second_run_replaces_the_vote_until_it_is_sealed(site) -> None:
     assert site.vote.identify(tokens(result.stdout)["alice"]) == "alice"
 
 
+def test_sealed_vote_takes_the_folders_changes_with_a_reason(site, tmp_path) -> None:
+    links = tokens(succeed("host", folder := site.folder(), URL))
+    site.play()
+    election, roll = site.vote.election_id, tmp_path / "members.csv"
+    assert "its seal stays" in run("host", folder, "--reason", "Nothing.").stderr
+    lines = [f"{voter.id},{voter.name}" for voter in Office(folder).voters()]
+    roll.write_text("\n".join(["voter_id,name", *lines, "late,Eva Late"]))
+    succeed("roll", "import", folder, roll)
+
+    changed = run("host", folder, "--reason", "A doctor was forgotten.")
+    assert (changed.exit_code, changed.stdout) == (0, ""), changed.output
+    assert site.vote.identify(links["alice"]) == "alice"
+    site.play()
+    assert site.vote.election_id != election
+    assert site.vote.state_of("late") == "not-open"
+
+
+def test_check_list_and_setup_describe_the_one_database(tmp_path) -> None:
+    set_up_hospital(tmp_path / "e", "--test")
+    limit = "A statutory election may need more"
+    assert limit in " ".join(run("setup", tmp_path / "e", "--host", URL).output.split())
+    found = {str(item.name): item for item in Office(tmp_path / "e").check_list()}
+    assert "two databases" not in " ".join(str(item.found) for item in found.values())
+    assert "digest" not in str(found["Software"].found)
+    assert limit in str(found["Register and box"].doubts[0])
+
+
 def test_link_is_replaced_by_url_or_folder(at, site) -> None:
     succeed("host", folder := at("ready"), URL)
     for place in ((URL,), (folder,), (folder, URL + "/")):

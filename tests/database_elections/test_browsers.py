@@ -122,6 +122,10 @@ def test_trustees_go_from_the_key_meeting_to_a_closed_file_and_an_objection_reac
 
     committee = [visit(f"{vote.url}trustee/#{vote.issue_token(name)}") for name in TRUSTEES]
     make_key(*committee)
+    for trustee in committee[:2]:
+        trustee.sign_seal()
+    committee[0].until(lambda: vote.status().stage != "seal")
+    vote.change(voters=roll_of(6), reason="A member was forgotten.")
     for act in (BrowserTrustee.sign_seal, BrowserTrustee.sign_opening):  # in the same visit, on the board
         for trustee in committee[:2]:
             act(trustee)

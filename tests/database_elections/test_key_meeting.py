@@ -43,10 +43,12 @@ def test_a_key_meeting_on_alternating_servers_leads_to_a_verified_record(site: S
     make_key(trustees)
     sign(trustees[:2], "seal")
     assert site.sql("SELECT name FROM evote_board WHERE name = 'index' OR name LIKE 'file/%'") == []
+    vote.change(voters=roll_of(8), reason="A member was forgotten.")  # no second meeting follows
+    sign(trustees[1:], "seal")
     sign(trustees[1:], "open")
     site.set_time(opens + 60)
     wait_until(lambda: vote.status().stage == "voting", vote.status)
-    for number in range(1, 7):
+    for number in (1, 2, 3, 4, 5, 8):
         site.cast("agm", str(number), "together" if number <= 4 else "renewal")
     site.set_time(opens + 660)
     decrypt(trustees[::2])

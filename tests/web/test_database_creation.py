@@ -133,7 +133,6 @@ def test_members_of_a_folder_raise_a_sentence(host) -> None:
         lambda: host.votes.restore("agm"),
         host.votes.switch_databases,
         lambda: vote.office,
-        lambda: vote.change(reason="A typo.", voters=MEMBERS),
         lambda: vote.second_round("again"),
         lambda: vote.close_early(reason="All have voted."),
         lambda: vote.add_proxy("1", "2"),

@@ -24,6 +24,8 @@ The public table has `record/`, and under `acts/` the act that awaits signatures
     dropped/…          empty; named by an amendment that somebody had signed, and that did not take effect
     share-file/…       a trustee's encrypted share file, under an erasable key
     server-share       likewise the share of a server-held key, until the minutes are fixed or the vote is cancelled
+    proposed/…         the attachments of a further seal, until it takes effect
+    superseded/…       the records that such seals have replaced
     token/…            the SHA-256 of a participant's token
     inbox/…            the decryption shares of a trustee who is still sending, and statements about key shares
     changes/…          how often a trustee's remarks have changed the proposed minutes
@@ -70,7 +72,7 @@ INBOX: Final = "inbox/"
 KEY: Final = "key/"
 VOTED: Final = "voted/"
 STORED_TIME_NOTE: Final = "time-note"
-_DOCUMENTS: Final = "documents"
+DOCUMENTS: Final = "documents"
 _LOG: Final = ("tile/", "ballots/")
 _ATTEMPTS: Final = 20
 _LOCK_BYTES: Final = 8
@@ -242,7 +244,7 @@ class Tables:
         added = "".join(_document_lines(public)).encode()
         if added:
             listed = self._listed(state) + added
-            private = {**private, _DOCUMENTS: listed}
+            private = {**private, DOCUMENTS: listed}
             changes = {**changes, "documents": sha256(listed).digest()}
         self.verify_url(state)
         new = state.after_step(private, **changes, checkpoint=checkpoint)
@@ -301,9 +303,9 @@ class Tables:
         return {name: bytes.fromhex(digest) for digest, _, name in lines}
 
     def _listed(self, state: State) -> bytes:
-        listed = self.private.get(_DOCUMENTS, b"")
+        listed = self.private.get(DOCUMENTS, b"")
         if sha256(listed).digest() != state.documents:
-            raise damaged_row(_DOCUMENTS)
+            raise damaged_row(DOCUMENTS)
         return listed
 
     def file(self, name: str) -> bytes:

@@ -35,7 +35,7 @@ from evote._core.record.signatures import ActSignature
 from evote.errors import ParameterError, verify_type
 from evote.keys.dealer import Deal
 from evote.keys.roll_slots import RollSlots
-from evote.keys.sealed_election import SealedElection, verify_attachments
+from evote.keys.sealed_election import SealedElection, dkg_record_of, slot_key_of, verify_attachments
 from evote.keys.trial_decryption_drill import contribute_to_drill, finish_drill, make_drill_shares
 from evote.notices import notice
 
@@ -98,7 +98,46 @@ def propose_seal(
     verify_type("keys", keys, KeyRecord)
     verify_type("drill", drill, Drill)
     verify_type("circle", circle, CircleRecord, NoneType)
+    return _propose(draft, keys, drill, voters, circle, attachments)
 
+
+def propose_next_seal(
+    secret: SealedElection,
+    draft: Draft,
+    roll: Roll,
+    attachments: Mapping[str, bytes],
+    former: bytes,
+    reason: str,
+) -> SealedElection:
+    """Propose another seal for a board that has not opened. It supersedes the election `former`, unless that is b"".
+
+    The service's keys are new, since none may sign two logs. The slot key stays, for the shares that the board keeps.
+    """
+    keys, circle = secret.election.keys, dkg_record_of(secret)
+    proposed = _propose(
+        draft,
+        keys,
+        secret.drill,
+        roll,
+        circle,
+        attachments,
+        supersedes=former,
+        reason=reason if former else "",
+    )
+    return replace(proposed, _slot_key=slot_key_of(secret).key)
+
+
+def _propose(
+    draft: Draft,
+    keys: KeyRecord,
+    drill: Drill,
+    voters: Roll | Iterable[str] | Mapping[str, int],
+    circle: CircleRecord | None,
+    attachments: Mapping[str, bytes] | None,
+    *,
+    supersedes: bytes = b"",
+    reason: str = "",
+) -> SealedElection:
     # PAP-1. Without a record there is no paper act, and no share would ever decrypt.
     if draft.paper:
         raise ParameterError(
@@ -115,7 +154,9 @@ def propose_seal(
     documents = {"manifest": manifest, "keys": keys, "drill": drill, "circle": circle}
     digests = {name: document.digest() for name, document in documents.items() if document is not None}
     signers = generate_service_keys(draft.origin)
-    election = PublicElection(make_seal(digests, signers), manifest, keys)
+    election = PublicElection(
+        make_seal(digests, signers, supersedes=supersedes, reason=reason), manifest, keys
+    )
 
     # The proposal must pass the checks of the trustees who are to sign it (ACT-1, DKG-9).
     verify_setup(election, signed=False)

@@ -34,6 +34,7 @@ class Regime:
 
     Attributes:
         name: How the seal and the minutes name the rules; None for an election that declares none.
+        is_statutory: A law prescribes how the election is held, and what evidence is kept.
         allows_early_closing: The committee may bring the closing forward (MAN-20).
         allows_link_sign_in: A personal link alone may sign a voter in (MAN-20).
         allows_server_key: The server may hold the key (RMT-21).
@@ -49,6 +50,7 @@ class Regime:
     """
 
     name: Phrase | None
+    is_statutory: bool
     allows_early_closing: bool
     allows_link_sign_in: bool
     allows_server_key: bool
@@ -66,6 +68,7 @@ class Regime:
 REGIMES: Final[Mapping[RegimeId, Regime]] = {
     "own-rules": Regime(
         name=Phrase("the organisation’s own rules"),
+        is_statutory=False,
         allows_early_closing=True,
         allows_link_sign_in=True,
         allows_server_key=True,
@@ -80,6 +83,7 @@ REGIMES: Final[Mapping[RegimeId, Regime]] = {
     ),
     "fr-works-council": Regime(
         name=Phrase("the rules of French works council elections"),
+        is_statutory=True,
         allows_early_closing=False,
         allows_link_sign_in=False,
         allows_server_key=False,
@@ -94,6 +98,7 @@ REGIMES: Final[Mapping[RegimeId, Regime]] = {
     ),
     "fr-civil-service": Regime(
         name=Phrase("the rules of French civil service elections"),
+        is_statutory=True,
         allows_early_closing=False,
         allows_link_sign_in=False,
         allows_server_key=True,
@@ -123,6 +128,7 @@ def regime_of(election: Election) -> Regime:
     civil = _has_delegates(election)
     return Regime(
         name=None,
+        is_statutory=council or civil,
         allows_early_closing=not (council or civil),
         allows_link_sign_in=not (council or civil),
         allows_server_key=not (strikes and election.mode == "REAL"),

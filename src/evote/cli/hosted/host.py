@@ -38,7 +38,15 @@ _OUTCOMES: Final = {
         "The vote at {url} starts again, with new links. Any ballots that were cast before are lost."
     ),
     "sealed": Phrase(
-        "The vote at {url} is sealed, so nothing was changed. To replace a trustee's link, add: --link TRUSTEE"
+        "The vote at {url} is sealed, so nothing was changed. To change it before it opens, add --reason. To replace a "
+        "trustee's link, add: --link TRUSTEE"
+    ),
+    "resealed": Phrase(
+        "The vote at {url} was changed, and will have a new election id. Any trustees sign it again, through the links "
+        "that they have."
+    ),
+    "renamed": Phrase(
+        "The vote at {url} has this folder's names of voters. Nothing else differs, so its seal stays."
     ),
 }
 
@@ -47,6 +55,7 @@ _OUTCOMES: Final = {
 @place_argument
 @click.argument("url", type=UrlParameter(), required=False)
 @click.option("--link", "trustee", metavar="TRUSTEE", help="Only replace this trustee's link.")
+@click.option("--reason", default="", help="Why a sealed vote is changed before it opens. It is published.")
 @click.option(
     "--again", is_flag=True, help="Start again a vote that the database has lost, without its ballots."
 )
@@ -56,7 +65,7 @@ _OUTCOMES: Final = {
     help="Accept a real vote in an SQLite file, which nobody backs up unless you do.",
 )
 def host(
-    directory: Place, url: VoteUrl | None, trustee: str | None, *, again: bool, no_backups: bool
+    directory: Place, url: VoteUrl | None, trustee: str | None, reason: str, *, again: bool, no_backups: bool
 ) -> None:
     """Put the election of DIR into the database of your own site, and print each trustee's link.
 
@@ -65,8 +74,8 @@ def host(
     database's driver.
 
     If the folder has a tested key, the trustees sign the seal through their links. If it has no key, they first make
-    one there. Until the seal is in force, running this again replaces the vote and all links. Afterwards it changes
-    nothing.
+    one there. Until the seal is in force, running this again replaces the vote and all links. From then until the
+    opening, --reason gives the vote the folder's changes, under the same key and links.
 
     The site's authenticate must return each voter's id on the roll, and not the site's own primary key.
 
@@ -86,10 +95,12 @@ def host(
             raise usage_error("Give either --link or --again.")
         _replace_link(url, trustee)
     elif isinstance(directory, Path):
-        host_and_show_links(directory, url, again=again, backups=not no_backups)
+        host_and_show_links(directory, url, again=again, backups=not no_backups, reason=reason)
 
 
-def host_and_show_links(directory: Path, url: VoteUrl, *, again: bool = False, backups: bool = True) -> None:
+def host_and_show_links(
+    directory: Path, url: VoteUrl, *, again: bool = False, backups: bool = True, reason: str = ""
+) -> None:
     """Host a folder. Only the links go to standard output, so that a script can mail them."""
     verify_is_election(directory)
     office = Office.open(directory)
@@ -100,7 +111,7 @@ def host_and_show_links(directory: Path, url: VoteUrl, *, again: bool = False, b
         from evote.web.elections.database.hosting import host_folder, is_foreign_key
 
         try:
-            outcome = host_folder(votes, url.name, office, again=again)
+            outcome = host_folder(votes, url.name, office, again=again, reason=reason)
         except StateError as error:
             if error.check != "BAK-43":
                 raise
@@ -112,7 +123,7 @@ def host_and_show_links(directory: Path, url: VoteUrl, *, again: bool = False, b
             ) from None
         vote = votes.vote(url.name)
         _note(_OUTCOMES[outcome].filled(url=vote.url))
-        if outcome == "sealed":
+        if outcome in ("sealed", "resealed", "renamed"):
             return
         if is_foreign_key(votes, url.name):
             _note(

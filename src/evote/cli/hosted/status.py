@@ -55,6 +55,8 @@ def show_status(url: VoteUrl, *, as_json: bool) -> None:
         if status.stage not in _BEFORE_THE_SEAL:
             say("Election id: {id}", id=vote.election_id)
         say_stage(url, vote, status)
+        for contest, voters in (_turnout(vote, status) or {}).items():
+            say("Turnout in {contest}: {voters:,}", contest=contest, voters=voters)
         say_awaited(url, status)
         say_alerts(url, status)
 
@@ -69,6 +71,10 @@ def say_alerts(url: VoteUrl, status: ExchangeStatus) -> None:
             show_command(command)
 
 
+def _turnout(vote: DatabaseVote, status: ExchangeStatus) -> dict[str, int] | None:
+    return vote.turnout() if status.stage == "voting" else None
+
+
 def _as_json(url: VoteUrl, vote: DatabaseVote, status: ExchangeStatus) -> dict[str, object]:
     return {
         "url": str(url),
@@ -77,6 +83,7 @@ def _as_json(url: VoteUrl, vote: DatabaseVote, status: ExchangeStatus) -> dict[s
         "election": None if status.stage in _BEFORE_THE_SEAL else vote.election_id,
         "opens": int(vote.opens.timestamp()),
         "closes": int(vote.closes.timestamp()),
+        "turnout": _turnout(vote, status),
         "act": status.act,
         "awaited": status.awaited,
         "ties": {tie.id: tie.options for tie in vote.open_ties()},

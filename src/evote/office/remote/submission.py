@@ -75,11 +75,18 @@ def submit_draft(office: Office[Location], snapshot: Snapshot, reason: str) -> N
         raise StateError(
             "The election has changed since it was sealed; say why, to seal it again.", check="ACT-1"
         )
+    freeze(snapshot, reason)
+    report_findings(snapshot, findings)
+
+
+def freeze(snapshot: Snapshot, reason: str) -> None:
+    """Note the submission of a draft that has passed its checks."""
     gaps.note_submission(snapshot)
     digest, now = snapshot.draft.digest().hex(), int(snapshot.now)
-    set_state(office.folder, submission="pending", submitted_at=now, draft=digest, reason=reason, failures=())
-    set_frozen(office.folder, frozen=True)
-    report_findings(snapshot, findings)
+    set_state(
+        snapshot.directory, submission="pending", submitted_at=now, draft=digest, reason=reason, failures=()
+    )
+    set_frozen(snapshot.directory, frozen=True)
 
 
 def report_findings(snapshot: Snapshot, findings: list[ReviewFinding]) -> None:

@@ -45,6 +45,7 @@ from evote.office.documents.question_text import contest_name
 from evote.office.review.checks import ReviewFinding, Step, review_set_up
 from evote.office.review.set_up import SetUp
 from evote.office.setup.first_round_winners import verify_none_barred
+from evote.office.setup.hosting import describe_database_limits
 from evote.office.setup.open_questions import stored_questions, verify_no_open_question
 from evote.office.setup.validation import (
     StoredRoll,
@@ -60,12 +61,14 @@ from evote.office.setup.validation import (
 from evote.office.setup.works_council import WorksCouncil
 from evote.phrases import Joined, Phrase
 from evote.software import software
+from evote.storage.election.hosting_note import read_hosting_note
 from evote.storage.election.manifest_draft_file import read_draft
 from evote.storage.election.unsealed_key_record_reader import DRILL_FILE, KEYS_FILE
 from evote.storage.file_location_type import Location
 from evote.verify.dkg_statement_check import describe_circle
 
 _KEY, _DRILL = Phrase("Key"), Phrase("Drill")
+_ONE_DATABASE = Phrase("both in the site's database, with the waiting ballots encrypted")
 KEY_CHECKS = (_KEY, _DRILL)
 """The names of the checks that fail until the key ceremony is over."""
 
@@ -149,10 +152,14 @@ def _run_checks(context: BoxContext, draft: Draft, findings: list[ReviewFinding]
         (_KEY, _check_key, warnings_of("bureau")),
         (_DRILL, _check_drill, ()),
         (Phrase("Counting plan"), lambda *_: _describe_counting_plan(stored), ()),
-        (Phrase("Software"), lambda *_: Phrase("digest {digest}", digest=software().digest.hex()[:16]), ()),
+        (Phrase("Software"), _describe_software, ()),
         (Phrase("Box and attendance list"), _check_empty, ()),
-        (Phrase("Register and box separate"), _check_separate_databases, shared_database_warnings(context)),
     ]
+    if read_hosting_note(context.directory):  # the folder's own databases will hold no ballot
+        checks.append((Phrase("Register and box"), lambda *_: _ONE_DATABASE, describe_database_limits(draft)))
+    else:
+        separate = Phrase("Register and box separate")
+        checks.append((separate, _check_separate_databases, shared_database_warnings(context)))
     if any(stored_questions(context.directory, draft)):
         checks.insert(0, (Phrase("Open questions"), _check_questions, ()))
     if substitutions := Joined(" ", describe_substitutions(draft.policy)):
@@ -358,6 +365,12 @@ def _describe_small_units(stored: StoredRoll) -> Phrase:
         Phrase(". FEW VOTERS, so the result may reveal how they voted: {few}", few=few) if few else "",
     )
     return Joined("", parts)
+
+
+def _describe_software(context: BoxContext, _draft: Draft) -> Phrase:
+    if read_hosting_note(context.directory):
+        return Phrase("not named in the seal of a vote in a database")
+    return Phrase("digest {digest}", digest=software().digest.hex()[:16])
 
 
 def _check_empty(context: BoxContext, _draft: Draft) -> Phrase:

@@ -6,10 +6,15 @@ Spec: BBD-24
 
 from __future__ import annotations
 
+from collections.abc import Iterator
+
 from evote._core.manifest.draft import Draft
+from evote._core.manifest.regime import regime_of
 from evote._core.record import paths
 from evote.board.features import verify_board_can_hold
 from evote.errors import StateError
+from evote.notices import notice
+from evote.phrases import Phrase
 from evote.storage.election.acts_awaiting_signatures import SEAL, ActsFolder
 from evote.storage.election.hosting_note import (
     HostingNote,
@@ -30,10 +35,22 @@ def plan_hosting(directory: Location, url: str) -> None:
             raise _hosted_error(directory, note)
     elif url:
         verify_unsealed(directory)
-        verify_board_can_hold(read_draft(directory))
+        verify_board_can_hold(draft := read_draft(directory))
         write_hosting_note(directory, HostingNote.make(url=url))
+        for limit in describe_database_limits(draft):
+            notice("{remark}", remark=limit)
     else:
         remove_hosting_note(directory)
+
+
+def describe_database_limits(draft: Draft) -> Iterator[Phrase]:
+    """Say what a site's database does not give a statutory election."""
+    if regime_of(draft).is_statutory:
+        yield Phrase(
+            "A statutory election may need more than a site's database gives. It has the register and the ballot box "
+            "together, seals no software, and keeps no log of operations, archive or legal hold. The voting site has "
+            "none of these limits."
+        )
 
 
 def verify_fits_host(directory: Location, draft: Draft) -> None:

@@ -58,15 +58,20 @@ class BoardFiles:
     def listing(self) -> dict[str, tuple[int, str]]:
         """Return the size and tag of every file. A file of the record is read only once, since none changes."""
         listed = {}
+        # Until a further seal takes effect, the record is the former one's.
+        is_former = (
+            bool(self._board.secret.election.seal.supersedes) and not self._board.tables.state().election
+        )
+        sealed = {} if is_former else self._sealed
         for name in (_KEYS, *self._board.tables.public.names("")):
             is_final = name.startswith("record/") and name != "record/checkpoint"
             if is_final and (known := self._listed.get(name)):
                 listed[name] = known
             elif file := self.open(name):
                 with file:
-                    digest = self._sealed.get(name) or file_digest(file, "sha256").digest()  # type: ignore[call-overload]
+                    digest = sealed.get(name) or file_digest(file, "sha256").digest()  # type: ignore[call-overload]
                     listed[name] = file.seek(0, SEEK_END), digest.hex()[:32]
-        self._listed = listed
+        self._listed = {} if is_former else listed
         return listed
 
     def minutes(self, language: Language, *, draft: bool) -> bytes:

@@ -93,6 +93,9 @@ class FolderVote(Vote):
     def yet_to_vote(self) -> list[str]:
         return voter_state.yet_to_vote(self._votes.sealed_votes.get(self._name, read_only=True))
 
+    def turnout(self) -> dict[str, int]:
+        return self._votes.box(self._name).turnout()
+
     def export_attendance(self, *, reason: str) -> bytes:
         return self._votes.box(self._name).export_attendance(actor=self.office.actor, reason=reason)
 

@@ -173,7 +173,8 @@ class Vote(Exchange):
 
         Under the same key policy, the trustees keep their key, but sign again. Under another they make a new one, and
         any who are removed are notified. A refused change alters nothing. If the call is interrupted, repeat it: the
-        vote may not open until then.
+        vote may not open until then. In a database, the key policy and the mode cannot change, and corrected names
+        need no new seal.
 
         Args:
             draft: It inherits the lots drawn for the same lists, the proxy limit unless it has one, and an extension
@@ -306,6 +307,16 @@ class Vote(Exchange):
             CouldNotCheck: The register cannot be read.
         """
         return []
+
+    def turnout(self) -> dict[str, int]:
+        """Return how many electors have voted online, by the id of each contest. It counts people, and not weights.
+
+        Until the closing, show it only to the committee.
+
+        Raises:
+            TooEarly: The vote is not sealed yet.
+        """
+        raise not_sealed_error(self._name)
 
     # After the count
 

@@ -39,6 +39,31 @@ if TYPE_CHECKING:
 Write = Callable[[], None]
 
 
+class Staged:
+    """A vote that has passed its submission in memory."""
+
+    def __init__(
+        self,
+        rows: VoteRows,
+        storage: RowFolder,
+        draft: Draft,
+        voters: Sequence[RegisteredVoter],
+        attachments: Mapping[str, bytes],
+    ) -> None:
+        self._rows, self._storage = rows, storage
+        self.draft, self.voters, self.attachments = draft, voters, attachments
+        self.folder = StoragePath(storage)
+        self.accounts = read_accounts(self.folder).under(draft.policy)
+        self.description = description_rows(self.folder, draft, voters)
+        self._roll = roll_bytes(voters)
+
+    def store(self) -> None:
+        """Write it as a new vote, in the caller's transaction."""
+        self._storage.store()
+        for row, data in {**self.description, ROLL: self._roll}.items():
+            self._rows.write(row, data)
+
+
 def create_vote(
     votes: DatabaseVotes,
     name: str,
@@ -53,7 +78,7 @@ def create_vote(
     rows = new_rows(votes, name, draft, "preparation")
     if votes.has(name):
         raise name_taken_error(name)
-    commit_vote(rows, stage_vote(votes, rows, draft, roll, attachments, prepare))
+    commit_vote(rows, stage_vote(votes, rows, draft, roll, attachments, prepare).store)
 
 
 def new_rows(votes: DatabaseVotes, name: str, draft: Draft, stage: str, source: bytes = b"") -> VoteRows:
@@ -101,8 +126,8 @@ def stage_vote(
     roll: PreparedRoll,
     attachments: Mapping[str, bytes],
     prepare: Prepare,
-) -> Write:
-    """Prepare and submit a vote in memory, and return what stores it."""
+) -> Staged:
+    """Prepare and submit a vote in memory."""
     storage = RowFolder(rows)
     folder = StoragePath(storage)
     with using_zone(votes.settings.zone.key):
@@ -118,14 +143,7 @@ def stage_vote(
     rows.entry = rows.entry.replace(mode=draft.mode, closes=draft.timetable.closes)
     if draft.mode == "REAL":
         rows.database.verify_durable()
-    encrypted = {**description_rows(folder, draft, voters), ROLL: roll_bytes(voters)}
-
-    def write() -> None:
-        storage.store()
-        for row, data in encrypted.items():
-            rows.write(row, data)
-
-    return write
+    return Staged(rows, storage, draft, voters, staged.office.attachments())
 
 
 def description_rows(folder: Location, draft: Draft, voters: Sequence[RegisteredVoter]) -> dict[str, bytes]:

@@ -25,18 +25,23 @@ from evote.storage.file_location_type import Location
 from evote.storage.sql_board.named_votes import VoteRows
 from evote.storage.sql_board.used_keys import owner_of
 from evote.web.elections.database import creation
+from evote.web.elections.database.change import change_vote
 from evote.web.elections.database.preparation import NewBoard
+from evote.web.elections.database.stage import Stage
 from evote.web.elections.database.votes import DatabaseVotes
 from evote.web.elections.setup.arguments import checked_draft, verify_own_ids, verify_own_origin
 from evote.web.elections.setup.change import carry_decisions
 from evote.web.elections.votes import name_taken_error
 
-Outcome = Literal["created", "replaced", "restarted", "sealed"]
-"""A vote is `restarted` if the database had lost it. One that is `sealed` was left as it is."""
+Outcome = Literal["created", "replaced", "restarted", "sealed", "resealed", "renamed"]
+"""A vote is `restarted` if the database had lost it. One that is `sealed` was left as it is, and one
+that is `renamed` has only taken the folder's names of voters."""
 
 
-def host_folder(votes: DatabaseVotes, name: str, office: Office[Location], *, again: bool) -> Outcome:
-    """Store a folder's election, in place of the one that it has stored before, unless that one is sealed."""
+def host_folder(
+    votes: DatabaseVotes, name: str, office: Office[Location], *, again: bool, reason: str = ""
+) -> Outcome:
+    """Store a folder's election, in place of the one that it has stored before. A sealed one needs a reason."""
     folder, url = office.folder, f"{votes.settings.url}/{name}"
     note = read_hosting_note(folder) or HostingNote.make(url=url)
     note = note.replace(source=note.source or secrets.token_bytes(16))
@@ -49,7 +54,7 @@ def host_folder(votes: DatabaseVotes, name: str, office: Office[Location], *, ag
         raise name_taken_error(name)
     if former and creation.is_sealed(former):
         write_hosting_note(folder, hosted)
-        return "sealed"
+        return _change(votes, name, office, reason) if reason else "sealed"
     if former and not (former.has_site_key() or again):
         raise StateError(
             "EVOTE_KEY does not open the vote that this folder has hosted, so nothing was replaced. Set it as on the "
@@ -85,6 +90,28 @@ def host_folder(votes: DatabaseVotes, name: str, office: Office[Location], *, ag
     if former:
         return "replaced"
     return "restarted" if is_lost else "created"
+
+
+def _change(votes: DatabaseVotes, name: str, office: Office[Location], reason: str) -> Outcome:
+    """Give a sealed vote the folder's draft and roll. It keeps its key and its links."""
+    verify_own_ids(office)
+
+    def change(stage: Stage) -> bool:
+        keys = Snapshot(office.folder, office.clock()).dealt_keys
+        if keys and (served := stage.served()) and keys != served.public.keys:
+            raise StateError(
+                "This folder has another key than the sealed vote. Delete that vote first.", check="KEY-8"
+            )
+        return change_vote(
+            stage,
+            office.draft,
+            lambda draft: PreparedRoll(roll_with_units(office.voters(), draft)),
+            reason,
+            lambda vote: carry_decisions(office.folder, vote.office.folder),
+            office.attachments(),
+        )
+
+    return "resealed" if votes.act(name, change) else "renamed"
 
 
 def _verify_ready(office: Office[Location], facts: Snapshot) -> None:
@@ -126,7 +153,7 @@ def _without_key(votes: DatabaseVotes, rows: VoteRows, office: Office[Location])
         roll,
         office.attachments(),
         lambda vote: carry_decisions(office.folder, vote.office.folder),
-    )
+    ).store
 
 
 def is_foreign_key(votes: DatabaseVotes, name: str) -> bool:

@@ -132,12 +132,20 @@ def roll_bytes(voters: Sequence[RegisteredVoter]) -> bytes:
     return json.dumps(places).encode()
 
 
+def read_roll(rows: VoteRows) -> list[RegisteredVoter]:
+    """Return the voters of that row, without their names."""
+    return [
+        RegisteredVoter(voter, "", tuple(Slot(*place) for place in places))
+        for voter, places in json.loads(rows.read(ROLL))
+    ]
+
+
 class Preparation(Stage):
     """A vote that is submitted, and has no tested key yet."""
 
     def __init__(self, votes: DatabaseVotes, rows: VoteRows) -> None:
         super().__init__(votes, rows)
-        self._folders = RowFolders(rows)
+        self.folders = RowFolders(rows)
 
     @property
     def plan(self) -> Draft:
@@ -149,7 +157,7 @@ class Preparation(Stage):
 
     def prepare(self, step: Callable[[PreparedVote], T]) -> T:
         """Run a step on the vote's folder, and commit what it writes."""
-        return self._folders.run(lambda folder: step(PreparedVote(self.votes, self.rows, folder)))
+        return self.folders.run(lambda folder: step(PreparedVote(self.votes, self.rows, folder)))
 
     def organise(self, step: Callable[[Organiser], T]) -> T:
         """Run a step on the vote's folder."""
@@ -210,7 +218,7 @@ class Preparation(Stage):
             return vote.status().stage == "seal"
 
         if self.prepare(advance):
-            self._folders.run(self._make_board, self._hand_over)
+            self.folders.run(self._make_board, self._hand_over)
         return ()
 
     def _make_board(self, folder: RowFolder) -> NewBoard | None:
@@ -222,11 +230,7 @@ class Preparation(Stage):
         if owner_of(self.rows.database, keys):  # `claim_key` would accept that of a deleted vote of this name
             raise StateError(KEY_ALREADY_USED, check="RMT-22")
         drill = read_ceremony(office.folder, "drill.json", Drill)
-        voters = [
-            RegisteredVoter(voter, "", tuple(Slot(*place) for place in places))
-            for voter, places in json.loads(self.rows.read(ROLL))
-        ]
-        roll = roll_with_units(voters, office.draft)
+        roll = roll_with_units(read_roll(self.rows), office.draft)
         circle = read_circle(office.folder, keys)
         secret = propose_seal(office.draft, keys, drill, roll, circle, attachments=office.attachments())
         return NewBoard.of(vote, secret, HostKey((self.rows.key,)), self.rows)

@@ -4,7 +4,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Iterable, Mapping, Sequence
 from contextlib import suppress
 from datetime import datetime
 from functools import partial
@@ -20,21 +20,24 @@ from evote.board.api import Board, context_of
 from evote.board.attendance import attendance_list, voted
 from evote.errors import EvoteError, StateError
 from evote.languages import translate
+from evote.office.readers.roll.prepared_roll import PreparedRoll
 from evote.office.remote.decisions import nothing_to_amend_error
 from evote.office.remote.status import ExchangeStatus
 from evote.phrases import Phrase
 from evote.web._board.organiser import BoardOrganiser
 from evote.web.elections import lots, voter_state
 from evote.web.elections.database import closed_file
+from evote.web.elections.database.change import change_vote
 from evote.web.elections.database.closed_file import ClosedFile, file_closed_error
 from evote.web.elections.database.on_board import OnBoard
 from evote.web.elections.database.preparation import Preparation, PreparedVote
 from evote.web.elections.database.stage import Organiser, Stage, T, log
 from evote.web.elections.file_closing import verify_author
 from evote.web.elections.lots import Tie
+from evote.web.elections.setup.arguments import Voters, checked_roll
 from evote.web.elections.vote import Vote
 from evote.web.elections.voter_state import VoterState
-from evote.web.elections.votes import needs_folder_error, not_sealed_error
+from evote.web.elections.votes import Prepare, needs_folder_error, not_sealed_error
 
 if TYPE_CHECKING:
     from evote.web.elections.database.votes import DatabaseVotes
@@ -92,10 +95,21 @@ class DatabaseVote(Vote):
     def office(self) -> NoReturn:
         raise StateError("A vote in a database has its office only within prepare.")
 
-    def change(self, **_arguments: object) -> NoReturn:
-        raise StateError(
-            "A vote in a database cannot be changed. Before it opens, delete it and create it again."
-        )
+    def change(
+        self,
+        *,
+        draft: Draft | None = None,
+        voters: Voters | None = None,
+        reason: str,
+        prepare: Prepare = None,
+        accept_server_key: bool = False,  # noqa: ARG002 - the key stays with its holders
+    ) -> None:
+        def next_roll(draft: Draft) -> PreparedRoll | None:
+            return None if voters is None else checked_roll(voters, draft)
+
+        if not isinstance(voters, Mapping | None) and isinstance(voters, Iterable):
+            voters = list(voters)  # the step may be repeated
+        self._act(lambda stage: change_vote(stage, draft, next_roll, reason, prepare))
 
     second_round = _needs_folder("second_round")
     close_early = _needs_folder("close_early")
@@ -291,6 +305,11 @@ class DatabaseVote(Vote):
             return sorted({voter for voter, _ in uncast})
 
         return self._act(read)
+
+    def turnout(self) -> dict[str, int]:
+        if not (served := self._act(lambda stage: stage.served())):
+            raise not_sealed_error(self._name)
+        return served.box.turnout()
 
     def export_attendance(self, *, reason: str) -> bytes:
         def read(stage: Stage) -> bytes:

@@ -6,7 +6,7 @@ Spec: RMT-15
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterator, Mapping, Sequence
 from contextlib import contextmanager
 from dataclasses import dataclass
 from pathlib import Path
@@ -15,6 +15,8 @@ from evote._core.manifest.contest_sections import keep_sections
 from evote._core.manifest.draft import Draft
 from evote._core.manifest.questions import in_drawn_order
 from evote._core.params import MAX_PROFESSION_BYTES
+from evote._core.record.roll import RegisteredVoter
+from evote._core.record.sealed_election_data import PublicElection
 from evote.errors import ParameterError, StateError, about_argument
 from evote.notices import collect_notices
 from evote.office.box import locks
@@ -79,10 +81,14 @@ def changing(
     verify_no_known_successor(office.folder / "private")  # they may share the register
     with staging_folder(settings, name) as folder:
         _verify_changeable(_snapshot(office))
-        _verify_reason(reason)
+        verify_reason(reason)
         before = _Contents.of(office)
-        draft = _next_draft(settings, before.draft, draft, accept_server_key=accept_server_key)
-        roll = _present_roll(office, draft) if voters is None else checked_roll(voters, draft)
+        draft = next_draft(settings, before.draft, draft, accept_server_key=accept_server_key)
+        roll = (
+            present_roll(office.voters(), office.draft, draft)
+            if voters is None
+            else checked_roll(voters, draft)
+        )
         draft = as_version_2(office.folder, draft)
         trial = _trial_copy(office, folder, _with_extension(draft, _snapshot(office)), roll)
         accounts = _present_accounts(_snapshot(office))
@@ -92,7 +98,7 @@ def changing(
             yield folder
         after = _Contents.of(trial)
         if after.rights != tried.rights:  # by `prepare`
-            roll = _present_roll(trial, after.draft)
+            roll = present_roll(trial.voters(), trial.draft, after.draft)
         with advance_lock(office.folder):
             _verify_changeable(snapshot := _snapshot(office))
             if _Contents.of(office) != before or _with_extension(draft, snapshot) != tried.draft:
@@ -112,20 +118,20 @@ def changing(
             if not is_same or has_other_meeting or snapshot.state.submission in ("", "withdrawn"):
                 # Withdrawn first and submitted last, so that half a change is never sealed.
                 submission.withdraw_submission(office, snapshot)
-                _copy(folder / "professions", office.folder / "professions")
+                copy_files(folder / "professions", office.folder / "professions")
                 write_accounts(office.folder, accounts.replace(proposed=read_accounts(folder).present))
                 office.revise(after.draft)
                 if has_other_meeting and not prepared.is_server_held:
                     on_laptop = prepared.meeting == "laptop"
                     wanted.open_meeting(_snapshot(office), on_laptop=on_laptop)
                 _update_trustees(exchange, read_accounts(folder))
-                _copy(folder / DRAWINGS, office.folder / DRAWINGS)
+                copy_files(folder / DRAWINGS, office.folder / DRAWINGS)
                 carry_consent(folder, office.folder)
                 _update_proxies(office, before.proxies, after.proxies)  # first: the import may rename parties
                 if voters is not None or after.rights != before.rights:
                     office.import_roll(roll, keep_salt=True)
                 carry_questions(folder, office.folder)  # `prepare` may have answered some
-                _renew_invitation(_snapshot(office))
+                renew_invitation(_snapshot(office))
                 submission.submit_draft(office, _snapshot(office), reason)
             else:
                 _update_trustees(exchange, read_accounts(folder))
@@ -140,11 +146,11 @@ def change_staged(
     accept_server_key: bool,
 ) -> None:
     """Change a vote from within `prepare`, whose caller will check and submit it."""
-    draft = _next_draft(settings, office.draft, draft, accept_server_key=accept_server_key)
+    draft = next_draft(settings, office.draft, draft, accept_server_key=accept_server_key)
     roll = None if voters is None else checked_roll(voters, draft)
     office.revise(draft)
     note_policy(office.folder, draft.policy)
-    _renew_invitation(_snapshot(office))
+    renew_invitation(_snapshot(office))
     if roll:
         office.import_roll(roll)
 
@@ -155,20 +161,30 @@ def _snapshot(office: Office[Location]) -> Snapshot:
 
 def _verify_changeable(snapshot: Snapshot) -> None:
     if snapshot.is_opened:
-        raise StateError(
-            "The vote has opened, so its voters and its ballot can no longer be changed.", check="ACT-1"
-        )
+        raise opened_error()
     if snapshot.draft.issuer:
         raise StateError(
             "A vote with voting codes is changed through its office, between unfreeze() and submit()."
         )
     if snapshot.is_sealed and snapshot.is_proposed(snapshot.next_amendment):  # a new seal would discard it
-        raise StateError(
-            "A decision awaits the trustees. Have it signed, or withdraw it, before you change the vote."
-        )
+        raise decision_waits_error()
 
 
-def _verify_reason(reason: str) -> None:
+def opened_error() -> StateError:
+    """Return the refusal of a change that comes too late."""
+    return StateError(
+        "The vote has opened, so its voters and its ballot can no longer be changed.", check="ACT-1"
+    )
+
+
+def decision_waits_error() -> StateError:
+    """Return the refusal of a change while an amendment is proposed."""
+    return StateError(
+        "A decision awaits the trustees. Have it signed, or withdraw it, before you change the vote."
+    )
+
+
+def verify_reason(reason: str) -> None:
     """Require it even before the sealing, which the scheduler may do at any moment."""
     with about_argument("reason"):
         if not (isinstance(reason, str) and reason.strip()):
@@ -176,7 +192,7 @@ def _verify_reason(reason: str) -> None:
         verify_texts(reason=reason)
 
 
-def _next_draft(
+def next_draft(
     settings: SiteSettings, present: Draft, given: Draft | None, *, accept_server_key: bool
 ) -> Draft:
     """Return the draft that the vote is to have."""
@@ -208,10 +224,12 @@ def _with_preparations(draft: Draft, present: Draft) -> Draft:
 
 
 def _with_extension(draft: Draft, snapshot: Snapshot) -> Draft:
+    return with_extension(draft, snapshot.election) if snapshot.folder.is_sealed else draft
+
+
+def with_extension(draft: Draft, election: PublicElection) -> Draft:
     """Keep an amended closing time unless the draft has a new one, since amendments end with their seal."""
-    if not snapshot.folder.is_sealed:
-        return draft
-    sealed, in_force, hours = snapshot.election.manifest, snapshot.election.in_force, draft.timetable
+    sealed, in_force, hours = election.manifest, election.in_force, draft.timetable
     if hours.closes != sealed.timetable.closes or in_force.timetable == sealed.timetable:
         return draft
     grace_ends = in_force.timetable.grace_ends + hours.grace_ends - sealed.timetable.grace_ends
@@ -221,11 +239,12 @@ def _with_extension(draft: Draft, snapshot: Snapshot) -> Draft:
     )
 
 
-def _present_roll(office: Office[Location], draft: Draft) -> PreparedRoll:
+def present_roll(voters: Sequence[RegisteredVoter], present: Draft, draft: Draft) -> PreparedRoll:
+    """Return a vote's roll for its next draft."""
     with about_argument("voters"):
-        if {contest.id for contest in draft.contests} != {contest.id for contest in office.draft.contests}:
+        if {contest.id for contest in draft.contests} != {contest.id for contest in present.contests}:
             raise ParameterError("The contests have changed, so give the voters again.", check="BOX-1")
-        roll = roll_with_units(office.voters(), draft)
+        roll = roll_with_units(voters, draft)
     return PreparedRoll(roll, is_copy=True)
 
 
@@ -258,15 +277,16 @@ def _trial_copy(
 def carry_decisions(source: Location, target: Location) -> None:
     """Give a copy of a draft its first round, its drawings, the consent to its weights, and its open questions."""
     for name in (FIRST_ROUND_FILE, DRAWINGS):
-        _copy(source / name, target / name)
+        copy_files(source / name, target / name)
     carry_consent(source, target)
     carry_questions(source, target)
 
 
-def _copy(source: Location, target: Location) -> None:
+def copy_files(source: Location, target: Location) -> None:
+    """Copy the files that the target lacks."""
     if is_folder(source):
         for path in paths_in(source):
-            _copy(path, target / path.name)
+            copy_files(path, target / path.name)
     elif is_file(source) and not is_file(target):  # none of these files is ever rewritten
         write_durably(target, read_bounded(source, MAX_PROFESSION_BYTES))
 
@@ -302,7 +322,7 @@ def _update_proxies(
         write_proxies(context, [proxy for proxy in merged if proxy], office.actor)
 
 
-def _renew_invitation(snapshot: Snapshot) -> None:
+def renew_invitation(snapshot: Snapshot) -> None:
     """Restart an open key meeting whose invitation no longer describes the vote."""
     if snapshot.meeting == "online" and not snapshot.is_server_held:
         sent, draft = snapshot.relay.invitation, snapshot.draft

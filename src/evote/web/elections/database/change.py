@@ -1,0 +1,177 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Changing a vote in a database before it opens. It is staged as a new one is, and one transaction then stores it.
+
+Spec: BBD-26
+"""
+
+from __future__ import annotations
+
+import secrets
+from collections.abc import Callable, Mapping, Sequence
+
+from evote._core.manifest.draft import Draft
+from evote._core.record.ballot import Slot
+from evote._core.record.roll import RegisteredVoter
+from evote.board.api import context_of, identity_of
+from evote.board.gaps import verify_not_held
+from evote.board.sealing import propose_another_seal, read_attachments
+from evote.errors import StateError
+from evote.keys.draft_sealing import propose_next_seal
+from evote.keys.sealed_election import roll_of, without_attachments
+from evote.office.box.shared_box_resources import roll_with_units
+from evote.office.readers.roll.prepared_roll import PreparedRoll
+from evote.office.remote import submission
+from evote.office.remote.snapshot import Snapshot
+from evote.office.setup.candidate_list_editing import profession_files
+from evote.storage.sql_board.named_votes import Superseded, VoteRows
+from evote.storage.sql_board.row_folder import RowFolder
+from evote.web.elections.database import creation
+from evote.web.elections.database.closed_file import file_closed_error
+from evote.web.elections.database.on_board import OnBoard
+from evote.web.elections.database.preparation import Preparation, PreparedVote, read_roll, roll_bytes
+from evote.web.elections.database.stage import ROLL, SECRET, Stage
+from evote.web.elections.setup import change
+from evote.web.elections.setup.arguments import verify_own_origin
+from evote.web.elections.votes import Prepare
+
+NextRoll = Callable[[Draft], PreparedRoll | None]
+"""Given the next draft, returns the new roll; None keeps the present one."""
+
+
+def change_vote(
+    stage: Stage,
+    draft: Draft | None,
+    next_roll: NextRoll,
+    reason: str,
+    prepare: Prepare,
+    attachments: Mapping[str, bytes] | None = None,
+) -> bool:
+    """Give a vote another draft or roll, and tell whether it must be sealed again. A refusal changes nothing."""
+    if not isinstance(stage, (OnBoard, Preparation)):
+        raise file_closed_error(stage.name)
+    votes, present = stage.votes, stage.accounts.attached_to(stage.draft)
+    if isinstance(stage, OnBoard):
+        _verify_changeable(stage)
+    change.verify_reason(reason)
+
+    # A key belongs to its trustees, so consent to a server-held one cannot help here.
+    draft = change.next_draft(votes.settings, present, draft, accept_server_key=True)
+    _verify_same_key(stage, draft)
+    if draft.origin != present.origin:
+        verify_own_origin(votes, stage.name, draft)
+    if isinstance(stage, OnBoard) and (served := stage.served()):
+        draft = change.with_extension(draft, served.public)
+    voters = _voters(stage)
+    roll = next_roll(draft) or change.present_roll(voters, present, draft)
+
+    scratch = VoteRows(stage.rows.database, stage.name, stage.rows.entry, ())
+    scratch.generate_key()
+    files = _attachments(stage, draft) if attachments is None else attachments
+    staged = creation.stage_vote(votes, scratch, draft, roll, files, prepare)
+    _verify_same_key(stage, staged.accounts.attached_to(staged.draft))  # `prepare` may have changed it
+
+    is_same = staged.draft == stage.draft and _rights(staged.voters) == _rights(voters)
+    if is_same:  # no seal holds a name
+        with stage.rows.locked():
+            if isinstance(stage, OnBoard):
+                _verify_changeable(stage)
+            _store(stage, staged)
+    elif isinstance(stage, OnBoard):
+        _seal_again(stage, staged, reason)
+    else:
+        _submit_again(stage, staged)
+    return not is_same
+
+
+def _verify_changeable(stage: OnBoard) -> None:
+    state = context_of(stage.board).tables.state()
+    stage.verify_not_a_copy()
+    if state.is_opened:
+        raise change.opened_error()
+    verify_not_held(state)  # it may have opened since the data that is here
+    if state.amending:
+        raise change.decision_waits_error()
+
+
+def _verify_same_key(stage: Stage, draft: Draft) -> None:
+    present = stage.draft
+    has_other_holder = bool(stage.accounts.replace(removed=()).under(draft.policy).removed)
+    if has_other_holder or any(
+        getattr(draft, name) != getattr(present, name) for name in ("policy", "parameters", "mode")
+    ):
+        raise StateError(
+            "Other trustees, or another mode, need another key. Delete the vote, and create it again.",
+            check="KEY-8",
+        )
+
+
+def _voters(stage: OnBoard | Preparation) -> list[RegisteredVoter]:
+    """Return the present roll."""
+    slots: dict[str, list[Slot]] = {}
+    if isinstance(stage, OnBoard):
+        for (voter, _), place in roll_of(context_of(stage.board).secret).places.items():
+            slots.setdefault(voter, []).append(Slot(place.contest, place.section, place.unit, place.weight))
+    else:
+        slots = {voter.id: list(voter.slots) for voter in read_roll(stage.rows)}
+    return [RegisteredVoter(voter, name, tuple(slots[voter])) for voter, name in stage.names.items()]
+
+
+def _rights(voters: Sequence[RegisteredVoter]) -> set[tuple[str, str, str, int]]:
+    """The counting units are left out, since the sealing assigns them."""
+    return {(voter.id, slot.contest, slot.section, slot.weight) for voter in voters for slot in voter.slots}
+
+
+def _attachments(stage: OnBoard | Preparation, draft: Draft) -> Mapping[str, bytes]:
+    """Return those of the vote's files that a draft still names."""
+    if isinstance(stage, Preparation):
+        return stage.prepare(lambda vote: profession_files(vote.office.folder, draft))
+    stored = read_attachments(context_of(stage.board))
+    return {one.file: stored[one.file] for one in draft.attachments if one.file in stored}
+
+
+def _store(stage: Stage, staged: creation.Staged) -> None:
+    """Store the description, and have every process open the vote again. The caller holds the lock."""
+    rows = stage.rows
+    for row, data in staged.description.items():
+        rows.write(row, data)
+    closes = staged.draft.timetable.closes
+    rows.write_entry(
+        rows.current_entry().replace(closes=closes, handover=secrets.token_bytes(16), is_settled=False)
+    )
+
+
+def _seal_again(stage: OnBoard, staged: creation.Staged, reason: str) -> None:
+    board = context_of(stage.board)
+    roll = roll_with_units(staged.voters, staged.draft)
+    # A seal that never took effect is only withdrawn, and the next replaces what that one would have.
+    state = board.tables.state()
+    former = state.election or b"".join(board.secret.election.seal.supersedes)
+    secret = propose_next_seal(board.secret, staged.draft, roll, staged.attachments, former, reason)
+    data, now = without_attachments(secret).to_secret_bytes(), int(stage.votes.settings.clock())
+    with stage.rows.locked():
+        _verify_changeable(stage)  # it may have opened meanwhile
+        present = board.tables.state()
+        if present.election != state.election:
+            raise Superseded
+        propose_another_seal(board, present, secret, identity_of(secret), now)
+        stage.rows.write(SECRET, data)
+        _store(stage, staged)
+
+
+def _submit_again(stage: Preparation, staged: creation.Staged) -> None:
+    """Put the draft that has passed the submission into the folder, where the key is being made."""
+
+    def revise(folder: RowFolder) -> None:
+        office = PreparedVote(stage.votes, stage.rows, folder).office
+        submission.withdraw_submission(office, Snapshot(office.folder, office.clock()))
+        change.copy_files(staged.folder / "professions", office.folder / "professions")
+        office.revise(staged.draft)
+        change.renew_invitation(Snapshot(office.folder, office.clock()))
+        submission.freeze(Snapshot(office.folder, office.clock()), "")
+
+    def commit(folder: RowFolder, _result: None) -> None:
+        folder.store()
+        stage.rows.write(ROLL, roll_bytes(staged.voters))
+        _store(stage, staged)
+
+    stage.folders.run(revise, commit)
