@@ -33,6 +33,7 @@ FRENCH = {
     "own-rules": "vos propres règles",
     "fr-works-council": "CSE",
     "fr-civil-service": "fonction publique",
+    "is_statutory": "Un texte fixe le déroulement de l’élection et les preuves à conserver.",
     "allows_early_closing": "La clôture anticipée est permise.",
     "allows_link_sign_in": "La connexion par le seul lien est permise.",
     "allows_server_key": "Le serveur peut détenir la clé.",
