@@ -5,7 +5,9 @@ from __future__ import annotations
 
 import gc
 import hmac
+import tarfile
 import weakref
+from hashlib import sha256
 from pathlib import Path
 
 import psycopg
@@ -16,15 +18,21 @@ from evote.board.api import context_of
 from evote.board.batch_keys import batch_keys
 from evote.board.erasable_keys import read_key
 from evote.board.server_key import SERVER_SHARE, read_server_share
+from evote.board.stored_shares import read_share_file, share_row
 from evote.errors import CouldNotCheck
 from evote.storage.sql_board import key_table
+from evote.storage.sql_board.api import SqlBoard
 from evote.storage.sql_board.row_folder import RowFolder
 from evote.web._hosting.screens.check_page import units_of
+from support.board_election import BoardElection
 from support.embedded_database import NEW_KEY, OLD_KEY, DatabaseHost, dump, load
-from support.hosted import CLOSES, GRACE_ENDS, hosted_draft
+from support.folders import DATA_ONLY
+from support.hosted import CLOSES, GRACE_ENDS, START, hosted_draft
 from support.sql_boards import address_on
 
 BOTH = f"{NEW_KEY},{OLD_KEY}"
+RELEASED = Path(__file__).parents[1] / "released/7e22aa3a2/stored.tar.xz"
+RELEASED_KEY = sha256(b"a toy 1").hexdigest()
 
 
 @pytest.fixture
@@ -104,6 +112,102 @@ def test_backup_without_the_table_of_keys_is_named(host) -> None:
         host.another().votes["agm"].status()
 
 
+@pytest.mark.parametrize("table", ["private", "keys"])
+def test_first_cast_of_a_batch_during_a_pass_is_no_lost_key(host, monkeypatch, table) -> None:
+    host.open()
+    board, worker = board_of(host), host.another()
+    view = getattr(board.tables, table)
+    read = view.rows
+
+    def read_then_cast(prefix: str) -> dict[str, bytes]:
+        rows = read(prefix)
+        worker.cast("1", "together")
+        return rows
+
+    monkeypatch.setattr(view, "rows", read_then_cast)
+    assert not batch_keys(board)
+
+
+def test_vote_whose_other_table_is_put_back_to_the_preparation_gets_its_board(host) -> None:
+    host.create()
+    backup = [row for row in dump(host.address) if row["table"] == "evote_board"]
+    host.at(START)
+    assert keys_in(dump(host.address))
+    put_back_all_but_keys(host, backup)
+    restored = host.another()
+    restored.at(START)
+    assert restored.votes["agm"].status().stage == "scheduled"
+
+
+def test_keys_of_a_vote_that_a_restore_has_undone_do_not_stop_its_namesake(host) -> None:
+    host.open()
+    put_back_all_but_keys(host, [])
+    host.another(key=BOTH).create()
+    assert host.another(key=f"{OLD_KEY},{NEW_KEY}").votes["agm"].status().stage
+
+
+def test_keys_of_a_deleted_board_do_not_stop_the_next_of_its_origin(tmp_path) -> None:
+    address = f"sqlite:///{tmp_path}/votes.db"
+    first, second = BoardElection.opened(), BoardElection.opened()
+    first.cast("voter-a")
+    SqlBoard.create(first.secret, address, **first.backup())
+    load(address, [row for row in dump(address) if row["table"] == "evote_keys"])
+    second.board = SqlBoard.create(second.secret, address, **second.backup())
+    second.cast("voter-a")
+
+
+def stored_by_release(name: str, folder: Path) -> DatabaseHost:
+    """Return the site of an open vote that release 0.7.0 has stored, before anything has read it."""
+    with tarfile.open(RELEASED) as tar:
+        tar.extractall(folder, **DATA_ONLY)
+    host = DatabaseHost(f"sqlite:///{folder}/{name}/votes.db", key=RELEASED_KEY)
+    host.clock.now = 1578301200 + 3 * 3600
+    return host
+
+
+def share_file_row(trustee: str, data: bytes) -> dict:
+    row = {"origin": "vote hosted", "part": "private", "name": share_row(trustee), "piece": 0, "data": data}
+    return row | {"table": "evote_board"}
+
+
+def put_back_all_but_keys(host: DatabaseHost, backup: list[dict]) -> None:
+    load(host.address, [*backup, *(row for row in dump(host.address) if row["table"] == "evote_keys")])
+
+
+def test_upgrade_moves_the_servers_share_again_after_a_restore_of_the_only_table(tmp_path) -> None:
+    host = stored_by_release("voting", tmp_path)
+    backup = dump(host.address)
+    assert any(row["name"].startswith("waiting/") for row in backup)
+    for _ in range(2):
+        put_back_all_but_keys(host, backup)
+        site = host.another(key=RELEASED_KEY)
+        site.at(site.votes["voting"].closes.timestamp() - 3600)
+        assert set(keys_in(dump(host.address))) == {f"key/{SERVER_SHARE}"}
+    site.at(site.clock.now + 7200)
+    assert site.votes["voting"].status().stage == "tie"  # so all four ballots are counted
+
+
+def test_upgrade_encrypts_the_share_files_and_a_damaged_one_stops_no_cast(tmp_path) -> None:
+    host = stored_by_release("hosted", tmp_path)
+    file = (tmp_path / "hosted/chair/chair.share").read_bytes()
+    others = [row for row in dump(host.address) if not row["name"].startswith("share-file/")]
+    backup = [*others, share_file_row("chair", file), share_file_row("clerk", b"damaged")]
+    for _ in range(2):
+        put_back_all_but_keys(host, backup)
+        site = host.another(key=RELEASED_KEY)
+        site.cast("4", "blue", "hosted")
+        assert read_share_file(context_of(site.stage("hosted").board), "chair") == file
+        assert file not in [row["data"] for row in dump(host.address)]
+
+
+def test_lost_key_of_the_servers_share_is_named(host) -> None:
+    host.open()
+    load(host.address, [row for row in dump(host.address) if row["name"] != f"key/{SERVER_SHARE}"])
+    with pytest.raises(StateError) as caught:
+        read_server_share(board_of(host))
+    assert caught.value.check == "BBD-25"
+
+
 def test_no_file_of_a_preparation_is_named_like_its_cipher_key(host) -> None:
     host.create(draft=hosted_draft())
     rows, label = host.stage().rows, b"evote/host-key/wrapping"
@@ -152,3 +256,13 @@ def test_no_base_backup_of_postgresql_has_a_deleted_key(postgres, tmp_path, monk
     host.clock.now = GRACE_ENDS + 16 * 86_400
     host.votes["agm"].close_file(by="Ada")
     assert not kept_in_a_backup("closed", keys_in(rows, "vote"))
+
+
+@pytest.mark.e2e
+def test_statistics_of_postgresql_sample_no_key(postgres) -> None:
+    host = with_two_ballots(DatabaseHost(address_on(postgres, "postgresql")))
+    with psycopg.connect(host.address) as connection:
+        connection.execute("ANALYZE")  # as autovacuum does
+        sampled = connection.execute("SELECT attname FROM pg_stats WHERE tablename = 'evote_keys'").fetchall()
+    assert ("name",) in sampled
+    assert ("data",) not in sampled

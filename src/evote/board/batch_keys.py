@@ -13,7 +13,7 @@ from typing import Final
 
 from evote._core.protocol.slot_key import SlotKey
 from evote.board.context import Context
-from evote.board.erasable_keys import erased, missing_key_error, new_key, read_keys
+from evote.board.erasable_keys import erased, key_for, missing_key_error, read_keys
 from evote.board.state import State
 from evote.board.tables import Rows
 
@@ -22,8 +22,9 @@ _BATCH: Final = "batch/"
 
 def batch_keys(board: Context) -> dict[int, SlotKey]:
     """Return the keys of the waiting batches, by their time of publication; raise `StateError` if one is lost."""
-    keys = read_keys(board, _BATCH)
+    # In this order, or a batch's first cast between the two would look like a loss to a pass, which has no lock.
     marks = board.tables.private.rows(_BATCH)
+    keys = read_keys(board, _BATCH)
     for name, mark in marks.items():
         if name not in keys or keys[name].mark != mark:
             raise missing_key_error(name)
@@ -31,19 +32,15 @@ def batch_keys(board: Context) -> dict[int, SlotKey]:
 
 
 def present_batch_keys(board: Context) -> dict[int, SlotKey]:
-    """Return those keys without the lock, under which a publication could seem to have lost one."""
+    """Return the keys that exist, for a reader to whom a publication could otherwise look like a loss."""
     return {_time_of(name): key for name, key in read_keys(board, _BATCH).items()}
 
 
 def begin_batch(board: Context, due: int) -> SlotKey:
     """Store the key of a batch that has no ballot yet, and return it. The caller holds the lock."""
     name = f"{_BATCH}{due}"
-    # A restore of the other rows alone may have left one, which a better restore would need.
-    key = present_batch_keys(board).get(due)
-    if key is None:
-        key, row = new_key(board, name)
-        board.tables.add(row)
-    board.tables.add({name: key.mark})
+    key, key_row = key_for(board, name)
+    board.tables.add({**key_row, name: key.mark})
     return key
 
 

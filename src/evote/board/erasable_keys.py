@@ -13,7 +13,7 @@ Spec: BBD-25
 from __future__ import annotations
 
 import secrets
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
 from typing import Final
 
 from evote._core.crypto.key_wrapping import WrappingKey
@@ -30,8 +30,11 @@ _ID_BYTES: Final = 8
 _ENTRY_BYTES: Final = _ID_BYTES + 12 + KEY_BYTES + 16  # the id, a nonce, the key and its tag
 
 
-def new_key(board: Context, name: str) -> tuple[SlotKey, dict[str, bytes]]:
-    """Return a new key, and the row that stores it."""
+def key_for(board: Context, name: str) -> tuple[SlotKey, dict[str, bytes]]:
+    """Return the key of this name, and if it is new the row that stores it. The caller holds the lock."""
+    # None is replaced: a restore of the other rows alone may have left one, which a better restore would need.
+    if key := read_key(board, name):
+        return key, {}
     secret, row = secrets.token_bytes(KEY_BYTES), KEY + name
     entries = (_entry(wrapping_key, secret, row) for wrapping_key in board.wrapping_keys)
     return board.slot_key.combined_with(secret), {row: b"".join(entries)}
@@ -54,8 +57,8 @@ def erased(*names: str) -> Rows:
 
 
 def encrypted_rows(board: Context, row: str, data: bytes) -> Rows:
-    """Return a private row that is encrypted under a new key of the same name, and that key's row."""
-    key, key_row = new_key(board, row)
+    """Return a private row that is encrypted under the key of the same name, and that key's row."""
+    key, key_row = key_for(board, row)
     return {row: WrappingKey(key.key).encrypt(data, row.encode()), **key_row}
 
 
@@ -64,10 +67,15 @@ def erased_rows(row: str) -> Rows:
     return {row: None, **erased(row)}
 
 
-def decrypt_row(key: SlotKey, row: str, stored: bytes) -> bytes:
-    """Return what `encrypted_rows` was given."""
-    if (data := WrappingKey(key.key).decrypt(stored, row.encode())) is None:
-        raise damaged_row(row)
+def read_encrypted(board: Context, row: str, as_released: Callable[[bytes], bytes | None]) -> bytes | None:
+    """Return what `encrypted_rows` was given, if the row exists. `as_released` reads one of release 0.7.0."""
+    key, stored = read_key(board, row), board.tables.private.get(row)
+    if stored is None:
+        return None
+    data = WrappingKey(key.key).decrypt(stored, row.encode()) if key else None
+    # Even beside a key: a backup of that release restores the row, and leaves the table of keys alone.
+    if (data := data or as_released(stored)) is None:
+        raise damaged_row(row) if key else missing_key_error(row)
     return data
 
 

@@ -6,8 +6,9 @@ Spec: GAP-1 to GAP-3
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Callable, Mapping
 from contextlib import suppress
+from functools import partial
 from typing import Final, NamedTuple
 
 from evote._core.protocol.casting_rules import floor_to_minute
@@ -191,14 +192,14 @@ def _first_note(board: Context, state: State, found: Look) -> tuple[State, Note]
 
 def _erasable_shares(board: Context) -> Rows:
     """Return the rows that put the shares of an earlier release under erasable keys."""
-    shares = {
-        share_row(one.id): read_share_file(board, one.id) for one in board.secret.election.keys.trustees
-    }
-    if SERVER_SHARE in board.tables.private:
-        shares[SERVER_SHARE] = read_server_share(board)
+    readers: dict[str, Callable[[], bytes | None]] = {SERVER_SHARE: partial(read_server_share, board)}
+    for trustee in board.secret.election.keys.trustees:
+        readers[share_row(trustee.id)] = partial(read_share_file, board, trustee.id)
     rows: dict[str, bytes | None] = {}
-    for row, data in shares.items():
-        rows |= encrypted_rows(board, row, data) if data else {}
+    for row, read in readers.items():
+        with suppress(StateError):  # a share that is missing or damaged must stop no cast
+            if data := read():
+                rows |= encrypted_rows(board, row, data)
     return rows
 
 

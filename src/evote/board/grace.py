@@ -14,7 +14,7 @@ from typing import Final
 from evote._core.protocol.slot_key import SlotKey
 from evote.board.batch_keys import with_lasting_key
 from evote.board.context import Context
-from evote.board.erasable_keys import erased, new_key, read_key
+from evote.board.erasable_keys import erased, key_for, read_key
 from evote.board.state import State
 from evote.board.tables import Rows
 
@@ -50,7 +50,7 @@ def _store_connection(board: Context, voter: str, now: int) -> None:
             return
         closes = board.election_at(state).timetable.closes
         if _is_in_last_minutes(now, closes):
-            key, key_row = (known, {}) if (known := read_key(board, _KEY)) else new_key(board, _KEY)
+            key, key_row = key_for(board, _KEY)
             board.tables.write(private={**key_row, _row(key, voter, closes): b""})
 
 

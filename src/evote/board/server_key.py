@@ -11,12 +11,13 @@ from __future__ import annotations
 
 from typing import Final
 
+from evote._core.crypto.key_wrapping import WrappingKey
 from evote._core.manifest.trustee_threshold_policy import SERVER
 from evote._core.record.key_share import KeyShare, KeyShareSecret
 from evote.board.context import Context
-from evote.board.erasable_keys import decrypt_row, encrypted_rows, read_key
+from evote.board.erasable_keys import encrypted_rows, read_encrypted
 from evote.board.features import NO_SERVER_KEY
-from evote.board.tables import Rows
+from evote.board.tables import Rows, damaged_row
 from evote.errors import ParameterError
 from evote.keys.share_encryption import secret_of_share
 
@@ -35,9 +36,11 @@ def server_share_rows(board: Context, share: KeyShare) -> Rows:
 
 def read_server_share(board: Context) -> bytes:
     """Return the secret of that share."""
-    stored = board.tables.private.get(SERVER_SHARE, b"")
-    # Release 0.7.0 has encrypted it under the secret's own key.
-    return decrypt_row(read_key(board, SERVER_SHARE) or board.slot_key, SERVER_SHARE, stored)
+    lasting = WrappingKey(board.slot_key.key)
+    secret = read_encrypted(board, SERVER_SHARE, lambda old: lasting.decrypt(old, SERVER_SHARE.encode()))
+    if secret is None:
+        raise damaged_row(SERVER_SHARE)
+    return secret
 
 
 def answer_as_trustee(board: Context, duty: str, now: int) -> dict[str, bytes]:

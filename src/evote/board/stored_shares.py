@@ -10,7 +10,7 @@ from typing import Final
 
 from evote._core.record.key_share import KeyShareFile, ShareCheck, verify_statement
 from evote.board.context import Context
-from evote.board.erasable_keys import decrypt_row, missing_key_error, read_key
+from evote.board.erasable_keys import read_encrypted
 from evote.board.state import State
 from evote.board.tables import inbox_row
 from evote.errors import EncodingError, VerificationError
@@ -25,16 +25,14 @@ def share_row(trustee: str) -> str:
 
 def read_share_file(board: Context, trustee: str) -> bytes | None:
     """Return a trustee's share file, if it is stored."""
-    row = share_row(trustee)
-    key, stored = read_key(board, row), board.tables.private.get(row)
-    if stored is None:
-        return None
-    if key:
-        return decrypt_row(key, row, stored)
-    try:  # release 0.7.0 has stored the file as it is
+    return read_encrypted(board, share_row(trustee), _plain_file)
+
+
+def _plain_file(stored: bytes) -> bytes | None:
+    try:
         KeyShareFile.from_bytes(stored)
     except EncodingError:
-        raise missing_key_error(row) from None
+        return None
     return stored
 
 

@@ -10,7 +10,7 @@ The public table has `record/`, and under `acts/` the act that awaits signatures
     documents          the digest of each file of the record outside the log
     voted/…            the minute of a vote, named by a keyed hash of contest and voter
     waiting/TIME/…     a ballot under its batch's key, named by a keyed hash of it, until its publication at TIME
-    seen/…             that keyed hash and TIME, named by a keyed hash of the squared ciphertext, as long
+    seen/…             that keyed hash and TIME, named by a keyed hash of the squared ciphertext, until then too
     batch/TIME         the mark of that key
     key/…              an erasable key. A database keeps these rows in a table of their own.
     published          for each published ballot, 40 bytes: digests of its square and of itself, and TIME

@@ -39,6 +39,13 @@ _FORGET_PURGED: Final = sa.text(
 )
 
 
+@sa.event.listens_for(KEYS, "after_create")
+def _keep_out_of_statistics(_table: sa.Table, connection: sa.Connection, **_: object) -> None:
+    """Autovacuum would copy keys into `pg_statistic`, where no purge reaches them. A dump keeps this setting."""
+    if connection.dialect.name == "postgresql":
+        connection.execute(sa.text("ALTER TABLE evote_keys ALTER data SET STATISTICS 0"))
+
+
 class KeyTable(SqlTable):
     """The keys of one part of an election's rows."""
 
@@ -74,6 +81,9 @@ def insert_board(
 ) -> None:
     """Store the rows of a board that was kept in two dicts, in the caller's transaction."""
     keys = KeyTable(database, origin, "private")
+    keys.delete_all(
+        keys.names("")
+    )  # those of a former board, whose other rows alone were deleted or put back
     for part, rows in (("private", private), ("public", public)):
         table = SqlTable(database, origin, part)
         for name in sorted(rows):  # any other order could pair a voter's rows anew (BBD-3)

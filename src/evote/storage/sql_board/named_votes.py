@@ -169,6 +169,7 @@ class VoteRows:
         """Take the name, and store a new vote key, in the caller's transaction. The primary key stops a rival."""
         self.private.insert(LOCK, b"")
         vote_list(self.database).insert(self.name, self.entry.to_bytes())
+        self.erase_keys()  # those of a former vote, whose other rows alone were put back
         self._store_key(self.key)
 
     def delete(self) -> None:
