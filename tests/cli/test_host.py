@@ -13,6 +13,9 @@ import pytest
 
 from evote import Contest, Office
 from evote.errors import ParameterError, StateError, StorageError
+from evote.keys.dealer import deal_keys
+from evote.notices import notice
+from evote.office.remote.snapshot import Snapshot
 from evote.storage.election.hosting_note import read_hosting_note
 from evote.storage.election.unsealed_key_record_reader import is_key_dealt
 from evote.web import Elections
@@ -94,6 +97,28 @@ def test_sealed_vote_takes_the_folders_changes_with_a_reason(site, tmp_path) -> 
     site.play()
     assert site.vote.election_id != election
     assert site.vote.state_of("late") == "not-open"
+
+
+def test_folder_with_another_key_is_refused_while_a_further_seal_waits(site, monkeypatch) -> None:
+    succeed("host", folder := site.folder(), URL)
+    site.play()
+    site.vote.change(draft=site.vote.draft.replace(title="Another"), reason="A typo.")
+    monkeypatch.setattr(Snapshot, "dealt_keys", deal_keys(Office(folder).draft).record)
+    monkeypatch.setattr(Snapshot, "is_drilled", True)
+    assert "another key" in run("host", folder, "--reason", "A doctor was forgotten.").stderr
+
+
+def test_change_tells_of_the_folder_and_not_of_a_copy_without_its_key(at, monkeypatch) -> None:
+    succeed("host", folder := at("ready"), URL)
+    monkeypatch.setattr("evote.web.elections.database.creation.is_sealed", lambda _rows: True)
+
+    def report(snapshot: Snapshot, _findings: object) -> None:
+        notice("The key is {state}.", state="dealt" if snapshot.dealt_keys else "missing")
+
+    for module in ("evote.office.remote.submission", "evote.web.elections.database.hosting"):
+        monkeypatch.setattr(f"{module}.report_findings", report)
+    told = run("host", folder, "--reason", "Nothing.").stderr
+    assert ("dealt" in told, "missing" in told) == (True, False)
 
 
 def test_check_list_and_setup_describe_the_one_database(tmp_path) -> None:

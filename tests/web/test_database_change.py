@@ -12,7 +12,9 @@ import pytest
 
 from evote import KeyPolicy, ParameterError, StateError
 from evote.errors import TooEarly
+from evote.manifest import Question, QuestionContest, real_draft
 from evote.testing.simulated_trustees import SimulatedTrustees
+from evote.web import Vote
 from support.embedded import MEMBERS
 from support.embedded_database import SERVER_HELD, DatabaseHost, dump
 from support.hosted import CLOSES, OPENS, START, TRUSTEES, hosted_draft
@@ -139,3 +141,54 @@ def test_vote_that_opens_during_the_change_keeps_its_seal(host) -> None:
     with pytest.raises(StateError, match="has opened"):
         vote.change(voters=MORE, reason="Too late.", prepare=lambda _vote: host.another().at(OPENS))
     assert (vote.election_id, vote.state_of("5")) == (election, "not-eligible")
+
+
+def test_extension_during_a_change_is_kept(host) -> None:
+    vote = sealed(host)
+
+    def extend_once(_staged: Vote) -> None:
+        if vote.closes.timestamp() == CLOSES:
+            host.another().votes["agm"].extend_vote(CLOSES + 3600, reason="A holiday.")
+
+    vote.change(voters=MORE, reason="One more.", prepare=extend_once)
+    host.at(START + 60)
+    assert (vote.closes.timestamp(), vote.state_of("5")) == (CLOSES + 3600, "not-open")
+
+
+def test_name_that_is_corrected_between_extensions_keeps_the_seal_and_the_last_of_them(host) -> None:
+    vote = sealed(host)
+    election = vote.election_id
+    vote.extend_vote(CLOSES + 3600, reason="A holiday.")
+    vote.change(voters={**MEMBERS, "1": "Ada Leroy"}, reason="A name.")
+    assert vote.election_id == election
+    vote.extend_vote(CLOSES + 7200, reason="Another.")
+    vote.change(voters=MORE, reason="One more.")
+    host.at(START + 60)
+    assert vote.closes.timestamp() == CLOSES + 7200
+
+
+def test_cancelled_vote_is_refused_as_such(host) -> None:
+    (vote := sealed(host)).cancel_vote(reason="No candidates.")
+    with pytest.raises(StateError) as refusal:
+        vote.change(voters=MORE, reason="One more.")
+    assert refusal.value.check == "CAN-4"
+
+
+def test_consent_to_rare_weights_outlasts_a_change_and_holds_for_no_others(host) -> None:
+    def weighted(first: int) -> list[dict[str, object]]:
+        return [{"voter_id": one, "name": "", "weight": 2 if one else first} for one in range(20)]
+
+    board = Question.of_candidates("Board", ["Ann", "Ben"], seats=1)
+    draft = real_draft(
+        QuestionContest.of_questions("Meeting", [board]).replace(accept_small=True),
+        title="Meeting",
+        origin="example.org/meeting",
+        opens=OPENS,
+        closes=CLOSES,
+        policy=SERVER_HELD,
+    )
+    vote = host.create(draft=draft, members=weighted(3), prepare=Vote.accept_rare_weights)
+    vote.change(draft=draft.replace(title="Another"), reason="A typo.")
+    with pytest.raises(ParameterError) as refusal:
+        vote.change(voters=weighted(5), reason="More shares.")
+    assert refusal.value.check == "WGT-9"

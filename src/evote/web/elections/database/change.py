@@ -12,6 +12,7 @@ from collections.abc import Callable, Mapping, Sequence
 from evote._core.manifest.draft import Draft
 from evote._core.record.ballot import Slot
 from evote._core.record.roll import RegisteredVoter
+from evote._core.record.sealed_election_data import PublicElection, verify_not_cancelled
 from evote.board.api import context_of, identity_of
 from evote.board.gaps import verify_not_held
 from evote.board.sealing import propose_another_seal, read_attachments
@@ -23,15 +24,17 @@ from evote.office.readers.roll.prepared_roll import PreparedRoll
 from evote.office.remote import submission
 from evote.office.remote.snapshot import Snapshot
 from evote.office.setup.candidate_list_editing import profession_files
+from evote.office.setup.weight_consent import note_consent
 from evote.storage.sql_board.named_votes import Superseded, VoteRows
 from evote.storage.sql_board.row_folder import RowFolder
 from evote.web.elections.database import creation
 from evote.web.elections.database.closed_file import file_closed_error
 from evote.web.elections.database.on_board import OnBoard
 from evote.web.elections.database.preparation import Preparation, PreparedVote, read_roll, roll_bytes
-from evote.web.elections.database.stage import ROLL, SECRET, Stage
+from evote.web.elections.database.stage import NAMES, ROLL, SECRET, Stage
 from evote.web.elections.setup import change
-from evote.web.elections.setup.arguments import verify_own_origin
+from evote.web.elections.setup.arguments import finish_setup, verify_own_origin
+from evote.web.elections.vote import Vote
 from evote.web.elections.votes import Prepare
 
 NextRoll = Callable[[Draft], PreparedRoll | None]
@@ -59,33 +62,48 @@ def change_vote(
     _verify_same_key(stage, draft)
     if draft.origin != present.origin:
         verify_own_origin(votes, stage.name, draft)
-    if isinstance(stage, OnBoard) and (served := stage.served()):
-        draft = change.with_extension(draft, served.public)
+    in_force, unchanged = _in_force(stage), stage.draft
+    if in_force:
+        draft, unchanged = (change.with_extension(one, in_force) for one in (draft, unchanged))
     voters = _voters(stage)
     roll = next_roll(draft) or change.present_roll(voters, present, draft)
+
+    def prepare_copy(vote: Vote) -> None:
+        note_consent(vote.office.folder, stage.draft, voters)  # the present weights have passed a submission
+        finish_setup(vote, prepare, submit=False)
 
     scratch = VoteRows(stage.rows.database, stage.name, stage.rows.entry, ())
     scratch.generate_key()
     files = _attachments(stage, draft) if attachments is None else attachments
-    staged = creation.stage_vote(votes, scratch, draft, roll, files, prepare)
+    staged = creation.stage_vote(votes, scratch, draft, roll, files, prepare_copy)
     _verify_same_key(stage, staged.accounts.attached_to(staged.draft))  # `prepare` may have changed it
 
-    is_same = staged.draft == stage.draft and _rights(staged.voters) == _rights(voters)
+    is_same = staged.draft == unchanged and _rights(staged.voters) == _rights(voters)
     if is_same:  # no seal holds a name
         with stage.rows.locked():
             if isinstance(stage, OnBoard):
                 _verify_changeable(stage)
-            _store(stage, staged)
+            _store(stage, {NAMES: staged.description[NAMES]}, stage.draft)
     elif isinstance(stage, OnBoard):
-        _seal_again(stage, staged, reason)
+        _seal_again(stage, staged, reason, in_force)
     else:
         _submit_again(stage, staged)
     return not is_same
 
 
+def _in_force(stage: Stage) -> PublicElection | None:
+    """Return the election with its amendments, if a seal is in force."""
+    if not isinstance(stage, OnBoard):
+        return None
+    board = context_of(stage.board)
+    return board.tables.reading(lambda state: board.election_at(state) if state.election else None)
+
+
 def _verify_changeable(stage: OnBoard) -> None:
     state = context_of(stage.board).tables.state()
     stage.verify_not_a_copy()
+    if in_force := _in_force(stage):
+        verify_not_cancelled(in_force)
     if state.is_opened:
         raise change.opened_error()
     verify_not_held(state)  # it may have opened since the data that is here
@@ -129,33 +147,33 @@ def _attachments(stage: OnBoard | Preparation, draft: Draft) -> Mapping[str, byt
     return {one.file: stored[one.file] for one in draft.attachments if one.file in stored}
 
 
-def _store(stage: Stage, staged: creation.Staged) -> None:
+def _store(stage: Stage, description: Mapping[str, bytes], draft: Draft) -> None:
     """Store the description, and have every process open the vote again. The caller holds the lock."""
     rows = stage.rows
-    for row, data in staged.description.items():
+    for row, data in description.items():
         rows.write(row, data)
-    closes = staged.draft.timetable.closes
+    closes = draft.timetable.closes
     rows.write_entry(
         rows.current_entry().replace(closes=closes, handover=secrets.token_bytes(16), is_settled=False)
     )
 
 
-def _seal_again(stage: OnBoard, staged: creation.Staged, reason: str) -> None:
+def _seal_again(
+    stage: OnBoard, staged: creation.Staged, reason: str, in_force: PublicElection | None
+) -> None:
     board = context_of(stage.board)
     roll = roll_with_units(staged.voters, staged.draft)
     # A seal that never took effect is only withdrawn, and the next replaces what that one would have.
-    state = board.tables.state()
-    former = state.election or b"".join(board.secret.election.seal.supersedes)
+    former = in_force.id if in_force else b"".join(board.secret.election.seal.supersedes)
     secret = propose_next_seal(board.secret, staged.draft, roll, staged.attachments, former, reason)
     data, now = without_attachments(secret).to_secret_bytes(), int(stage.votes.settings.clock())
     with stage.rows.locked():
         _verify_changeable(stage)  # it may have opened meanwhile
-        present = board.tables.state()
-        if present.election != state.election:
+        if _in_force(stage) != in_force:  # it has been sealed or extended
             raise Superseded
-        propose_another_seal(board, present, secret, identity_of(secret), now)
+        propose_another_seal(board, board.tables.state(), secret, identity_of(secret), now)
         stage.rows.write(SECRET, data)
-        _store(stage, staged)
+        _store(stage, staged.description, staged.draft)
 
 
 def _submit_again(stage: Preparation, staged: creation.Staged) -> None:
@@ -172,6 +190,6 @@ def _submit_again(stage: Preparation, staged: creation.Staged) -> None:
     def commit(folder: RowFolder, _result: None) -> None:
         folder.store()
         stage.rows.write(ROLL, roll_bytes(staged.voters))
-        _store(stage, staged)
+        _store(stage, staged.description, staged.draft)
 
     stage.folders.run(revise, commit)

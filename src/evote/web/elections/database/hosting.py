@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Storing the election of a commissioner's folder as a vote in a database.
 
-Run again, it replaces the vote that has the folder's mark until its seal is in force, and afterwards changes nothing.
+Run again, it replaces the vote that has the folder's mark until its seal is in force, and afterwards needs a reason.
 
 Spec: BBD-24, RMT-22
 """
@@ -9,10 +9,13 @@ Spec: BBD-24, RMT-22
 from __future__ import annotations
 
 import secrets
+from contextlib import nullcontext
 from typing import Literal
 
+from evote.board.api import context_of
 from evote.board.features import verify_board_can_hold
 from evote.errors import StateError
+from evote.notices import collect_notices
 from evote.office.box.shared_box_resources import roll_with_units
 from evote.office.organiser_api import Office
 from evote.office.readers.roll.prepared_roll import PreparedRoll
@@ -26,6 +29,7 @@ from evote.storage.sql_board.named_votes import VoteRows
 from evote.storage.sql_board.used_keys import owner_of
 from evote.web.elections.database import creation
 from evote.web.elections.database.change import change_vote
+from evote.web.elections.database.on_board import OnBoard
 from evote.web.elections.database.preparation import NewBoard
 from evote.web.elections.database.stage import Stage
 from evote.web.elections.database.votes import DatabaseVotes
@@ -94,11 +98,12 @@ def host_folder(
 
 def _change(votes: DatabaseVotes, name: str, office: Office[Location], reason: str) -> Outcome:
     """Give a sealed vote the folder's draft and roll. It keeps its key and its links."""
-    verify_own_ids(office)
+    facts = Snapshot(office.folder, office.clock())
+    keys = facts.dealt_keys
+    _verify_ready(office, facts)
 
     def change(stage: Stage) -> bool:
-        keys = Snapshot(office.folder, office.clock()).dealt_keys
-        if keys and (served := stage.served()) and keys != served.public.keys:
+        if keys and isinstance(stage, OnBoard) and keys != context_of(stage.board).secret.election.keys:
             raise StateError(
                 "This folder has another key than the sealed vote. Delete that vote first.", check="KEY-8"
             )
@@ -111,7 +116,9 @@ def _change(votes: DatabaseVotes, name: str, office: Office[Location], reason: s
             office.attachments(),
         )
 
-    return "resealed" if votes.act(name, change) else "renamed"
+    # The folder's findings have been told. Its copy has neither the key nor the roll's other columns.
+    with collect_notices(alone=True) if keys else nullcontext():
+        return "resealed" if votes.act(name, change) else "renamed"
 
 
 def _verify_ready(office: Office[Location], facts: Snapshot) -> None:
