@@ -46,9 +46,10 @@ def test_role_with_a_default_grant_can_neither_read_nor_delete_a_board(postgres)
         SqlBoard(context_of(vote.board).secret, visitor)
     votes = Elections(visitor, key=os.environ["EVOTE_KEY"], url="http://localhost/votes", sign_in="/login")
     assert "row security" in " ".join(votes.check())
-    postgres.sql(
-        "CREATE POLICY site ON evote_board TO anon USING (true)", database=sa.make_url(address).database
-    )
+    for table in ("evote_board", "evote_keys"):
+        postgres.sql(
+            f"CREATE POLICY site ON {table} TO anon USING (true)", database=sa.make_url(address).database
+        )
     assert SqlBoard(context_of(vote.board).secret, visitor).has_voted("voter-a", "council")
 
 

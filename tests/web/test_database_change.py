@@ -76,10 +76,13 @@ def test_changes_in_a_row_supersede_the_seal_in_force_and_keep_attachments_and_a
         return lambda vote: vote.office.add_profession("council", option, MANIFESTOS / file)
 
     vote = sealed(host, prepare=attach("together", "chene.pdf"))
+    own_draft = vote.draft
     vote.extend_vote(CLOSES + 3600, reason="A holiday.")
     first = bytes.fromhex(vote.election_id)
     vote.change(voters=MORE, reason="One more.", prepare=attach("renewal", "erable.pdf"))
-    vote.change(draft=vote.draft.replace(title="The council"), reason="A typo.")
+    vote.change(
+        draft=vote.draft.replace(title="The council", timetable=own_draft.timetable), reason="A typo."
+    )
     host.at(START + 60)
     election = host.stage().served().public
     assert (election.seal.supersedes, election.seal.reason) == ((first,), "A typo.")
@@ -192,3 +195,13 @@ def test_consent_to_rare_weights_outlasts_a_change_and_holds_for_no_others(host)
     with pytest.raises(ParameterError) as refusal:
         vote.change(voters=weighted(5), reason="More shares.")
     assert refusal.value.check == "WGT-9"
+
+
+def test_extension_that_trustees_have_signed_outlasts_a_change(host, tmp_path) -> None:
+    trustees, vote = SimulatedTrustees(tmp_path / "trustees"), host.create(draft=hosted_draft())
+    host.play(trustees)
+    vote.extend_vote(CLOSES + 3600, reason="A holiday.")
+    host.play(trustees)
+    vote.change(voters=MORE, reason="One more.")
+    host.play(trustees)
+    assert (vote.status().stage, vote.closes.timestamp()) == ("scheduled", CLOSES + 3600)

@@ -131,9 +131,10 @@ def test_only_a_voters_own_form_for_a_cast_ballot_is_queued(club: Club) -> None:
     assert club.ask(CY).status_code == 409
     assert club.ask(ADA, "other").status_code == 409
     assert club.ask(ADA, token=club.token(BO)).status_code == 403
-    assert (
-        club.ask("", token=club.token(BO)).headers["Location"] == "/login?next=/votes/agm/attendance/council/"
-    )
+    # A link, since no form may lead to a sign-in on another origin.
+    signed_out = club.ask("", token=club.token(BO))
+    assert signed_out.status_code == 401
+    assert 'href="/login?next=/votes/agm/"' in signed_out.text
     assert (
         club.host.browser(ADA).get("agm/attendance/council/?lang=fr").headers["Location"]
         == "/votes/agm/?lang=fr"

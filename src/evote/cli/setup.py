@@ -29,6 +29,7 @@ from evote.office.setup.hosting import plan_hosting
 from evote.office.wizard.draft_display import show_body_rules, show_consequences
 from evote.office.wizard.prompts import confirm, tell
 from evote.office.wizard.sealing import show_review
+from evote.storage.election.hosting_note import read_hosting_note
 from evote.storage.election.manifest_draft_file import DRAFT_FILE
 from evote.storage.election.record_folder import ElectionFolder
 from evote.storage.files import exists
@@ -190,6 +191,9 @@ def setup(directory: Path, **options: Any) -> None:
         raise Refusal("The election cannot be sealed until what is marked above is corrected.")
     if ElectionFolder(directory).is_sealed:
         say("The election was sealed before: any change needs a new seal.")
+    if (note := read_hosting_note(directory)) and note.is_hosted:
+        say('Next: evote host {directory}, with --reason "why" if the vote is sealed', directory=directory)
+        return
     say("Next: evote ceremony {directory}", directory=directory)
     if given.toy_key:
         say("Or, to rehearse only the tally ceremony: evote simulate {directory}", directory=directory)

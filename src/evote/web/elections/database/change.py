@@ -31,7 +31,7 @@ from evote.web.elections.database import creation
 from evote.web.elections.database.closed_file import file_closed_error
 from evote.web.elections.database.on_board import OnBoard
 from evote.web.elections.database.preparation import Preparation, PreparedVote, read_roll, roll_bytes
-from evote.web.elections.database.stage import NAMES, ROLL, SECRET, Stage
+from evote.web.elections.database.stage import DRAFT, NAMES, ROLL, SECRET, Stage
 from evote.web.elections.setup import change
 from evote.web.elections.setup.arguments import finish_setup, verify_own_origin
 from evote.web.elections.vote import Vote
@@ -62,9 +62,11 @@ def change_vote(
     _verify_same_key(stage, draft)
     if draft.origin != present.origin:
         verify_own_origin(votes, stage.name, draft)
-    in_force, unchanged = _in_force(stage), stage.draft
-    if in_force:
-        draft, unchanged = (change.with_extension(one, in_force) for one in (draft, unchanged))
+    in_force, planned, unchanged = _in_force(stage), draft.timetable, stage.draft
+    if isinstance(stage, OnBoard):
+        # The stored draft keeps the planned hours, so that the host's own draft never undoes an extension.
+        election = in_force or context_of(stage.board).secret.election
+        draft, unchanged = (change.with_extension(one, stage.draft, election) for one in (draft, unchanged))
     voters = _voters(stage)
     roll = next_roll(draft) or change.present_roll(voters, present, draft)
 
@@ -83,8 +85,10 @@ def change_vote(
         with stage.rows.locked():
             if isinstance(stage, OnBoard):
                 _verify_changeable(stage)
-            _store(stage, {NAMES: staged.description[NAMES]}, stage.draft)
+            _store(stage, {NAMES: staged.description[NAMES]}, staged.draft)
     elif isinstance(stage, OnBoard):
+        if staged.draft.timetable == draft.timetable:
+            staged.description[DRAFT] = staged.draft.replace(timetable=planned).to_bytes()
         _seal_again(stage, staged, reason, in_force)
     else:
         _submit_again(stage, staged)

@@ -150,7 +150,7 @@ class DatabaseVote(Vote):
 
     def _hours(self) -> Timetable:
         return self._act(
-            lambda stage: (served.public if (served := stage.served()) else stage.draft).timetable
+            lambda stage: (served.public if (served := stage.served()) else stage.plan).timetable
         )
 
     def status(self) -> ExchangeStatus:

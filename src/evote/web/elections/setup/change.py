@@ -13,6 +13,7 @@ from pathlib import Path
 
 from evote._core.manifest.contest_sections import keep_sections
 from evote._core.manifest.draft import Draft
+from evote._core.manifest.model import Election
 from evote._core.manifest.questions import in_drawn_order
 from evote._core.params import MAX_PROFESSION_BYTES
 from evote._core.record.roll import RegisteredVoter
@@ -224,18 +225,20 @@ def _with_preparations(draft: Draft, present: Draft) -> Draft:
 
 
 def _with_extension(draft: Draft, snapshot: Snapshot) -> Draft:
-    return with_extension(draft, snapshot.election) if snapshot.folder.is_sealed else draft
-
-
-def with_extension(draft: Draft, election: PublicElection) -> Draft:
-    """Keep an amended closing time unless the draft has a new one, since amendments end with their seal."""
-    sealed, in_force, hours = election.manifest, election.in_force, draft.timetable
-    if hours.closes != sealed.timetable.closes or in_force.timetable == sealed.timetable:
+    if not snapshot.folder.is_sealed:
         return draft
-    grace_ends = in_force.timetable.grace_ends + hours.grace_ends - sealed.timetable.grace_ends
+    return with_extension(draft, snapshot.election.manifest, snapshot.election)
+
+
+def with_extension(draft: Draft, planned: Election, election: PublicElection) -> Draft:
+    """Keep the closing time in force unless the draft has another than was planned: amendments end with their seal."""
+    in_force, hours = election.in_force, draft.timetable
+    if hours.closes != planned.timetable.closes or in_force.timetable.closes == hours.closes:
+        return draft
+    grace_ends = in_force.timetable.grace_ends + hours.grace_ends - planned.timetable.grace_ends
     return draft.replace(
         timetable=hours.replace(closes=in_force.timetable.closes, grace_ends=grace_ends),
-        paper=in_force.paper if draft.paper == sealed.paper else draft.paper,
+        paper=in_force.paper if draft.paper == planned.paper else draft.paper,
     )
 
 
