@@ -22,7 +22,7 @@ from evote.office.trustee.others_decryptions import note_decrypted
 from evote.office.trustee.proposal import Proposal, read_verified_closing, signable_acts
 from evote.office.trustee.task import Task, facts_of, folder_of
 from evote.office.trustee.task_building import make_task
-from evote.storage.election.acts_awaiting_signatures import MINUTES, ActsFolder
+from evote.storage.election.acts_awaiting_signatures import MINUTES, OPEN, ActsFolder
 from evote.storage.file_location_type import Location, LocationLike, StoragePath, as_location
 from evote.storage.files import read_files
 from evote.storage.folder import FolderStorage
@@ -105,7 +105,15 @@ class TrusteeDevice:
 
     def _verify(self, folder: Location, now: int) -> Proposal | VerifiedClosing:
         acts = ActsFolder(folder)
-        if names := signable_acts(acts):
+        names = list(signable_acts(acts))
+        # An opening that a quorum has signed stays proposed until its hour, and must not hide an amendment.
+        if (
+            len(names) > 1
+            and OPEN in names
+            and not acts.signatures_received(OPEN, acts.election_of(OPEN).keys).need
+        ):
+            names.remove(OPEN)
+        if names:
             if names[0] == MINUTES:  # minutes that omit this trustee's decision get a warning
                 election = acts.record.election()
                 add_decisions(folder, election, read_decisions(self._memory, election))
