@@ -12,4 +12,4 @@ from support.node import CLIENT, run
 def test_page_memory_reports_every_refused_read_and_write() -> None:
     """RMT-8."""
     report = run("node", "--test", "--test-reporter=tap", CLIENT / "test" / "page" / "storage.test.js")
-    assert "\n# pass 3\n" in report
+    assert "\n# pass 4\n" in report

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Closing the vote on a board: the act that commits to the ballots and to who has voted.
 
-Spec: ACT-3 to ACT-5, ACT-9, ACT-10
+Spec: BBD-4, ACT-3 to ACT-5, ACT-9, ACT-10
 """
 
 from __future__ import annotations

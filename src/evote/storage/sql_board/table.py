@@ -122,7 +122,7 @@ class _ByPrefix:
         self.sizes = sa.select(ends.c.name, ends.c.pieces, length.scalar_subquery())
 
 
-_statements_of = cache(_Statements)
+_statements_of: Final = cache(_Statements)
 _OF_ORIGINS: Final = sa.select(ROWS.c.origin, ROWS.c.name, ROWS.c.data).where(
     ROWS.c.origin.in_(sa.bindparam("origins", expanding=True)),
     ROWS.c.part == sa.bindparam("of_part"),
