@@ -192,7 +192,7 @@ def test_keys_for_a_carried_choice_last_only_as_long_as_the_visit(host: Host) ->
     first, second, other = (host.browser(member) for member in ("2", "2", "3"))
     a, again, b, c = (settings_of(one.get("agm/ballot/council/")) for one in (first, first, second, other))
     assert a == again
-    assert {key for key in a if a[key] != b[key]} == {"draftKey", "credentialKey"}
+    assert {key for key in a if a[key] != b[key]} == {"draftKey", "credentialKey", "receiptKey"}
     assert {"place", "key"} <= {key for key in a if a[key] != c[key]}
     cookie = first.get("agm/").headers["Set-Cookie"]
     assert all(part in cookie for part in ("HttpOnly", "Secure", "Max-Age=600", "Path=/votes/agm/"))
