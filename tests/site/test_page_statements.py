@@ -3,13 +3,17 @@
 
 from __future__ import annotations
 
+import tarfile
+import time
 from collections.abc import Callable
+from io import BytesIO
 
 import pytest
 from django.urls import get_resolver
 from playwright.sync_api import Browser, expect
 
 from evote import Office
+from evote.office.amendments import apply_amendment, propose_cancellation
 from evote.office.readers.roll.eligibility_rules import EligibilityRules
 from support import site_tour
 from support.form_client import text_of
@@ -155,3 +159,21 @@ def test_ballot_check_promises_no_hour_after_the_closing(served: LocalSite, brow
     site_tour.check(anna, reference, "The site’s signature is valid.")
     assert anna.page.locator("#verdict time").count() == 0
     assert "at the latest when voting closes" in anna.text("#verdict")
+
+
+def test_page_that_replaces_a_voters_neither_names_her_nor_renews_her_session(site: LocalSite) -> None:
+    anna = signed_in(site, ANNA)
+    site.clock.shift(599)
+    assert "This page was closed" in anna.visit("/left/").response.text
+    assert ANNA["name"] not in anna.response.text
+    site.clock.shift(1)
+    assert not anna.is_signed_in()
+
+
+def test_anybody_gets_the_record_of_a_vote_once_it_is_cancelled(site: LocalSite) -> None:
+    address = f"/results/{site.place}/record.tar"
+    assert Stranger(site).http.get(address).status_code == 404
+    propose_cancellation(site.election, reason="A burst pipe", now=time.time())
+    apply_amendment(site.election, actor="bea", now=time.time())
+    with tarfile.open(fileobj=BytesIO(Stranger(site).http.get(address).content)) as archive:
+        assert b"A burst pipe" in archive.extractfile("record/amendments/1.json").read()
