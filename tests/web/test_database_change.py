@@ -138,6 +138,13 @@ def test_refused_change_alters_nothing(host) -> None:
     assert rows() == before
 
 
+@pytest.mark.parametrize("prepare", [Vote.hold, lambda vote: vote.open_key_meeting(store_shares=False)])
+def test_change_refuses_a_hold_or_a_key_meeting_that_it_would_lose(host, prepare) -> None:
+    vote = host.create(draft=hosted_draft())
+    with pytest.raises(ParameterError, match="on the vote itself"):
+        vote.change(voters=MORE, reason="One more.", prepare=prepare)
+
+
 def test_vote_that_opens_during_the_change_keeps_its_seal(host) -> None:
     vote = sealed(host)
     election = vote.election_id

@@ -16,7 +16,7 @@ from evote._core.record.sealed_election_data import PublicElection, verify_not_c
 from evote.board.api import context_of, identity_of
 from evote.board.gaps import verify_not_held
 from evote.board.sealing import propose_another_seal, read_attachments
-from evote.errors import StateError
+from evote.errors import ParameterError, StateError
 from evote.keys.draft_sealing import propose_next_seal
 from evote.keys.sealed_election import roll_of, without_attachments
 from evote.office.box.shared_box_resources import roll_with_units
@@ -73,6 +73,13 @@ def change_vote(
     def prepare_copy(vote: Vote) -> None:
         note_consent(vote.office.folder, stage.draft, voters)  # the present weights have passed a submission
         finish_setup(vote, prepare, submit=False)
+        prepared = Snapshot(vote.office.folder, vote.office.clock())
+        if prepared.state.hold or prepared.meeting:  # only the copy's draft, roll and files are kept
+            raise ParameterError(
+                "A change cannot hold the opening or open a key meeting. Do that on the vote itself.",
+                argument="prepare",
+                check="BBD-26",
+            )
 
     scratch = VoteRows(stage.rows.database, stage.name, stage.rows.entry, ())
     scratch.generate_key()
