@@ -29,6 +29,47 @@ def test_no_faults_break_an_invariant(is_server_held, is_postgresql, seeds) -> N
     assert not {seed: names for seed, names in broken.items() if names}
 
 
+@pytest.mark.parametrize(
+    "seeds",
+    [range(2), *(pytest.param(range(n, n + 20), marks=pytest.mark.exhaustive) for n in range(2, 102, 20))],
+    ids=lambda seeds: str(seeds.start),
+)
+@pytest.mark.parametrize("is_postgresql", [True, False], ids=["postgresql", "other"])
+@pytest.mark.parametrize("is_server_held", [True, False], ids=["server", "trustees"])
+def test_nor_do_they_around_an_early_closing(is_server_held, is_postgresql, seeds) -> None:
+    def broken(seed: int) -> set[str]:
+        plan = plan_of(seed)
+        plan.setdefault(330 + seed % 8 * 150, []).append("close early")
+        return World(seed, is_server_held, is_postgresql, may_close_early=True).run(plan).broken
+
+    assert not {seed: names for seed in seeds if (names := broken(seed))}
+
+
+@pytest.mark.parametrize(
+    ("without", "restored_at"),
+    [
+        (
+            (
+                "evote.board.gaps.Look",
+                lambda *given, **named: gaps.Look(*given, **named)._replace(may_close_early=False),
+            ),
+            1620,
+        ),
+        (("evote.board.steps.end_of_key_wait", lambda election, _: election.timetable.grace_ends + 120), 780),
+    ],
+    ids=["final gap", "wait"],
+)
+def test_early_closing_is_counted_twice_without_a_clause(without, restored_at, monkeypatch) -> None:
+    def broken(seed: int) -> set[str]:
+        plan = {600: ["close early"], restored_at: ["late restore"]}
+        return World(seed, is_postgresql=False, may_close_early=True).run(plan).broken
+
+    with monkeypatch.context() as patch:
+        patch.setattr(*without)
+        seed = next(seed for seed in range(1, 80, 2) if "two counts" in broken(seed))
+    assert "two counts" not in broken(seed)
+
+
 def only_counters(note, recalled) -> bool:
     return note.ballots < recalled.memory.ballots
 
@@ -49,7 +90,7 @@ CLAUSES = {
     "url": (("evote.board.state.State.is_foreign_to", lambda *_: False), {60: ["copy"]}, False, "two counts"),
     "two minutes": ((f"{RULE}.may_have_counted", lambda *_: False), AFTER_THE_COUNT, False, "two counts"),
     "wait": (
-        ("evote.board.steps.may_decrypt", lambda *_: True),
+        ("evote.board.steps.end_of_key_wait", lambda *_: 0),
         {LENGTH + 60: ["late restore"]},
         False,
         "two counts",

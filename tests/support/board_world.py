@@ -55,9 +55,10 @@ class Election:
 
 
 @cache
-def election(*, is_server_held: bool) -> Election:
+def election(*, is_server_held: bool, may_close_early: bool) -> Election:
     draft = make_draft(times=(OPENS + 800, OPENS + 1600), languages=["en"])
     draft = draft.replace(timetable=draft.timetable.replace(closes=OPENS + LENGTH, grace_ends=OPENS + LENGTH))
+    draft = draft.replace(early_closing=may_close_early or None)
     if is_server_held:
         hosted = HostedElection.create(
             draft=draft.replace(policy=KeyPolicy.server_held("The club")), now=OPENS - 60, voters=len(VOTERS)
@@ -135,6 +136,7 @@ class World:
     seed: int
     is_server_held: bool = True
     is_postgresql: bool = True
+    may_close_early: bool = False
     time: int = 0
     leap: int = 0
     url: str = "https://vote.example.org"
@@ -152,12 +154,16 @@ class World:
     broken: set = field(default_factory=set)
 
     def __post_init__(self) -> None:
-        self.random, self.election = Random(self.seed), election(is_server_held=self.is_server_held)
+        self.random, self.election = (
+            Random(self.seed),
+            election(is_server_held=self.is_server_held, may_close_early=self.may_close_early),
+        )
         tables = dict(self.election.public), dict(self.election.private)
         self.database = Database(*tables, is_postgresql=self.is_postgresql, is_synchronous=self.seed % 2 == 0)
         self.trustees = [TrusteeDevice(share) for share in self.election.shares]
         self.processes = [self.new_process() for _ in range(3)]
         self.last = self.state
+        self.advance(self.processes[0])  # every backup then knows its database, as a real one does
 
     @property
     def now(self) -> int:
@@ -247,6 +253,8 @@ class World:
         with suppress(EvoteError):  # the vote is held, or it is too late
             if decision == "extend":
                 self.processes[0].organiser.extend_vote(OPENS + self.closes + 300, reason="More time.")
+            elif decision == "close early":
+                self.processes[0].organiser.close_early(reason="Everybody has voted.")
             elif decision == "cancel" and self.time < self.closes:
                 self.processes[0].organiser.cancel_vote(reason="A mistake.")
             elif decision == "move":

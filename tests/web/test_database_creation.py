@@ -97,7 +97,6 @@ def test_rows_name_no_voter_and_no_key(host) -> None:
     ("fields", "prepare"),
     [
         ({"proxy_limit": 1}, None),
-        ({"early_closing": True}, None),
         ({}, lambda vote: vote.allow_proxies(2)),
         ({}, lambda vote: vote.office.allow_proxies(2)),
     ],
@@ -134,7 +133,6 @@ def test_members_of_a_folder_raise_a_sentence(host) -> None:
         host.votes.switch_databases,
         lambda: vote.office,
         lambda: vote.second_round("again"),
-        lambda: vote.close_early(reason="All have voted."),
         lambda: vote.add_proxy("1", "2"),
         vote.unfreeze,
     ]

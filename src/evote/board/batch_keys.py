@@ -45,7 +45,7 @@ def begin_batch(board: Context, due: int) -> SlotKey:
 
 
 def with_lasting_key(board: Context, state: State, *keys: SlotKey) -> list[SlotKey]:
-    """Add the key under which an earlier release has stored ballots or connections, if it has run this vote."""
+    """Add the key under which an earlier release has stored ballots, if it has run this vote."""
     return [*keys, board.slot_key] if state.has_lasting_rows else [*keys]
 
 

@@ -17,6 +17,7 @@ from evote._core.protocol.casting_rules import (
     copied_ballot_error,
     parse_cast,
     verify_has_candidates,
+    verify_not_suspended,
     verify_place,
 )
 from evote._core.protocol.gap_answers import CANCEL_ONLY
@@ -29,6 +30,7 @@ from evote.board.context import Context
 from evote.board.copies import WITH_COPIES, Found, Stored, find_copy, find_copy_unlocked, seen_row
 from evote.board.gaps import look, note_row, remember
 from evote.board.grace import is_connected
+from evote.board.reference_key import reference_signer
 from evote.board.state import State
 from evote.board.tables import VOTED
 from evote.errors import REFUSALS, InvalidBallot, NotOpen, StateError
@@ -73,6 +75,7 @@ def cast_ballot(board: Context, voter: str, data: bytes, now: int) -> Receipt:
 
     # 5. The election (BAL-2), and the voter's unit and weight (BAL-3).
     election = board.election_at(state)
+    verify_not_suspended(election, ballot.contest)
     verify_place(election, ballot, place)
 
     # 6. The proof (SEL). It is slow, so no lock is held.
@@ -107,7 +110,7 @@ def find_receipt(board: Context, data: bytes) -> Receipt:
 
 
 def _sign_receipt(board: Context, election: PublicElection, ballot: Ballot, due: int) -> Receipt:
-    return make_receipt(election, board.secret.service_keys.reference, ballot, due)
+    return make_receipt(election, reference_signer(board, election), ballot, due)
 
 
 def _find_same(
@@ -162,6 +165,7 @@ def _store(board: Context, voter: str, ballot: Ballot, data: bytes, square: byte
         if mark in tables.private:
             return _due_of_repeated_ballot(board, state, ballot, data)
         _verify_open(board, state, voter, now)
+        verify_not_suspended(board.election_at(state), ballot.contest)
 
         # The box holds no copy of the ballot, waiting or published (BAL-4).
         keys = batch_keys(board)

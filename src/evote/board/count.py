@@ -60,7 +60,8 @@ def publish_sums(board: Context, state: State) -> None:
 def _closing_point(board: Context, files: Mapping[str, bytes]) -> ClosingPoint:
     key = board.secret.service_keys.log.note_key
     head = Checkpoint.from_note(files[paths.CLOSING_CHECKPOINT], key)
-    return ClosingPoint(head.size, head.root, amendments=len(board.election.amendments))
+    state = board.tables.state()
+    return ClosingPoint(head.size, head.root, (state.amendments or 0) - (state.late_amendments or 0))
 
 
 def read_sums(board: Context, state: State) -> dict[str, Sum]:

@@ -26,14 +26,8 @@ def verify_board_can_hold(election: Election) -> None:
         (election.witnesses, Phrase("witnesses of the log")),
         (election.issuer, Phrase("voting codes")),
         (election.proxy_limit, Phrase("proxies")),
-        (election.early_closing, Phrase("an early closing")),
     )
     used = tuple(name for is_used, name in features if is_used)
-    if election.early_closing and len(used) == 1:
-        raise ParameterError(
-            "A vote in a database cannot have an early closing. Remove it, or keep this vote in a folder.",
-            check="BBD-7",
-        )
     if used:
         raise ParameterError(
             "A vote in a database cannot have {features}. Remove them, or keep this vote in a folder.",

@@ -144,6 +144,7 @@ def _read_look(board: Context, state: State, now: int, memories: frozenset[Memor
         is_frozen=state.frozen >= election.timetable.grace_ends,
         counts_unaided=election.manifest.policy.is_server_held,
         former_ends=ends[:-1],
+        may_close_early=bool(election.manifest.early_closing),
         identity=board.tables.identity(_NOTE) if is_watched else Identity(),
         recalled=[_recall(board, state, memory) for memory in memories],
     )

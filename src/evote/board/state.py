@@ -65,6 +65,7 @@ class State(_Course):
     Attributes:
         history: A digest that is chained over all steps.
         url: That of the site which runs a real vote, from its seal on.
+        late_amendments: How many of the amendments follow the closing, if any.
         has_lasting_rows: Whether release 0.7.0 or an earlier one has taken ballots, under the secret's own key.
     """
 
@@ -72,6 +73,7 @@ class State(_Course):
     history: Bytes = b""
     gaps: Gaps = ()
     url: str = ""
+    late_amendments: Count | None = None
     has_lasting_rows: Literal[True] | None = None
 
     def after_step(self, private: Mapping[str, bytes | None], **changes: object) -> State:

@@ -16,7 +16,7 @@ from typing import Literal, NamedTuple
 
 from evote._core.manifest.lot_drawing_model import Drawing
 from evote._core.protocol.ballot_verification import verifying_proofs_once
-from evote._core.protocol.gaps import applies_to, may_decrypt
+from evote._core.protocol.gaps import applies_to, end_of_key_wait
 from evote._core.protocol.record_building.acts import MAX_CLOCK_SKEW, make_opening, verify_can_open
 from evote._core.protocol.record_building.log import last_slot
 from evote._core.record import paths
@@ -39,6 +39,7 @@ from evote.board.destruction import verify_can_be_signed_again
 from evote.board.endings import finish_ending
 from evote.board.failures import clear_failure, note_failure
 from evote.board.gaps import note_pass
+from evote.board.grace import forget_past_visits
 from evote.board.last_signatures import end_log, is_waiting, late_answers, start_waiting
 from evote.board.log import log_documents
 from evote.board.notes import commit_notes, read_notes
@@ -121,7 +122,7 @@ def _follow_amendment(board: Context, state: State, act: Amendment, now: int) ->
         return True
     if not is_server_held(board) or board.has_quorum(act):
         return False
-    if act.change.what == "hours" and state.is_held:
+    if act.change.what != "cancel" and state.is_held:
         return False
     receive_answer(board, state, answer_as_trustee(board, amendment_name(state), now))
     return True
@@ -135,8 +136,12 @@ def _act_as_trustee(board: Context, state: State, this: Pass) -> _Progress:
         receive_answer(board, state, answer_as_trustee(board, state.stage, this.now))
 
     # It decrypts only once a restore could no longer pass unseen (GAP-1).
-    election = board.election_at(state) if state.stage == "decrypt" else None
-    if election and applies_to(election.manifest) and not may_decrypt(election.timetable, this.now):
+    is_real = applies_to(board.secret.election.manifest)
+    if (
+        state.stage == "decrypt"
+        and is_real
+        and this.now <= end_of_key_wait(board.election_at(state), state.gaps)
+    ):
         return "trustees"
 
     if state.is_opened:
@@ -231,10 +236,14 @@ def _follow_vote(board: Context, state: State, this: Pass) -> _Progress:
         return _under_lease(board, state, this, lambda: publish_frozen(board, state))
 
     # A batch is frozen at its time, or later for the ballots that are still in a queue (BBD-3, BBD-12).
-    due = last_slot(election, now - board.running.freezing_delay(this.caller))
+    settled = now - board.running.freezing_delay(this.caller)
+    # After an early closing, ballots wait for later times than the end of grace. The last freeze takes them all.
+    is_last = settled >= election.timetable.grace_ends
+    due = election.publication_times[-1] if is_last else last_slot(election, settled)
     if due > state.frozen:
         board.tables.commit(state, frozen=due)
         return "advanced"
+    forget_past_visits(board, election.timetable.closes, settled)
     return "voters"
 
 

@@ -15,7 +15,7 @@ The public table has `record/`, and under `acts/` the act that awaits signatures
     key/…              an erasable key. A database keeps these rows in a table of their own.
     published          for each published ballot, 40 bytes: digests of its square and of itself, and TIME
     published-digest   the SHA-256 of that row
-    connected/…        empty; named by a keyed hash of a voter and the closing time, until the closing
+    connected/…        the minute of a voter's last visit, named by a keyed hash, while it could admit them late
     lease, scheduled   on an `SqlBoard`, who takes a long step, and when a scheduler last ended a pass
     shares/…, lots/…   what the count has received
     decisions          the lines for the minutes
@@ -234,11 +234,18 @@ class Tables:
             insert_into(self._keys if name.startswith(KEY) else self._private, name, data)
 
     def commit(
-        self, state: State, public: Rows = NO_ROWS, private: Rows = NO_ROWS, **changes: object
+        self,
+        state: State,
+        public: Rows = NO_ROWS,
+        private: Rows = NO_ROWS,
+        *,
+        unless: Callable[[], bool] = lambda: False,
+        **changes: object,
     ) -> State:
         """Write rows and change the state, if that is still the `state` from which they were computed.
 
-        Call it only within `retrying`. It returns the new state.
+        Call it only within `retrying`, which also starts again if `unless` holds under the lock. It returns the new
+        state.
         """
         checkpoint = public.get(RECORD + CHECKPOINT) or state.checkpoint
         added = "".join(_document_lines(public)).encode()
@@ -249,7 +256,7 @@ class Tables:
         self.verify_url(state)
         new = state.after_step(private, **changes, checkpoint=checkpoint)
         with self.locked() as current:
-            if current != state:
+            if current != state or unless():
                 raise _Stale
             self.write(public, {**private, **state_rows(new)})
         return new
@@ -270,6 +277,8 @@ class Tables:
                 pass
             try:
                 return step(state)
+            except _Stale:
+                continue
             except Exception:
                 if self.state() == state:
                     raise

@@ -38,6 +38,7 @@ from evote._core.record.ballot_reference import current_reference_key
 from evote._core.record.log_entry import Entry, Kind, LogPhase
 from evote._core.record.sealed_election_data import PublicElection, verify_not_cancelled
 from evote._internal.clock import Clock
+from evote.board import changes
 from evote.errors import EncodingError, EvoteError, StateError, VerificationError, proposing
 from evote.office import endings
 from evote.office.box import locks
@@ -61,8 +62,6 @@ from evote.storage.signing_key_files import load_key, save_key
 
 NEW_KEY_FILE: Final = "reference.key.new"
 _MAX_DETAIL: Final = 800  # characters of an event's detail
-_SIGNING_SECONDS: Final = 300  # for trustees who are at hand
-SERVER_SIGNING_SECONDS: Final = 10
 _AMENDABLE: Final = (LogPhase.SEALED, LogPhase.VOTING, LogPhase.CLOSED)
 
 
@@ -114,8 +113,7 @@ def propose_change(directory: Location, change: Change, *, reason: str, now: flo
 
     Spec: BOX-14, AMD
     """
-    version = 4 if change.what == "hours" and change.paper else 1
-    return _propose(directory, lambda _election, _now: change, reason, lambda: now, version)
+    return _propose(directory, lambda _election, _now: change, reason, lambda: now)
 
 
 class NoLongerProposed(Exception):
@@ -142,18 +140,10 @@ def propose_early_closing(
     def make(election: PublicElection, now: float) -> Change:
         if replacing and not ActsFolder(directory).has(amendment_name(len(election.amendments) + 1)):
             raise NoLongerProposed
-        soonest = max(soonest_closing(election, now), int(now) + time_to_sign)
-        hours, new = election.timetable, soonest if closes is None else closes
-        return HoursChange.make(closes=new, grace_ends=new + hours.grace_ends - hours.closes)
+        soonest = max(changes.soonest_closing(election, now), int(now) + time_to_sign)
+        return changes.moved_hours(election.timetable, soonest if closes is None else closes)
 
-    return _propose(directory, make, reason, clock, version=4)
-
-
-def soonest_closing(election: PublicElection, now: float) -> int:
-    """Return the earliest closing time that leaves time to sign, since the amendment lapses then."""
-    if election.manifest.policy.is_server_held:
-        return int(now) + SERVER_SIGNING_SECONDS
-    return -(-(int(now) + _SIGNING_SECONDS) // 60) * 60
+    return _propose(directory, make, reason, clock, closes_early=True)
 
 
 def propose_cancellation(directory: Location, *, reason: str, now: float) -> Amendment:
@@ -166,7 +156,7 @@ def propose_cancellation(directory: Location, *, reason: str, now: float) -> Ame
         endings.verify_cancellable(directory, election, now)
         return CancelChange.make()
 
-    return _propose(directory, make, reason, lambda: now, version=4)
+    return _propose(directory, make, reason, lambda: now)
 
 
 def _propose(
@@ -174,7 +164,8 @@ def _propose(
     make: Callable[[PublicElection, float], Change],
     reason: str,
     clock: Clock,
-    version: int = 1,
+    *,
+    closes_early: bool = False,
 ) -> Amendment:
     """Propose the election's next amendment and return it; an identical pending proposal is kept instead.
 
@@ -191,13 +182,14 @@ def _propose(
             endings.verify_amendments_logged(election, log)
         number, now = len(election.amendments) + 1, clock()
         folder, name = ActsFolder(directory), amendment_name(number)
+        change = make(election, now)
         act = Amendment.make(
-            version=version,
+            version=changes.version_of(change, closes_early=closes_early),
             election=election.id,
             number=number,
             time=int(now),
             reason=reason,
-            change=make(election, now),
+            change=change,
             signatures=(),
         )
         act = folder.first_not_withdrawn(name, lambda time: act.replace(time=time), int(now))
@@ -236,9 +228,9 @@ def _verify_in_time(folder: ActsFolder, election: PublicElection, act: Amendment
     else:
         verify_unrestricted(folder.directory, "halted")
     if record.names_in("results"):
-        raise StateError("The result is published; nothing more can be amended.", check="AMD-4")
+        raise changes.result_published_error()
     if change.what in BEFORE_CLOSING and record.has(paths.CLOSE):
-        raise StateError("The vote is closed; neither times nor suspensions can change now.", check="AMD-4")
+        raise changes.vote_closed_error()
     if change.what in BEFORE_CLOSING and folder.has(CLOSE):
         raise StateError(
             "The closing is waiting for signatures; to change times or suspensions, withdraw it first: "
@@ -247,9 +239,7 @@ def _verify_in_time(folder: ActsFolder, election: PublicElection, act: Amendment
             check="AMD-4",
         )
     if change.what == "hours" and act.closes_early and now >= amendment_deadline(election.timetable, change):
-        raise StateError(
-            "That closing time has passed; an early closing must take effect before it.", check="AMD-1"
-        )
+        raise changes.closing_passed_error()
     if change.what == "hours" and now >= election.timetable.closes:
         raise StateError("The closing time has passed; it can no longer be postponed.", check="AMD-1")
 

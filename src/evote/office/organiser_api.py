@@ -37,6 +37,7 @@ from evote._core.record.roll import RegisteredVoter, Roll
 from evote._core.record.sealed_election_data import PublicElection
 from evote._core.record.signed_acts import Closing, Opening, Seal
 from evote._internal.clock import Clock, system_clock
+from evote.board.changes import in_manifest_order
 from evote.errors import REFUSALS, ParameterError, verify_type
 from evote.keys.activation_codes import verify_new_code
 from evote.keys.sealed_election import SealedElection
@@ -678,11 +679,15 @@ class Office(Generic[LocationT_co]):
 
     def suspend(self, *contests: str, reason: str) -> Amendment:
         """Propose to stop accepting ballots in the named contests, or in all. `amend` applies the proposal."""
-        return self._propose(SuspendChange.make(contests=self._in_order(contests)), reason)
+        return self._propose(
+            SuspendChange.make(contests=in_manifest_order(self.election.manifest, contests)), reason
+        )
 
     def resume(self, *contests: str, reason: str) -> Amendment:
         """Propose to accept ballots again in the named contests, or in all. `amend` applies the proposal."""
-        return self._propose(ResumeChange.make(contests=self._in_order(contests)), reason)
+        return self._propose(
+            ResumeChange.make(contests=in_manifest_order(self.election.manifest, contests)), reason
+        )
 
     def accept_software(self, *, reason: str) -> Amendment:
         """Propose to replace the sealed software version with the installed one. `amend` applies the proposal."""
@@ -695,12 +700,6 @@ class Office(Generic[LocationT_co]):
 
     def _propose(self, change: Change, reason: str) -> Amendment:
         return amendments.propose_change(self.folder, change, reason=reason, now=self.clock())
-
-    def _in_order(self, contests: Iterable[str]) -> tuple[str, ...]:
-        """Return these contest ids once each, in the manifest's order; raise `ParameterError` for an unknown one."""
-        manifest = self.election.manifest
-        named = {manifest.contest(contest_id).id for contest_id in contests}
-        return tuple(contest.id for contest in manifest.contests if contest.id in named)
 
     def amend(self) -> Amendment:
         """Put the proposed amendment into force. Where the committee signs, a quorum must sign it first (ACT-8)."""

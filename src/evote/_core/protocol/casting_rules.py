@@ -11,6 +11,7 @@ from typing import Final
 from evote._core.manifest.sealed_manifest import Manifest
 from evote._core.protocol.ballot_verification import invalid_ballot
 from evote._core.record.ballot import Ballot, Slot
+from evote._core.record.reseal_and_amendment_incidents import suspensions
 from evote._core.record.sealed_election_data import PublicElection
 from evote.errors import REFUSALS, AlreadyVoted, InvalidBallot, NotOpen, ParameterError, StateError
 
@@ -35,6 +36,20 @@ def verify_has_candidates(manifest: Manifest, contest: str) -> None:
     if not manifest.contest(contest).has_candidates:
         raise NotOpen(
             "This contest has no candidates, so there is no vote in it.", check="BOX-7", subject=contest
+        )
+
+
+def verify_not_suspended(election: PublicElection, contest: str) -> None:
+    """Raise `NotOpen` if the committee has suspended the contest.
+
+    Spec: BOX-16
+    """
+    if election.is_suspended(contest):
+        raise NotOpen(
+            "The election committee has suspended this contest. Reason: {reason}",
+            reason=suspensions(election, contest)[-1].reason,
+            check="BOX-16",
+            subject=contest,
         )
 
 

@@ -17,6 +17,7 @@ from evote._core.encoding.fields import Count, Time
 from evote._core.manifest.model import Election
 from evote._core.manifest.timetable import Timetable
 from evote._core.protocol.gap_answers import Gap, GapKind, Gaps, unanswered
+from evote._core.record.sealed_election_data import PublicElection
 
 _MODES: Final = ("REAL",)
 GAP_SECONDS: Final = 15 * 60
@@ -90,7 +91,8 @@ class Look(NamedTuple):
         is_watched: Whether the vote is real, and could still be cancelled.
         is_frozen: Whether its last batch is.
         counts_unaided: Whether the server holds the key, and has no memory of a count outside this database.
-        former_ends: Each `grace_ends` that an extension has replaced.
+        former_ends: Each `grace_ends` that an amendment has replaced.
+        may_close_early: Whether the sealed rules allow that.
     """
 
     now: int
@@ -99,6 +101,7 @@ class Look(NamedTuple):
     is_frozen: bool = False
     counts_unaided: bool = False
     former_ends: Sequence[int] = ()
+    may_close_early: bool = False
     identity: Identity = Identity()
     recalled: Sequence[Recalled] = ()
 
@@ -138,15 +141,26 @@ def find_gaps(gaps: Gaps, note: Note, look: Look, new_id: str) -> Gaps:
     return _with_gap(gaps, new_id, "silence", since, look.now, is_final=is_final)
 
 
-def may_decrypt(hours: Timetable, now: int) -> bool:
-    """Tell whether a server-held key may count. From then on, any restore of an unfinished box meets a gap."""
-    return now > hours.grace_ends + WAIT_SECONDS
+def end_of_key_wait(election: PublicElection, gaps: Gaps) -> int:
+    """Return until when a server-held key must not count. After that, any restore of an unfinished box meets a gap."""
+    hours = election.timetable
+    end = hours.grace_ends + WAIT_SECONDS
+    if any(act.closes_early for act in election.amendments):  # older data does not know of these hours
+        return max(end, max([hours.closes, *(gap.until for gap in gaps)]) + GAP_SECONDS)
+    return end
 
 
 def may_have_counted(since: int, until: int, look: Look) -> bool:
     """Tell whether, between two times, the server may have taken more ballots, and then counted them."""
     if look.is_frozen or not (look.is_watched and look.counts_unaided):
         return False
+    # It may have closed early, of which this data would have no trace.
+    if (
+        look.may_close_early
+        and since < look.hours.closes
+        and until > max(since, look.hours.opens) + GAP_SECONDS
+    ):
+        return True
     # Data from before an extension may have been restored meanwhile, and counted at its own time.
     ends = (*look.former_ends, look.hours.grace_ends)
     return any(since < end + ARRIVAL_SECONDS and until > end + WAIT_SECONDS for end in ends)

@@ -12,7 +12,8 @@ from contextlib import suppress
 from typing import Final
 
 from evote._core.record.amendments import Amendment
-from evote.office.amendments import SERVER_SIGNING_SECONDS, NoLongerProposed, propose_early_closing
+from evote.board.changes import time_for_another_attempt
+from evote.office.amendments import NoLongerProposed, propose_early_closing
 from evote.office.lifecycle import ElectionStage
 from evote.office.organiser_api import Office
 from evote.office.remote.snapshot import Snapshot
@@ -20,8 +21,6 @@ from evote.office.remote.stored_state import Lapse, set_state
 from evote.phrases import Phrase
 from evote.storage.file_location_type import Location
 
-_MAX_SIGNING_SECONDS: Final = 300
-"""After a longer delay, such as an outage, the organiser must decide again."""
 _ALERT_SECONDS: Final = 86_400  # nothing can repair a lapse, so its alert must end by itself
 _LAPSES: Final = {
     "hours": Phrase("The extension did not take effect in time. The closing time has not changed."),
@@ -38,7 +37,8 @@ def drop_lapsed_amendment(office: Office[Location], snapshot: Snapshot) -> None:
         set_state(office.folder, lapsed_closing=act.number)
     else:
         set_state(office.folder, lapse=Lapse.make(what=act.change.what, time=int(snapshot.now)))
-    seconds = _time_for_another_attempt(snapshot, act)
+    may_retry = act.closes_early and snapshot.stage is ElectionStage.VOTING and not snapshot.restriction
+    seconds = time_for_another_attempt(snapshot.election, act.time, snapshot.now) if may_retry else 0
     is_replaced = bool(seconds) and not snapshot.acts.is_signed(name, snapshot.election.keys)
     if not is_replaced:
         office.withdraw(name)
@@ -53,16 +53,6 @@ def drop_lapsed_amendment(office: Office[Location], snapshot: Snapshot) -> None:
                 replacing=is_replaced,
             )
         set_state(office.folder, lapsed_closing=None)
-
-
-def _time_for_another_attempt(snapshot: Snapshot, act: Amendment) -> int:
-    """Return how many seconds the server allows itself to sign an early closing again; 0 if it does not try."""
-    is_open = snapshot.stage is ElectionStage.VOTING and not snapshot.restriction
-    elapsed = max(0, int(snapshot.now) - act.time)
-    if not (act.closes_early and snapshot.is_server_held and is_open) or elapsed >= _MAX_SIGNING_SECONDS:
-        return 0
-    seconds = min(SERVER_SIGNING_SECONDS + 2 * elapsed, _MAX_SIGNING_SECONDS)
-    return seconds if snapshot.now + seconds < snapshot.election.timetable.closes else 0
 
 
 def end_of_lapse_alert(snapshot: Snapshot) -> int:

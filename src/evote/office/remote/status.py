@@ -20,10 +20,10 @@ from typing import Final, Literal
 from evote._core.protocol.gap_answers import Gap
 from evote._core.record import paths
 from evote._core.record.keys import KEY_ALREADY_USED
+from evote.board.changes import can_close_early
 from evote.errors import StateError
 from evote.languages import Language, translate
 from evote.office import endings
-from evote.office.amendments import soonest_closing
 from evote.office.key_notice import read_key_notice
 from evote.office.lifecycle import PROJECTIONS, ElectionStage, ExchangeStage
 from evote.office.remote import gaps
@@ -227,7 +227,9 @@ def read_status(snapshot: Snapshot) -> ExchangeStatus:
         remarks_closed=state.remarks_closed,
         can_end=snapshot.can_end,
         alerts=tuple(_alerts(snapshot)),
-        can_close_early=snapshot.stage is ElectionStage.VOTING and _can_close_early(snapshot),
+        can_close_early=snapshot.stage is ElectionStage.VOTING
+        and not snapshot.restriction
+        and can_close_early(snapshot.election, snapshot.now),
         can_cancel=may_end
         and passes(lambda: endings.verify_cancellable(snapshot.directory, snapshot.election, snapshot.now)),
         can_abandon=may_abandon
@@ -259,15 +261,6 @@ def passes(verify: Callable[[], None]) -> bool:
     except StateError:
         return False
     return True
-
-
-def _can_close_early(snapshot: Snapshot) -> bool:
-    election, hours = snapshot.election, snapshot.election.timetable
-    return (
-        bool(election.manifest.early_closing)
-        and not snapshot.restriction
-        and hours.opens < soonest_closing(election, snapshot.now) < hours.closes
-    )
 
 
 def _checking_until(snapshot: Snapshot) -> int:

@@ -15,16 +15,25 @@ from evote._core.encoding.times import posix_seconds
 from evote._core.manifest.lot_drawing_model import Drawing, DrawingSubject, drawn_by_hand
 from evote._core.manifest.timetable import PaperVoting
 from evote._core.protocol.paper_count import NO_PAPER
-from evote._core.record.amendments import Amendment, CancelChange, HoursChange
+from evote._core.record.amendments import (
+    Amendment,
+    CancelChange,
+    Cause,
+    Change,
+    HoursChange,
+    ResumeChange,
+    SuspendChange,
+)
 from evote._core.record.operations_audit_log import ChainHead, Event
 from evote._core.record.sealed_election_data import verify_not_cancelled
-from evote.board import amendments, links
+from evote.board import amendments, changes, links
 from evote.board.api import Board, context_of
 from evote.board.context import amendment_name
 from evote.board.endings import log_abandonment, read_abandonment
 from evote.board.gaps import answer_gap, last_loss, move_to_url, note_pass, verify_not_held
 from evote.board.last_signatures import end_log, end_of_wait
 from evote.board.notes import commit_notes, read_notes
+from evote.board.reference_key import next_reference_key
 from evote.board.remarks import set_organiser_remarks
 from evote.board.server_key import is_server_held
 from evote.board.state import State
@@ -42,7 +51,7 @@ from evote.web._board import status
 from evote.web._board.exchange import uses_own_copy
 from evote.web._board.request_scheduler import board_time
 
-_MakeChange = Callable[[State, int], HoursChange | CancelChange]
+_MakeChange = Callable[[State, int], Change]
 
 
 class BoardOrganiser:
@@ -164,11 +173,55 @@ class BoardOrganiser:
         def extend(state: State, now: int) -> HoursChange:
             election = self._context.election_at(state)
             decisions.verify_extension(election.timetable, max(now, state.frozen), seconds)
-            verify_not_cancelled(election)
-            verify_not_held(state)
-            return amendments.later_hours(election.timetable, seconds)
+            return changes.moved_hours(election.timetable, seconds)
 
         return self._amend(extend, reason, at_once=True)
+
+    def close_early(self, closes: datetime | int | None = None, *, reason: str) -> Amendment:
+        """Bring the closing forward. A server-held key that signs too slowly takes a later time."""
+        decisions.verify_texts(reason=reason)
+        seconds = None if closes is None else posix_seconds("closes", closes)
+
+        def bring_forward(state: State, now: int) -> HoursChange:
+            election = self._context.election_at(state)
+            new = changes.soonest_closing(election, now) if seconds is None else seconds
+            if max(now, state.frozen) >= min(new, election.timetable.closes):
+                raise changes.closing_passed_error()
+            return changes.moved_hours(election.timetable, new)
+
+        return self._amend(bring_forward, reason, at_once=False, closes_early=True)
+
+    def suspend(self, *contests: str, reason: str) -> Amendment:
+        """Take no ballot in these contests, or in any."""
+        return self._change_suspension(SuspendChange, contests, reason)
+
+    def resume(self, *contests: str, reason: str) -> Amendment:
+        """Take ballots again."""
+        return self._change_suspension(ResumeChange, contests, reason)
+
+    def _change_suspension(
+        self, kind: type[SuspendChange | ResumeChange], contests: Sequence[str], reason: str
+    ) -> Amendment:
+        decisions.verify_texts(reason=reason)
+
+        def make(state: State, _now: int) -> Change:
+            if amendments.is_box_closed(self._context, state):
+                raise changes.vote_closed_error()
+            return kind.make(
+                contests=changes.in_manifest_order(self._context.secret.election.manifest, contests)
+            )
+
+        return self._amend(make, reason, at_once=True)
+
+    def replace_reference_key(self, cause: Cause, *, reason: str) -> Amendment:
+        """Sign receipts with a new key."""
+        decisions.verify_texts(reason=reason)
+        board = self._context
+        return self._amend(
+            lambda state, _now: next_reference_key(board, board.election_at(state), cause),
+            reason,
+            at_once=True,
+        )
 
     def cancel_vote(self, *, reason: str) -> Amendment:
         """Propose to cancel the vote, also during a gap. If the server holds the key, it takes effect or raises."""
@@ -182,7 +235,9 @@ class BoardOrganiser:
 
         return self._amend(cancel, reason, at_once=False)
 
-    def _amend(self, make: _MakeChange, reason: str, *, at_once: bool) -> Amendment:
+    def _amend(
+        self, make: _MakeChange, reason: str, *, at_once: bool, closes_early: bool = False
+    ) -> Amendment:
         """Propose and advance. With `at_once`, an act that a server-held key fails to sign is withdrawn."""
         board = self._context
 
@@ -191,37 +246,44 @@ class BoardOrganiser:
         def propose(state: State) -> Amendment:
             _verify_sealed(state)
             change = make(state, now := self._now())
+            if change.what != "cancel":
+                verify_not_cancelled(board.election_at(state))
+                if state.is_counted:
+                    raise changes.result_published_error()
+                verify_not_held(state)
             waiting = board.pending_amendment(state)
             is_kept = waiting and (waiting.signatures or waiting.change.what != change.what)
             if waiting and is_kept and (waiting.change, waiting.reason) != (change, reason):
                 raise decisions.another_decision_error()
-            return amendments.propose_amendment(board, state, change, now, reason)
+            return amendments.propose_amendment(board, state, change, now, reason, closes_early=closes_early)
 
         act = self._tables.retrying(propose)
-        self._verify_outcome(act, self._take_due_steps(), withdraw=at_once)
-        return act
+        return self._outcome(act, self._take_due_steps(), withdraw=at_once)
 
-    def _verify_outcome(self, act: Amendment, cause: Phrase | str, *, withdraw: bool) -> None:
-        """Raise `StateError` unless an amendment is in force, or waits for trustees."""
+    def _outcome(self, act: Amendment, cause: Phrase | str, *, withdraw: bool) -> Amendment:
+        """Return an amendment that is in force, or waits for trustees; otherwise raise `StateError`."""
         board = self._context
 
-        def is_in(acts: Sequence[Amendment | None]) -> bool:
-            return any(other and other.signed_bytes() == act.signed_bytes() for other in acts)
+        def is_it(other: Amendment) -> bool:
+            if act.closes_early and other.closes_early:  # perhaps with a later time
+                return (other.number, other.reason) == (act.number, act.reason)
+            return other.signed_bytes() == act.signed_bytes()
 
-        def step(state: State) -> EvoteError | None:
-            if is_in(board.election_at(state).amendments):
-                return None
+        def step(state: State) -> Amendment | EvoteError:
+            if applied := next(filter(is_it, board.election_at(state).amendments), None):
+                return applied.replace(signatures=())
             waiting = board.pending_amendment(state)
-            if not (waiting and is_in([waiting])):
+            if not (waiting and is_it(waiting)):
                 return decisions.lapsed_error()
             if not is_server_held(board):
-                return None
+                return act
             if is_withdrawn := withdraw and not board.has_quorum(waiting):
                 amendments.drop_amendment(board, state, waiting)
             return decisions.not_in_force_error(cause, is_withdrawn=is_withdrawn)
 
-        if error := self._tables.retrying(step):
-            raise error
+        if isinstance(outcome := self._tables.retrying(step), EvoteError):
+            raise outcome
+        return outcome
 
     def withdraw_decision(self) -> None:
         """Take back the amendment that is waiting. Raises `StateError` if there is none, or a quorum has signed it."""

@@ -11,8 +11,10 @@ from functools import cached_property
 from typing import Final
 
 from evote._core.protocol.gap_answers import CANCEL_ONLY
-from evote._core.protocol.gaps import ARRIVAL_SECONDS, WAIT_SECONDS
+from evote._core.protocol.gaps import ARRIVAL_SECONDS, end_of_key_wait
 from evote._core.record.signatures import SignedAct
+from evote.board.amendments import has_closing_lapsed
+from evote.board.changes import can_close_early
 from evote.board.context import Context, amendment_name
 from evote.board.destruction import destroyed_shares
 from evote.board.endings import can_know_result, decrypting_trustees, read_abandonment
@@ -83,7 +85,9 @@ def status_times(board: Context) -> Iterator[int]:
     hours = election.timetable
     yield from (hours.opens - SHARE_CHECK_SECONDS, hours.opens, hours.closes, hours.grace_ends)
     yield from (time + ARRIVAL_SECONDS for time in (*election.publication_times, hours.grace_ends))
-    yield hours.grace_ends + WAIT_SECONDS + 1
+    yield end_of_key_wait(election, state.gaps) + 1
+    if (amendment := board.pending_amendment(state)) and amendment.change.what == "hours":
+        yield amendment.change.closes
     if end := end_of_wait(state):
         yield end
 
@@ -143,7 +147,7 @@ class BoardFacts:
             awaited = awaited_signers(board, self._acts["minutes"])
         act = next(iter(self._acts), "")
         abandonment = read_abandonment(board, state)
-        is_sealed = bool(state.election)
+        is_sealed, is_voting = bool(state.election), state.stage == "vote"
         return ExchangeStatus(
             stage=self._stage,
             event=manifest.event,
@@ -165,6 +169,10 @@ class BoardFacts:
             remarks_closed=state.stage == "ended" or bool(state.remarks_closed),
             can_end=self._can_end,
             alerts=tuple(self._alerts()),
+            can_close_early=is_voting
+            and not state.is_held
+            and can_close_early(board.election_at(state), self._now),
+            closing_lapsed=is_voting and not state.amending and has_closing_lapsed(notes),
             can_cancel=is_sealed and passes(lambda: verify_cancellable(board, state)),
             can_abandon=is_sealed
             and not abandonment
@@ -217,7 +225,8 @@ class BoardFacts:
     def _alerts(self) -> Iterator[Alert]:
         notes = self._notes
         yield from stored_alerts(self._state, self._board.tables.private, self._board.tables.url)
-        if notes.lapsed and (lapse := describe_recent_lapse(notes.lapsed, notes.lapsed_at, self._now)):
+        is_alert = notes.lapsed and not has_closing_lapsed(notes)
+        if is_alert and (lapse := describe_recent_lapse(notes.lapsed, notes.lapsed_at, self._now)):
             yield Alert("lapsed", lapse, "RMT-15")
         is_due = 0 < notes.submitted_at < self._board.secret.election.timetable.opens <= self._now
         if is_due and self._stage in ("seal", "opening") and not notes.hold:

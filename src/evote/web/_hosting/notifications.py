@@ -144,6 +144,13 @@ def is_explained(message: Message, by: Message) -> bool:
     return bool(message.cause) and (by.kind in ROOT_CAUSES or by.cause == message.cause)
 
 
+CLOSING_LAPSE: Final = Message(
+    "lapsed closing",
+    "lapsed",
+    Phrase("The early closing did not take effect in time. The vote is still open."),
+)
+
+
 def alert_messages(folder: Location, status: ExchangeStatus, now: float) -> Iterator[Message]:
     """Yield the alerts of a vote's `Exchange`, an early closing that has lapsed, and a tie."""
     if status.abandoned:  # the organiser has given up on what was wrong
@@ -163,8 +170,7 @@ def alert_messages(folder: Location, status: ExchangeStatus, now: float) -> Iter
         if not (alert.kind == "software" and status.server_held and _is_being_accepted(folder, now)):
             yield Message(key, alert.kind, alert.text, cause=alert.detail())
     if status.closing_lapsed and not status.restriction:
-        text = Phrase("The early closing did not take effect in time. The vote is still open.")
-        yield Message("lapsed closing", "lapsed", text)
+        yield CLOSING_LAPSE
     if status.stage == "tie":
         # One drawing may lead to another tie. Drawn ones still count, so only a new tie changes the key.
         called = len(tie_subjects(folder, Snapshot(folder, now).election))

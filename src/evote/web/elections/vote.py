@@ -39,8 +39,8 @@ class Vote(Exchange):
     It remembers nothing and keeps nothing open, so it is always up to date, and any thread may use it.
     In a database, `office` and the members that need a folder raise `StateError`.
 
-    If the server holds the key, `extend_vote`, `close_early`, `cancel_vote`, `continue_vote` and `accept_software` take
-    effect or raise. Otherwise the trustees in `status().awaited` are notified, and the organiser hears of a lapse.
+    If the server holds the key, a decision such as `extend_vote`, `close_early`, `suspend` or `cancel_vote` takes
+    effect or raises. Otherwise the trustees in `status().awaited` are notified, and the organiser hears of a lapse.
     """
 
     def __init__(self, votes: Votes, name: str, folder: Location, *, is_staged: bool, **options: Any) -> None:

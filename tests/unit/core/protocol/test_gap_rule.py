@@ -3,6 +3,8 @@
 
 from __future__ import annotations
 
+from unittest.mock import Mock
+
 import pytest
 
 from evote import ParameterError
@@ -14,8 +16,8 @@ from evote._core.protocol.gaps import (
     Note,
     Recalled,
     applies_to,
+    end_of_key_wait,
     find_gaps,
-    may_decrypt,
 )
 from evote._core.protocol.stored_time_note import StoredTimeNote
 from evote.manifest import Timetable
@@ -67,7 +69,7 @@ def test_silence_is_over_15_minutes_either_way_counted_from_the_opening(note, no
 def test_server_held_key_meets_a_final_gap_wherever_it_may_have_counted(note, now, is_gap) -> None:
     assert [one.is_final for one in found(ENDS + note, ENDS + now, counts_unaided=True)] == [True] * is_gap
     assert found(ENDS + note, ENDS + now) == ()
-    assert may_decrypt(HOURS, ENDS + now) == (now > 120)
+    assert end_of_key_wait(Mock(timetable=HOURS, amendments=()), ()) == ENDS + 120
 
 
 def test_outage_after_the_last_ballot_makes_no_earlier_gap_final() -> None:

@@ -9,6 +9,7 @@ from __future__ import annotations
 import hmac
 import math
 from collections.abc import Callable, Iterable, Iterator, Mapping
+from contextlib import suppress
 from functools import cached_property
 from hashlib import sha256
 from threading import Lock
@@ -20,12 +21,14 @@ from evote._core.record import paths
 from evote._internal.clock import system_clock
 from evote.board.api import context_of
 from evote.board.gaps import last_look
+from evote.board.grace import connect_voter
 from evote.board.links import linked_ids
 from evote.board.notes import read_notes
 from evote.board.running import Caller
 from evote.board.state import State
 from evote.board.steps import Pass, run_pass
 from evote.board.tables import RECORD, STATE, read_state
+from evote.errors import EvoteError
 from evote.keys.sealed_election import SealedElection
 from evote.office.remote.refusal import ExchangeRefusal
 from evote.office.remote.saved_problems import Problem
@@ -42,9 +45,18 @@ from evote.web._hosting.announcements import Announcement
 from evote.web._hosting.deliveries import StoredDeliveries
 from evote.web._hosting.heartbeat import SILENT_SECONDS
 from evote.web._hosting.job_runner import HUNG
-from evote.web._hosting.notifications import RESULT, Message, duty_text, gap_message, tie_message
+from evote.web._hosting.notifications import (
+    CLOSING_LAPSE,
+    RESULT,
+    Message,
+    duty_text,
+    gap_message,
+    tie_message,
+)
 from evote.web._hosting.page_memo import once_per_page
+from evote.web._hosting.screens.endings import early_closing
 from evote.web._hosting.screens.restore_notices import RestoreState
+from evote.web.arrival import arrival_time
 from evote.web.elections.announce_job import announcement_messages
 from evote.web.elections.database.sealed import DatabaseElection, SealedStage
 from evote.web.elections.database.stage import (
@@ -173,19 +185,19 @@ class OnBoard(SealedStage):
             yield RESULT
 
     def announcements(self, deliveries: StoredDeliveries) -> list[Message]:
-        """Return the news of an end without a result, or else of the last loss."""
-        board = context_of(self.board)
-        state = board.tables.state()
-        if state.stage == "cancelled" or self.organiser.abandonment():
-            news = Announcement("cancelled" if state.stage == "cancelled" else "abandoned")
-        elif loss := self.organiser.last_loss():
-            news = Announcement("loss", loss)
-        else:
-            return []
+        """Return the news of an end without a result, or else of the last loss and of an early closing."""
         if not (served := self.served()):
             return []
+        state, news = context_of(self.board).tables.state(), []
+        if state.stage == "cancelled" or self.organiser.abandonment():
+            news.append(Announcement("cancelled" if state.stage == "cancelled" else "abandoned"))
+        else:
+            if loss := self.organiser.last_loss():
+                news.append(Announcement("loss", loss))
+            if not state.is_cancel_only and (act := early_closing(served.public)):
+                news.append(Announcement("early-closing", act.digest().hex()))
         return announcement_messages(
-            self.votes.settings, self.name, served, [news], deliveries, lambda: tuple(sorted(self.names))
+            self.votes.settings, self.name, served, news, deliveries, lambda: tuple(sorted(self.names))
         )
 
     def _alerts(self, status: ExchangeStatus) -> Iterator[Message]:
@@ -194,6 +206,8 @@ class OnBoard(SealedStage):
         for alert in status.alerts:
             if alert.kind != "gap":
                 yield Message(f"{alert.kind} {alert.check}", alert.kind, alert.text, cause=alert.detail())
+        if status.closing_lapsed:
+            yield CLOSING_LAPSE
         if status.ties:  # one drawing may lead to another tie
             subjects = repr([(tie.contest, tie.items) for tie in self.organiser.open_ties()]).encode()
             yield tie_message(f"tie {sha256(subjects).hexdigest()[:16]}")
@@ -258,7 +272,7 @@ class _BoardElection(DatabaseElection):
 
     def __init__(self, stage: OnBoard) -> None:
         super().__init__(stage, BoardBox(stage.board))
-        self._organiser = stage.organiser
+        self._board, self._organiser = stage.board, stage.organiser
         self._tables = context_of(stage.board).tables
 
     @cached_property
@@ -268,6 +282,12 @@ class _BoardElection(DatabaseElection):
     @property
     def names(self) -> Mapping[str, str]:
         return self._stage.names
+
+    def note_visit(self, voter: str) -> None:
+        board = context_of(self._board)
+        if self.manifest.early_closing and voter in self.names:
+            with suppress(EvoteError):  # they can still vote
+                connect_voter(board, voter, int(arrival_time()))
 
     def _abandonment(self) -> str:
         return self._organiser.abandonment()

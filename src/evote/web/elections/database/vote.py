@@ -14,7 +14,7 @@ from uuid import UUID
 from evote._core.manifest.draft import Draft
 from evote._core.manifest.lot_drawing_model import Drawing
 from evote._core.manifest.timetable import PaperVoting, Timetable
-from evote._core.record.amendments import Amendment
+from evote._core.record.amendments import Amendment, Cause
 from evote._core.record.operations_audit_log import Event
 from evote.board.api import Board, context_of
 from evote.board.attendance import attendance_list, voted
@@ -112,7 +112,6 @@ class DatabaseVote(Vote):
         self._act(lambda stage: change_vote(stage, draft, next_roll, reason, prepare))
 
     second_round = _needs_folder("second_round")
-    close_early = _needs_folder("close_early")
     accept_software = _needs_folder("accept_software")
     enter_paper = _needs_folder("enter_paper")
     allow_proxies = _needs_folder("allow_proxies")
@@ -250,6 +249,18 @@ class DatabaseVote(Vote):
         self, closes: datetime | int, *, reason: str, paper: PaperVoting | None = None
     ) -> Amendment:
         return self._on_board(lambda board: board.extend_vote(closes, reason=reason, paper=paper))
+
+    def close_early(self, closes: datetime | int | None = None, *, reason: str) -> Amendment:
+        return self._on_board(lambda board: board.close_early(closes, reason=reason))
+
+    def suspend(self, *contests: str, reason: str) -> Amendment:
+        return self._on_board(lambda board: board.suspend(*contests, reason=reason))
+
+    def resume(self, *contests: str, reason: str) -> Amendment:
+        return self._on_board(lambda board: board.resume(*contests, reason=reason))
+
+    def replace_reference_key(self, cause: Cause, *, reason: str) -> Amendment:
+        return self._on_board(lambda board: board.replace_reference_key(cause, reason=reason))
 
     def withdraw_decision(self) -> None:
         self._organise(lambda organiser: organiser.withdraw_decision())
