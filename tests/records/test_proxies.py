@@ -13,9 +13,10 @@ from bs4 import BeautifulSoup
 from cli.conftest import run, succeed
 from clients.test_trustee_verification import verdicts_of, visit
 from evote import BallotBox, Choice, KeyPolicy, Office, audit_record, encrypt_ballot
+from evote.board import proxies
 from evote.errors import AlreadyVoted, EncodingError, NotEligible, NotOpen, ParameterError, StateError
 from evote.manifest import Contest, Manifest, toy_draft
-from evote.office.box import casting, vote_opening_and_closing
+from evote.office.box import casting
 from evote.office.box.proxy_connections import connected_voters
 from evote.office.documents.proxy_text import describe_proxies
 from evote.office.readers.proxies.table import MAX_PROXIES_BYTES
@@ -187,7 +188,7 @@ def test_all_verifiers_bound_the_ballots_cast_by_proxy(
 ) -> None:
     voting.cast("a" * ballots, first=3)
     with monkeypatch.context() as patch:
-        patch.setattr(vote_opening_and_closing, "count_represented", lambda *_: Counter({"council": claimed}))
+        patch.setattr(proxies, "count_represented", lambda *_: Counter({"council": claimed}))
         patch.setattr(signed_acts, "_verify_represented", lambda *_: None)
         record = voting.run_until("ended", votes=()).office.record
     assert [finding.check for finding in audit_record(record).failures][:1] == checks

@@ -13,13 +13,13 @@ import pytest
 
 from evote._core.record.ballot import Slot
 from evote._core.record.roll import RegisteredVoter, Roll
+from evote.board.turnout import MarkCount
 from evote.errors import StateError
 from evote.manifest import Unit
 from evote.office.box.stores.interfaces import (
     Attendance,
     Attendee,
     InFlight,
-    MarkCount,
     RegisterStore,
 )
 from evote.testing.assertions import require, require_equal, run_concurrently

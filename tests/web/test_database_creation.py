@@ -133,7 +133,6 @@ def test_members_of_a_folder_raise_a_sentence(host) -> None:
         host.votes.switch_databases,
         lambda: vote.office,
         lambda: vote.second_round("again"),
-        lambda: vote.add_proxy("1", "2"),
         vote.unfreeze,
     ]
     for call in calls:

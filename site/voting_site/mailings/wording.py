@@ -14,7 +14,7 @@ from django.utils.translation import override
 
 from evote._core.manifest.contests import AnyContest
 from evote._core.manifest.model import Election
-from evote.office.box.proxies import Proxy
+from evote.board.proxies import Proxy
 from evote.web._hosting.screens.counting_notices import counting_notices
 from evote.web._hosting.screens.paper_notices import PaperNotices
 from evote.web._hosting.screens.restore_notices import restore_notice

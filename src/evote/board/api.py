@@ -25,7 +25,7 @@ from evote.board.answers import receive_answer
 from evote.board.casting import cast_ballot, find_receipt, mark_name
 from evote.board.context import Context
 from evote.board.count import open_ties
-from evote.board.features import verify_board_can_hold, verify_key_has_holder
+from evote.board.features import verify_board_can_hold, verify_needs_no_host
 from evote.board.gaps import answer_gap, verify_not_held
 from evote.board.grace import connect_voter
 from evote.board.last_signatures import end_log
@@ -70,7 +70,7 @@ class Board:
                 "SqlBoard.create(secret, url, public=…, private=…) copies the tables of a vote that has begun.",
                 check="BBD-2",
             )
-        verify_key_has_holder(secret.election.manifest, private)
+        verify_needs_no_host(secret.election.manifest, private)
         self._attach(secret, public, private, InMemory())
 
     def _attach(

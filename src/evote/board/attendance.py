@@ -1,18 +1,23 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Who has voted on a board: the marks, a voter's signed note, and the attendance list. All of it is secret.
 
-Spec: ATT-7, ATT-11, ATT-12, BBD-3
+Spec: ATT-7, ATT-11, ATT-12, BBD-3, PRX-3
 """
 
 from __future__ import annotations
 
 from collections.abc import Mapping
+from dataclasses import replace
 
+from evote._core.manifest.model import Election
 from evote._core.protocol.casting_rules import export_while_open_error, not_voted_error
-from evote._core.record.attendance import AttendanceNote
+from evote._core.record.attendance import AttendanceLine, AttendanceNote
 from evote._core.record.attendance_list import in_list_order, write_attendance_list
 from evote.board.casting import mark_name
 from evote.board.context import Context
+from evote.board.proxies import Proxies, after_revocation, holder_of
+from evote.board.state import State
+from evote.board.stored_proxies import change_proxies, current_proxies
 from evote.board.tables import VOTED
 from evote.keys.sealed_election import place_of, roll_of
 
@@ -26,6 +31,36 @@ def voted(board: Context) -> Mapping[tuple[str, str], int]:
         if mark := marks.get(mark_name(board, voter, contest)):
             minutes[contest, voter] = int(mark)
     return minutes
+
+
+def contests_of(board: Context, voter: str) -> list[str]:
+    """Return the ids of the contests that have a voter on their roll."""
+    places = roll_of(board.secret).places
+    return [one.id for one in board.secret.election.manifest.contests if (voter, one.id) in places]
+
+
+def marks_of(board: Context, voter: str) -> dict[str, bool]:
+    """Tell for each of these whether the voter's ballot is cast, from one query."""
+    marks = {contest: mark_name(board, voter, contest) for contest in contests_of(board, voter)}
+    found = board.tables.private.present(marks.values()) if marks else ()
+    return {contest: mark in found for contest, mark in marks.items()}
+
+
+def revoke_proxy(board: Context, giver: str, now: int) -> None:
+    """Give an elector back the ballots that their holder has not cast (PRX-3)."""
+
+    def revoke(state: State, proxies: Proxies) -> Proxies:
+        is_open = state.stage == "vote" and now < board.election_at(state).timetable.grace_ends
+        return after_revocation(
+            proxies,
+            giver,
+            has_note=bool(board.secret.election.manifest.issuer),
+            is_opened=state.is_opened,
+            is_closed=state.is_opened and not is_open,
+            voted=[contest for contest, is_cast in marks_of(board, giver).items() if is_cast],
+        )
+
+    change_proxies(board, now, revoke)
 
 
 def attendance_note(board: Context, voter: str, contest: str) -> bytes:
@@ -44,8 +79,16 @@ def attendance_list(board: Context, names: Mapping[str, str]) -> bytes:
     _verify_not_open(board)
     minutes = voted(board)
     _verify_not_open(board)  # it may have opened meanwhile
-    lines = roll_of(board.secret).lines(minutes, names)
-    return write_attendance_list(in_list_order(board.secret.election.manifest, lines))
+    manifest = board.secret.election.manifest
+    lines = in_list_order(manifest, roll_of(board.secret).lines(minutes, names))
+    return write_attendance_list(with_holders(manifest, lines, current_proxies(board)))
+
+
+def with_holders(election: Election, lines: list[AttendanceLine], proxies: Proxies) -> list[AttendanceLine]:
+    """With paper voting, name who casts each ballot by proxy: the polling station must know."""
+    if not (election.paper and proxies):
+        return lines
+    return [replace(line, holder=holder_of(proxies, line.voter, line.contest) or "") for line in lines]
 
 
 def _verify_not_open(board: Context) -> None:

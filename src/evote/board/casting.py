@@ -30,8 +30,10 @@ from evote.board.context import Context
 from evote.board.copies import WITH_COPIES, Found, Stored, find_copy, find_copy_unlocked, seen_row
 from evote.board.gaps import look, note_row, remember
 from evote.board.grace import is_connected
+from evote.board.proxies import verify_may_act
 from evote.board.reference_key import reference_signer
 from evote.board.state import State
+from evote.board.stored_proxies import proxies_at
 from evote.board.tables import VOTED
 from evote.errors import REFUSALS, InvalidBallot, NotOpen, StateError
 from evote.keys.sealed_election import place_of
@@ -47,22 +49,30 @@ def mark_name(board: Context, voter: str, contest: str) -> str:
     return VOTED + board.slot_key.voter_name(contest, voter).hex()
 
 
-def cast_ballot(board: Context, voter: str, data: bytes, now: int) -> Receipt:
-    """Check a cast by the numbered steps of BOX-6, store its ballot, and then sign its receipt."""
+def cast_ballot(board: Context, voter: str, data: bytes, now: int, holder: str | None = None) -> Receipt:
+    """Check a cast by the numbered steps of BOX-6, store its ballot, and then sign its receipt.
+
+    `holder` is who is authenticated in the voter's place, and claims to hold their proxy.
+    """
     tables = board.tables
 
     # 1. Canonical bytes, within the size limit (ENC).
     ballot = parse_cast(data)
 
-    # 2. The voter is on the roll of the ballot's contest (BOX-7).
+    # 2. The ballot is this person's to cast (PRX-3), and the voter is on the roll of its contest (BOX-7).
+    def if_entitled(state: State) -> State:
+        verify_may_act(proxies_at(board, state), voter, ballot.contest, holder)
+        return state
+
+    state = tables.reading(if_entitled)
     place = place_of(board.secret, voter, ballot.contest)
     verify_has_candidates(board.secret.election.manifest, ballot.contest)
 
     # 3. The voter has no mark (BOX-7). A ballot that is sent again gets the same receipt.
     mark = mark_name(board, voter, ballot.contest)
-    state = tables.state()
     if mark in tables.private:
         with tables.locked() as state:
+            if_entitled(state)  # the mark may be that of a giver who has revoked their proxy since
             has_voted = mark in tables.private  # a failover may have lost it since
             if has_voted:
                 due = _due_of_repeated_ballot(board, state, ballot, data)
@@ -70,8 +80,8 @@ def cast_ballot(board: Context, voter: str, data: bytes, now: int) -> Receipt:
             tables.confirm()  # the cast that wrote these rows may still be waiting for a standby (BBD-11)
             return _sign_receipt(board, board.election_at(state), ballot, due)
 
-    # 4. Voting hours (BOX-8).
-    _verify_open(board, state, voter, now)
+    # 4. Voting hours (BOX-8). The grace period is that of the person who casts.
+    _verify_open(board, state, holder or voter, now)
 
     # 5. The election (BAL-2), and the voter's unit and weight (BAL-3).
     election = board.election_at(state)
@@ -85,7 +95,7 @@ def cast_ballot(board: Context, voter: str, data: bytes, now: int) -> Receipt:
         raise invalid_ballot(error) from None
 
     # No receipt is signed before its commit is safe (BBD-2).
-    due = _store(board, voter, ballot, data, square, now)
+    due = _store(board, voter, ballot, data, square, now, holder)
     return _sign_receipt(board, board.election_at(state), ballot, due)
 
 
@@ -156,15 +166,19 @@ def _verify_open(board: Context, state: State, voter: str, now: int) -> None:
         raise NotOpen("The vote is not open yet.", check="BOX-8")
 
 
-def _store(board: Context, voter: str, ballot: Ballot, data: bytes, square: bytes, now: int) -> int:
+def _store(
+    board: Context, voter: str, ballot: Ballot, data: bytes, square: bytes, now: int, holder: str | None
+) -> int:
     """Commit the mark and the ballot, and return the time at which the ballot will be published."""
     mark = mark_name(board, voter, ballot.contest)
     tables = board.tables
     with tables.locked() as state:
-        # Steps 3 and 4 again, since this voter may have cast, or the vote closed, while the proof was verified.
+        # Steps 2 to 4 again. While the proof was verified, a proxy may have been revoked, this ballot cast, or the
+        # vote closed.
+        verify_may_act(proxies_at(board, state), voter, ballot.contest, holder)
         if mark in tables.private:
             return _due_of_repeated_ballot(board, state, ballot, data)
-        _verify_open(board, state, voter, now)
+        _verify_open(board, state, holder or voter, now)
         verify_not_suspended(board.election_at(state), ballot.contest)
 
         # The box holds no copy of the ballot, waiting or published (BAL-4).

@@ -21,7 +21,9 @@ from evote.board.context import Context, act_path
 from evote.board.copies import deleted_rows
 from evote.board.grace import deleted_connections
 from evote.board.log import ballots_head, log_documents, published_ballots
+from evote.board.proxies import with_represented
 from evote.board.state import State
+from evote.board.stored_proxies import proxies_at
 from evote.board.tables import RECORD
 from evote.keys.sealed_election import roll_of
 
@@ -49,6 +51,10 @@ def propose_closing(board: Context, state: State, now: int) -> None:
     turnout = make_turnout(
         election.manifest, hours, turnout_span(opened, time, election.timetable.grace_ends)
     )
+
+    # How many of them were represented (PRX-4).
+    places = ((voter, contest) for contest, voter in minutes)
+    turnout = with_represented(election.manifest, turnout, proxies_at(board, state), places)
 
     # The act commits to the log's ballots (ACT-10), and to the marks.
     marks = {unit: (hashes.marked, root_of_entries(hashes.marks())) for unit, hashes in units.items()}

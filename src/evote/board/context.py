@@ -18,6 +18,7 @@ from evote._core.record.quorum_text import describe_need
 from evote._core.record.sealed_election_data import PublicElection
 from evote._core.record.signatures import SignedAct
 from evote._core.record.signed_acts import Closing, MinutesAct, Opening, Seal
+from evote.board.proxies import Proxies
 from evote.board.running import Running
 from evote.board.state import Stage, State
 from evote.board.tables import NO_ROWS, Rows, Tables, damaged_row, different_ages
@@ -55,6 +56,7 @@ class Context:
         serves_url: Whether a real vote that has no url yet gets that of `tables`. A command's may be mistyped.
         on_news: Called under the lock after a write that changes the status, and that a scheduler could miss.
         published_copy: Kept only once that row is long.
+        proxies_copy: The proxies that were last read, after the digest of their row.
         server_trustee: For a server-held key. `Elections` sets it, since a trustee's tools stand above the board.
     """
 
@@ -70,6 +72,7 @@ class Context:
         self.serves_url = False
         self.on_news: Callable[[], None] = lambda: None
         self.published_copy: PublishedCopy | None = None
+        self.proxies_copy: tuple[bytes, Proxies] = (b"", {})
         self.server_trustee: ServerTrustee | None = None
         self._cached: tuple[bytes, PublicElection] | None = None
 

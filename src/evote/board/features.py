@@ -7,16 +7,11 @@ Spec: BBD-7
 from __future__ import annotations
 
 from collections.abc import Container
-from typing import Final
 
 from evote._core.manifest.model import Election
 from evote.board.tables import STATE
 from evote.errors import ParameterError
 from evote.phrases import Joined, Phrase
-
-NO_SERVER_KEY: Final = Phrase(
-    "Board and SqlBoard cannot have a server-held key. Name trustees, or use Elections."
-)
 
 
 def verify_board_can_hold(election: Election) -> None:
@@ -25,7 +20,7 @@ def verify_board_can_hold(election: Election) -> None:
         (election.paper, Phrase("paper votes")),
         (election.witnesses, Phrase("witnesses of the log")),
         (election.issuer, Phrase("voting codes")),
-        (election.proxy_limit, Phrase("proxies")),
+        (election.issuer and election.proxy_limit, Phrase("proxies with voting codes")),
     )
     used = tuple(name for is_used, name in features if is_used)
     if used:
@@ -36,7 +31,25 @@ def verify_board_can_hold(election: Election) -> None:
         )
 
 
-def verify_key_has_holder(election: Election, private: Container[str]) -> None:
-    """Refuse to begin a board with a server-held key: only `Elections` can put its share into the private table."""
-    if election.policy.is_server_held and STATE not in private:
-        raise ParameterError(NO_SERVER_KEY, check="BBD-7")
+def verify_needs_no_host(election: Election, private: Container[str]) -> None:
+    """Refuse to begin a `Board` or an `SqlBoard` with what only the members and jobs of `Elections` can serve."""
+    features = (
+        (election.policy.is_server_held, Phrase("a server-held key")),
+        (election.paper, Phrase("paper votes")),
+        (election.witnesses, Phrase("witnesses of the log")),
+        (election.issuer, Phrase("voting codes")),
+        (election.proxy_limit, Phrase("proxies")),
+        (election.early_closing, Phrase("an early closing")),
+    )
+    used = [name for is_used, name in features if is_used]
+    if used and STATE not in private:
+        raise needs_host_error(*used)
+
+
+def needs_host_error(*features: Phrase) -> ParameterError:
+    """Return that refusal."""
+    return ParameterError(
+        "Board and SqlBoard cannot have {features}. Use Elections.",
+        features=Joined(", ", features),
+        check="BBD-7",
+    )

@@ -16,10 +16,10 @@ from evote._core.manifest.trustee_threshold_policy import SERVER
 from evote._core.record.key_share import KeyShare, KeyShareSecret
 from evote.board.context import Context
 from evote.board.erasable_keys import encrypted_rows, read_encrypted
-from evote.board.features import NO_SERVER_KEY
+from evote.board.features import needs_host_error
 from evote.board.tables import Rows, damaged_row
-from evote.errors import ParameterError
 from evote.keys.share_encryption import secret_of_share
+from evote.phrases import Phrase
 
 SERVER_SHARE: Final = "server-share"
 
@@ -46,7 +46,7 @@ def read_server_share(board: Context) -> bytes:
 def answer_as_trustee(board: Context, duty: str, now: int) -> dict[str, bytes]:
     """Verify the public rows as a trustee would, and return the server's answer: to `decrypt`, or to an act's name."""
     if board.server_trustee is None:
-        raise ParameterError(NO_SERVER_KEY, check="BBD-7")
+        raise needs_host_error(Phrase("a server-held key"))
     secret = read_server_share(board)
     share = KeyShare.of(board.secret.election.keys, SERVER, KeyShareSecret.from_bytes(secret))
     return board.server_trustee(board.tables.public, duty, share, now)

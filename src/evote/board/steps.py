@@ -49,6 +49,7 @@ from evote.board.running import Caller
 from evote.board.sealing import log_seal, propose_seal
 from evote.board.server_key import answer_as_trustee, is_server_held
 from evote.board.state import State
+from evote.board.stored_proxies import proxies_at
 from evote.board.ties import follow_count
 from evote.errors import StateError
 
@@ -217,8 +218,9 @@ def _follow_vote(board: Context, state: State, this: Pass) -> _Progress:
     now = this.now
     election = board.election_at(state)
 
-    # A lost key stops every cast, so the organiser is told at once (BBD-25).
+    # A lost key stops every cast, so the organiser is told at once (BBD-25). So do damaged proxies (BBD-27).
     batch_keys(board)
+    proxies_at(board, state)
 
     # The closing follows the last batch (BBD-14).
     if state.frozen >= election.timetable.grace_ends:

@@ -16,6 +16,7 @@ The public table has `record/`, and under `acts/` the act that awaits signatures
     published          for each published ballot, 40 bytes: digests of its square and of itself, and TIME
     published-digest   the SHA-256 of that row
     connected/…        the minute of a voter's last visit, named by a keyed hash, while it could admit them late
+    proxies            all proxies, encrypted
     lease, scheduled   on an `SqlBoard`, who takes a long step, and when a scheduler last ended a pass
     shares/…, lots/…   what the count has received
     decisions          the lines for the minutes

@@ -38,6 +38,7 @@ from evote._core.record.sealed_election_data import PublicElection
 from evote._core.record.signed_acts import Closing, Opening, Seal
 from evote._internal.clock import Clock, system_clock
 from evote.board.changes import in_manifest_order
+from evote.board.proxies import Proxy, holders_in_force
 from evote.errors import REFUSALS, ParameterError, verify_type
 from evote.keys.activation_codes import verify_new_code
 from evote.keys.sealed_election import SealedElection
@@ -46,7 +47,7 @@ from evote.notices import notice
 from evote.office import amendments, endings, move_between_machines
 from evote.office.act_withdrawal import withdraw_act
 from evote.office.box.locks import sequencer_lock
-from evote.office.box.proxies import Proxy, read_proxies, revoke_proxy, verify_proxies
+from evote.office.box.proxies import read_proxies, revoke_proxy, verify_proxies
 from evote.office.box.service import BallotBox
 from evote.office.box.shared_box_resources import BoxContext
 from evote.office.ceremony.dealer_key_generation import (
@@ -373,8 +374,7 @@ class Office(Generic[LocationT_co]):
 
     def proxies(self) -> dict[str, str]:
         """Return the proxies in force: id of the giver -> id of the holder."""
-        stored = read_proxies(private_folder(self.folder))
-        return {giver: proxy.holder for giver, proxy in stored.items() if not proxy.revoked}
+        return holders_in_force(read_proxies(private_folder(self.folder)))
 
     def attendance_list(self, *, reason: str, language: Language | None = None, pdf: bool = False) -> bytes:
         """Return the attendance list to print and sign, as HTML or PDF, once the vote is closed (ATT-11).

@@ -1,14 +1,13 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Who has voted: a voter's status, note and proof, the attendance list, and turnout by unit, contest and hour.
+"""Who has voted: a voter's status, note and proof, the attendance list, and the marks by unit and hour.
 
 Spec: ATT, BOX-11, ACT-4, ACT-9
 """
 
 from __future__ import annotations
 
-from collections import Counter
 from collections.abc import Iterable, Mapping
-from dataclasses import dataclass, replace
+from dataclasses import dataclass
 from typing import Final, Literal
 
 from evote._core.encoding.base64url import decode_base64url
@@ -28,16 +27,18 @@ from evote._core.record.attendance import (
 from evote._core.record.attendance_list import in_list_order, write_attendance_list
 from evote._core.record.roll import Roll
 from evote._core.record.signed_acts import Closing, ContestTurnout
+from evote.board.attendance import with_holders
+from evote.board.turnout import MarkCount, hours_by_contest
 from evote.errors import NotEligible, ParameterError, StateError, VerificationError
 from evote.office.box import locks
 from evote.office.box.casting import settled_state
 from evote.office.box.election_phase import Phase, is_past_grace
 from evote.office.box.last_names import with_last_names
-from evote.office.box.proxies import holder_of, read_proxies
+from evote.office.box.proxies import read_proxies
 from evote.office.box.roll_proofs import build_unit_trees, is_closed, prove_mark, prove_roll_entry
 from evote.office.box.service_keys import REGISTER_KEY
 from evote.office.box.shared_box_resources import BoxContext
-from evote.office.box.stores.interfaces import Attendance, MarkCount
+from evote.office.box.stores.interfaces import Attendance
 from evote.storage.election.operations_journal import Journal, election_detail
 from evote.storage.election.paper_sheets_marker import mark_sheets_fetched
 from evote.storage.election.spare_copies import copy_step_files
@@ -170,8 +171,7 @@ def _is_abandoned(context: BoxContext) -> bool:
 def attendance_csv(election: Manifest, trees: Mapping[str, UnitTrees], private: Location) -> bytes:
     """Return the secret attendance list, ordered by contest and voter. The caller logs the export (ATT-7)."""
     lines = in_list_order(election, (line for tree in trees.values() for line in tree.lines))
-    if election.paper and (proxies := read_proxies(private)):
-        lines = [replace(line, holder=holder_of(proxies, line.voter, line.contest) or "") for line in lines]
+    lines = with_holders(election, lines, read_proxies(private))
     if election.paper and election.version >= _LAST_NAMES_VERSION:
         lines = with_last_names(lines, private)
     return write_attendance_list(lines)
@@ -218,30 +218,6 @@ def marks_by_unit(election: Election, counts: Iterable[MarkCount]) -> dict[str, 
     return marks
 
 
-def turnout_by_contest(election: Election, counts: Iterable[MarkCount]) -> dict[str, int]:
-    """Return how many voters have voted in each contest."""
-    return {contest: sum(hours.values()) for contest, hours in _hours_by_contest(election, counts).items()}
-
-
-def _hours_by_contest(election: Election, counts: Iterable[MarkCount]) -> dict[str, Counter[int]]:
-    """Return hourly turnout by contest, including small counts that must not leave the service."""
-    found = {contest.id: Counter[int]() for contest in election.contests}
-    for count in counts:
-        found.setdefault(count.contest, Counter())[count.hour] += count.voters
-    return found
-
-
-def turnout_by_hour(election: Election, counts: Iterable[MarkCount]) -> dict[str, dict[int, int]]:
-    """Return how many voted in each hour, by contest, omitting hours with too few voters to preserve secrecy.
-
-    The minimum is fixed at sealing.
-    """
-    return {
-        contest: {hour: number for hour, number in hours.items() if number >= election.counting.minimum}
-        for contest, hours in _hours_by_contest(election, counts).items()
-    }
-
-
 def turnout_cells(
     election: Election, counts: Iterable[MarkCount], span: tuple[int, int]
 ) -> tuple[ContestTurnout, ...]:
@@ -251,4 +227,4 @@ def turnout_cells(
 
     Spec: ACT-9
     """
-    return make_turnout(election, _hours_by_contest(election, counts), span)
+    return make_turnout(election, hours_by_contest(election, counts), span)

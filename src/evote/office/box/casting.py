@@ -20,13 +20,14 @@ from evote._core.protocol.casting_rules import (
     floor_to_minute,
     parse_cast,
     verify_has_candidates,
+    verify_not_suspended,
     verify_place,
 )
 from evote._core.protocol.record_building.log import publication_slot
 from evote._core.record.ballot import Ballot, Slot
 from evote._core.record.ballot_reference import Receipt, make_receipt
-from evote._core.record.reseal_and_amendment_incidents import suspensions
 from evote._core.record.sealed_election_data import verify_not_cancelled
+from evote.board.proxies import verify_may_act
 from evote.errors import (
     CouldNotCheck,
     EncodingError,
@@ -42,7 +43,7 @@ from evote.office.box.election_phase import Phase, is_past_grace
 from evote.office.box.integrity_problem_types import AlertKind, make_alert
 from evote.office.box.mark_signatures import verify_cast_signature
 from evote.office.box.proof_verification_pool import verify_proof
-from evote.office.box.proxies import verify_may_act
+from evote.office.box.proxies import read_proxies
 from evote.office.box.proxy_connections import for_whoever_casts, note_connection
 from evote.office.box.roll_proofs import slot_with_proof
 from evote.office.box.service_keys import REFERENCE_KEY
@@ -75,7 +76,7 @@ def cast_ballot(
     verify_unrestricted(context.directory, failure=NotOpen)
     verify_casts_not_stopped(context.private)
     # 2. Eligibility. 3. One ballot each: a ballot sent again gets its receipt, until the vote is closed.
-    verify_may_act(context, voter, ballot.contest, holder)
+    verify_may_act(read_proxies(context.private), voter, ballot.contest, holder)
     right = _settled_entitlement(context, voter, ballot.contest)
     verify_has_candidates(context.manifest, ballot.contest)
     if right.state == Attendance.VOTED:
@@ -107,10 +108,10 @@ def connect_voter(context: BoxContext, voter: str, contest: str, holder: str | N
     is_open = context.phase == Phase.OPEN
     if holder is None and is_open:  # even if refused below: the proxy may yet be revoked
         note_connection(context, voter, contest, in_person=True)
-    verify_may_act(context, voter, contest, holder)
+    verify_may_act(read_proxies(context.private), voter, contest, holder)
     right = context.entitlement(voter, contest)
     verify_has_candidates(context.manifest, contest)
-    verify_not_suspended(context, contest)
+    verify_not_suspended(context.election, contest)
     if right.state == Attendance.NONE and is_open:
         if holder is not None:
             note_connection(context, voter, contest, in_person=False)
@@ -158,7 +159,7 @@ def _store_mark_and_ballot(
     register, ballots, contest = context.register, context.ballots, place.contest
     with locks.shared_lock(context.private):
         # Again, since the vote may have been closed, a proxy revoked or a letter replaced while the proof was verified.
-        verify_may_act(context, voter, contest, holder)
+        verify_may_act(read_proxies(context.private), voter, contest, holder)
         right = context.entitlement(voter, contest)
         _verify_may_cast_now(context, voter, contest, right)
         if right.slot.letter != place.letter:
@@ -210,21 +211,6 @@ def _verify_voting_hours(context: BoxContext) -> Phase:
     return phase
 
 
-def verify_not_suspended(context: BoxContext, contest: str) -> None:
-    """Raise `NotOpen` if the bureau has suspended the contest.
-
-    Spec: BOX-16
-    """
-    election = context.election
-    if election.is_suspended(contest):
-        raise NotOpen(
-            "The election committee has suspended this contest. Reason: {reason}",
-            reason=suspensions(election, contest)[-1].reason,
-            check="BOX-16",
-            subject=contest,
-        )
-
-
 def _verify_may_cast_now(context: BoxContext, voter: str, contest: str, right: Entitlement) -> None:
     """Raise `NotOpen` unless this voter may cast a ballot now.
 
@@ -238,7 +224,7 @@ def _verify_may_cast_now(context: BoxContext, voter: str, contest: str, right: E
             "The vote is over; only voters who were connected before the closing time may finish.",
             check="BOX-8",
         )
-    verify_not_suspended(context, contest)
+    verify_not_suspended(context.election, contest)
 
 
 def _verify_ballot(context: BoxContext, data: bytes) -> bytes:

@@ -11,12 +11,12 @@ from abc import ABC, abstractmethod
 from evote._core.record.attendance import AttendanceProof
 from evote._core.record.sealed_election_data import PublicElection
 from evote._core.record.signed_acts import Closing, Opening
+from evote.board.turnout import turnout_by_contest, turnout_by_hour
 from evote.office.box import (
     attendance_and_turnout,
     scheduled_ballot_publishing,
     vote_opening_and_closing,
 )
-from evote.office.box.attendance_and_turnout import turnout_by_contest, turnout_by_hour
 from evote.office.box.election_integrity_check import check_integrity
 from evote.office.box.integrity_problem_types import IntegrityReport
 from evote.office.box.shared_box_resources import BoxContext

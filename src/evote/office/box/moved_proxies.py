@@ -9,8 +9,9 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from evote._core.encoding.text_decoding import name_key
+from evote.board.proxies import Proxy
 from evote.errors import StateError
-from evote.office.box.proxies import Proxy, read_proxies
+from evote.office.box.proxies import read_proxies
 from evote.office.box.shared_box_resources import BoxContext
 from evote.storage.election.manifest_draft_file import read_draft
 

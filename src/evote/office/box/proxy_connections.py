@@ -15,7 +15,8 @@ from typing import Annotated, ClassVar, Final, Literal
 
 from evote._core.encoding.canonical_document_base import Document, Part
 from evote._core.encoding.fields import Field, Identifier
-from evote.office.box.proxies import holder_of, read_proxies
+from evote.board.proxies import holder_of
+from evote.office.box.proxies import read_proxies
 from evote.office.box.shared_box_resources import BoxContext
 from evote.office.box.stores.interfaces import Attendance, Entitlement
 from evote.storage.file_location_type import Location

@@ -18,6 +18,7 @@ from evote._core.record.ballot import Slot
 from evote._core.record.ballot_reference import Receipt, Reference
 from evote._core.record.sealed_election_data import PublicElection
 from evote._internal.clock import Clock, system_clock
+from evote.board.proxies import Proxy, proxies_of
 from evote.errors import EvoteError, StateError, verify_type
 from evote.office.box import (
     attendance_and_turnout,
@@ -28,7 +29,7 @@ from evote.office.box.attendance_and_turnout import VoterStatus
 from evote.office.box.committee_operations import CommitteeOperations
 from evote.office.box.election_phase import Phase
 from evote.office.box.integrity_problem_types import Alert, log_alert
-from evote.office.box.proxies import Proxy, read_proxies, revoke_proxy
+from evote.office.box.proxies import read_proxies, revoke_proxy
 from evote.office.box.reference_lookup import check_reference
 from evote.office.box.roll_proofs import cache_missing_trees
 from evote.office.box.shared_box_resources import BoxContext
@@ -269,11 +270,7 @@ class BallotBox(CommitteeOperations):
 
     def proxies(self, voter: str) -> tuple[Proxy, ...]:
         """Return the proxy that a voter has given, or those that they hold; `Proxy.covers` tells for which contests."""
-        return tuple(
-            proxy
-            for proxy in read_proxies(self._context.private).values()
-            if voter in (proxy.giver, proxy.holder)
-        )
+        return proxies_of(read_proxies(self._context.private), voter)
 
     def revoke_proxy(self, giver: str) -> None:
         """Let an authenticated voter take back their proxy, for the ballots that its holder has not cast.

@@ -7,8 +7,9 @@ Spec: BOX-8, PRX-3
 from __future__ import annotations
 
 from evote._core.protocol.casting_rules import floor_to_minute
+from evote.board.proxies import holder_of
 from evote.office.box.election_phase import Phase, is_past_grace
-from evote.office.box.proxies import holder_of, read_proxies
+from evote.office.box.proxies import read_proxies
 from evote.office.box.proxy_connections import note_connection
 from evote.office.box.shared_box_resources import BoxContext
 from evote.office.box.stores.interfaces import Attendance

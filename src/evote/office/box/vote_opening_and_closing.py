@@ -24,6 +24,7 @@ from evote._core.record.sealed_election_data import PublicElection, verify_not_c
 from evote._core.record.signed_acts import Closing, Opening, turnout_span
 from evote._internal.progress import reporting_pass, with_progress
 from evote._internal.translatable_count_phrases import ballots_in_words
+from evote.board.proxies import with_represented
 from evote.errors import REFUSALS, NotOpen, StateError, StorageError
 from evote.languages import hour_in_words
 from evote.notices import notice
@@ -34,7 +35,7 @@ from evote.office.box.election_phase import log_phase, voters_finishing
 from evote.office.box.log_repair import repair_log
 from evote.office.box.mark_signatures import verify_marks_signed
 from evote.office.box.other_software import record_other_software
-from evote.office.box.proxies import count_represented, verify_proxies
+from evote.office.box.proxies import read_proxies, verify_proxies
 from evote.office.box.proxy_connections import count_connected
 from evote.office.box.register_rows import RegisterRows
 from evote.office.box.roll_proofs import cache_missing_trees
@@ -304,11 +305,8 @@ def _make_closing(context: BoxContext, marks: ClosingMarks, moment: int) -> Clos
     now = max(moment, opening.time)
     span = turnout_span(opening.time, now, hours.grace_ends)
     turnout = turnout_cells(manifest, context.register.marks(), span)
-    if manifest.proxy_limit:
-        by_proxy = count_represented(
-            context.private, ((voter, contest) for contest, _, _, voter, *_ in marks.voted)
-        )
-        turnout = tuple(contest.replace(represented=by_proxy[contest.contest]) for contest in turnout)
+    voted = ((voter, contest) for contest, _, _, voter, *_ in marks.voted)
+    turnout = with_represented(manifest, turnout, read_proxies(context.private), voted)
     ballots = context.record.log(election).ballots_head()
     units = {unit: (tree.marked, tree.root) for unit, tree in marks.trees.items()}
     return make_closing(election, context.signer(REGISTER_KEY), now, ballots, units, turnout)

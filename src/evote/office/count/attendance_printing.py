@@ -7,11 +7,12 @@ Spec: ATT-7, ATT-11, PRX-4
 from __future__ import annotations
 
 from evote._core.record.attendance_list import read_attendance_list
+from evote.board.proxies import count_represented, holder_of
 from evote.errors import StateError
 from evote.languages import Language
 from evote.office.box.attendance_and_turnout import export_attendance
 from evote.office.box.last_names import with_last_names
-from evote.office.box.proxies import count_represented, holder_of, read_proxies
+from evote.office.box.proxies import read_proxies
 from evote.office.box.roll_proofs import is_closed
 from evote.office.box.shared_box_resources import BoxContext
 from evote.office.documents.attendance_list import attendance_printout
@@ -35,9 +36,7 @@ def _verified_printout(context: BoxContext, actor: str, reason: str) -> Printout
     data = export_attendance(context, actor=actor, reason=reason)
     lines = with_last_names(read_attendance_list(data), context.private)
     closing = read_closing(context.record, election)
-    by_proxy = count_represented(
-        context.private, ((line.voter, line.contest) for line in lines if line.voted)
-    )
+    by_proxy = count_represented(proxies, ((line.voter, line.contest) for line in lines if line.voted))
     verify_attendance_list(election, closing, lines)
     if any(by_proxy[turnout.contest] != (turnout.represented or 0) for turnout in closing.turnout):
         raise StateError("The proxies in this folder are not those of the closing.", check="PRX-4")

@@ -11,8 +11,8 @@ from typing import Final
 from evote._core.encoding.text_decoding import name_key
 from evote._core.record.ballot import Slot
 from evote._core.record.roll import RegisteredVoter
+from evote.board.proxies import Proxy, ProxyChecker
 from evote.notices import notice
-from evote.office.box.proxies import Proxy, ProxyChecker
 from evote.office.issuer.state import Recipient, State
 from evote.office.readers.proxies.parties import plain_cell
 from evote.office.readers.proxies.table import MAX_PROXIES_BYTES, read_proxy_table

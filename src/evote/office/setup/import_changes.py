@@ -14,8 +14,8 @@ from evote._core.manifest.candidate_checks import is_stand_in
 from evote._core.manifest.draft import Draft
 from evote._core.manifest.trustee_threshold_policy import KeyPolicy
 from evote._core.record.roll import RegisteredVoter
+from evote.board.proxies import Proxy
 from evote.notices import notice, unlogged_notice
-from evote.office.box.proxies import Proxy
 from evote.office.documents.bureau_members_text import describe_member
 from evote.office.documents.question_text import contest_name
 from evote.phrases import Joined, Phrase

@@ -17,10 +17,11 @@ from typing import Final
 from evote._core.manifest.validation import issuer_key
 from evote._core.record.issuer_note import IssuerNote, stored_note
 from evote._core.record.roll import RegisteredVoter
+from evote.board.proxies import Proxy, ProxyChecker
 from evote.errors import ParameterError, StateError
 from evote.office.box import locks
 from evote.office.box.election_phase import Phase
-from evote.office.box.proxies import Proxy, ProxyChecker, read_proxies, write_proxies
+from evote.office.box.proxies import read_proxies, write_proxies
 from evote.office.box.shared_box_resources import BoxContext
 from evote.office.box.stores.interfaces import Attendance, Entitlement
 from evote.phrases import Phrase, printable

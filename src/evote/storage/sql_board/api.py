@@ -16,7 +16,7 @@ from evote._core.record.ballot import Slot
 from evote._internal.clock import Clock, system_clock
 from evote.board.api import Board, identity_of, verify_secret
 from evote.board.copying import checked_rows
-from evote.board.features import verify_key_has_holder
+from evote.board.features import verify_needs_no_host
 from evote.board.sealing import verify_can_propose
 from evote.board.state import State
 from evote.board.steps import Awaited, Pass, run_pass
@@ -175,7 +175,7 @@ def _first_rows(
     secret: SealedElection, public: Mapping[str, bytes] | None, private: Mapping[str, bytes] | None
 ) -> tuple[dict[str, bytes], dict[str, bytes]]:
     verify_secret(secret)
-    verify_key_has_holder(secret.election.manifest, private or {})
+    verify_needs_no_host(secret.election.manifest, private or {})
     if public is None and private is None:
         verify_can_propose(secret)
         return {}, {STATE: State.make(secret=identity_of(secret)).to_bytes()}

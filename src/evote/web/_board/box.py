@@ -11,22 +11,23 @@ from collections.abc import Callable
 from threading import Lock
 from typing import BinaryIO, Final, TypeVar
 
-from evote._core.manifest.contests import AnyContest
 from evote._core.manifest.question_validation import raw_ballot_size
 from evote._core.record.ballot import Slot
 from evote._core.record.ballot_reference import Receipt
 from evote._core.record.sealed_election_data import PublicElection
 from evote._core.record.signed_acts import HOUR
 from evote.board.api import Board, context_of
-from evote.board.attendance import attendance_note, voted
-from evote.board.casting import mark_name
-from evote.board.grace import connect_voter
+from evote.board.attendance import attendance_note, contests_of, marks_of, revoke_proxy, voted
+from evote.board.casting import cast_ballot
+from evote.board.grace import connect_voter, is_connected
+from evote.board.proxies import Proxies, holder_of, verify_may_act
 from evote.board.state import State
+from evote.board.stored_proxies import current_proxies
+from evote.board.turnout import MarkCount, turnout_by_contest, turnout_by_hour
 from evote.errors import NotEligible
 from evote.keys.sealed_election import roll_of
-from evote.office.box.attendance_and_turnout import VoterStatus, turnout_by_contest, turnout_by_hour
+from evote.office.box.attendance_and_turnout import VoterStatus
 from evote.office.box.election_phase import Phase
-from evote.office.box.stores.interfaces import MarkCount
 from evote.storage.election.ballot_lookup import FoundBallot, check_reference_in, find_code_in
 from evote.storage.election.record_folder import RecordFolder
 from evote.storage.election.reference_verdict import ReferenceVerdict
@@ -96,28 +97,53 @@ class BoardBox:
         """Return whether a voter has voted, in each of their contests that has candidates."""
         self._advanced()
         board = self._context
-        contests = self._contests_of(voter)
-        if not contests:
+        if not contests_of(board, voter):
             raise NotEligible("This voter is not on any roll of this election.", check="BOX-7")
         may_finish = connect_voter(board, voter, int(arrival_time()))
         unmarked: VoterStatus = "in progress" if may_finish else "not voted"
-        marks = {one.id: mark_name(board, voter, one.id) for one in contests if one.has_candidates}
-        found = board.tables.private.present(marks.values())
-        return {contest: "voted" if mark in found else unmarked for contest, mark in marks.items()}
+        empty = self.without_candidates(voter)
+        marks = {
+            contest: is_cast for contest, is_cast in marks_of(board, voter).items() if contest not in empty
+        }
+        return {contest: "voted" if is_cast else unmarked for contest, is_cast in marks.items()}
+
+    def read_status(self, voter: str, *, is_in_grace: bool) -> dict[str, VoterStatus]:
+        """Return the same for all their contests, as it is for whoever casts each ballot. It is nobody's visit."""
+        board = self._context
+        marks = marks_of(board, voter)
+        found: dict[str, VoterStatus] = {one: "voted" if marks[one] else "not voted" for one in marks}
+        if is_in_grace:
+            state, proxies = board.tables.state(), self.proxies()
+            closes = board.election_at(state).timetable.closes
+            casters = {one: holder_of(proxies, voter, one) or voter for one in marks if not marks[one]}
+            connected = {one for one in set(casters.values()) if is_connected(board, state, one, closes)}
+            found.update((contest, "in progress") for contest in casters if casters[contest] in connected)
+        return found
 
     def without_candidates(self, voter: str) -> tuple[str, ...]:
         """Return the ids of a voter's contests in which nobody stands."""
-        return tuple(contest.id for contest in self._contests_of(voter) if not contest.has_candidates)
+        manifest = self._context.secret.election.manifest
+        contests = contests_of(self._context, voter)
+        return tuple(contest for contest in contests if not manifest.contest(contest).has_candidates)
 
-    def _contests_of(self, voter: str) -> list[AnyContest]:
-        secret = self._context.secret
-        places = roll_of(secret).places
-        return [contest for contest in secret.election.manifest.contests if (voter, contest.id) in places]
+    def proxies(self) -> Proxies:
+        """Return all proxies."""
+        return current_proxies(self._context)
+
+    def revoke_proxy(self, giver: str) -> None:
+        """Let an authenticated voter take back their proxy, for the ballots that its holder has not cast."""
+        revoke_proxy(self._context, giver, board_time(self._context))
 
     def slot(self, voter: str, contest: str, *, holder: str | None = None) -> Slot:
-        """Return a voter's slot."""
-        _verify_no_proxy(holder)
-        return self._advanced().slot(voter, contest, arrival_time())
+        """Return a voter's slot. It connects the person who asks, and nobody else (PRX-3)."""
+        board = self._advanced()
+        if holder is None:
+            slot = board.slot(voter, contest, arrival_time())  # even if refused: the proxy may yet be revoked
+            verify_may_act(self.proxies(), voter, contest, None)
+            return slot
+        verify_may_act(self.proxies(), voter, contest, holder)
+        board.slot(holder, contest, arrival_time())  # a holder is an elector in each of the giver's contests
+        return self._context.secret.slot(voter, contest)
 
     def cast(
         self,
@@ -129,8 +155,9 @@ class BoardBox:
         signature: bytes = b"",  # noqa: ARG002 - a board has no voting codes
     ) -> Receipt:
         """Cast a voter's ballot."""
-        _verify_no_proxy(holder)
-        return self._advanced().cast(voter, ballot, arrival_time())
+        self._advanced()
+        arrival = self._context.running.arrival(int(arrival_time()))
+        return cast_ballot(self._context, voter, ballot, arrival, holder)
 
     def receipt(self, ballot: bytes) -> Receipt:
         """Return the receipt of a ballot in the box."""
@@ -200,8 +227,3 @@ def _most_bytes(election: PublicElection, contest: str) -> int:
     numbers = 3 * len(clauses.forms) + clauses.ciphertexts
     raw = raw_ballot_size(len(clauses.forms), clauses.ciphertexts, election.manifest.sizes)
     return raw * 4 // 3 + numbers * _AROUND_A_NUMBER + _OTHER_FIELDS
-
-
-def _verify_no_proxy(holder: str | None) -> None:
-    if holder is not None:  # the voter's id is then only what the request's header claims
-        raise NotEligible("This election has no proxies.", check="PRX-3")

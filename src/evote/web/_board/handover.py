@@ -19,10 +19,12 @@ from evote.board.links import token_row
 from evote.board.notes import notes_row
 from evote.board.sealing import propose_seal
 from evote.board.server_key import is_server_held, server_share_rows
+from evote.board.stored_proxies import store_proxies
 from evote.board.stored_shares import share_row
 from evote.board.tables import LOCK, Rows, Tables
 from evote.board.transactions import InMemory
 from evote.keys.sealed_election import SealedElection, slot_key_of
+from evote.office.box.proxies import read_proxies
 from evote.office.remote.exchange import Exchange
 from evote.office.remote.host_key import HostKey
 from evote.office.remote.remarks import organiser_lines
@@ -56,7 +58,8 @@ def first_rows(
     if is_server_held(board):
         share = open_server_share(snapshot.directory, secret.election.keys, host_key)
         rows.update(server_share_rows(board, share))
-    propose_seal(board, tables.take_step(tables.state(), gaps=note.gaps if note else ()))
+    state = store_proxies(board, tables.state(), read_proxies(snapshot.directory / "private"))
+    propose_seal(board, tables.take_step(state, gaps=note.gaps if note else ()))
     tables.write(private={**rows, LOCK: None})
     return public, private
 

@@ -16,11 +16,12 @@ from pathlib import Path
 from typing import Literal, NamedTuple
 
 from evote._core.record.sealed_election_data import PublicElection
-from evote.office.organiser_api import Office
+from evote.board.proxies import holders_in_force
 from evote.storage.election.restore_marker import last_continuation, read_restored
 from evote.web._hosting.screens.endings import early_closing
 from evote.web._hosting.screens.page_locale import gettext as _
 from evote.web._hosting.screens.restore_notices import last_stated_loss, restore_state
+from evote.web._hosting.screens.shown_election import ShownElection
 from evote.web._hosting.screens.vote_status import vote_status_of
 from evote.web._hosting.served_election import ServedElection
 
@@ -81,7 +82,7 @@ class ProxyChange(NamedTuple):
     is_revoked: bool = False
     is_replaced: bool = False
 
-    def text(self, served: ServedElection) -> str:
+    def text(self, served: ShownElection) -> str:
         """Word it in the active language, without telling whether a ballot was cast: others may read the message."""
         voter, giver, holder = self.party
         if voter == giver:
@@ -92,7 +93,7 @@ class ProxyChange(NamedTuple):
             text = _("%(name)s has given you a proxy. During the vote, their ballots are listed with yours.")
         return text % {"name": served.name_of(giver)}
 
-    def _to_giver(self, served: ServedElection) -> list[str]:
+    def _to_giver(self, served: ShownElection) -> list[str]:
         if self.is_revoked:
             sentences = [_("Your proxy to %(name)s was revoked.")]
             if not self.is_replaced and vote_status_of(served).phase != "grace":
@@ -107,12 +108,14 @@ class ProxyChange(NamedTuple):
         return [*sentences, _("If you gave no such proxy, report it now.")]
 
 
-def proxy_parties(served: ServedElection) -> set[ProxyParty]:
+def proxy_parties(served: ShownElection) -> set[ProxyParty]:
     """Return both parties to each proxy in force."""
-    return {ProxyParty(voter, *pair) for pair in Office(served.folder).proxies().items() for voter in pair}
+    return {
+        ProxyParty(voter, *pair) for pair in holders_in_force(served.all_proxies).items() for voter in pair
+    }
 
 
-def proxy_changes(served: ServedElection, announced: AbstractSet[ProxyParty]) -> list[ProxyChange]:
+def proxy_changes(served: ShownElection, announced: AbstractSet[ProxyParty]) -> list[ProxyChange]:
     """Return how the proxies in force differ from those announced, revocations first; nothing once voting is over."""
     due = proxy_parties(served)
     if due == announced or vote_status_of(served).phase not in ("before", "open", "grace"):

@@ -7,7 +7,7 @@ import hashlib
 import math
 import time
 from abc import abstractmethod
-from collections.abc import Callable, Hashable, Sequence
+from collections.abc import Callable, Hashable
 from contextlib import suppress
 from pathlib import Path
 from threading import Lock
@@ -19,11 +19,12 @@ from evote._core.record.sealed_election_data import PublicElection
 from evote._core.record.signed_acts import Seal
 from evote._internal.clock import Clock, system_clock
 from evote._internal.host_process import notice_fork, reset_after_fork
+from evote.board.proxies import Proxies
 from evote.errors import CouldNotCheck, EvoteError, ParameterError, StateError
 from evote.office.archive.record_tar import open_record_tar
 from evote.office.box.election_phase import Phase
 from evote.office.box.integrity_problem_types import Alert, log_alert
-from evote.office.box.proxies import Proxy
+from evote.office.box.proxies import read_proxies
 from evote.office.box.service import BallotBox
 from evote.office.box.voter_names import contest_ids_of
 from evote.phrases import Phrase
@@ -229,9 +230,10 @@ class ServedElection(ShownElection):
         """Whether a gap keeps the vote from being counted."""
         return is_held_up(self.folder, self.public.timetable, self.clock())
 
-    def proxies(self, voter: str) -> Sequence[Proxy]:
-        """Return the proxies that a voter has given or holds."""
-        return self.box.proxies(voter) if self.manifest.proxy_limit else ()
+    @property
+    def all_proxies(self) -> Proxies:
+        """The election's proxies."""
+        return read_proxies(self.folder / "private")
 
     def revoke_proxy(self, giver: str) -> None:
         """Revoke a voter's proxy if that is still possible. Their list of ballots then shows where it stands."""

@@ -9,12 +9,12 @@ from __future__ import annotations
 
 import math
 from collections import Counter
-from collections.abc import Callable, Iterable, Iterator
+from collections.abc import Callable, Iterable
 from contextlib import AbstractContextManager, suppress
 from pathlib import Path
 from typing import Final
 
-from evote.office.box.voter_names import sorted_voter_ids, voter_names
+from evote.office.box.voter_names import sorted_voter_ids
 from evote.web._hosting.announcements import (
     Announcement,
     ProxyParty,
@@ -32,8 +32,9 @@ from evote.web._hosting.screens.page_locale import gettext as _
 from evote.web._hosting.screens.shown_election import ShownElection
 from evote.web._hosting.screens.time_formatting import time_with_zone
 from evote.web._hosting.screens.vote_status import vote_status_of
-from evote.web._hosting.served_election import ELECTION_FAILURES, ServedElection
+from evote.web._hosting.served_election import ELECTION_FAILURES
 from evote.web.elections.host import EmbeddedHost
+from evote.web.elections.mounted_election import MountedElection
 from evote.web.elections.site_settings import SiteSettings
 
 _FILE: Final = "announced.json"
@@ -48,6 +49,7 @@ class AnnounceJob(NotifyJob):
     def __init__(self, host: EmbeddedHost, *, has_callback: bool) -> None:
         super().__init__(host)
         self._settings, self._has_callback = host.settings, has_callback
+        self._served = host.served
 
     def first_look(self, folder: Path) -> None:
         """Note what has already happened to a vote from an earlier release, so that nothing old is announced."""
@@ -58,7 +60,7 @@ class AnnounceJob(NotifyJob):
         if deliveries.load():
             return
         old: set[str] = set()
-        if served := self.host.served(folder):  # no database is opened, since every job waits for this
+        if served := self._served(folder):  # no database is opened, since every job waits for this
             if served.is_purged:
                 return
             old.update(map(_key_of, announcements(served)))
@@ -68,14 +70,14 @@ class AnnounceJob(NotifyJob):
 
     def run(self, run: JobRun) -> float:
         """Deliver what is new. Without a callback it counts as told, so that adding one announces nothing old."""
-        if not (run.is_vote and (served := self.host.served(run.vote))) or served.is_purged:
+        if not (run.is_vote and (served := self._served(run.vote))) or served.is_purged:
             return math.inf
         deliveries = self._deliveries.setdefault(run.vote, Deliveries(run.vote, _FILE))
         self._begin(run.vote, deliveries)
         news, roll = announcements(served), lambda: sorted_voter_ids(served.box)
         messages = announcement_messages(self._settings, run.vote.name, served, news, deliveries, roll)
-        with voters_locale(self._settings):
-            messages += self._about_proxies(served, deliveries)
+        if not served.is_finished:
+            messages += proxy_messages(self._settings, served, deliveries)
         if self._has_callback:
             self._deliver(run, deliveries, messages)
         elif keys := {message.key for message in messages}:
@@ -83,30 +85,40 @@ class AnnounceJob(NotifyJob):
         return math.inf
 
     def _offer(self, folder: Path, message: Message, message_id: str) -> bool:
-        if message.key.startswith(_PROXY):
-            self._deliveries[folder].note_offer(message.key)
+        note_proxy_offer(self._deliveries[folder], message)
         return super()._offer(folder, message, message_id)
 
-    def _about_proxies(self, served: ServedElection, deliveries: Deliveries) -> Iterator[Message]:
-        if served.is_finished:
-            return
-        _settle_undone_notices(served, deliveries)
-        keys = _ProxyKeys(served, deliveries)
-        if not (changes := proxy_changes(served, keys.announced())):
-            return
-        roll = voter_names(served.box)
+
+def proxy_messages(
+    settings: SiteSettings, served: MountedElection, deliveries: StoredDeliveries
+) -> list[Message]:
+    """Return what the parties to proxies have not been told yet."""
+    _settle_undone_notices(served, deliveries)
+    keys, messages = _ProxyKeys(served, deliveries), []
+    with voters_locale(settings):
+        changes = proxy_changes(served, keys.announced())
+        roll = served.names if changes else {}
         for change in changes:
             party = change.party
             if party.voter in roll:
                 kind = "proxy-revoked" if change.is_revoked else "proxy-recorded"
                 named = ProxyParty(*(voter if voter in roll else "…" for voter in party))
                 text = change._replace(party=named).text(served)
-                yield voter_message(
-                    self._settings, served.folder.name, keys.next_key(party), kind, text, (party.voter,)
+                messages.append(
+                    voter_message(
+                        settings, served.vote_name, keys.next_key(party), kind, text, (party.voter,)
+                    )
                 )
+    return messages
 
 
-def _settle_undone_notices(served: ServedElection, deliveries: Deliveries) -> None:
+def note_proxy_offer(deliveries: StoredDeliveries, message: Message) -> None:
+    """If this is such a message, remember that its party may have had it."""
+    if message.key.startswith(_PROXY):
+        deliveries.note_offer(message.key)
+
+
+def _settle_undone_notices(served: MountedElection, deliveries: StoredDeliveries) -> None:
     """Count an unconfirmed notice as told if its change has been undone, so that the party hears of that too."""
     if not (unconfirmed := deliveries.unconfirmed_keys()):
         return
@@ -175,7 +187,7 @@ class _ProxyKeys:
     was recorded and revoked.
     """
 
-    def __init__(self, served: ServedElection, deliveries: Deliveries) -> None:
+    def __init__(self, served: MountedElection, deliveries: StoredDeliveries) -> None:
         self._served = served
         keys = (key.split() for key in deliveries.told_keys() if key.startswith(_PROXY))
         self._counts = Counter(tuple(words[1:-1]) for words in keys)
@@ -187,7 +199,7 @@ class _ProxyKeys:
         wanted = {digest for digests in standing for digest in digests}
         ids = {self._digest(party.voter): party.voter for party in proxy_parties(self._served)}
         if not wanted <= ids.keys():
-            ids |= {self._digest(voter): voter for voter in voter_names(self._served.box)}
+            ids |= {self._digest(voter): voter for voter in self._served.names}
         self._off_the_roll = wanted - ids.keys()
         return {ProxyParty(*(ids.get(digest, digest) for digest in digests)) for digests in standing}
 

@@ -79,7 +79,7 @@ class Elections:
     Args:
         folder: Where the votes are kept. Give a database's address, such as `postgresql://user:password@host/name`,
             `mariadb://…` or `sqlite:////srv/votes.db`, with the options of `SqlBoard`. Or give a folder on one
-            machine's lasting disk, which proxies, voting codes, paper votes, witnesses, an early closing and
+            machine's lasting disk, which voting codes, paper votes, witnesses, an early closing and
             `Vote.second_round` need.
         url: The public address at which it is mounted, such as `https://club.example.org/votes`. A real vote needs
             `https`, except on localhost. Give every process the same, since receipts and links are made from it, and a

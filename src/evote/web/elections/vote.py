@@ -16,8 +16,8 @@ from evote._core.manifest.lot_drawing_model import Drawing
 from evote._core.manifest.timetable import Timetable
 from evote._core.record import paths
 from evote._core.record.amendments import Amendment
+from evote.board.proxies import Proxy
 from evote.errors import EvoteError, ParameterError
-from evote.office.box.proxies import Proxy
 from evote.office.readers.roll.prepared_roll import PreparedRoll
 from evote.office.remote.exchange import Exchange
 from evote.office.remote.snapshot import Snapshot
@@ -174,7 +174,7 @@ class Vote(Exchange):
         Under the same key policy, the trustees keep their key, but sign again. Under another they make a new one, and
         any who are removed are notified. A refused change alters nothing. If the call is interrupted, repeat it: the
         vote may not open until then. In a database, the key policy and the mode cannot change, and corrected names
-        need no new seal.
+        and proxies need no new seal.
 
         Args:
             draft: It inherits the lots drawn for the same lists, the proxy limit unless it has one, and an extension
@@ -259,7 +259,7 @@ class Vote(Exchange):
     def add_proxy(self, giver: str | int | UUID, holder: str | int | UUID) -> Proxy:
         """Let `holder` vote for `giver`. Both are ids on the roll. Raises `StateError` once the vote has opened.
 
-        Each call checks and rewrites all proxies, so give hundreds to `office.import_proxies` at once.
+        Each call checks and rewrites all proxies, so give hundreds to `office.import_proxies`, in `prepare`.
         """
         return proxies.add_proxy(self.office, str(giver), str(holder))
 

@@ -4,13 +4,13 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Callable, Iterator, Mapping
+from collections.abc import Callable, Iterable, Iterator, Mapping
 from pathlib import Path
 from typing import Final, Literal
 from uuid import UUID
 
+from evote.board.proxies import holder_of
 from evote.office.box.attendance_reader import AttendanceReader, is_on_draft_roll
-from evote.office.box.proxies import holder_of, read_proxies
 from evote.office.box.stores.throttled_problem_logging import log_for_operator
 from evote.storage.election.manifest_draft_file import DRAFT_FILE
 from evote.storage.files import is_file
@@ -105,6 +105,11 @@ def yet_to_vote(served: ServedElection | None) -> list[str]:
         return []
     if not (contests := open_contests(served)):
         return []
-    proxies, uncast = read_proxies(served.folder / "private"), AttendanceReader(served.box).uncast(contests)
+    return casters_of(served, AttendanceReader(served.box).uncast(contests))
+
+
+def casters_of(served: ShownElection, places: Iterable[tuple[str, str]]) -> list[str]:
+    """Return the sorted ids of those who cast some ballots, given the voter and the contest of each."""
+    proxies = served.all_proxies
     # The roll comes sorted, and keeping its order makes the sort nearly linear.
-    return sorted(dict.fromkeys(holder_of(proxies, voter, contest) or voter for voter, contest in uncast))
+    return sorted(dict.fromkeys(holder_of(proxies, voter, contest) or voter for voter, contest in places))

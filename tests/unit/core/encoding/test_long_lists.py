@@ -6,8 +6,8 @@ from __future__ import annotations
 import pytest
 
 from evote._core.encoding.streaming import _schema_of
+from evote.board.proxies import ProxyList
 from evote.keys.sealed_election import _SecretFile, _Voters
-from evote.office.box.proxies import _ProxyFile
 from evote.office.box.proxy_connections import _ConnectionFile
 from evote.office.remote_client.local_copy import CopyIndex
 
@@ -18,7 +18,7 @@ from evote.office.remote_client.local_copy import CopyIndex
         (_Voters, "ids"),
         (_Voters, "keys"),
         (_SecretFile, "roll"),
-        (_ProxyFile, "proxies"),
+        (ProxyList, "proxies"),
         (_ConnectionFile, "connections"),
         (CopyIndex, "files"),
     ],

@@ -3,8 +3,8 @@
 
 from __future__ import annotations
 
-from evote.office.box.attendance_and_turnout import Marks, marks_by_unit, turnout_by_contest, turnout_by_hour
-from evote.office.box.stores.interfaces import MarkCount
+from evote.board.turnout import MarkCount, turnout_by_contest, turnout_by_hour
+from evote.office.box.attendance_and_turnout import Marks, marks_by_unit
 from support.small_election import FIRST, OPENS, SECOND, make_draft
 
 COUNTS = (

@@ -19,6 +19,7 @@ from evote._core.manifest.counting_plan import Unit
 from evote._core.protocol.slot_key import SealedBallot, SealedHead
 from evote._core.record.ballot import Slot
 from evote._core.record.roll import RegisteredVoter
+from evote.board.turnout import MarkCount
 
 
 class Attendance(IntEnum):
@@ -53,17 +54,6 @@ class InFlight:
     voter: str
     contest: str
     ticket: bytes
-
-
-@dataclass(frozen=True, slots=True)
-class MarkCount:
-    """How many voters of a counting unit voted in one hour, and their total weight."""
-
-    contest: str
-    unit: str
-    hour: int
-    voters: int
-    weight: int
 
 
 @dataclass(frozen=True, slots=True)

@@ -25,9 +25,10 @@ from evote._core.record.ballot import Slot
 from evote._core.record.roll import RegisteredVoter
 from evote._core.record.roll_hashing import RollRow
 from evote._internal.progress import reporting_pass, with_progress
+from evote.board.turnout import MarkCount
 from evote.errors import StateError
 from evote.office.box.stores.database import CODE_POINTS, Database
-from evote.office.box.stores.interfaces import Attendance, Attendee, Entitlement, InFlight, MarkCount
+from evote.office.box.stores.interfaces import Attendance, Attendee, Entitlement, InFlight
 from evote.office.box.stores.postgresql import qualified_name
 from evote.office.box.stores.row_dump import read_rows
 from evote.phrases import Phrase

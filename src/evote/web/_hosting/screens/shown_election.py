@@ -13,9 +13,9 @@ from evote._core.manifest.sealed_manifest import Manifest
 from evote._core.record.ballot import Slot
 from evote._core.record.sealed_election_data import PublicElection
 from evote._internal.clock import Clock
+from evote.board.proxies import Proxies, Proxy, proxies_of
 from evote.office.box.attendance_and_turnout import VoterStatus
 from evote.office.box.election_phase import Phase
-from evote.office.box.proxies import Proxy
 from evote.storage.election.record_folder import RecordFolder
 from evote.web._hosting.screens.endings import Ending
 from evote.web._hosting.screens.restore_notices import RestoreState
@@ -106,9 +106,18 @@ class ShownElection(ABC):
         """Whether the result is shown while the minutes lack signatures."""
         return False
 
-    def proxies(self, voter: str) -> Sequence[Proxy]:  # noqa: ARG002
+    @property
+    def all_proxies(self) -> Proxies:
+        """The election's proxies."""
+        return {}
+
+    def proxies(self, voter: str) -> Sequence[Proxy]:
         """Return the proxies that a voter has given or holds."""
-        return ()
+        return proxies_of(self.all_proxies, voter) if self.manifest.proxy_limit else ()
+
+    def status_of_giver(self, giver: str) -> dict[str, VoterStatus]:
+        """Return a voter's status for the holder of their proxy, whose visit is not the giver's (PRX-3)."""
+        return self.box.status(giver)
 
     def revoke_proxy(self, giver: str) -> None:  # noqa: B027 - optional
         """Revoke a voter's proxy if that is still possible."""

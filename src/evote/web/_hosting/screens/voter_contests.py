@@ -116,7 +116,8 @@ def ballots_of(voter: str, elections: Iterable[ShownElection]) -> Iterator[Voter
         proxies = {proxy.giver: proxy for proxy in served.proxies(voter)}
         for owner in dict.fromkeys([voter, *proxies]):
             with suppress(NotEligible):
-                states, holder = served.box.status(owner), None if owner == voter else voter
+                holder = None if owner == voter else voter
+                states = served.status_of_giver(owner) if holder else served.box.status(voter)
                 for contest in manifest.contests:
                     is_given = owner in proxies and proxies[owner].covers(contest.id)
                     if contest.id in states and is_given == bool(holder):

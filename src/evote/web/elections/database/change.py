@@ -15,23 +15,27 @@ from evote._core.record.roll import RegisteredVoter
 from evote._core.record.sealed_election_data import PublicElection, verify_not_cancelled
 from evote.board.api import context_of, identity_of
 from evote.board.gaps import verify_not_held
+from evote.board.proxies import Proxies
 from evote.board.sealing import propose_another_seal, read_attachments
 from evote.errors import ParameterError, StateError
 from evote.keys.draft_sealing import propose_next_seal
 from evote.keys.sealed_election import roll_of, without_attachments
+from evote.office.box.proxies import save_proxies
 from evote.office.box.shared_box_resources import roll_with_units
 from evote.office.readers.roll.prepared_roll import PreparedRoll
 from evote.office.remote import submission
 from evote.office.remote.snapshot import Snapshot
 from evote.office.setup.candidate_list_editing import profession_files
+from evote.office.setup.voter_numbers import reload_of
 from evote.office.setup.weight_consent import note_consent
 from evote.storage.sql_board.named_votes import Superseded, VoteRows
 from evote.storage.sql_board.row_folder import RowFolder
-from evote.web.elections.database import creation
+from evote.web.elections.database import creation, proxies
 from evote.web.elections.database.closed_file import file_closed_error
 from evote.web.elections.database.on_board import OnBoard
 from evote.web.elections.database.preparation import Preparation, PreparedVote, read_roll, roll_bytes
 from evote.web.elections.database.stage import DRAFT, NAMES, ROLL, SECRET, Stage
+from evote.web.elections.proxies import with_next_names
 from evote.web.elections.setup import change
 from evote.web.elections.setup.arguments import finish_setup, verify_own_origin
 from evote.web.elections.vote import Vote
@@ -70,7 +74,12 @@ def change_vote(
     voters = _voters(stage)
     roll = next_roll(draft) or change.present_roll(voters, present, draft)
 
+    given = proxies.proxies_in(stage)
+
     def prepare_copy(vote: Vote) -> None:
+        if given:
+            renamed = with_next_names(given, reload_of(vote.office.folder, voters, roll))
+            save_proxies(vote.office.folder / "private", renamed.values())
         note_consent(vote.office.folder, stage.draft, voters)  # the present weights have passed a submission
         finish_setup(vote, prepare, submit=False)
         prepared = Snapshot(vote.office.folder, vote.office.clock())
@@ -88,17 +97,20 @@ def change_vote(
     _verify_same_key(stage, staged.accounts.attached_to(staged.draft))  # `prepare` may have changed it
 
     is_same = staged.draft == unchanged and _rights(staged.voters) == _rights(voters)
-    if is_same:  # no seal holds a name
+    if isinstance(stage, Preparation) and stage.draft.proxy_limit:  # its folder has the proxies
+        _submit_again(stage, staged, given)
+    elif is_same:  # no seal holds a name or a proxy
         with stage.rows.locked():
             if isinstance(stage, OnBoard):
                 _verify_changeable(stage)
+                proxies.replace_on_board(stage, given, staged.proxies)
             _store(stage, {NAMES: staged.description[NAMES]}, staged.draft)
     elif isinstance(stage, OnBoard):
         if staged.draft.timetable == draft.timetable:
             staged.description[DRAFT] = staged.draft.replace(timetable=planned).to_bytes()
-        _seal_again(stage, staged, reason, in_force)
+        _seal_again(stage, staged, reason, in_force, given)
     else:
-        _submit_again(stage, staged)
+        _submit_again(stage, staged, given)
     return not is_same
 
 
@@ -170,7 +182,7 @@ def _store(stage: Stage, description: Mapping[str, bytes], draft: Draft) -> None
 
 
 def _seal_again(
-    stage: OnBoard, staged: creation.Staged, reason: str, in_force: PublicElection | None
+    stage: OnBoard, staged: creation.Staged, reason: str, in_force: PublicElection | None, given: Proxies
 ) -> None:
     board = context_of(stage.board)
     roll = roll_with_units(staged.voters, staged.draft)
@@ -182,12 +194,13 @@ def _seal_again(
         _verify_changeable(stage)  # it may have opened meanwhile
         if _in_force(stage) != in_force:  # it has been sealed or extended
             raise Superseded
+        proxies.replace_on_board(stage, given, staged.proxies)
         propose_another_seal(board, board.tables.state(), secret, identity_of(secret), now)
         stage.rows.write(SECRET, data)
         _store(stage, staged.description, staged.draft)
 
 
-def _submit_again(stage: Preparation, staged: creation.Staged) -> None:
+def _submit_again(stage: Preparation, staged: creation.Staged, given: Proxies) -> None:
     """Put the draft that has passed the submission into the folder, where the key is being made."""
 
     def revise(folder: RowFolder) -> None:
@@ -195,6 +208,7 @@ def _submit_again(stage: Preparation, staged: creation.Staged) -> None:
         submission.withdraw_submission(office, Snapshot(office.folder, office.clock()))
         change.copy_files(staged.folder / "professions", office.folder / "professions")
         office.revise(staged.draft)
+        proxies.replace_in_folder(office.folder, given, staged.proxies)
         change.renew_invitation(Snapshot(office.folder, office.clock()))
         submission.freeze(Snapshot(office.folder, office.clock()), "")
 

@@ -19,6 +19,7 @@ from evote.board.features import verify_board_can_hold
 from evote.board.tables import RECORD
 from evote.errors import EvoteError, ParameterError, StateError, StorageError, about_argument
 from evote.languages import using_zone
+from evote.office.box.proxies import read_proxies
 from evote.office.organiser_api import Office
 from evote.office.readers.roll.prepared_roll import PreparedRoll
 from evote.office.remote.stored_state import mark_hosted
@@ -54,6 +55,7 @@ class Staged:
         self.draft, self.voters, self.attachments = draft, voters, attachments
         self.folder = StoragePath(storage)
         self.accounts = read_accounts(self.folder).under(draft.policy)
+        self.proxies = read_proxies(self.folder / "private")
         self.description = description_rows(self.folder, draft, voters)
         self._roll = roll_bytes(voters)
 

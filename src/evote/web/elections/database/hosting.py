@@ -15,7 +15,8 @@ from typing import Literal
 from evote.board.api import context_of
 from evote.board.features import verify_board_can_hold
 from evote.errors import StateError
-from evote.notices import collect_notices
+from evote.notices import collect_notices, notice
+from evote.office.box.proxies import read_proxies
 from evote.office.box.shared_box_resources import roll_with_units
 from evote.office.organiser_api import Office
 from evote.office.readers.roll.prepared_roll import PreparedRoll
@@ -31,10 +32,12 @@ from evote.web.elections.database import creation
 from evote.web.elections.database.change import change_vote
 from evote.web.elections.database.on_board import OnBoard
 from evote.web.elections.database.preparation import NewBoard
+from evote.web.elections.database.proxies import replace_in_folder
 from evote.web.elections.database.stage import Stage
 from evote.web.elections.database.votes import DatabaseVotes
 from evote.web.elections.setup.arguments import checked_draft, verify_own_ids, verify_own_origin
 from evote.web.elections.setup.change import carry_decisions
+from evote.web.elections.vote import Vote
 from evote.web.elections.votes import name_taken_error
 
 Outcome = Literal["created", "replaced", "restarted", "sealed", "resealed", "renamed"]
@@ -102,6 +105,13 @@ def _change(votes: DatabaseVotes, name: str, office: Office[Location], reason: s
     keys = facts.dealt_keys
     _verify_ready(office, facts)
 
+    if office.proxies() != votes.vote(name).proxies():  # the folder's would undo a voter's revocation
+        notice(
+            "The vote keeps its own proxies, which differ from this folder's. See them with: evote proxies show "
+            "{directory}",
+            directory=office.folder,
+        )
+
     def change(stage: Stage) -> bool:
         if keys and isinstance(stage, OnBoard) and keys != context_of(stage.board).secret.election.keys:
             raise StateError(
@@ -153,14 +163,12 @@ def _with_tested_key(votes: DatabaseVotes, rows: VoteRows, office: Office[Locati
 def _without_key(votes: DatabaseVotes, rows: VoteRows, office: Office[Location]) -> creation.Write:
     draft = checked_draft(votes.settings, office.draft)
     roll = PreparedRoll(roll_with_units(office.voters(), draft))
-    return creation.stage_vote(
-        votes,
-        rows,
-        draft,
-        roll,
-        office.attachments(),
-        lambda vote: carry_decisions(office.folder, vote.office.folder),
-    ).store
+
+    def prepare(vote: Vote) -> None:
+        carry_decisions(office.folder, vote.office.folder)
+        replace_in_folder(vote.office.folder, {}, read_proxies(office.folder / "private"))
+
+    return creation.stage_vote(votes, rows, draft, roll, office.attachments(), prepare).store
 
 
 def is_foreign_key(votes: DatabaseVotes, name: str) -> bool:

@@ -24,6 +24,7 @@ if TYPE_CHECKING:
 NOTIFIED: Final = "notified"
 REPORTED: Final = "reported"
 _PROBLEMS: Final = "problems/"
+_MANY_ENTRIES: Final = 100
 _REMEMBERED_SECONDS: Final = 7 * 86_400
 _MALFORMED: Final = (ValueError, TypeError, RecursionError)
 
@@ -76,20 +77,40 @@ class RowProblems(StoredProblems[str]):
 
 
 class RowDeliveries(StoredDeliveries):
-    """The deliveries of a vote in a database."""
+    """The deliveries of a vote in a database. Proxies may add thousands, so each then gets a row until `save`."""
 
     def __init__(self, rows: VoteRows) -> None:
         super().__init__(rows.entry.id.hex())
         self._rows = rows
+        self._found: list[str] = []
+        self._is_appending = False
 
     def _read(self) -> bytes:
-        return self._rows.plain.get(NOTIFIED, b"")
+        self._is_appending = False
+        found = self._rows.plain.rows(NOTIFIED)
+        self._found = list(found)
+        return b"\n".join(found.values())
 
     def _write(self) -> bool:
         with self._rows.locked(is_bookkeeping=True):
             self.load()  # another job has its messages in the same row
             self._rows.plain[NOTIFIED] = self._to_bytes()
+            self._rows.plain.delete_all(set(self._found) - {NOTIFIED})
         return True
+
+    def _may_have_changed(self) -> bool:
+        return not self._is_appending  # the job's lease keeps others from its keys
+
+    def _save_one(self, key: str) -> None:
+        if len(self._entries) < _MANY_ENTRIES or NOTIFIED not in self._found:
+            self.save()
+            return
+        line = json.dumps({key: self._entries[key].to_row()}).encode()
+        with suppress(EvoteError):  # it stays in memory
+            with self._rows.locked(is_bookkeeping=True):
+                self._rows.plain[f"{NOTIFIED}/{sha256(key.encode()).hexdigest()[:32]}"] = line
+            del self._unsaved[key]
+            self._has_appended_lines = self._is_appending = True
 
 
 class Beat(NamedTuple):

@@ -25,6 +25,7 @@ from evote.web._hosting.heartbeat import SILENT_SECONDS
 from evote.web._hosting.jobs.job import BaseJob, BusyError, Run
 from evote.web._hosting.notifications import UNDELIVERED, Message
 from evote.web._hosting.outbox import Outbox
+from evote.web.elections.announce_job import note_proxy_offer
 from evote.web.elections.callbacks import call_notify, make_notification
 from evote.web.elections.database.job_rows import REPORTED, RowDeliveries
 from evote.web.elections.database.proof_rows import ProofRows
@@ -154,6 +155,7 @@ class _NotifyJob(MessageJob):
             call_notify(self._settings.notify, notification)
             return True
 
+        note_proxy_offer(deliveries, message)
         return stage.offer(message, deliveries, deliver)
 
 

@@ -24,12 +24,15 @@ from evote.board.gaps import last_look
 from evote.board.grace import connect_voter
 from evote.board.links import linked_ids
 from evote.board.notes import read_notes
+from evote.board.proxies import Proxies
 from evote.board.running import Caller
 from evote.board.state import State
 from evote.board.steps import Pass, run_pass
 from evote.board.tables import RECORD, STATE, read_state
-from evote.errors import EvoteError
+from evote.errors import EvoteError, ParameterError, StateError
 from evote.keys.sealed_election import SealedElection
+from evote.office.box.attendance_and_turnout import VoterStatus
+from evote.office.box.election_phase import Phase
 from evote.office.remote.refusal import ExchangeRefusal
 from evote.office.remote.saved_problems import Problem
 from evote.office.remote.snapshot import STATION, RemoteDuty
@@ -53,11 +56,11 @@ from evote.web._hosting.notifications import (
     gap_message,
     tie_message,
 )
-from evote.web._hosting.page_memo import once_per_page
+from evote.web._hosting.page_memo import once_per_page, one_page
 from evote.web._hosting.screens.endings import early_closing
 from evote.web._hosting.screens.restore_notices import RestoreState
 from evote.web.arrival import arrival_time
-from evote.web.elections.announce_job import announcement_messages
+from evote.web.elections.announce_job import announcement_messages, proxy_messages
 from evote.web.elections.database.sealed import DatabaseElection, SealedStage
 from evote.web.elections.database.stage import (
     ACCOUNTS,
@@ -113,7 +116,7 @@ class OnBoard(SealedStage):
         """The manifest."""
         return context_of(self.board).secret.election.manifest
 
-    def served(self) -> DatabaseElection | None:
+    def served(self) -> _BoardElection | None:
         """Return the vote as it is sealed now. A database that was put back may have another seal, or none."""
         election = context_of(self.board).tables.state().election
         if not election:
@@ -185,20 +188,30 @@ class OnBoard(SealedStage):
             yield RESULT
 
     def announcements(self, deliveries: StoredDeliveries) -> list[Message]:
-        """Return the news of an end without a result, or else of the last loss and of an early closing."""
-        if not (served := self.served()):
-            return []
-        state, news = context_of(self.board).tables.state(), []
+        """Return the news of an end without a result, or else of a loss, an early closing and proxies."""
+        board = context_of(self.board)
+        state = board.tables.state()
+        news = []
         if state.stage == "cancelled" or self.organiser.abandonment():
             news.append(Announcement("cancelled" if state.stage == "cancelled" else "abandoned"))
         else:
             if loss := self.organiser.last_loss():
                 news.append(Announcement("loss", loss))
-            if not state.is_cancel_only and (act := early_closing(served.public)):
+            if (
+                state.amendments
+                and not state.is_cancel_only
+                and (act := early_closing(board.election_at(state)))
+            ):
                 news.append(Announcement("early-closing", act.digest().hex()))
-        return announcement_messages(
+        if not ((news or state.proxies) and (served := self.served())):
+            return []
+        messages = announcement_messages(
             self.votes.settings, self.name, served, news, deliveries, lambda: tuple(sorted(self.names))
         )
+        with one_page():
+            return messages + (
+                proxy_messages(self.votes.settings, served, deliveries) if state.proxies else []
+            )
 
     def _alerts(self, status: ExchangeStatus) -> Iterator[Message]:
         for gap in context_of(self.board).tables.state().open_gaps:
@@ -269,6 +282,7 @@ def destruction_request(trustee: str, account: str) -> Message:
 
 class _BoardElection(DatabaseElection):
     is_purged = False
+    _box: BoardBox
 
     def __init__(self, stage: OnBoard) -> None:
         super().__init__(stage, BoardBox(stage.board))
@@ -288,6 +302,23 @@ class _BoardElection(DatabaseElection):
         if self.manifest.early_closing and voter in self.names:
             with suppress(EvoteError):  # they can still vote
                 connect_voter(board, voter, int(arrival_time()))
+
+    @property
+    @once_per_page
+    def all_proxies(self) -> Proxies:
+        return self._box.proxies()
+
+    def read_status(self, voter: str) -> dict[str, VoterStatus]:
+        return self._box.read_status(voter, is_in_grace=self.phase == Phase.GRACE)
+
+    def status_of_giver(self, giver: str) -> dict[str, VoterStatus]:
+        return {
+            one: state for one, state in self.read_status(giver).items() if self.contest(one).has_candidates
+        }
+
+    def revoke_proxy(self, giver: str) -> None:
+        with suppress(ParameterError, StateError):  # pressed twice, or too late
+            self._box.revoke_proxy(giver)
 
     def _abandonment(self) -> str:
         return self._organiser.abandonment()

@@ -16,7 +16,6 @@ from evote._core.manifest.draft import Draft
 from evote._core.record.ballot import Slot
 from evote._core.record.keys import KEY_ALREADY_USED, Drill, KeyRecord
 from evote._core.record.roll import RegisteredVoter
-from evote.board.features import verify_board_can_hold
 from evote.board.running import Caller
 from evote.errors import ParameterError, StateError
 from evote.keys.draft_sealing import propose_seal
@@ -89,10 +88,6 @@ class PreparedVote(Vote):
         super().open_key_meeting(
             on_laptop=on_laptop, store_shares=store_shares, own_copy=own_copy, observers=observers
         )
-
-    def allow_proxies(self, limit: int) -> None:
-        """Refuse any limit but 0."""
-        verify_board_can_hold(self.office.draft.replace(proxy_limit=limit or None))
 
     def invite_trustees(self) -> None:
         """Open the key meeting of a vote that has neither one nor a key."""

@@ -7,7 +7,6 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from contextlib import suppress
 from datetime import datetime
-from functools import partial
 from typing import TYPE_CHECKING, NoReturn
 from uuid import UUID
 
@@ -16,17 +15,19 @@ from evote._core.manifest.lot_drawing_model import Drawing
 from evote._core.manifest.timetable import PaperVoting, Timetable
 from evote._core.record.amendments import Amendment, Cause
 from evote._core.record.operations_audit_log import Event
-from evote.board.api import Board, context_of
+from evote.board.api import context_of
 from evote.board.attendance import attendance_list, voted
+from evote.board.proxies import Proxies, Proxy, holders_in_force
 from evote.errors import EvoteError, StateError
 from evote.languages import translate
 from evote.office.readers.roll.prepared_roll import PreparedRoll
+from evote.office.readers.table_input import Table
 from evote.office.remote.decisions import nothing_to_amend_error
 from evote.office.remote.status import ExchangeStatus
 from evote.phrases import Phrase
 from evote.web._board.organiser import BoardOrganiser
 from evote.web.elections import lots, voter_state
-from evote.web.elections.database import closed_file
+from evote.web.elections.database import closed_file, proxies
 from evote.web.elections.database.change import change_vote
 from evote.web.elections.database.closed_file import ClosedFile, file_closed_error
 from evote.web.elections.database.on_board import OnBoard
@@ -34,6 +35,7 @@ from evote.web.elections.database.preparation import Preparation, PreparedVote
 from evote.web.elections.database.stage import Organiser, Stage, T, log
 from evote.web.elections.file_closing import verify_author
 from evote.web.elections.lots import Tie
+from evote.web.elections.proxies import late_limit_error
 from evote.web.elections.setup.arguments import Voters, checked_roll
 from evote.web.elections.vote import Vote
 from evote.web.elections.voter_state import VoterState
@@ -48,13 +50,6 @@ def _needs_folder(member: str) -> Callable[..., NoReturn]:
         raise needs_folder_error(member)
 
     return refuse
-
-
-def _read_marks(board: Board, voter: str) -> dict[str, str]:
-    """Unlike `BoardBox.status`, it does not count as a visit."""
-    secret = context_of(board).secret
-    contests = [one.id for one in secret.election.manifest.contests if (voter, one.id) in secret.slots]
-    return {contest: "voted" if board.has_voted(voter, contest) else "not voted" for contest in contests}
 
 
 class DatabaseVote(Vote):
@@ -114,9 +109,6 @@ class DatabaseVote(Vote):
     second_round = _needs_folder("second_round")
     accept_software = _needs_folder("accept_software")
     enter_paper = _needs_folder("enter_paper")
-    allow_proxies = _needs_folder("allow_proxies")
-    add_proxy = _needs_folder("add_proxy")
-    revoke_proxy = _needs_folder("revoke_proxy")
     submit = _needs_folder("submit")
     unfreeze = _needs_folder("unfreeze")
     idle_until = _needs_folder("idle_until")
@@ -179,8 +171,23 @@ class DatabaseVote(Vote):
         """Tell whether `close_file` has erased the roll."""
         return self._act(lambda stage: isinstance(stage, ClosedFile))
 
+    # Proxies
+
+    def allow_proxies(self, limit: int) -> None:  # noqa: ARG002 - the vote is submitted
+        raise late_limit_error()
+
+    def add_proxy(self, giver: str | int | UUID, holder: str | int | UUID) -> Proxy:
+        return self._act(lambda stage: proxies.add_proxy(stage, str(giver), str(holder)))
+
+    def import_proxies(self, table: Table, *, keep_others: bool | None = None) -> Proxies:
+        """Do `evote proxies import`, and return all proxies."""
+        return self._act(lambda stage: proxies.import_proxies(stage, table, keep_others=keep_others))
+
+    def revoke_proxy(self, giver: str | int | UUID) -> None:
+        self._act(lambda stage: proxies.revoke_proxy(stage, str(giver)))
+
     def proxies(self) -> dict[str, str]:
-        return {}
+        return holders_in_force(self._act(proxies.proxies_in))
 
     # Steps
 
@@ -297,7 +304,7 @@ class DatabaseVote(Vote):
             if isinstance(stage, ClosedFile):
                 return "unknown"
             if isinstance(stage, OnBoard) and (served := stage.served()):
-                return voter_state.state_in(served, voter, partial(_read_marks, stage.board))
+                return voter_state.state_in(served, voter, served.read_status)
             return "not-open" if voter in stage.names else "not-eligible"
 
         return self._act(read)
@@ -313,7 +320,7 @@ class DatabaseVote(Vote):
             uncast = (
                 place for place in board.secret.slots if place[1] in contests and place[::-1] not in marks
             )
-            return sorted({voter for voter, _ in uncast})
+            return voter_state.casters_of(served, uncast)
 
         return self._act(read)
 

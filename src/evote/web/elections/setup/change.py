@@ -18,11 +18,11 @@ from evote._core.manifest.questions import in_drawn_order
 from evote._core.params import MAX_PROFESSION_BYTES
 from evote._core.record.roll import RegisteredVoter
 from evote._core.record.sealed_election_data import PublicElection
+from evote.board.proxies import Proxy
 from evote.errors import ParameterError, StateError, about_argument
 from evote.notices import collect_notices
 from evote.office.box import locks
-from evote.office.box.moved_proxies import unclear_proxy_error
-from evote.office.box.proxies import Proxy, read_proxies, write_proxies
+from evote.office.box.proxies import read_proxies, write_proxies
 from evote.office.box.shared_box_resources import BoxContext, roll_with_units
 from evote.office.lots.in_progress_drawing_files import FOLDER as DRAWINGS
 from evote.office.organiser_api import Office
@@ -42,6 +42,7 @@ from evote.storage.election.replaced_folder import verify_no_known_successor
 from evote.storage.file_location_type import Location
 from evote.storage.files import is_file, is_folder, paths_in, read_bounded, write_durably
 from evote.web.elections.meeting_choices import choices_after_change
+from evote.web.elections.proxies import with_next_names
 from evote.web.elections.settings import Settings
 from evote.web.elections.setup.arguments import Voters, checked_draft, checked_roll
 from evote.web.elections.setup.staging import staging_folder
@@ -262,18 +263,8 @@ def _trial_copy(
     carry_decisions(office.folder, folder)
     with collect_notices(alone=True), about_argument("voters"):
         trial.import_roll(roll)
-    # Here an id is the host's account, so a corrected name is still the same person's.
-    names = {voter.id: voter.name for voter in roll.roll.entries}
-    stored, proxies = read_proxies(office.folder / "private"), {}
-    moves = reload_of(office.folder, office.voters(), roll).moves if stored else {}
-    for giver, proxy in stored.items():
-        if (
-            giver in moves or proxy.holder in moves
-        ):  # only the host knows whether accounts or names were exchanged
-            raise unclear_proxy_error(proxy)
-        parties = zip((giver, proxy.holder), proxy.names, strict=False)
-        proxies[giver] = proxy.replace(names=[names.get(voter, name) for voter, name in parties])
-    _update_proxies(trial, {}, proxies)
+    if stored := read_proxies(office.folder / "private"):
+        _update_proxies(trial, {}, with_next_names(stored, reload_of(office.folder, office.voters(), roll)))
     return trial
 
 
