@@ -37,6 +37,7 @@ FRENCH = {
     "allows_early_closing": "La clôture anticipée est permise.",
     "allows_link_sign_in": "La connexion par le seul lien est permise.",
     "allows_server_key": "Le serveur peut détenir la clé.",
+    "seals_software": "Le scellement d’un vote en base de données désigne le logiciel, comme toujours dans un dossier.",
     "has_full_minutes": "Le procès-verbal est complet, même sans scrutin de liste.",
     "keeps_shares": "Les détenteurs conservent leur fragment après le dépouillement.",
     "keeps_voter_data": "Les données des électeurs sont conservées deux ans.",

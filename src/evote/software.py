@@ -13,7 +13,10 @@ from pathlib import Path
 from typing import Final, NamedTuple
 
 from evote._core.crypto.fiat_shamir_transcript import framed_digest
+from evote._core.manifest.model import Election
+from evote._core.manifest.regime import regime_of
 from evote._core.manifest.sealed_manifest import Software
+from evote._core.protocol.manifest_and_seal_building import UNSPECIFIED_SOFTWARE
 from evote.storage.files import is_file, is_folder, is_leftover, read_bounded
 from evote.storage.installed_files import InstalledFile, list_installed
 
@@ -28,6 +31,17 @@ def software() -> Software:
     Spec: BOX-12
     """
     return Software.make(name="evote", release=release(), digest=software_digest())
+
+
+def software_for_database(draft: Election) -> Software:
+    """Return the software that the seal of a vote in a database names.
+
+    Spec: BBD-34
+    """
+    if not regime_of(draft).seals_software:
+        return UNSPECIFIED_SOFTWARE
+    clear_software_cache()
+    return software()
 
 
 def release() -> str:

@@ -127,7 +127,7 @@ def test_check_list_and_setup_describe_the_one_database(tmp_path) -> None:
     assert limit in " ".join(run("setup", tmp_path / "e", "--host", URL).output.split())
     found = {str(item.name): item for item in Office(tmp_path / "e").check_list()}
     assert "two databases" not in " ".join(str(item.found) for item in found.values())
-    assert "digest" not in str(found["Software"].found)
+    assert "digest" in str(found["Software"].found)  # which the seal of a statutory election names
     assert limit in str(found["Register and box"].doubts[0])
 
 

@@ -13,6 +13,7 @@ from evote._core.protocol.sum_verification import needs_opening
 from evote._core.record import paths
 from evote._core.record.amendments import BEFORE_CLOSING, Amendment, Change, amendment_deadline
 from evote._core.record.log_entry import Kind
+from evote._core.record.operations_audit_log import amendment_detail, withdrawal
 from evote.board.changes import moved_hours, time_for_another_attempt, version_of
 from evote.board.context import Context, act_path, amendment_name
 from evote.board.count import read_sums
@@ -20,6 +21,7 @@ from evote.board.endings import can_know_result, log_cancellation
 from evote.board.gaps import last_look
 from evote.board.log import log_documents
 from evote.board.notes import Notes, notes_row, read_notes
+from evote.board.operations import step_event_rows
 from evote.board.remarks import decision_rows
 from evote.board.state import State
 from evote.board.tables import NO_ROWS, Rows
@@ -102,7 +104,10 @@ def propose_amendment(
 def drop_amendment(board: Context, state: State, act: Amendment, private: Rows = NO_ROWS) -> None:
     """Take back the amendment that awaits signatures."""
     cleared = {act_path(amendment_name(state)): None}
-    board.tables.commit(state, cleared, {**private, **_dropped_rows(board, act)}, amending=None)
+    # It must never come back (ACT-11).
+    rows = {**private, **_dropped_rows(board, act), _dropped_name(act): b""}
+    event = step_event_rows(board, "act-withdrawn", withdrawal(amendment_name(state), act), beside=rows)
+    board.tables.commit(state, cleared, event, amending=None)
 
 
 def settle_amendment(board: Context, state: State, act: Amendment, now: int) -> bool:
@@ -130,11 +135,12 @@ def settle_amendment(board: Context, state: State, act: Amendment, now: int) -> 
         return False
     rows = log_documents(board, state, {Kind.AMEND: {paths.amendment_path(act.number): act}})
     cleared = {act_path(amendment_name(state)): None}
+    event = step_event_rows(board, "amended", amendment_detail(act), reason=act.reason)
     mends_lapse = act.change.what == "hours" and has_closing_lapsed(read_notes(board))
     board.tables.commit(
         state,
         {**rows, **cleared},
-        notes_row(board, lapsed="") if mends_lapse else NO_ROWS,
+        {**event, **(notes_row(board, lapsed="") if mends_lapse else NO_ROWS)},
         # This process may have been frozen since it read its clock, while ballots were taken past the new time.
         unless=lambda: (
             act.closes_early and is_too_late(board, state, act, last_look(board.tables.private) or now)

@@ -14,6 +14,7 @@ from evote._core.record import paths
 from evote._core.record.ballot import Ballot
 from evote._core.record.log_entry import Kind
 from evote._core.record.log_tiles import CHECKPOINT
+from evote._core.record.operations_audit_log import election_detail
 from evote._core.record.signatures import SignedAct
 from evote._core.record.signed_acts import HOUR, Opening, turnout_span
 from evote.board.attendance import voted
@@ -21,7 +22,9 @@ from evote.board.context import Context, act_path
 from evote.board.copies import deleted_rows
 from evote.board.grace import deleted_connections
 from evote.board.log import ballots_head, log_documents, published_ballots
+from evote.board.operations import step_event_rows
 from evote.board.proxies import with_represented
+from evote.board.sealed_software import other_software_rows
 from evote.board.state import State
 from evote.board.stored_proxies import proxies_at
 from evote.board.tables import RECORD
@@ -67,4 +70,6 @@ def log_closing(board: Context, state: State, act: SignedAct) -> None:
     rows = {**log_documents(board, state, {Kind.CLOSE: {paths.CLOSE: act}}), act_path("close"): None}
     rows[RECORD + paths.CLOSING_CHECKPOINT] = rows[RECORD + CHECKPOINT]
     deleted = {**deleted_rows(board), **deleted_connections(board)}
-    board.tables.commit(state, rows, deleted, stage="closed", pending=b"")
+    alerts = other_software_rows(board, state, "Closed")
+    event = step_event_rows(board, "closed", election_detail(state.election), beside=alerts)
+    board.tables.commit(state, rows, {**event, **deleted}, stage="closed", pending=b"")

@@ -19,7 +19,7 @@ from evote._core.record.sealed_election_data import PublicElection
 from evote._core.record.signatures import SignedAct
 from evote._core.record.signed_acts import Closing, MinutesAct, Opening, Seal
 from evote.board.proxies import Proxies
-from evote.board.running import Running
+from evote.board.running import Installation, Running
 from evote.board.state import Stage, State
 from evote.board.tables import NO_ROWS, Rows, Tables, damaged_row, different_ages
 from evote.errors import EncodingError, NotOpen, VerificationError
@@ -58,6 +58,7 @@ class Context:
         published_copy: Kept only once that row is long.
         proxies_copy: The proxies that were last read, after the digest of their row.
         server_trustee: For a server-held key. `Elections` sets it, since a trustee's tools stand above the board.
+        installation: What each pass compares with a sealed software. `Elections` sets it too.
     """
 
     def __init__(
@@ -74,6 +75,7 @@ class Context:
         self.published_copy: PublishedCopy | None = None
         self.proxies_copy: tuple[bytes, Proxies] = (b"", {})
         self.server_trustee: ServerTrustee | None = None
+        self.installation: Installation | None = None
         self._cached: tuple[bytes, PublicElection] | None = None
 
     @property

@@ -30,13 +30,16 @@ from evote._core.protocol.tally import TallyResult
 from evote._core.record import paths
 from evote._core.record.checkpoint import Checkpoint
 from evote._core.record.log_entry import Kind
+from evote._core.record.operations_audit_log import election_detail
 from evote._core.record.quorum_text import describe_need
 from evote._core.record.signatures import SignedAct
 from evote._core.record.signed_acts import Closing, Opening
 from evote._core.record.tally import DecryptionShare, Sum
 from evote.board.context import Context, act_path
 from evote.board.log import log_documents, published_ballots, record_rows
+from evote.board.operations import due_events, step_event_rows
 from evote.board.remarks import collected_remarks
+from evote.board.sealed_software import other_software_rows
 from evote.board.state import State
 from evote.board.tables import damaged_row
 from evote.errors import ProtocolError, StateError
@@ -54,7 +57,11 @@ def publish_sums(board: Context, state: State) -> None:
     sums = expected_sums(
         board.election, _closing_point(board, board.tables.documents(state)), auditor.tallies
     )
-    board.tables.commit(state, log_documents(board, state, {Kind.SUM: sum_files(sums)}), stage="decrypt")
+    alerts = other_software_rows(board, state, "Counted")
+    event = step_event_rows(board, "tally-started", election_detail(state.election), beside=alerts)
+    board.tables.commit(
+        state, log_documents(board, state, {Kind.SUM: sum_files(sums)}), event, stage="decrypt"
+    )
 
 
 def _closing_point(board: Context, files: Mapping[str, bytes]) -> ClosingPoint:
@@ -169,6 +176,11 @@ def publish_result(
     if decided.ties:
         return "lots"
 
+    # The software may have changed since the sums. Its alert precedes the result (EVT-2).
+    if alerts := other_software_rows(board, state, "Counted"):
+        tables.commit(state, private=alerts)
+        return "advanced"
+
     files = tables.documents(state)
     opening = Opening.from_bytes(files[paths.OPEN])
     closing = Closing.from_bytes(files[paths.CLOSE])
@@ -185,9 +197,15 @@ def end_record(board: Context, state: State, act: SignedAct) -> None:
     """Publish the adopted minutes, and end the log."""
     minutes = {paths.MINUTES: act}
     board.tables.documents(state)  # the log must not end over a damaged file
-    digests = {**board.tables.digests(state), paths.MINUTES: act.digest()}
+    events = due_events(board, state)
+    digests = board.tables.digests(state) | {
+        name: one.digest() for name, one in {**events, **minutes}.items()
+    }
     end = make_end(board.election, digests, digests.__getitem__)
-    rows = {**record_rows(minutes), **log_documents(board, state, {Kind.END: {paths.END: end}})}
+    rows = {
+        **record_rows(minutes),
+        **log_documents(board, state, {Kind.EVENT: events, Kind.END: {paths.END: end}}),
+    }
     board.tables.commit(state, {**rows, act_path("minutes"): None}, stage="ended", pending=b"")
 
 

@@ -8,11 +8,12 @@ from __future__ import annotations
 
 from typing import Final
 
-from evote._core.record import paths
 from evote._core.record.key_share import ShareDestruction, verify_statement
 from evote._core.record.signed_acts import MinutesAct
 from evote.board.context import Context
+from evote.board.endings import declared_abandonment
 from evote.board.erasable_keys import erased_rows
+from evote.board.operations import step_event_rows
 from evote.board.state import State
 from evote.board.stored_shares import share_row
 from evote.board.tables import INBOX, inbox_row
@@ -24,8 +25,7 @@ DESTROYED: Final = "destroyed.json"
 def receive_destruction(board: Context, state: State, trustee: str, data: bytes) -> None:
     """Verify and store a trustee's untrusted statement. It erases their stored share file."""
     # No share may be destroyed while the count still needs it (KEY-12).
-    is_abandoned = paths.event_path(1) in board.tables.record  # a board logs no other event
-    if not (state.stage == "minutes" or state.is_over or is_abandoned):
+    if not (state.stage == "minutes" or state.is_over or declared_abandonment(board.tables.record, state)):
         raise StateError("The minutes are not proposed yet.", check="KEY-12")
 
     # The statement is this trustee's (EXC-2).
@@ -40,9 +40,8 @@ def receive_destruction(board: Context, state: State, trustee: str, data: bytes)
     if has_destroyed(board, trustee):
         return
     # By a commit, so that remarks which come meanwhile are judged again.
-    board.tables.commit(
-        state, private={inbox_row(trustee, DESTROYED): data, **erased_rows(share_row(trustee))}
-    )
+    rows = {inbox_row(trustee, DESTROYED): data, **erased_rows(share_row(trustee))}
+    board.tables.commit(state, private=step_event_rows(board, "share-destroyed", trustee, beside=rows))
 
 
 def has_destroyed(board: Context, trustee: str) -> bool:

@@ -10,6 +10,7 @@ from typing import Final
 
 from evote._core.protocol.record_building.acts import MAX_CLOCK_SKEW
 from evote._core.record.amendments import CANCELLED
+from evote._core.record.operations_audit_log import election_detail
 from evote._core.record.signatures import SignedAct
 from evote.board.context import Context
 from evote.board.count import end_record
@@ -17,6 +18,7 @@ from evote.board.destruction import can_be_signed_again, destroyed_shares
 from evote.board.erasable_keys import erased_rows
 from evote.board.gaps import answer_lines, verify_not_held
 from evote.board.links import linked_ids
+from evote.board.operations import step_event_rows
 from evote.board.server_key import SERVER_SHARE
 from evote.board.state import State
 from evote.errors import StateError
@@ -83,7 +85,10 @@ def end_log(board: Context, state: State) -> None:
 
     if not state.remarks_closed:
         # A commit of its own: the next signs a checkpoint over the act, which the database sees even if it fails.
-        state = board.tables.commit(state, private=erased_rows(SERVER_SHARE), remarks_closed=True)
+        event = step_event_rows(board, "tally-finished", election_detail(state.election))
+        state = board.tables.commit(
+            state, private={**event, **erased_rows(SERVER_SHARE)}, remarks_closed=True
+        )
     end_record(board, state, act)
 
 

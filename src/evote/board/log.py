@@ -20,6 +20,7 @@ from evote._core.record.checkpoint import Checkpoint
 from evote._core.record.log_entry import Entry, Kind
 from evote._core.record.signed_acts import BallotsHead
 from evote.board.context import Context
+from evote.board.operations import due_events
 from evote.board.state import State
 from evote.board.tables import RECORD, Rows, damaged_row
 from evote.errors import BoardInconsistency, EncodingError
@@ -41,7 +42,12 @@ def record_rows(documents: Mapping[str, Document]) -> Rows:
 
 
 def log_documents(board: Context, state: State, documents: Mapping[Kind, Mapping[str, Document]]) -> Rows:
-    """Return the public rows that add files to the record, and an entry for each to the log."""
+    """Return the public rows that add files to the record, and an entry for each to the log.
+
+    The events that are due go first, unless the caller places some.
+    """
+    if Kind.EVENT not in documents:
+        documents = {Kind.EVENT: due_events(board, state), **documents}
     lines = [
         (Entry(kind, document.digest()), b"")
         for kind, files in documents.items()
@@ -52,8 +58,11 @@ def log_documents(board: Context, state: State, documents: Mapping[Kind, Mapping
 
 
 def log_ballots(board: Context, state: State, ballots: Sequence[bytes]) -> Rows:
-    """Return the public rows that add ballots to the log."""
-    return _append(board, state, [(Entry.of(Kind.BALLOT, ballot), ballot) for ballot in ballots])
+    """Return the public rows that add ballots to the log, after the events that are due."""
+    events = due_events(board, state)
+    lines = [(Entry(Kind.EVENT, event.digest()), b"") for event in events.values()]
+    lines += [(Entry.of(Kind.BALLOT, ballot), ballot) for ballot in ballots]
+    return {**record_rows(events), **_append(board, state, lines)}
 
 
 def _append(board: Context, state: State, lines: Sequence[_Line]) -> Rows:

@@ -18,12 +18,14 @@ from typing import Final, NamedTuple
 from evote._core.protocol.record_building.log import publication_order
 from evote._core.protocol.slot_key import SealedBallot, SlotKey
 from evote._core.record.log_tiles import TILE_WIDTH
+from evote._core.record.operations_audit_log import batch_detail
 from evote.board.batch_keys import batch_keys, erased_batch_keys, with_lasting_key
 from evote.board.casting import WAITING
 from evote.board.context import Context
 from evote.board.copies import Stored, count_published, published_row, seen_rows_until
 from evote.board.gaps import ballots_cast
 from evote.board.log import head_of, log_ballots, published_ballots
+from evote.board.operations import step_event_rows
 from evote.board.state import State
 from evote.board.tables import NO_ROWS, damaged_row
 from evote.errors import StateError
@@ -41,7 +43,7 @@ class _Ordered(NamedTuple):
 
 def publish_frozen(board: Context, state: State) -> State:
     """Append every ballot of the frozen batch to the log by leaf hash, then delete its rows and key. It can resume."""
-    due = {name: time for name, time in _waiting_rows(board) if time <= state.frozen}
+    due = {name: time for name, time in waiting_rows(board) if time <= state.frozen}
     if not due and state.published == state.frozen:  # a commit would make other processes start again
         return state
 
@@ -66,7 +68,7 @@ def publish_frozen(board: Context, state: State) -> State:
             if ballot.leaf > state.after and ballot.leaf not in logged
         )
         ordered, has_more = _lowest(unpublished)
-        state = _append(board, state, ordered)
+        state = _append(board, state, ordered, len(unread))
 
     # Rows are deleted only once all are in the log, and in the order of their names (BBD-3).
     # While a ballot is missing, its key stays, in case a good copy of its row is found (BBD-25).
@@ -81,14 +83,17 @@ def publish_frozen(board: Context, state: State) -> State:
 def _lacks_no_ballot(board: Context) -> bool:
     """Tell whether every ballot that was cast is published, or waits in a later batch."""
     with board.tables.locked() as state:  # or a cast could hide a loss
-        waiting = sum(time > state.frozen for _, time in _waiting_rows(board))
+        waiting = sum(time > state.frozen for _, time in waiting_rows(board))
         return count_published(board) + waiting >= ballots_cast(board)
 
 
-def ballots_in_box(board: Context, state: State) -> int:
-    """Count the ballots that are published or waiting, and check each row on the way."""
-    waiting = {leaf for leaf, _ in _opened(board, state, dict(_waiting_rows(board)))}
-    return len(waiting | _published_leaves(board, state))
+def ballots_in_box(board: Context, state: State, waiting: Mapping[str, int]) -> Iterator[bytes]:
+    """Yield once each ballot that is published or in these waiting rows, and check each row on the way."""
+    published = set()
+    for ballot in published_ballots(board, state):
+        published.add(_leaf_of(ballot))
+        yield ballot
+    yield from (stored.ballot for leaf, stored in _opened(board, state, waiting) if leaf not in published)
 
 
 def _published_leaves(board: Context, state: State) -> set[bytes]:
@@ -99,7 +104,7 @@ def _leaf_of(ballot: bytes) -> bytes:
     return publication_order(sha256(ballot).digest())
 
 
-def _waiting_rows(board: Context) -> Iterator[tuple[str, int]]:
+def waiting_rows(board: Context) -> Iterator[tuple[str, int]]:
     """Yield the name of each waiting ballot's row, in order, with its time of publication."""
     for name in board.tables.private.names(WAITING):
         due, _, _ = name.removeprefix(WAITING).partition("/")
@@ -142,8 +147,8 @@ def _lowest(ballots: Iterable[_Ordered]) -> tuple[list[_Ordered], bool]:
     return kept, ceiling is not None
 
 
-def _append(board: Context, state: State, ordered: list[_Ordered]) -> State:
-    """Append ballots to the log, with one transaction for each bundle."""
+def _append(board: Context, state: State, ordered: list[_Ordered], batch_size: int) -> State:
+    """Append ballots of a batch to the log, with one transaction for each bundle."""
     # First, or a ballot that is copied from the log would lead to a query for its row `seen/…` (BBD-3).
     row = published_row(board, (stored for _, stored in ordered))
     if row:
@@ -153,6 +158,11 @@ def _append(board: Context, state: State, ordered: list[_Ordered]) -> State:
         room = TILE_WIDTH - head_of(board, state).size % TILE_WIDTH
         chunk = ordered[start : start + room]
         rows = log_ballots(board, state, [stored.ballot for _, stored in chunk])
-        state = board.tables.commit(state, rows, after=chunk[-1].leaf)
+        event = (
+            NO_ROWS
+            if state.after
+            else step_event_rows(board, "published", batch_detail(batch_size, state.frozen))
+        )
+        state = board.tables.commit(state, rows, event, after=chunk[-1].leaf)
         start += len(chunk)
     return state

@@ -8,8 +8,9 @@ from __future__ import annotations
 
 from collections.abc import Callable
 from contextlib import AbstractContextManager, nullcontext
-from typing import TYPE_CHECKING, Literal
+from typing import TYPE_CHECKING, Literal, Protocol
 
+from evote._core.manifest.sealed_manifest import Software
 from evote._core.protocol.gaps import ARRIVAL_SECONDS
 
 if TYPE_CHECKING:
@@ -18,6 +19,19 @@ if TYPE_CHECKING:
 
 Caller = Literal["program", "request"]
 """Who has started a pass: a call of the board's methods, or a web worker."""
+
+
+class Installation(Protocol):
+    """The caller's software, as the module `evote.software` finds it."""
+
+    def software(self) -> Software:
+        """Return the one that is installed."""
+
+    def loaded_software(self) -> list[Software]:
+        """Return those of which this process runs a part."""
+
+    def clear_software_cache(self) -> None:
+        """Make the next of those calls read every file."""
 
 
 class Running:

@@ -15,10 +15,12 @@ from typing import Final
 from evote._core.encoding.canonical_document_base import Document
 from evote._core.record import paths
 from evote._core.record.log_entry import Kind
+from evote._core.record.operations_audit_log import election_detail
 from evote._core.record.signatures import SignedAct
 from evote.board.context import Context, act_path
 from evote.board.log import log_documents, record_rows
 from evote.board.notes import notes_row
+from evote.board.operations import due_events, step_event_rows
 from evote.board.state import State
 from evote.board.tables import DOCUMENTS, RECORD
 from evote.keys.sealed_election import SealedElection, attachments_of, dkg_record_of, verify_attachments
@@ -102,10 +104,17 @@ def log_seal(board: Context, state: State, act: SignedAct) -> None:
         },
         **record_rows(set_up),
         RECORD + paths.README: paths.README_TEXT,
-        **log_documents(board, state.replace(checkpoint=b""), {Kind.SEAL: {paths.SEAL: act}}),
+        **log_documents(
+            board,
+            state.replace(checkpoint=b""),
+            {Kind.SEAL: {paths.SEAL: act}, Kind.EVENT: due_events(board, state)},
+        ),
         **dict.fromkeys([act_path("seal"), *(f"acts/proposed/{name}" for name in set_up)]),
     }
     private = {
+        **step_event_rows(
+            board, "sealed", election_detail(act.digest()), reason=board.secret.election.seal.reason
+        ),
         **dict.fromkeys(attachments),
         **{f"superseded/{superseded}/{name}": data for name, data in former.items()},
     }

@@ -68,6 +68,7 @@ class State(_Course):
         late_amendments: How many of the amendments follow the closing, if any.
         has_lasting_rows: Whether release 0.7.0 or an earlier one has taken ballots, under the secret's own key.
         proxies: The SHA-256 of the row of that name, once a proxy has been given.
+        abandonment: The number of the event that has declared the vote abandoned.
     """
 
     version: Literal[2] = 2
@@ -77,6 +78,7 @@ class State(_Course):
     late_amendments: Count | None = None
     has_lasting_rows: Literal[True] | None = None
     proxies: Digest | None = None
+    abandonment: Count | None = None
 
     def after_step(self, private: Mapping[str, bytes | None], **changes: object) -> State:
         """Return the state after a step that writes these private rows. The other fields cover the public ones."""

@@ -22,6 +22,7 @@ from evote._core.protocol.record_building.log import last_slot
 from evote._core.record import paths
 from evote._core.record.amendments import Amendment
 from evote._core.record.log_entry import Kind
+from evote._core.record.operations_audit_log import election_detail
 from evote._core.record.remarks import publishable_remarks
 from evote._core.record.signatures import SignedAct
 from evote._core.record.signed_acts import Closing, MinutesAct, Opening
@@ -43,9 +44,11 @@ from evote.board.grace import forget_past_visits
 from evote.board.last_signatures import end_log, is_waiting, late_answers, start_waiting
 from evote.board.log import log_documents
 from evote.board.notes import commit_notes, read_notes
+from evote.board.operations import step_event_rows
 from evote.board.publishing import publish_frozen
 from evote.board.remarks import remarks_closed_error
 from evote.board.running import Caller
+from evote.board.sealed_software import is_other_software
 from evote.board.sealing import log_seal, propose_seal
 from evote.board.server_key import answer_as_trustee, is_server_held
 from evote.board.state import State
@@ -269,8 +272,12 @@ def _follow_signed_opening(board: Context, state: State, act: Opening, now: int)
     # It can be signed in advance (ACT-12), and the organiser can hold it (BBD-16).
     if now < act.time or read_notes(board).hold:
         return "opening"
+    # Other software opens no vote (BBD-34). While it waits, the first comparison saves reading every file.
+    if is_other_software(board, state) or is_other_software(board, state, afresh=True):
+        return "opening"
     rows = {**log_documents(board, state, {Kind.OPEN: {paths.OPEN: act}}), act_path("open"): None}
-    board.tables.commit(state, rows, stage="vote", pending=b"")
+    event = step_event_rows(board, "opened", election_detail(state.election))
+    board.tables.commit(state, rows, event, stage="vote", pending=b"")
     return "advanced"
 
 

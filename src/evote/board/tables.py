@@ -22,7 +22,8 @@ The public table has `record/`, and under `acts/` the act that awaits signatures
     decisions          the lines for the minutes
     committee          those of them that the station has posted
     notes, failure     a `Notes`, and why the last pass has failed
-    dropped/…          empty; named by an amendment that somebody had signed, and that did not take effect
+    dropped/…          empty; named by an amendment that did not take effect
+    events/…           the journal of operations
     share-file/…       a trustee's encrypted share file, under an erasable key
     server-share       likewise the share of a server-held key, until the minutes are fixed or the vote is cancelled
     proposed/…         the attachments of a further seal, until it takes effect
@@ -50,7 +51,7 @@ from typing import BinaryIO, Final, TypeVar
 from evote._core.protocol.gaps import Identity
 from evote._core.protocol.stored_time_note import StoredTimeNote
 from evote._core.record.log_tiles import CHECKPOINT
-from evote._core.record.paths import PROFESSIONS
+from evote._core.record.paths import EVENTS, PROFESSIONS, event_path
 from evote.board.state import State, StoredState
 from evote.board.transactions import (
     Table,
@@ -298,11 +299,12 @@ class Tables:
 
     def documents(self, state: State) -> dict[str, bytes]:
         """Return the record's files but the log and attachments, each checked to be as it was written (ANS-4)."""
-        files = {}
-        for name, digest in self.digests(state).items():
+        files, digests = {}, self.digests(state)
+        events = self.record.rows(f"{EVENTS}/") if event_path(1) in digests else {}  # in one query
+        for name, digest in digests.items():
             if name.startswith(f"{PROFESSIONS}/"):  # each may have 64 MiB, and no step builds on its contents
                 continue
-            files[name] = self.file(name)
+            files[name] = events.get(name) or self.file(name)
             if sha256(files[name]).digest() != digest:
                 raise damaged_row(RECORD + name)
         return files

@@ -15,7 +15,7 @@ from typing import Final
 from evote._core.manifest.candidate_ages import verify_ages, with_given_ages
 from evote._core.manifest.draft import Draft
 from evote._core.manifest.explicit_rule_defaults import complete_draft
-from evote._core.manifest.sealed_manifest import Manifest
+from evote._core.manifest.sealed_manifest import Manifest, Software
 from evote._core.manifest.voter_anonymity_check import describe_turnout_risks
 from evote._core.protocol.manifest_and_seal_building import (
     UNSPECIFIED_SOFTWARE,
@@ -98,7 +98,7 @@ def propose_seal(
     verify_type("keys", keys, KeyRecord)
     verify_type("drill", drill, Drill)
     verify_type("circle", circle, CircleRecord, NoneType)
-    return _propose(draft, keys, drill, voters, circle, attachments)
+    return propose_with_software(draft, keys, drill, voters, circle, attachments)
 
 
 def propose_next_seal(
@@ -108,36 +108,40 @@ def propose_next_seal(
     attachments: Mapping[str, bytes],
     former: bytes,
     reason: str,
+    software: Software,
 ) -> SealedElection:
     """Propose another seal for a board that has not opened. It supersedes the election `former`, unless that is b"".
 
     The service's keys are new, since none may sign two logs. The slot key stays, for the shares that the board keeps.
     """
     keys, circle = secret.election.keys, dkg_record_of(secret)
-    proposed = _propose(
+    proposed = propose_with_software(
         draft,
         keys,
         secret.drill,
         roll,
         circle,
         attachments,
+        software,
         supersedes=former,
         reason=reason if former else "",
     )
     return replace(proposed, _slot_key=slot_key_of(secret).key)
 
 
-def _propose(
+def propose_with_software(
     draft: Draft,
     keys: KeyRecord,
     drill: Drill,
     voters: Roll | Iterable[str] | Mapping[str, int],
     circle: CircleRecord | None,
     attachments: Mapping[str, bytes] | None,
+    software: Software = UNSPECIFIED_SOFTWARE,
     *,
     supersedes: bytes = b"",
     reason: str = "",
 ) -> SealedElection:
+    """Do as `propose_seal`, for `Elections`, which alone compares a sealed software with its own (BBD-34)."""
     # PAP-1. Without a record there is no paper act, and no share would ever decrypt.
     if draft.paper:
         raise ParameterError(
@@ -150,7 +154,7 @@ def _propose(
     salt = secrets.token_bytes(_ROLL_SALT_BYTES)
     verify_roll_keys(draft, roll)
     planned, commitments = commit_to_roll(draft, roll, salt)
-    manifest = make_manifest(complete_draft(planned), commitments, UNSPECIFIED_SOFTWARE)
+    manifest = make_manifest(complete_draft(planned), commitments, software)
     documents = {"manifest": manifest, "keys": keys, "drill": drill, "circle": circle}
     digests = {name: document.digest() for name, document in documents.items() if document is not None}
     signers = generate_service_keys(draft.origin)

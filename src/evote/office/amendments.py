@@ -14,7 +14,6 @@ from __future__ import annotations
 from collections.abc import Callable
 from contextlib import suppress
 from dataclasses import replace
-from datetime import UTC, datetime
 from typing import Final
 
 from evote._core.crypto.signed_notes import NoteSigner
@@ -27,15 +26,12 @@ from evote._core.record.amendments import (
     CancelChange,
     Cause,
     Change,
-    HoursChange,
     ReferenceKeyChange,
-    ResumeChange,
-    SoftwareChange,
-    SuspendChange,
     amendment_deadline,
 )
 from evote._core.record.ballot_reference import current_reference_key
 from evote._core.record.log_entry import Entry, Kind, LogPhase
+from evote._core.record.operations_audit_log import amendment_detail
 from evote._core.record.sealed_election_data import PublicElection, verify_not_cancelled
 from evote._internal.clock import Clock
 from evote.board import changes
@@ -61,7 +57,6 @@ from evote.storage.files import exists, move, storing
 from evote.storage.signing_key_files import load_key, save_key
 
 NEW_KEY_FILE: Final = "reference.key.new"
-_MAX_DETAIL: Final = 800  # characters of an event's detail
 _AMENDABLE: Final = (LogPhase.SEALED, LogPhase.VOTING, LogPhase.CLOSED)
 
 
@@ -377,32 +372,9 @@ def is_appliable(directory: Location, name: str, now: float) -> bool:
 
 def _journal_amendment(journal: Journal, act: Amendment, actor: str, now: float) -> None:
     """Record an applied amendment in the log of operations, once."""
-    digest = act.signed_bytes().hex()[:16]
-    detail = f"Amendment {act.number}: {_describe_change(act.change)}. Act {digest}."
-    journal.record("amended", actor=actor, now=now, reason=act.reason, detail=detail, once=True)
-
-
-def _describe_change(change: Change) -> str:
-    """Describe an amendment's change in one line, for the log of operations."""
-    match change:
-        case CancelChange():
-            return "vote cancelled"
-        case ReferenceKeyChange():
-            return f"reference key {change.cause}"
-        case HoursChange():
-            closes, grace_ends = (_utc(hour) for hour in (change.closes, change.grace_ends))
-            return f"closes {closes}, grace ends {grace_ends}"
-        case SoftwareChange():
-            return f"software {change.software.release} {change.software.digest.hex()[:16]}"
-        case SuspendChange() | ResumeChange():
-            named = ", ".join(change.contests) or "all"
-            return (
-                f"{change.what} {named if len(named) < _MAX_DETAIL else f'{len(change.contests)} contests'}"
-            )
-
-
-def _utc(hour: int) -> str:
-    return f"{datetime.fromtimestamp(hour, tz=UTC):%Y-%m-%dT%H:%M:%SZ}"
+    journal.record(
+        "amended", actor=actor, now=now, reason=act.reason, detail=amendment_detail(act), once=True
+    )
 
 
 def _verify_key_present(private: Location, amended: PublicElection) -> None:

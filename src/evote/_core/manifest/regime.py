@@ -38,6 +38,7 @@ class Regime:
         allows_early_closing: The committee may bring the closing forward (MAN-20).
         allows_link_sign_in: A personal link alone may sign a voter in (MAN-20).
         allows_server_key: The server may hold the key (RMT-21).
+        seals_software: The seal of a vote in a database names the software, as a folder's always does (BBD-34).
         has_full_minutes: Every contest has its own chapter of minutes, whatever the kind of ballot.
         keeps_shares: Trustees keep their shares after the count, until any dispute is settled (KEY-12).
         keeps_voter_data: The voters' data is kept for two years.
@@ -54,6 +55,7 @@ class Regime:
     allows_early_closing: bool
     allows_link_sign_in: bool
     allows_server_key: bool
+    seals_software: bool
     has_full_minutes: bool
     keeps_shares: bool
     keeps_voter_data: bool
@@ -72,6 +74,7 @@ REGIMES: Final[Mapping[RegimeId, Regime]] = {
         allows_early_closing=True,
         allows_link_sign_in=True,
         allows_server_key=True,
+        seals_software=False,
         has_full_minutes=False,
         keeps_shares=False,
         keeps_voter_data=False,
@@ -87,6 +90,7 @@ REGIMES: Final[Mapping[RegimeId, Regime]] = {
         allows_early_closing=False,
         allows_link_sign_in=False,
         allows_server_key=False,
+        seals_software=True,
         has_full_minutes=True,
         keeps_shares=True,
         keeps_voter_data=False,
@@ -102,6 +106,7 @@ REGIMES: Final[Mapping[RegimeId, Regime]] = {
         allows_early_closing=False,
         allows_link_sign_in=False,
         allows_server_key=True,
+        seals_software=True,
         has_full_minutes=True,
         keeps_shares=False,
         keeps_voter_data=True,
@@ -132,6 +137,7 @@ def regime_of(election: Election) -> Regime:
         allows_early_closing=not (council or civil),
         allows_link_sign_in=not (council or civil),
         allows_server_key=not (strikes and election.mode == "REAL"),
+        seals_software=strikes or civil,
         has_full_minutes=civil,
         keeps_shares=strikes,
         keeps_voter_data=civil,

@@ -10,18 +10,42 @@ import re
 from collections.abc import Callable
 from contextlib import suppress
 from dataclasses import dataclass
-from datetime import datetime
+from datetime import UTC, datetime
 from typing import Annotated, ClassVar, Final, Literal
 
 from evote._core.encoding.canonical_document_base import Document
 from evote._core.encoding.fields import Count, Digest, Field, Remark, Text, Time
 from evote._core.record import paths
+from evote._core.record.amendments import (
+    Amendment,
+    CancelChange,
+    Change,
+    HoursChange,
+    ReferenceKeyChange,
+    ResumeChange,
+    SoftwareChange,
+    SuspendChange,
+)
 from evote._core.record.signatures import SignedAct
 from evote._internal.translatable_count_phrases import ballots_in_words, voters_in_words
-from evote.errors import VerificationError
+from evote.errors import StateError, VerificationError
 from evote.phrases import Phrase
 
 MINUTE: Final = 60
+SERVICE: Final = "service"  # the actor where no person is named
+_MAX_DETAIL: Final = 800  # characters of an event's detail
+_RESERVED_EVENTS: Final = 1000  # the last events are reserved for the bureau's acts
+_BUREAU_OPERATIONS: Final = (
+    "sealed",
+    "opened",
+    "published",
+    "closed",
+    "amended",
+    "abandoned",
+    "tally-started",
+    "tally-finished",
+    "share-destroyed",
+)
 ABANDONED: Final = Phrase(
     "The organiser declared the vote abandoned. That is their word alone, and binds no trustee. Reason: {reason}"
 )
@@ -75,6 +99,44 @@ class Event(Document):
         return (self.version == 4) == (self.operation == "abandoned")
 
 
+def election_detail(election_id: bytes) -> str:
+    """Return the text that identifies an election in a journal event, so that an operation is recorded once for it."""
+    return f"Election {election_id.hex()[:16]}."
+
+
+def batch_detail(ballots: int, due: int) -> str:
+    """Return the text of the event that publishes a batch."""
+    return f"{ballots} ballots, due {_utc(due)}."
+
+
+def amendment_detail(act: Amendment) -> str:
+    """Return the text of the event that puts an amendment into force."""
+    return f"Amendment {act.number}: {_describe_change(act.change)}. Act {act.signed_bytes().hex()[:16]}."
+
+
+def _describe_change(change: Change) -> str:
+    """Describe an amendment's change in one line, for the log of operations."""
+    match change:
+        case CancelChange():
+            return "vote cancelled"
+        case ReferenceKeyChange():
+            return f"reference key {change.cause}"
+        case HoursChange():
+            closes, grace_ends = (_utc(hour) for hour in (change.closes, change.grace_ends))
+            return f"closes {closes}, grace ends {grace_ends}"
+        case SoftwareChange():
+            return f"software {change.software.release} {change.software.digest.hex()[:16]}"
+        case SuspendChange() | ResumeChange():
+            named = ", ".join(change.contests) or "all"
+            return (
+                f"{change.what} {named if len(named) < _MAX_DETAIL else f'{len(change.contests)} contests'}"
+            )
+
+
+def _utc(hour: int) -> str:
+    return f"{datetime.fromtimestamp(hour, tz=UTC):%Y-%m-%dT%H:%M:%SZ}"
+
+
 def withdrawal(name: str, act: SignedAct) -> str:
     """Return the text for the log of operations that identifies a withdrawn proposal of a signed act.
 
@@ -97,7 +159,17 @@ class ChainHead:
     time: int = 0
 
     def next_event(self, operation: Operation, *, actor: str, now: float, reason: str, detail: str) -> Event:
-        """Return the event that follows this head. It is dated to the minute, and never before the previous one."""
+        """Return the event that follows this head. It is dated to the minute, and never before the previous one.
+
+        Raises StateError if no place is left for this operation (EVT-2).
+        """
+        reserved = 0 if operation in _BUREAU_OPERATIONS else _RESERVED_EVENTS
+        if self.number >= paths.MAX_EVENTS - reserved:
+            raise StateError(
+                "The log of operations is full: {events} events; further operations are not logged.",
+                events=self.number,
+                check="EVT-2",
+            )
         return Event.make(
             version=4 if operation == "abandoned" else 1,
             number=self.number + 1,

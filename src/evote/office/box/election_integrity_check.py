@@ -16,6 +16,7 @@ from evote._core.manifest.sealed_manifest import LaterFormat
 from evote._core.record import paths
 from evote._core.record.log_entry import Kind
 from evote._core.record.signed_acts import Closing, Opening
+from evote.board.alerts import CLOCK_WENT_BACK, SOFTWARE_CHANGED, counts_alert, dropped_alert, overdue_alert
 from evote.errors import REFUSALS, CouldNotCheck, StateError, StorageError
 from evote.notices import log_if_uncollected, unlogged_notice
 from evote.office.box import locks
@@ -37,7 +38,7 @@ from evote.office.box.scheduled_ballot_publishing import overdue_slot
 from evote.office.box.service_keys import KEY_FILES
 from evote.office.box.shared_box_resources import BoxContext
 from evote.office.box.store_consistency import BallotScan, count_during_casts, logged_ballots
-from evote.phrases import Phrase, utc
+from evote.phrases import Phrase
 from evote.software import clear_software_cache, software
 from evote.storage.election.acts_awaiting_signatures import amendment_name
 from evote.storage.election.file_repair import EVIDENCE
@@ -144,11 +145,7 @@ def _check_machine(context: BoxContext) -> Iterator[Alert]:
     """Yield alerts for changed software, a shared database role, a missing spare key folder or a clock set back."""
     clear_software_cache()
     if software() != context.election.software:
-        yield make_alert(
-            AlertKind.SOFTWARE_CHANGED,
-            "software",
-            "The software here is neither the sealed version nor one approved by the committee.",
-        )
+        yield SOFTWARE_CHANGED
     role = context.register.role()
     if role and role == context.ballots.store.role():
         yield make_alert(AlertKind.STORES_SHARE_A_ROLE, role, "One role can read both register and box.")
@@ -158,9 +155,7 @@ def _check_machine(context: BoxContext) -> Iterator[Alert]:
         )
     voting = context.phase in (Phase.OPEN, Phase.GRACE)
     if voting and context.ballots.store.state().published_until > context.clock():
-        yield make_alert(
-            AlertKind.CLOCK_WENT_BACK, "clock", "A future publication is marked as done: the clock was wrong."
-        )
+        yield CLOCK_WENT_BACK
 
 
 def _verify_no_act_is_half_done(context: BoxContext) -> None:
@@ -238,15 +233,7 @@ def _compare_counts(context: BoxContext, scan: BallotScan) -> Iterator[Alert]:
     for unit, marked in marks.items():
         ballots = _ballot_totals(scan, unit)
         if marked != ballots:
-            yield make_alert(
-                AlertKind.BALLOTS_AND_MARKS_DIFFER,
-                unit,
-                "Marks: {marks}, of weight {marks_weight}. Ballots: {ballots}, of weight {weight}.",
-                marks=marked.voters,
-                marks_weight=marked.weight,
-                ballots=ballots.voters,
-                weight=ballots.weight,
-            )
+            yield counts_alert(unit, marked.voters, marked.weight, ballots.voters, ballots.weight)
 
 
 def _counts_agree(context: BoxContext, scan: BallotScan) -> bool:
@@ -283,13 +270,7 @@ def _compare_log(context: BoxContext, scan: BallotScan, high_water: int) -> Iter
             number=len(lost),
         )
     elif high_water > (now := len(scan.published | scan.sealed)):
-        yield make_alert(
-            AlertKind.BALLOT_LOST,
-            "box",
-            "The number of ballots has dropped from {most} to {now}.",
-            most=high_water,
-            now=now,
-        )
+        yield dropped_alert(high_water, now)
     if unlogged := scan.published - logged:
         yield make_alert(
             AlertKind.BALLOT_ALTERED,
@@ -298,7 +279,7 @@ def _compare_log(context: BoxContext, scan: BallotScan, high_water: int) -> Iter
             number=len(unlogged),
         )
     if (slot := overdue_slot(context)) is not None:
-        yield make_alert(AlertKind.LATE_PUBLICATION, utc(slot), "This publication is overdue: publish now.")
+        yield overdue_alert(slot)
 
 
 def _check_record(context: BoxContext) -> Iterator[Alert]:

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The problems an integrity check can report, as types that a program can act on.
+"""The report of a folder's integrity check.
 
 Spec: BOX-13
 """
@@ -7,65 +7,12 @@ Spec: BOX-13
 from __future__ import annotations
 
 from dataclasses import dataclass
-from enum import StrEnum
-from typing import Final, LiteralString
 
+from evote.board.alerts import LOSS_KINDS, Alert, AlertKind, make_alert
 from evote.office.box.stores.throttled_problem_logging import log_for_operator
 from evote.phrases import Phrase
 
-
-class AlertKind(StrEnum):
-    """The kind of a problem found in the voting service; the value is what appears in the log of operations.
-
-    Spec: BOX-13
-    """
-
-    BALLOTS_AND_MARKS_DIFFER = "ballots-and-marks-differ"
-    BALLOT_LOST = "ballot-lost"
-    BALLOT_ALTERED = "ballot-altered"
-    COPY_REFUSED = "copy-refused"
-    LATE_PUBLICATION = "late-publication"
-    SOFTWARE_CHANGED = "software-changed"
-    WITNESSES_MISSING = "witnesses-missing"
-    CASTS_UNSETTLED = "casts-unsettled"
-    OTHER_HISTORY = "other-history"
-    RECORD_WRONG = "record-wrong"
-    SPARE_AWAY = "spare-away"
-    CLOCK_WENT_BACK = "clock-went-back"
-    SERVICE_KEY_MISSING = "service-key-missing"
-    CHECK_NOT_NOTED = "check-not-noted"
-    STORES_SHARE_A_ROLE = "stores-share-a-role"
-    SECRETS_EXPOSED = "secrets-exposed"
-
-
-LOSS_KINDS: Final = (AlertKind.BALLOT_LOST, AlertKind.BALLOT_ALTERED, AlertKind.BALLOTS_AND_MARKS_DIFFER)
-
-
-@dataclass(frozen=True, slots=True)
-class Alert:
-    """A problem with the voting service.
-
-    Attributes:
-        kind: The only part that may enter the log of operations (EVT-2).
-        subject: The unit, file, store or witness concerned; never a voter.
-        phrase: One sentence, for the committee only; it may give a unit's counts but never names a voter.
-
-    Spec: BOX-13
-    """
-
-    kind: AlertKind
-    subject: str
-    phrase: Phrase
-
-    @property
-    def detail(self) -> str:
-        """The alert's message in English."""
-        return str(self.phrase)
-
-
-def make_alert(kind: AlertKind, subject: str, sentence: LiteralString, /, **values: object) -> Alert:
-    """Return an alert whose message is the template `sentence` filled with `values`."""
-    return Alert(kind, subject, Phrase(sentence, **values))
+__all__ = ["LOSS_KINDS", "Alert", "AlertKind", "IntegrityReport", "UncheckedPart", "log_alert", "make_alert"]
 
 
 def log_alert(alert: Alert) -> None:

@@ -8,7 +8,6 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 from collections.abc import Set as AbstractSet
-from datetime import UTC, datetime
 from itertools import islice
 
 from evote._core.crypto.merkle import HASH_BYTES
@@ -16,6 +15,7 @@ from evote._core.protocol.record_building.log import last_slot, publication_orde
 from evote._core.record.checkpoint import Checkpoint
 from evote._core.record.log_entry import Entry, Kind
 from evote._core.record.log_tiles import TILE_WIDTH
+from evote._core.record.operations_audit_log import batch_detail
 from evote._internal.progress import with_progress
 from evote.errors import StateError
 from evote.office.box import locks
@@ -67,8 +67,7 @@ def publish_due(context: BoxContext, *, forced: bool = False) -> int:
             context.ballots.close_slots(done)
         due = context.ballots.due(until)
         if due and not forced:
-            detail = f"{len(due)} ballots, due {datetime.fromtimestamp(done, tz=UTC):%Y-%m-%dT%H:%M:%SZ}."
-            context.record_operation("published", detail=detail, once=True)
+            context.record_operation("published", detail=batch_detail(len(due), done), once=True)
         due = {**due, **_logged_but_waiting(context)}
         count, head = _append(context, due)
         if due and forced:

@@ -46,7 +46,7 @@ DIFFERENCES: Final = {
     "key": Phrase("The election's key differs from the sealed one. Seal again."),
     "roll": Phrase("The electoral roll differs from the sealed one. Seal again."),
 }
-_SERVER_HELD_DIFFERENCES: Final = DIFFERENCES | {
+SERVER_HELD_DIFFERENCES: Final = DIFFERENCES | {
     "software": Phrase(
         "The server's software is not the one that was sealed. A vote that has not opened yet waits until you "
         "accept it."
@@ -285,7 +285,7 @@ def _alerts(snapshot: Snapshot) -> Iterator[Alert]:
         elif awaits_spare(snapshot.directory):
             yield Alert("gap", gaps.SPARE_AWAY, "GAP-2")
     if state.difference and snapshot.is_sealed and not snapshot.stage.has_reached(ElectionStage.ENDED):
-        texts = _SERVER_HELD_DIFFERENCES if snapshot.is_server_held else DIFFERENCES
+        texts = SERVER_HELD_DIFFERENCES if snapshot.is_server_held else DIFFERENCES
         yield Alert(state.difference, texts[state.difference], "RMT-15")
     if lapse := describe_lapse(snapshot):
         yield Alert("lapsed", lapse, "RMT-15")

@@ -19,6 +19,7 @@ from evote._core.manifest.candidate_checks import (
 )
 from evote._core.manifest.draft import Draft
 from evote._core.manifest.explicit_rule_defaults import complete_draft
+from evote._core.manifest.regime import regime_of
 from evote._core.manifest.result_rules import SeatsRule
 from evote._core.manifest.roll_commitment import roll_digest
 from evote._core.manifest.trustee_threshold_policy import waived_rules
@@ -367,8 +368,8 @@ def _describe_small_units(stored: StoredRoll) -> Phrase:
     return Joined("", parts)
 
 
-def _describe_software(context: BoxContext, _draft: Draft) -> Phrase:
-    if read_hosting_note(context.directory):
+def _describe_software(context: BoxContext, draft: Draft) -> Phrase:
+    if read_hosting_note(context.directory) and not regime_of(draft).seals_software:
         return Phrase("not named in the seal of a vote in a database")
     return Phrase("digest {digest}", digest=software().digest.hex()[:16])
 

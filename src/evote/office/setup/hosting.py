@@ -48,8 +48,7 @@ def describe_database_limits(draft: Draft) -> Iterator[Phrase]:
     if regime_of(draft).is_statutory:
         yield Phrase(
             "A statutory election may need more than a site's database gives. It has the register and the ballot box "
-            "together, seals no software, and keeps no log of operations, archive or legal hold. The voting site has "
-            "none of these limits."
+            "together. The voting site keeps them apart."
         )
 
 

@@ -20,7 +20,7 @@ from typing import TYPE_CHECKING, Final
 
 from evote._core.record import paths
 from evote._core.record.log_entry import Entry, Kind, LogPhase
-from evote._core.record.operations_audit_log import ChainHead, Event, Operation
+from evote._core.record.operations_audit_log import SERVICE, ChainHead, Event, Operation, election_detail
 from evote.errors import REFUSALS, EvoteError, StateError, VerificationError, concerning
 from evote.storage.election.handed_over_marker import verify_not_handed_over
 from evote.storage.election.record_folder import RecordFolder
@@ -40,26 +40,10 @@ from evote.storage.files import (
 if TYPE_CHECKING:  # a verifier does not load the writer
     from evote.storage.election.log_writer import LogWriter
 
-SERVICE: Final = "service"  # the actor where no person is named
+__all__ = ["SERVICE", "Journal", "election_detail", "publish_events", "read_chain"]
+
 _EVENT_FILE: Final = re.compile(r"([1-9][0-9]{0,5})\.json", re.ASCII)
-_RESERVED_EVENTS: Final = 1000  # the last events are reserved for the bureau's acts
-_BUREAU_OPERATIONS: Final = (
-    "sealed",
-    "opened",
-    "published",
-    "closed",
-    "amended",
-    "abandoned",
-    "tally-started",
-    "tally-finished",
-    "share-destroyed",
-)
 _PUBLISHING_PHASES: Final = (LogPhase.SEALED, LogPhase.VOTING, LogPhase.CLOSED)
-
-
-def election_detail(election_id: bytes) -> str:
-    """Return the text that identifies an election in a journal event, so that an operation is recorded once for it."""
-    return f"Election {election_id.hex()[:16]}."
 
 
 def read_chain(folder: Location) -> Iterator[tuple[Event, bytes]]:
@@ -161,15 +145,9 @@ class Journal:
                 for event in self.events():
                     if (event.operation, event.detail) == (operation, detail):
                         return event
-            end = self._chain_end()
-            reserved = 0 if operation in _BUREAU_OPERATIONS else _RESERVED_EVENTS
-            if end.number >= paths.MAX_EVENTS - reserved:
-                raise StateError(
-                    "The log of operations is full: {events} events; further operations are not logged.",
-                    events=end.number,
-                    check="EVT-2",
-                )
-            event = end.next_event(operation, actor=actor, now=now, reason=reason, detail=detail)
+            event = self._chain_end().next_event(
+                operation, actor=actor, now=now, reason=reason, detail=detail
+            )
             write_durably(self.folder / f"{event.number}.json", event.to_bytes(), mode=0o600)
             return event
 

@@ -10,6 +10,7 @@ from collections.abc import Sequence
 
 from evote._core.crypto.key_wrapping import WrappingKey
 from evote._core.protocol.gaps import Note
+from evote._core.record import paths
 from evote._core.record.key_share import KeyShareFile
 from evote.board.api import identity_of, verify_secret
 from evote.board.context import Context
@@ -31,6 +32,7 @@ from evote.office.remote.remarks import organiser_lines
 from evote.office.remote.server_key import open_server_share
 from evote.office.remote.snapshot import Snapshot
 from evote.office.remote.stored_shares import share_path
+from evote.storage.election.operations_journal import Journal
 from evote.storage.election.time_note import read_note
 from evote.storage.files import is_file, read_bounded
 
@@ -53,6 +55,9 @@ def first_rows(
     board.wrapping_keys = site_keys or board.wrapping_keys
     snapshot = Snapshot(exchange.office.folder, exchange.office.clock())
     rows = {**_tokens(snapshot), **_stored_shares(board, snapshot), **_choices(board, snapshot)}
+    rows.update(
+        (paths.event_path(one.number), data) for one, data in Journal(snapshot.folder.private).chain()
+    )
     note = read_note(snapshot.directory)  # a database may have been put back to the preparation
     rows.update(note_row(Note.make(time=note.time if note else int(snapshot.now))))
     if is_server_held(board):

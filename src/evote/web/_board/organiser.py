@@ -24,7 +24,7 @@ from evote._core.record.amendments import (
     ResumeChange,
     SuspendChange,
 )
-from evote._core.record.operations_audit_log import ChainHead, Event
+from evote._core.record.operations_audit_log import Event
 from evote._core.record.sealed_election_data import verify_not_cancelled
 from evote.board import amendments, changes, links
 from evote.board.api import Board, context_of
@@ -35,6 +35,7 @@ from evote.board.last_signatures import end_log, end_of_wait
 from evote.board.notes import commit_notes, read_notes
 from evote.board.reference_key import next_reference_key
 from evote.board.remarks import set_organiser_remarks
+from evote.board.sealed_software import software_change
 from evote.board.server_key import is_server_held
 from evote.board.state import State
 from evote.board.steps import Pass, run_pass
@@ -46,7 +47,6 @@ from evote.office.endings import verify_abandonment_reason
 from evote.office.remote import decisions, remarks
 from evote.office.remote.status import ExchangeStatus
 from evote.phrases import Phrase
-from evote.storage.election.operations_journal import election_detail
 from evote.web._board import status
 from evote.web._board.exchange import uses_own_copy
 from evote.web._board.request_scheduler import board_time
@@ -223,6 +223,11 @@ class BoardOrganiser:
             at_once=True,
         )
 
+    def accept_software(self, *, reason: str) -> Amendment:
+        """Accept the installed software in place of the sealed one."""
+        decisions.verify_texts(reason=reason)
+        return self._amend(lambda _state, _now: software_change(self._context), reason, at_once=True)
+
     def cancel_vote(self, *, reason: str) -> Amendment:
         """Propose to cancel the vote, also during a gap. If the server holds the key, it takes effect or raises."""
         decisions.verify_texts(reason=reason)
@@ -307,12 +312,7 @@ class BoardOrganiser:
         def step(state: State) -> Event:
             _verify_sealed(state)
             status.verify_abandonable(board, state, now := self._now())
-            if event := read_abandonment(board, state):
-                return event
-            detail = election_detail(state.election)
-            event = ChainHead().next_event("abandoned", actor="server", now=now, reason=reason, detail=detail)
-            log_abandonment(board, state, event)
-            return event
+            return read_abandonment(board, state) or log_abandonment(board, state, now, reason)
 
         return self._tables.retrying(step)
 

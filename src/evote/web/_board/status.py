@@ -23,6 +23,7 @@ from evote.board.last_signatures import awaited_signers, end_of_wait
 from evote.board.links import linked_ids
 from evote.board.notes import read_notes
 from evote.board.remarks import committee_lines, current_remarks, lines_of
+from evote.board.sealed_software import is_other_software
 from evote.board.server_key import is_server_held
 from evote.board.state import Stage, State
 from evote.board.stored_shares import last_check
@@ -31,7 +32,16 @@ from evote.office import endings
 from evote.office.lifecycle import SHARE_CHECK_SECONDS, ExchangeStage, is_share_check_due, is_share_checked
 from evote.office.remote.lapsed_amendments import describe_recent_lapse
 from evote.office.remote.snapshot import STATION, Participant, RemoteDuty, list_participants
-from evote.office.remote.status import LATE, STEP_FAILED, Alert, ExchangeStatus, gap_alert, passes
+from evote.office.remote.status import (
+    DIFFERENCES,
+    LATE,
+    SERVER_HELD_DIFFERENCES,
+    STEP_FAILED,
+    Alert,
+    ExchangeStatus,
+    gap_alert,
+    passes,
+)
 
 _STAGES: Final[dict[Stage, ExchangeStage]] = {
     "new": "seal",
@@ -225,6 +235,9 @@ class BoardFacts:
     def _alerts(self) -> Iterator[Alert]:
         notes = self._notes
         yield from stored_alerts(self._state, self._board.tables.private, self._board.tables.url)
+        if not self._state.is_over and is_other_software(self._board, self._state):
+            texts = SERVER_HELD_DIFFERENCES if is_server_held(self._board) else DIFFERENCES
+            yield Alert("software", texts["software"], "RMT-15")
         is_alert = notes.lapsed and not has_closing_lapsed(notes)
         if is_alert and (lapse := describe_recent_lapse(notes.lapsed, notes.lapsed_at, self._now)):
             yield Alert("lapsed", lapse, "RMT-15")

@@ -48,6 +48,7 @@ ELECTION_FAILURES: Final = (EvoteError, OSError)
 """What is raised if an election's files or databases cannot be used."""
 IDLE_SECONDS: Final = 60
 """The ballot box of a finished or replaced election is closed once it has not been used for this long."""
+CHECK_SECONDS: Final = 3600
 QUIET_SECONDS: Final = 600
 """The time during which a process does not repeat an alert of the ballot box."""
 _OPENING_WAIT_SECONDS: Final = 5
@@ -92,7 +93,7 @@ class ServedElection(ShownElection):
     @property
     def check_interval(self) -> float:
         """The seconds between scheduled integrity checks; 0 for none."""
-        return 3600
+        return CHECK_SECONDS
 
     def report(self, findings: list[Finding], actor: str = "", seconds: int = 0) -> None:
         """Keep a check's findings for the committee. Without an `actor` they are the box's own, and a cast waits."""

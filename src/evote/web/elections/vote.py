@@ -334,7 +334,7 @@ class Vote(Exchange):
         """Return the committee's list of who has voted, as CSV. It is confidential, and the record commits to it.
 
         Args:
-            reason: Why it is needed. A folder publishes it; with a database, it goes into the server's log.
+            reason: Why it is needed, which the log of operations publishes.
 
         Raises:
             StateError: The vote is open (ATT-11), or its file is closed.

@@ -3,15 +3,16 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Callable, Iterable, Iterator
+from functools import partial
 from typing import Final
 
 from evote._core.record.operations_audit_log import translate_event_detail
 from evote.office.box.integrity_problem_types import AlertKind
 from evote.phrases import Joined, Phrase
-from evote.web._hosting.integrity.findings import NOTICE, REFUSED, UNCHECKED, is_loss
+from evote.web._hosting.integrity.findings import NOTICE, REFUSED, UNCHECKED, Finding, is_loss
 from evote.web._hosting.integrity.state import read_check_state
-from evote.web._hosting.probes import UNAVAILABLE, damage
+from evote.web._hosting.probes import DAMAGED, UNAVAILABLE, damage
 from evote.web._hosting.problems import Problem, Translated
 from evote.web._hosting.served_election import ServedElection
 
@@ -22,6 +23,9 @@ _OWN_KINDS: Final = {
     NOTICE: Phrase("a file was repaired, or part of the check could not be made"),
     REFUSED: Phrase("the election's files or settings were refused"),
 }
+NOT_CHECKED: Final = Problem(
+    "unchecked", Phrase("The integrity check could not be made. The server keeps trying.")
+)
 FINDING_KINDS: Final = frozenset({*AlertKind, *_OWN_KINDS} - {*_WATCHED})
 """The kinds of problem that only a check or the box reports."""
 
@@ -31,11 +35,22 @@ def describe_kind(kind: str) -> Phrase | str:
     return _OWN_KINDS.get(kind) or translate_event_detail(kind, str)
 
 
+def _damaged(cause: Phrase) -> Problem:
+    return Problem("damaged", DAMAGED, "BOX-4", cause)
+
+
 def check_problems(served: ServedElection) -> Iterator[Problem]:
+    """Yield the problems that a folder's last check has found."""
+    return finding_problems(read_check_state(served.folder).findings, partial(damage, served))
+
+
+def finding_problems(
+    all_findings: Iterable[Finding], damaged: Callable[[Phrase], Problem] = _damaged
+) -> Iterator[Problem]:
     """Yield one problem for each kind of finding, or a single one if ballots were lost or altered."""
-    findings = [found for found in read_check_state(served.folder).findings if found["kind"] not in _WATCHED]
+    findings = [found for found in all_findings if found["kind"] not in _WATCHED]
     if any(map(is_loss, findings)):
-        yield damage(served, Joined(" ", (Translated(found["en"], found["fr"]) for found in findings)))
+        yield damaged(Joined(" ", (Translated(found["en"], found["fr"]) for found in findings)))
         return
     for kind in dict.fromkeys(found["kind"] for found in findings):
         cause = Joined(
@@ -51,4 +66,9 @@ def box_problems(served: ServedElection) -> Iterator[Problem]:
         if (
             kind != AlertKind.BALLOT_LOST
         ):  # the probe counts too, and advises no restore once the data is back
-            yield Problem(kind, Phrase("The ballot box reports: {finding}.", finding=describe_kind(kind)))
+            yield box_problem(kind)
+
+
+def box_problem(kind: str) -> Problem:
+    """Return the problem for an alert that a cast has raised."""
+    return Problem(kind, Phrase("The ballot box reports: {finding}.", finding=describe_kind(kind)))

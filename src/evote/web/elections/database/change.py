@@ -11,10 +11,12 @@ from collections.abc import Callable, Mapping, Sequence
 
 from evote._core.manifest.draft import Draft
 from evote._core.record.ballot import Slot
+from evote._core.record.operations_audit_log import Event
 from evote._core.record.roll import RegisteredVoter
 from evote._core.record.sealed_election_data import PublicElection, verify_not_cancelled
 from evote.board.api import context_of, identity_of
 from evote.board.gaps import verify_not_held
+from evote.board.operations import event_rows
 from evote.board.proxies import Proxies
 from evote.board.sealing import propose_another_seal, read_attachments
 from evote.errors import ParameterError, StateError
@@ -28,6 +30,8 @@ from evote.office.remote.snapshot import Snapshot
 from evote.office.setup.candidate_list_editing import profession_files
 from evote.office.setup.voter_numbers import reload_of
 from evote.office.setup.weight_consent import note_consent
+from evote.software import software_for_database
+from evote.storage.election.operations_journal import Journal
 from evote.storage.sql_board.named_votes import Superseded, VoteRows
 from evote.storage.sql_board.row_folder import RowFolder
 from evote.web.elections.database import creation, proxies
@@ -72,7 +76,8 @@ def change_vote(
         election = in_force or context_of(stage.board).secret.election
         draft, unchanged = (change.with_extension(one, stage.draft, election) for one in (draft, unchanged))
     voters = _voters(stage)
-    roll = next_roll(draft) or change.present_roll(voters, present, draft)
+    new_roll = next_roll(draft)
+    roll = new_roll or change.present_roll(voters, present, draft)
 
     given = proxies.proxies_in(stage)
 
@@ -96,6 +101,7 @@ def change_vote(
     staged = creation.stage_vote(votes, scratch, draft, roll, files, prepare_copy)
     _verify_same_key(stage, staged.accounts.attached_to(staged.draft))  # `prepare` may have changed it
 
+    imported = Journal(staged.folder / "private").last("roll-imported") if new_roll else None
     is_same = staged.draft == unchanged and _rights(staged.voters) == _rights(voters)
     if isinstance(stage, Preparation) and stage.draft.proxy_limit:  # its folder has the proxies
         _submit_again(stage, staged, given)
@@ -104,13 +110,14 @@ def change_vote(
             if isinstance(stage, OnBoard):
                 _verify_changeable(stage)
                 proxies.replace_on_board(stage, given, staged.proxies)
+                _record_import(stage, imported)
             _store(stage, {NAMES: staged.description[NAMES]}, staged.draft)
     elif isinstance(stage, OnBoard):
         if staged.draft.timetable == draft.timetable:
             staged.description[DRAFT] = staged.draft.replace(timetable=planned).to_bytes()
-        _seal_again(stage, staged, reason, in_force, given)
+        _seal_again(stage, staged, reason, in_force, given, imported)
     else:
-        _submit_again(stage, staged, given)
+        _submit_again(stage, staged, given, imported)
     return not is_same
 
 
@@ -182,25 +189,49 @@ def _store(stage: Stage, description: Mapping[str, bytes], draft: Draft) -> None
 
 
 def _seal_again(
-    stage: OnBoard, staged: creation.Staged, reason: str, in_force: PublicElection | None, given: Proxies
+    stage: OnBoard,
+    staged: creation.Staged,
+    reason: str,
+    in_force: PublicElection | None,
+    given: Proxies,
+    imported: Event | None,
 ) -> None:
     board = context_of(stage.board)
     roll = roll_with_units(staged.voters, staged.draft)
     # A seal that never took effect is only withdrawn, and the next replaces what that one would have.
     former = in_force.id if in_force else b"".join(board.secret.election.seal.supersedes)
-    secret = propose_next_seal(board.secret, staged.draft, roll, staged.attachments, former, reason)
+    secret = propose_next_seal(
+        board.secret,
+        staged.draft,
+        roll,
+        staged.attachments,
+        former,
+        reason,
+        software_for_database(staged.draft),
+    )
     data, now = without_attachments(secret).to_secret_bytes(), int(stage.votes.settings.clock())
     with stage.rows.locked():
         _verify_changeable(stage)  # it may have opened meanwhile
         if _in_force(stage) != in_force:  # it has been sealed or extended
             raise Superseded
         proxies.replace_on_board(stage, given, staged.proxies)
+        _record_import(stage, imported)
         propose_another_seal(board, board.tables.state(), secret, identity_of(secret), now)
         stage.rows.write(SECRET, data)
         _store(stage, staged.description, staged.draft)
 
 
-def _submit_again(stage: Preparation, staged: creation.Staged, given: Proxies) -> None:
+def _record_import(stage: OnBoard, event: Event | None) -> None:
+    """Repeat the staged copy's event on the board. The caller holds the lock."""
+    if event:
+        board = context_of(stage.board)
+        rows = event_rows(board, event.operation, event.time, actor=event.actor, detail=event.detail)
+        board.tables.take_step(board.tables.state(), rows)
+
+
+def _submit_again(
+    stage: Preparation, staged: creation.Staged, given: Proxies, imported: Event | None
+) -> None:
     """Put the draft that has passed the submission into the folder, where the key is being made."""
 
     def revise(folder: RowFolder) -> None:
@@ -209,6 +240,11 @@ def _submit_again(stage: Preparation, staged: creation.Staged, given: Proxies) -
         change.copy_files(staged.folder / "professions", office.folder / "professions")
         office.revise(staged.draft)
         proxies.replace_in_folder(office.folder, given, staged.proxies)
+        if imported:
+            journal = Journal(office.folder / "private")
+            journal.record(
+                imported.operation, actor=imported.actor, now=imported.time, detail=imported.detail
+            )
         change.renew_invitation(Snapshot(office.folder, office.clock()))
         submission.freeze(Snapshot(office.folder, office.clock()), "")
 

@@ -12,7 +12,7 @@ from typing import TYPE_CHECKING, Final
 
 from evote._core.record.sealed_election_data import PublicElection
 from evote.board.api import context_of
-from evote.board.copying import verify_whole
+from evote.board.integrity import verify_whole
 from evote.board.tables import LOCK
 from evote.errors import REFUSALS, EvoteError, StateError
 from evote.office.archive.purge import APPEAL_DAYS

@@ -23,7 +23,9 @@ from evote.office.readers.roll.prepared_roll import PreparedRoll
 from evote.office.remote.exchange import Exchange
 from evote.office.remote.snapshot import Snapshot
 from evote.office.remote.submission import report_findings, verify_set_up
+from evote.office.setup.board_secret import propose_secret
 from evote.office.setup.hosting import verify_unsealed
+from evote.software import software_for_database
 from evote.storage.election.hosting_note import HostingNote, read_hosting_note, write_hosting_note
 from evote.storage.file_location_type import Location
 from evote.storage.sql_board.named_votes import VoteRows
@@ -149,7 +151,8 @@ def _verify_ready(office: Office[Location], facts: Snapshot) -> None:
 
 def _with_tested_key(votes: DatabaseVotes, rows: VoteRows, office: Office[Location]) -> creation.Write:
     exchange = Exchange(office.folder, clock=votes.settings.clock, key=votes.settings.key)
-    board = NewBoard.of(exchange, exchange.office.propose_secret(), votes.settings.key, rows)
+    secret = propose_secret(office.folder, votes.settings.clock, software_for_database(office.draft))
+    board = NewBoard.of(exchange, secret, votes.settings.key, rows)
     encrypted = creation.description_rows(office.folder, office.draft, office.voters())
 
     def write() -> None:

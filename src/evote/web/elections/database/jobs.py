@@ -22,6 +22,7 @@ from evote.storage.sql_board.named_votes import Superseded, VoteEntry, read_vers
 from evote.web._hosting.job_runner import JobRunner, Versions
 from evote.web._hosting.jobs.job import BaseJob, BusyError, Run
 from evote.web.elections.callbacks import job_context
+from evote.web.elections.database.integrity_job import IntegrityJob
 from evote.web.elections.database.job_rows import RowHeartbeat, RowProblems
 from evote.web.elections.database.key_renewal import KeyRenewal
 from evote.web.elections.database.message_jobs import MessageJob, message_jobs
@@ -86,7 +87,7 @@ class DatabaseJobs(JobRunner[str]):
         self._fresh_versions: dict[str, object] = {}
         self._clock_offset = 0.0
         self._next_purge = 0.0
-        jobs = (_AdvanceJob(self), *message_jobs(self), _SettleJob(self))
+        jobs = (_AdvanceJob(self), IntegrityJob(self), *message_jobs(self), _SettleJob(self))
         super().__init__(jobs, RowProblems(lambda name: self.stage(name).rows), self.now)
 
     def now(self) -> float:

@@ -13,13 +13,16 @@ from contextlib import suppress
 from functools import cached_property
 from hashlib import sha256
 from threading import Lock
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, Final
 
+from evote import software
 from evote._core.manifest.sealed_manifest import Manifest
 from evote._core.protocol.gaps import PASS_SECONDS, applies_to
-from evote._core.record import paths
+from evote._core.record.ballot_reference import Receipt
 from evote._internal.clock import system_clock
+from evote.board.alerts import AlertKind
 from evote.board.api import context_of
+from evote.board.endings import declared_abandonment
 from evote.board.gaps import last_look
 from evote.board.grace import connect_voter
 from evote.board.links import linked_ids
@@ -28,13 +31,13 @@ from evote.board.proxies import Proxies
 from evote.board.running import Caller
 from evote.board.state import State
 from evote.board.steps import Pass, run_pass
-from evote.board.tables import RECORD, STATE, read_state
-from evote.errors import EvoteError, ParameterError, StateError
+from evote.board.tables import RECORD, STATE, ReadOnlyView, read_state
+from evote.errors import EvoteError, InvalidBallot, ParameterError, StateError
 from evote.keys.sealed_election import SealedElection
 from evote.office.box.attendance_and_turnout import VoterStatus
 from evote.office.box.election_phase import Phase
 from evote.office.remote.refusal import ExchangeRefusal
-from evote.office.remote.saved_problems import Problem
+from evote.office.remote.saved_problems import JobProblems, Problem
 from evote.office.remote.snapshot import STATION, RemoteDuty
 from evote.office.remote.status import STEP_FAILED, ExchangeStatus
 from evote.office.trustee.server_answer import answer_as_server
@@ -47,6 +50,7 @@ from evote.web._board.status import STORED_KINDS, status_times, stored_alerts
 from evote.web._hosting.announcements import Announcement
 from evote.web._hosting.deliveries import StoredDeliveries
 from evote.web._hosting.heartbeat import SILENT_SECONDS
+from evote.web._hosting.integrity.problems import box_problem
 from evote.web._hosting.job_runner import HUNG
 from evote.web._hosting.notifications import (
     CLOSING_LAPSE,
@@ -61,6 +65,7 @@ from evote.web._hosting.screens.endings import early_closing
 from evote.web._hosting.screens.restore_notices import RestoreState
 from evote.web.arrival import arrival_time
 from evote.web.elections.announce_job import announcement_messages, proxy_messages
+from evote.web.elections.database.job_rows import save_problems
 from evote.web.elections.database.sealed import DatabaseElection, SealedStage
 from evote.web.elections.database.stage import (
     ACCOUNTS,
@@ -78,6 +83,9 @@ from evote.web.served_interfaces import ServedExchange
 
 if TYPE_CHECKING:
     from evote.web.elections.database.votes import DatabaseVotes
+
+BOX_ALERTS: Final = "box"
+"""The name under which a cast saves a problem. It stands until the next integrity check."""
 
 
 class OnBoard(SealedStage):
@@ -100,6 +108,7 @@ class OnBoard(SealedStage):
                 board.memory, board.on_news = self.votes.memories.of(self.rows), self.rows.wake
                 board.tables.url, board.serves_url = self.votes.settings.url, self.votes.serves_url
                 board.server_trustee, board.wrapping_keys = answer_as_server, self.rows.site_keys
+                board.installation = software
             return self._board
 
     @cached_property
@@ -154,7 +163,9 @@ class OnBoard(SealedStage):
         for row in (SECRET, DRAFT, ACCOUNTS, NAMES):  # every worker that starts needs them
             self.rows.read(row)
         state = read_state(private[STATE], private)
-        is_given_up = RECORD + paths.event_path(1) in self.rows.public and not state.is_decrypted
+        is_given_up = not state.is_decrypted and declared_abandonment(
+            ReadOnlyView(self.rows.public, RECORD), state
+        )
         alerts = [] if is_given_up else [*stored_alerts(state, private, self.votes.settings.url)]
         if state.stage == "vote":
             with self.rows.locked(is_bookkeeping=True):  # as every cast must
@@ -280,12 +291,31 @@ def destruction_request(trustee: str, account: str) -> Message:
     )
 
 
+class _WatchedBox(BoardBox):
+    """Tells the organiser of a copied ballot. It is no event, so nobody can fill the log with copies (BOX-13)."""
+
+    def __init__(self, stage: OnBoard) -> None:
+        super().__init__(stage.board)
+        self._rows = stage.rows
+
+    def cast(
+        self, voter: str, ballot: bytes, /, *, holder: str | None = None, signature: bytes = b""
+    ) -> Receipt:
+        try:
+            return super().cast(voter, ballot, holder=holder, signature=signature)
+        except InvalidBallot as error:
+            if error.check == "BAL-4":
+                with suppress(EvoteError):  # the voter gets the refusal in any case
+                    save_problems(self._rows, BOX_ALERTS, JobProblems((box_problem(AlertKind.COPY_REFUSED),)))
+            raise
+
+
 class _BoardElection(DatabaseElection):
     is_purged = False
     _box: BoardBox
 
     def __init__(self, stage: OnBoard) -> None:
-        super().__init__(stage, BoardBox(stage.board))
+        super().__init__(stage, _WatchedBox(stage))
         self._board, self._organiser = stage.board, stage.organiser
         self._tables = context_of(stage.board).tables
 

@@ -18,7 +18,7 @@ from evote._core.record.keys import KEY_ALREADY_USED, Drill, KeyRecord
 from evote._core.record.roll import RegisteredVoter
 from evote.board.running import Caller
 from evote.errors import ParameterError, StateError
-from evote.keys.draft_sealing import propose_seal
+from evote.keys.draft_sealing import propose_with_software
 from evote.keys.sealed_election import SealedElection, without_attachments
 from evote.office.box.shared_box_resources import roll_with_units
 from evote.office.ceremony.dealer_key_generation import read_circle
@@ -28,6 +28,7 @@ from evote.office.remote.saved_problems import Problem
 from evote.office.remote.snapshot import Snapshot
 from evote.office.remote.status import ExchangeStatus
 from evote.office.setup.validation import read_ceremony
+from evote.software import software_for_database
 from evote.storage.file_location_type import Location, StoragePath
 from evote.storage.sql_board.key_table import insert_board
 from evote.storage.sql_board.named_votes import VoteRows
@@ -227,7 +228,10 @@ class Preparation(Stage):
         drill = read_ceremony(office.folder, "drill.json", Drill)
         roll = roll_with_units(read_roll(self.rows), office.draft)
         circle = read_circle(office.folder, keys)
-        secret = propose_seal(office.draft, keys, drill, roll, circle, attachments=office.attachments())
+        software = software_for_database(office.draft)
+        secret = propose_with_software(
+            office.draft, keys, drill, roll, circle, office.attachments(), software
+        )
         return NewBoard.of(vote, secret, HostKey((self.rows.key,)), self.rows)
 
     def _hand_over(self, _folder: RowFolder, board: NewBoard | None) -> None:

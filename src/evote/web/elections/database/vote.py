@@ -14,9 +14,10 @@ from evote._core.manifest.draft import Draft
 from evote._core.manifest.lot_drawing_model import Drawing
 from evote._core.manifest.timetable import PaperVoting, Timetable
 from evote._core.record.amendments import Amendment, Cause
-from evote._core.record.operations_audit_log import Event
+from evote._core.record.operations_audit_log import SERVICE, Event
 from evote.board.api import context_of
 from evote.board.attendance import attendance_list, voted
+from evote.board.operations import record_event
 from evote.board.proxies import Proxies, Proxy, holders_in_force
 from evote.errors import EvoteError, StateError
 from evote.languages import translate
@@ -32,7 +33,7 @@ from evote.web.elections.database.change import change_vote
 from evote.web.elections.database.closed_file import ClosedFile, file_closed_error
 from evote.web.elections.database.on_board import OnBoard
 from evote.web.elections.database.preparation import Preparation, PreparedVote
-from evote.web.elections.database.stage import Organiser, Stage, T, log
+from evote.web.elections.database.stage import Organiser, Stage, T
 from evote.web.elections.file_closing import verify_author
 from evote.web.elections.lots import Tie
 from evote.web.elections.proxies import late_limit_error
@@ -107,7 +108,6 @@ class DatabaseVote(Vote):
         self._act(lambda stage: change_vote(stage, draft, next_roll, reason, prepare))
 
     second_round = _needs_folder("second_round")
-    accept_software = _needs_folder("accept_software")
     enter_paper = _needs_folder("enter_paper")
     submit = _needs_folder("submit")
     unfreeze = _needs_folder("unfreeze")
@@ -269,6 +269,9 @@ class DatabaseVote(Vote):
     def replace_reference_key(self, cause: Cause, *, reason: str) -> Amendment:
         return self._on_board(lambda board: board.replace_reference_key(cause, reason=reason))
 
+    def accept_software(self, *, reason: str) -> Amendment:
+        return self._on_board(lambda board: board.accept_software(reason=reason))
+
     def withdraw_decision(self) -> None:
         self._organise(lambda organiser: organiser.withdraw_decision())
 
@@ -335,8 +338,9 @@ class DatabaseVote(Vote):
                 raise file_closed_error(self._name)
             if not (isinstance(stage, OnBoard) and stage.served()):
                 raise not_sealed_error(self._name)
-            listed = attendance_list(context_of(stage.board), stage.names)
-            log.warning("The attendance list of the vote %s was exported: %r", self._name, reason)
+            board, now = context_of(stage.board), self._votes.settings.clock()
+            listed = attendance_list(board, stage.names)
+            record_event(board, "attendance-exported", now, actor=SERVICE, reason=reason)
             return listed
 
         return self._act(read)
