@@ -185,6 +185,7 @@ def test_real_vote_on_sqlite_needs_no_backups(site) -> None:
     assert f"evote host {site.path} {URL} --no-backups" in refused("host", site.path, URL)
     assert not site.file.exists()
     assert len(tokens(succeed("host", site.path, URL, "--no-backups"))) == 3
+    succeed("host", site.path)  # it need not be said again, for instance to add a voter
 
 
 def test_real_vote_over_plain_http_is_refused_except_on_localhost(site) -> None:

@@ -15,6 +15,7 @@ from evote._core.record.attendance import AttendanceLine, AttendanceNote
 from evote._core.record.attendance_list import in_list_order, write_attendance_list
 from evote.board.casting import mark_name
 from evote.board.context import Context
+from evote.board.endings import read_abandonment
 from evote.board.proxies import Proxies, after_revocation, holder_of
 from evote.board.state import State
 from evote.board.stored_proxies import change_proxies, current_proxies
@@ -92,5 +93,8 @@ def with_holders(election: Election, lines: list[AttendanceLine], proxies: Proxi
 
 
 def _verify_not_open(board: Context) -> None:
-    if board.tables.state().stage in ("vote", "close"):
+    state = board.tables.state()
+    if state.stage in ("vote", "close") and not read_abandonment(
+        board, state
+    ):  # which follows the last ballot
         raise export_while_open_error()

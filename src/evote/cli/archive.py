@@ -12,7 +12,8 @@ import click
 
 from evote._core.record.archive import Purge
 from evote.cli.hosted import decisions
-from evote.cli.hosted.address import Place, PlaceParameter, VoteUrl, locate
+from evote.cli.hosted.address import Place, PlaceParameter, VoteUrl, locate, place_argument
+from evote.cli.hosted.site import opened_office
 from evote.cli.terminal import options
 from evote.cli.terminal.console import format_time, progress_bar, say, say_digest, say_json
 from evote.cli.terminal.i18n import format_error, usage_error
@@ -34,11 +35,11 @@ from evote.office.archive.purge import (
 )
 from evote.office.archive.reader import audit_bundle, open_bundle, open_sealed_roll
 from evote.office.archive.writer import verify_name_is_free
-from evote.office.organiser_api import Office
 from evote.office.wizard.prompts import ask
 from evote.phrases import Phrase, printable
 from evote.storage.election.purged_election import verify_not_purged
 from evote.storage.election.record_folder import ElectionFolder
+from evote.storage.file_location_type import Location
 from evote.storage.files import is_file, is_folder, make_folder
 from evote.storage.folder import create_file
 
@@ -57,12 +58,14 @@ class ArchiveGroup(options.DefaultCommandGroup):
 def archive() -> None:
     """The bundle kept after an election: create it, verify it, open the roll in it.
 
+    For a vote in a database, give its URL in place of DIR.
+
     Example: evote archive election --out /media/archive/cspm-2024.tar
     """
 
 
 @archive.command(hidden=True)
-@options.folder_argument
+@place_argument
 @click.option("--out", required=True, type=options.OUT_FILE_OR_FOLDER, help="Folder or .tar file to create.")
 @click.option("--codes", type=options.FILE_PATH,
               help="At least two people, each able to open the roll: lines of name, TAB, archive code.")  # fmt: skip
@@ -72,19 +75,19 @@ def archive() -> None:
 @options.actor_option
 @options.workers_option
 def make(
-    directory: Path, out: Path, codes: Path | None, reason: str, actor: str, workers: int | None
+    directory: Place, out: Path, codes: Path | None, reason: str, actor: str, workers: int | None
 ) -> None:
     """Create the bundle of a finished election: record, minutes, statements, log of operations, sealed roll.
 
     Example: evote archive election --out /media/archive/cspm-2024.tar
     """
-    # Both are refused before anybody types a code.
-    ElectionFolder(directory).election()
-    verify_name_is_free(out)
-    given = read_codes(codes) if codes else _ask_custodians()
-    office = Office(directory, actor, workers=workers)
-    with progress_bar("Verifying and archiving the record") as progress:
-        made, verified = office.archive(out, given, reason=reason, progress=progress)
+    with opened_office(directory, actor, workers) as office:
+        # Both are refused before anybody types a code.
+        ElectionFolder(office.folder).election()
+        verify_name_is_free(out)
+        given = read_codes(codes) if codes else _ask_custodians()
+        with progress_bar("Verifying and archiving the record") as progress:
+            made, verified = office.archive(out, given, reason=reason, progress=progress)
     say(
         "{path}: {number} file and its contents list.",
         "{path}: {number} files and their contents list.",
@@ -100,11 +103,12 @@ def make(
     )
     say("Next: evote archive verify {path}", path=out)
     if not verified:
-        say(
-            "The record is NOT fully verified; run: evote verify {record}",
-            record=ElectionFolder(directory).record.path,
-        )
+        say("The record is NOT fully verified; run: evote verify {record}", record=_record_in(out))
         raise SystemExit(1)
+
+
+def _record_in(bundle: Path) -> Location:
+    return ElectionFolder(bundle).record.path if is_folder(bundle) else bundle
 
 
 def _ask_custodians() -> dict[str, str]:
@@ -149,8 +153,7 @@ def verify(bundle: Path) -> None:
     say("{number} file is as it was archived.", "{number} files are as they were archived.", len(found.files))
     if found.signer == "nobody":
         say("Nobody signed the contents list: compare its SHA-256 with the one kept separately.")
-    record = ElectionFolder(bundle).record.path if is_folder(bundle) else bundle
-    say("Next: evote verify {record}", record=record)
+    say("Next: evote verify {record}", record=_record_in(bundle))
 
 
 @archive.command(name="open-roll")
@@ -231,24 +234,22 @@ def purge(
 
     Example: evote purge election --look /srv/www --look /media/archive
     """
+    if sum((bool(item), deleting, hold is not None, release)) > 1:
+        raise usage_error("Use one of --done, --delete, --hold and --release.")
+    if hold is not None and not hold.strip():
+        raise ParameterError("Give a reason for the hold.", check="ARC-5")
+    hold = "" if release else hold
     folder = locate(folder)
     if isinstance(folder, VoteUrl):
-        decisions.refuse_options({"--done": item, "--hold": hold is not None, "--release": release,
-                                  "--remark": remark, "--look": places, "--json": as_json})  # fmt: skip
-        decisions.purge(folder, actor, erased_before, deleting=deleting, sure=yes)
+        decisions.refuse_options({"--done": item, "--remark": remark, "--look": places, "--json": as_json})
+        decisions.purge(folder, actor, erased_before, hold=hold, deleting=deleting, sure=yes)
         return
     if erased_before is not None:
         raise usage_error("--backups-erased-before is only for a vote in a database.")
-    if sum((bool(item), deleting, hold is not None, release)) > 1:
-        raise usage_error("Use one of --done, --delete, --hold and --release.")
     if item:
         found = record_destruction(folder, item, by=actor, now=time.time(), remark=remark)
     elif hold is not None:
-        if not hold.strip():
-            raise ParameterError("Give a reason for the hold.", check="ARC-5")
         found = hold_purge(folder, hold)
-    elif release:
-        found = hold_purge(folder, "")
     elif deleting:
         verify_due(folder, time.time())
         if not yes:

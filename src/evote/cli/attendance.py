@@ -15,8 +15,8 @@ from evote._core.record.attendance_list import MAX_LIST_BYTES, read_attendance_l
 from evote._core.record.issuer_note import IssuerNote
 from evote._core.record.sealed_election_data import PublicElection, verify_usable
 from evote._internal.translatable_count_phrases import voters_in_words
-from evote.cli.hosted.address import Place, VoteUrl, locate, place_argument
-from evote.cli.hosted.site import opened_vote
+from evote.cli.hosted.address import Place, place_argument
+from evote.cli.hosted.site import opened_office, opened_place
 from evote.cli.terminal import options
 from evote.cli.terminal.console import format_time, progress_bar, say, say_digest, say_each, say_json
 from evote.cli.terminal.i18n import Misuse, language_chosen, usage_error
@@ -25,7 +25,6 @@ from evote.errors import REFUSALS, CouldNotCheck, ParameterError, StateError, To
 from evote.office.box.attendance_and_turnout import export_attendance, prove_attendance
 from evote.office.box.shared_box_resources import BoxContext
 from evote.office.documents.attendance_list import ONLINE_ONLY
-from evote.office.organiser_api import Office
 from evote.office.readers.roll.reading import MAX_ROLL_BYTES
 from evote.office.signature_repair import repair_signatures
 from evote.office.trustee.paper_sheets import compare_with_roll_file
@@ -159,23 +158,20 @@ def _print_attendance(
 def export(directory: Place, out: Path, reason: str, actor: str) -> None:
     """Write the committee's attendance list: the whole roll, who voted and when, and what opens every mark.
 
-    Before the vote opens it holds only the roll; while the vote is open it is not available. For a vote in a
-    database, the reason is not published.
+    Before the vote opens it holds only the roll; while the vote is open it is not available.
 
     Example: evote attendance export election --out attendance.csv --reason "check of the closing"
     """
-    directory = locate(directory)
-    if isinstance(directory, VoteUrl):
-        with opened_vote(directory) as vote:
-            data, has_voting_codes = vote.export_attendance(reason=reason), False
-    else:
-        with BoxContext.open(directory) as context:
-            data = export_attendance(context, actor=actor, reason=reason)
-            has_voting_codes = bool(context.manifest.issuer)
+    with opened_place(directory, actor) as found:
+        if isinstance(found, Path):
+            with BoxContext.open(found) as context:
+                data = export_attendance(context, actor=actor, reason=reason)
+                has_voting_codes = bool(context.manifest.issuer)
+        else:
+            data, has_voting_codes = found.export_attendance(reason=reason), bool(found.draft.issuer)
     write_durably(out, data, mode=0o600)
     say("Wrote {path}, readable only by you.", path=printable(out))
-    if isinstance(directory, Path):
-        say("The log of operations records who exported it and why.")
+    say("The log of operations records who exported it and why.")
     say(
         "This list is SECRET: it shows who voted, who did not, and what opens every mark. "
         "It is for the committee alone."
@@ -189,20 +185,19 @@ def export(directory: Place, out: Path, reason: str, actor: str) -> None:
 
 
 @attendance.command(name="print", short_help="Write the attendance list to print and sign.")
-@options.folder_argument
+@place_argument
 @click.option("--out", required=True, type=options.OUT_FILE, help="File to write, ending in .pdf or .html.")
 @click.option("--reason", required=True, help="Why the list is exported; published in the log of operations.")
 @options.actor_option
-def print_(directory: Path, out: Path, reason: str, actor: str) -> None:
+def print_(directory: Place, out: Path, reason: str, actor: str) -> None:
     """Write the attendance list to print and sign, once the vote is closed. It is confidential.
 
     Example: evote attendance print election --out attendance.pdf --reason "for the committee's signatures"
     """
     if (form := out.suffix.lower()) not in (".pdf", ".html"):
         raise usage_error("The file name must end in .html or .pdf.")
-    data = Office(directory, actor).attendance_list(
-        reason=reason, language=language_chosen(), pdf=form == ".pdf"
-    )
+    with opened_office(directory, actor) as office:
+        data = office.attendance_list(reason=reason, language=language_chosen(), pdf=form == ".pdf")
     write_durably(out, data, mode=0o600)
     say("Wrote {path}, readable only by you.", path=printable(out))
 

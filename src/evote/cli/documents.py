@@ -11,15 +11,15 @@ from zoneinfo import ZoneInfo
 import click
 
 from evote._core.manifest.regime import is_second_round
+from evote.cli.hosted.address import Place, record_argument
+from evote.cli.hosted.site import opened_record
 from evote.cli.terminal.console import progress_bar, say
 from evote.cli.terminal.i18n import Misuse, language_chosen, translated
 from evote.cli.terminal.options import (
-    FILE_OR_FOLDER_PATH,
     OUT_FILE,
     OUT_FOLDER,
     combined,
     folder_argument,
-    verify_exist,
     workers_option,
 )
 from evote.cli.terminal.report_format import describe_finding
@@ -44,10 +44,10 @@ from evote.office.documents.results_spreadsheet import results_table
 from evote.office.documents.template_context import LayoutData, compose
 from evote.office.documents.works_council_form_figures import cerfa_csv
 from evote.storage.election.record_folder import RecordFolder
+from evote.storage.file_location_type import Location
 from evote.storage.files import paths_in, write_durably
 from evote.verify.log_audit import Progress
 
-record_argument = click.argument("folder", metavar="RECORD|DIR", type=FILE_OR_FOLDER_PATH)
 _out_option = click.option(
     "--out",
     required=True,
@@ -68,15 +68,14 @@ _format_options = combined(
 
 
 def _verify_and_read(
-    folder: Path,
+    folder: Place,
     workers: int | None,
-    read: Callable[[Path, int | None, Progress], RecordContents] = read_verified,
+    read: Callable[[Location, int | None, Progress], RecordContents] = read_verified,
 ) -> RecordContents:
     """Verify a record behind a progress bar, and return its contents with the verification report."""
-    verify_exist(folder)
     try:
-        with progress_bar("Verifying the record first") as progress:
-            return read(folder, workers, progress)
+        with opened_record(folder) as record, progress_bar("Verifying the record first") as progress:
+            return read(record, workers, progress)
     except NoRecord as error:
         raise Misuse(error) from error
 
@@ -101,7 +100,7 @@ def _exit_if_unverified(reading: RecordContents) -> None:
 @_format_options
 @workers_option
 def minutes(
-    folder: Path,
+    folder: Place,
     out: Path,
     contests: tuple[str, ...],
     forms: tuple[str, ...],
@@ -165,7 +164,7 @@ def _write_documents(documents: Mapping[str, LayoutData], forms: Sequence[str], 
 @_contest_option
 @_format_options
 def print_lists(
-    folder: Path, out: Path, contests: tuple[str, ...], forms: tuple[str, ...], zone: str
+    folder: Place, out: Path, contests: tuple[str, ...], forms: tuple[str, ...], zone: str
 ) -> None:
     """Produce the sealed lists of candidates to display and hand out: by default HTML and PDF, one page per contest.
 
@@ -174,7 +173,8 @@ def print_lists(
     Example: evote lists print election --out lists
     """
     hours = zone_by_name(zone)
-    election = RecordFolder(find_record(folder)).election()
+    with opened_record(folder) as record:
+        election = RecordFolder(find_record(record)).election()
     paper = lists_printout(election, contests or None)
     _write_documents(_compose_by_language(paper, "lists", election.manifest.languages, hours), forms, out)
 
@@ -213,7 +213,7 @@ def council_sheets(
 @click.option("--excel", is_flag=True, help="CSV with a byte order mark and semicolons.")
 @click.option("--out", type=OUT_FILE, help="Write to a file.")
 @workers_option
-def results(folder: Path, form: str, out: Path | None, workers: int | None, *, excel: bool) -> None:
+def results(folder: Place, form: str, out: Path | None, workers: int | None, *, excel: bool) -> None:
     """Verify a record and print its results, for other programs or for a spreadsheet.
 
     In the folder where you counted, the proofs that you verified then are not verified again. Exit status 1 if the

@@ -10,9 +10,11 @@ import click
 
 from evote._core.record import paths
 from evote._core.record.operations_audit_log import Event, translate_event_detail
+from evote.cli.hosted.address import Place, record_argument
+from evote.cli.hosted.site import opened_place
 from evote.cli.terminal.console import console, format_time, say_json
 from evote.cli.terminal.i18n import translated
-from evote.cli.terminal.options import FILE_OR_FOLDER_PATH, json_option
+from evote.cli.terminal.options import json_option
 from evote.errors import StateError
 from evote.phrases import Phrase, printable
 from evote.storage.election.operations_journal import Journal, read_chain
@@ -36,16 +38,17 @@ def _events_in(folder: Location) -> Iterator[Event]:
 
 
 @click.command()
-@click.argument("folder", metavar="DIR|RECORD", type=FILE_OR_FOLDER_PATH)
+@record_argument
 @json_option
-def events(folder: Path, *, as_json: bool) -> None:
-    """Print what was done on the system, by whom, when and why, from an election folder or a record.
+def events(folder: Place, *, as_json: bool) -> None:
+    """Print what was done on the system, by whom, when and why, from an election folder, a record or a vote's URL.
 
     This checks the chain; evote verify checks that a record's events match its log.
 
     Example: evote events election
     """
-    found = list(_events_in(open_if_packed(folder)))
+    with opened_place(folder) as place:
+        found = list(_events_in(open_if_packed(place))) if isinstance(place, Path) else place.events()
     if as_json:
         say_json({"events": [event.model_dump(mode="json") for event in found]})
         return

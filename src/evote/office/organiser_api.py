@@ -10,7 +10,6 @@ from datetime import datetime
 from pathlib import Path
 from typing import Any, Generic, NamedTuple, Self, TypedDict, Unpack, cast, overload
 
-from evote._core.crypto.password_encryption import STANDARD_COST, TOY_COST
 from evote._core.encoding.times import posix_seconds
 from evote._core.manifest.ballot_options import Profession
 from evote._core.manifest.contest_sections import keep_sections
@@ -39,8 +38,7 @@ from evote._core.record.signed_acts import Closing, Opening, Seal
 from evote._internal.clock import Clock, system_clock
 from evote.board.changes import in_manifest_order
 from evote.board.proxies import Proxy, holders_in_force
-from evote.errors import REFUSALS, ParameterError, verify_type
-from evote.keys.activation_codes import verify_new_code
+from evote.errors import REFUSALS, verify_type
 from evote.keys.sealed_election import SealedElection
 from evote.languages import Language
 from evote.notices import notice
@@ -115,7 +113,6 @@ from evote.software import clear_software_cache, software
 from evote.storage.credentials.files import VoterKeys
 from evote.storage.election.file_repair import repair_acts
 from evote.storage.election.manifest_draft_file import DRAFT_FILE, read_draft, write_draft
-from evote.storage.election.outside_record import verify_outside_record
 from evote.storage.election.private_folder import private_folder
 from evote.storage.election.record_folder import ElectionFolder
 from evote.storage.file_location_type import (
@@ -123,8 +120,6 @@ from evote.storage.file_location_type import (
     LocationLike,
     LocationT_co,
     as_location,
-    local_path,
-    suffix_of,
 )
 from evote.storage.file_lock import require_posix
 from evote.storage.files import is_file
@@ -882,27 +877,20 @@ class Office(Generic[LocationT_co]):
             ParameterError: There are fewer than two keepers (ARC-2), a code is weak (KEY-9), or `out` is in a public
                 record (REC-1).
         """
-        from evote.office.archive.writer import ArchiveSettings, RollKeeper, make_archive
-        from evote.office.documents.render import render_documents
+        from evote.office.archive.writer import (
+            ArchiveSettings,
+            make_archive,
+            verify_for_archive,
+            verify_request,
+        )
 
         manifest, out = self.election.manifest, as_location(out)
-        verify_outside_record(out)
-        if suffix_of(out) == ".tar":
-            local_path(out)  # fail before the export of the roll is logged
-        for name, code in keepers.items():
-            verify_new_code(code, (name,), rehearsed=manifest.mode == "TEST")
-        if len(keepers) < 2:
-            raise ParameterError(
-                "Name at least two people who can open the roll: if one code is lost, the other still works.",
-                check="ARC-2",
-            )
-        if self.election.cancellation:
-            documents, verified = dict[str, bytes](), self.verify(progress=progress).verified
-        elif endings.read_abandonment(self.folder):  # verified as far as it goes
-            documents, verified = {}, self.verify(until="sealed", progress=progress).verified
-        else:
-            documents, verified = render_documents(self.folder, self.workers, progress)
-        locks = tuple(RollKeeper(name, code) for name, code in keepers.items())
-        cost = TOY_COST if manifest.sizes.toy else STANDARD_COST
-        settings = ArchiveSettings(self.actor, reason or "archive", self.clock(), locks, cost, documents)
+        verify_request(manifest, out, keepers)
+        is_abandoned = bool(endings.read_abandonment(self.folder))
+        documents, verified = verify_for_archive(
+            self.folder, self.workers, progress, is_abandoned=is_abandoned
+        )
+        settings = ArchiveSettings.of(
+            manifest, keepers, documents, actor=self.actor, reason=reason, now=self.clock()
+        )
         return Archived(make_archive(self.folder, out, settings), verified)

@@ -5,7 +5,7 @@ from __future__ import annotations
 
 import os
 from pathlib import Path
-from typing import Any, ClassVar, NamedTuple
+from typing import Any, ClassVar, Final, NamedTuple
 from urllib.parse import urlsplit
 
 import click
@@ -14,8 +14,11 @@ from evote.ballot.receipt_qr_code import base_url
 from evote.cli.terminal.i18n import Misuse
 from evote.cli.terminal.options import OrderedGroup
 from evote.errors import ParameterError
+from evote.phrases import Phrase
 from evote.storage.election.hosting_note import read_hosting_note
 from evote.storage.folder_or_address import is_address
+
+HOSTED_AT: Final = Phrase("The election of {directory} is hosted at {url}")
 
 
 class VoteUrl(NamedTuple):
@@ -69,6 +72,7 @@ class PlaceParameter(click.Path):
 
 
 place_argument = click.argument("directory", metavar="DIR|URL", type=PlaceParameter(file_okay=False))
+record_argument = click.argument("folder", metavar="RECORD|DIR|URL", type=PlaceParameter())
 
 
 class UrlGroup(OrderedGroup):

@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING
 from evote._core.record.operations_audit_log import ABANDONED
 from evote.cli.hosted.address import VoteUrl
 from evote.cli.hosted.site import no_votes_error, opened_site, opened_vote
-from evote.cli.hosted.status import CONTINUE, say_alerts, say_awaited, say_stage
+from evote.cli.hosted.status import CONTINUE, say_alerts, say_awaited, say_hold, say_stage
 from evote.cli.terminal.console import format_time, say
 from evote.cli.terminal.i18n import Refusal, usage_error
 from evote.cli.terminal.prompts import confirm, show_command, tell
@@ -130,24 +130,36 @@ def draw_by_hand(
     _decide(url, record)
 
 
-def purge(url: VoteUrl, actor: str, erased_before: str | None, *, deleting: bool, sure: bool) -> None:
-    """Do `evote purge`."""
+def purge(
+    url: VoteUrl, actor: str, erased_before: str | None, *, hold: str | None, deleting: bool, sure: bool
+) -> None:
+    """Do `evote purge`. A `hold` of "" lifts one."""
+    if hold is not None:
+        with opened_vote(url) as vote:
+            vote.set_legal_hold(hold)
     if deleting:
         _close_file(url, actor, sure=sure)
     if erased_before is not None:
         _note_backups_erased(url, erased_before)
     elif not deleting:
-        with opened_vote(url) as vote:
-            if vote.is_file_closed():
-                _close_file(url, actor, sure=True)  # which only repeats what is left
-                return
+        _say_what_is_left(url, actor)
+
+
+def _say_what_is_left(url: VoteUrl, actor: str) -> None:
+    with opened_vote(url) as vote:
+        hold, is_closed = vote.legal_hold, vote.is_file_closed()
+    if hold:
+        say_hold(url, hold)
+    elif is_closed:
+        _close_file(url, actor, sure=True)  # which only repeats what is left
+    else:
         _describe_closing(url)
         show_command("evote purge {url} --delete", url=url)
 
 
 def _close_file(url: VoteUrl, actor: str, *, sure: bool) -> None:
     with opened_vote(url) as vote:
-        if not sure:
+        if not (sure or vote.legal_hold):  # nobody is asked to confirm what is refused
             _describe_closing(url)
             if not confirm(Phrase("Delete permanently?")):
                 raise Refusal("Nothing was changed.")
@@ -170,6 +182,7 @@ def _describe_closing(url: VoteUrl) -> None:
         "The results and the record stay online.",
         url=url,
     )
+    tell("The archive can only be made before that.")
 
 
 def _note_backups_erased(url: VoteUrl, before: str) -> None:

@@ -6,6 +6,7 @@ Spec: BBD-24
 
 from __future__ import annotations
 
+from dataclasses import replace
 from pathlib import Path
 from typing import TYPE_CHECKING, Final, LiteralString
 
@@ -110,6 +111,8 @@ def host_and_show_links(
     with opened_site(url, backups=backups) as votes:
         from evote.web.elections.database.hosting import host_folder, is_foreign_key
 
+        if (stage := votes.stage(url.name)) and stage.rows.entry.mode == "REAL":  # that was accepted before
+            votes.settings = replace(votes.settings, backups=False)
         try:
             outcome = host_folder(votes, url.name, office, again=again, reason=reason)
         except StateError as error:

@@ -7,14 +7,20 @@ import os
 from collections.abc import Iterator
 from contextlib import closing, contextmanager
 from importlib.util import find_spec
+from pathlib import Path
 from typing import TYPE_CHECKING, Final, cast
 
-from evote.cli.hosted.address import VoteUrl
-from evote.cli.terminal.i18n import Misuse, Unchecked, language_in_use
+import click
+
+from evote.cli.hosted.address import HOSTED_AT, Place, VoteUrl, locate
+from evote.cli.terminal.i18n import Misuse, Unchecked, escape_controls, language_in_use, translated
+from evote.cli.terminal.options import verify_exist
 from evote.office.remote.host_key import VARIABLE as KEY
 from evote.storage.folder_or_address import is_address
 
 if TYPE_CHECKING:
+    from evote.office.organiser_api import Office
+    from evote.storage.file_location_type import Location
     from evote.web.elections.database.vote import DatabaseVote
     from evote.web.elections.database.votes import DatabaseVotes
 
@@ -73,3 +79,37 @@ def opened_vote(url: VoteUrl) -> Iterator[DatabaseVote]:
 def no_votes_error() -> Misuse:
     """Return the refusal of what is probably a wrong database."""
     return Misuse("The database in EVOTE_DATABASE has no votes. Check that it is the site's.")
+
+
+@contextmanager
+def opened_place(place: Place, actor: str = "server") -> Iterator[Path | DatabaseVote]:
+    """Yield a folder as it is, or the vote of a URL. A folder that was hosted stands for its URL, which is named."""
+    found = locate(place)
+    if isinstance(found, Path):
+        yield found
+        return
+    if found != place:
+        click.echo(escape_controls(translated(HOSTED_AT.filled(directory=place, url=found))), err=True)
+    with opened_vote(found) as vote:
+        vote.actor = actor
+        yield vote
+
+
+@contextmanager
+def opened_office(
+    place: Place, actor: str, workers: int | None = None
+) -> Iterator[Office[Path] | DatabaseVote]:
+    """Yield what makes the archive and the attendance list there."""
+    from evote.office.organiser_api import Office  # the commands that only read need no office
+
+    with opened_place(place, actor) as found:
+        yield Office(found, actor, workers=workers) if isinstance(found, Path) else found
+
+
+@contextmanager
+def opened_record(place: Place) -> Iterator[Location]:
+    """Yield the path that has the record there."""
+    with opened_place(place) as found:
+        if isinstance(found, Path):
+            verify_exist(found)
+        yield found if isinstance(found, Path) else found.folder

@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING, Final
 
 from evote._core.record.amendments import CANCELLED
 from evote._core.record.operations_audit_log import ABANDONED
-from evote.cli.hosted.address import VoteUrl
+from evote.cli.hosted.address import HOSTED_AT, VoteUrl
 from evote.cli.hosted.site import is_configured, opened_vote
 from evote.cli.terminal.console import format_time, say, say_json
 from evote.cli.terminal.i18n import language_in_use
@@ -31,7 +31,7 @@ _WITHOUT_DUE_STEP: Final = ("scheduled", "voting", "tie", "ended", "cancelled")
 def show_hosted_folder(directory: Path, url: VoteUrl, *, as_json: bool) -> None:
     """Say where a folder's vote is and, if its database is known here, how it stands."""
     if not as_json:
-        tell("The election of {directory} is hosted at {url}", directory=directory, url=url)
+        tell(HOSTED_AT.filled(directory=directory, url=url))
     if is_configured():
         show_status(url, as_json=as_json)
     elif as_json:
@@ -90,6 +90,7 @@ def _as_json(url: VoteUrl, vote: DatabaseVote, status: ExchangeStatus) -> dict[s
         "abandoned": status.abandoned,
         "signatures until": vote.last_signatures_end(),
         "file closed": vote.is_file_closed(),
+        "legal hold": vote.legal_hold,
         "alerts": [
             {
                 "kind": alert.kind,
@@ -130,11 +131,26 @@ def say_stage(url: VoteUrl, vote: DatabaseVote, status: ExchangeStatus) -> None:
         _say_last_signatures(url, vote.last_signatures_end())
     if status.stage == "ended":
         tell("The site publishes the results and the record at {url}", url=vote.url)
-    if vote.is_file_closed():
+    is_closed = vote.is_file_closed()
+    is_over = status.stage in ("ended", "cancelled") or bool(status.abandoned)
+    if is_closed:
         tell("The roll and who has voted are erased from the database.")
-    elif status.stage in ("ended", "cancelled") or status.abandoned:
+    elif is_over:
+        tell("Make the archive, unless you have:")
+        show_command("evote archive {url} --out archive.tar", url=url)
+    if hold := vote.legal_hold:
+        say_hold(url, hold)
+    elif is_over and not is_closed:
         tell("Once the time for appeals is over, close the file:")
         show_command("evote purge {url} --delete", url=url)
+
+
+def say_hold(url: VoteUrl, reason: str) -> None:
+    """Print a legal hold, and how it is lifted."""
+    say("Everything is on hold: {reason}", reason=reason)
+    tell("A trustee's own machine does not know of the hold: tell the trustees to keep their shares.")
+    tell("Once the challenge is over, lift the hold:")
+    show_command("evote purge {url} --release", url=url)
 
 
 def _say_tie(url: VoteUrl, contest: str, title: str, options: dict[str, str]) -> None:

@@ -23,7 +23,7 @@ from evote._core.record.archive import ARCHIVE_README, CONTENTS, PURGE_FILE, Pur
 from evote._core.record.signed_acts import MinutesAct, Seal
 from evote.errors import ParameterError, StateError
 from evote.office.archive.declared_shares import SHARE_ITEM
-from evote.office.archive.hold import verify_no_hold
+from evote.office.archive.hold import verify_hold_reason, verify_no_hold
 from evote.office.archive.reader import open_bundle, read_contents
 from evote.office.box.service_keys import KEY_FILES
 from evote.office.box.stores.database_locations import STORES_FILE
@@ -275,6 +275,7 @@ def hold_purge(folder: Location, reason: str) -> Purge:
 
     Spec: ARC-5, ARC-6
     """
+    verify_hold_reason(reason)
     purge = _save(folder, _read_for_update(folder).replace(hold=reason))
     if reason and is_destruction_requested(folder) and not is_voter_data_purged(folder):
         remove_file(folder / DESTRUCTION_REQUESTED)

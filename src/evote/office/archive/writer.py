@@ -13,11 +13,19 @@ import tarfile
 from collections.abc import Callable, Iterator, Mapping
 from contextlib import contextmanager, suppress
 from dataclasses import dataclass
+from functools import partial
 from pathlib import Path
 from typing import Final
 
-from evote._core.crypto.password_encryption import PasswordCost, encrypt_with_key, encrypt_with_password
+from evote._core.crypto.password_encryption import (
+    STANDARD_COST,
+    TOY_COST,
+    PasswordCost,
+    encrypt_with_key,
+    encrypt_with_password,
+)
 from evote._core.crypto.signed_notes import NoteSigner
+from evote._core.manifest.sealed_manifest import Manifest
 from evote._core.record import paths
 from evote._core.record.archive import (
     ARCHIVE_README,
@@ -33,10 +41,12 @@ from evote._core.record.archive import (
 from evote._core.record.key_share import SealedSecret
 from evote._internal.progress import with_progress
 from evote.errors import REFUSALS, ParameterError, StateError, WrongFile, storage_error
+from evote.keys.activation_codes import verify_new_code
 from evote.office.box.attendance_and_turnout import export_attendance
 from evote.office.box.election_phase import Phase
 from evote.office.box.service_keys import REGISTER_KEY, load_service_key
 from evote.office.box.shared_box_resources import BoxContext
+from evote.office.documents.render import render_documents
 from evote.office.endings import end_of_voting, read_abandonment
 from evote.office.setup.issuer_notes import received_notes
 from evote.office.setup.voter_keys import stored_keys
@@ -45,6 +55,7 @@ from evote.phrases import Phrase, printable
 from evote.storage.credentials.files import write_notes
 from evote.storage.election.log_writer_state import LOG_KEY
 from evote.storage.election.manifest_draft_file import DRAFT_FILE
+from evote.storage.election.outside_record import verify_outside_record
 from evote.storage.election.record_folder import ElectionFolder, max_file_bytes
 from evote.storage.election.trustee_inbox import CHECKED, DESTROYED
 from evote.storage.election.unsealed_key_record_reader import CEREMONY_FILES
@@ -63,6 +74,10 @@ from evote.storage.files import (
     write_durably,
 )
 from evote.storage.folder import sync_descriptor
+from evote.verify.audit import audit_record
+from evote.verify.local_workers import local_engine, workers_for
+from evote.verify.log_audit import Progress
+from evote.verify.options_and_state import VerifyOptions
 
 _KEY_BYTES: Final = 32
 _README: Final = """\
@@ -116,6 +131,22 @@ class ArchiveSettings:
     cost: PasswordCost
     documents: Mapping[str, bytes]
 
+    @classmethod
+    def of(
+        cls,
+        manifest: Manifest,
+        keepers: Mapping[str, str],
+        documents: Mapping[str, bytes],
+        *,
+        actor: str,
+        reason: str,
+        now: float,
+    ) -> ArchiveSettings:
+        """Return the settings for an election, given the keepers' codes by name."""
+        locks = tuple(RollKeeper(name, code) for name, code in keepers.items())
+        cost = TOY_COST if manifest.sizes.toy else STANDARD_COST
+        return cls(actor, reason or "archive", now, locks, cost, documents)
+
 
 def verify_name_is_free(out: Location) -> None:
     """Raise `WrongFile` if an archive would replace something (ARC-4)."""
@@ -123,13 +154,81 @@ def verify_name_is_free(out: Location) -> None:
         raise WrongFile("{path} already exists; choose another name.", path=printable(out), check="ARC-4")
 
 
-def make_archive(directory: Location, out: Location, settings: ArchiveSettings) -> Archive:
-    """Write the archive of an ended election, and return its list of contents.
+@dataclass(frozen=True, slots=True)
+class ArchiveSource:
+    """An ended election, wherever it is kept.
 
-    `out` is a new folder or `.tar` file. The only change to the election is an event in its log of operations.
+    Attributes:
+        closed: As `end_of_voting`.
+        export_roll: Logs the export, and returns the attendance list and any of `ISSUER_FILES`, by name.
+        files: Lists what is archived in the clear, by its name there. A `Location` is read only when it is copied.
+        signer: Called once all is copied. It returns the name and key that sign the list of contents.
+    """
+
+    election: bytes
+    closed: int
+    export_roll: Callable[[], tuple[bytes, Mapping[str, bytes]]]
+    files: Callable[[], Mapping[str, Location | bytes]]
+    signer: Callable[[], tuple[str, NoteSigner | None]]
+
+
+def unfinished_error() -> StateError:
+    """Return the refusal to archive a vote that is neither counted, cancelled nor abandoned."""
+    return StateError("The election has not ended yet; finish the tally first.", check="ARC-4")
+
+
+def verify_request(manifest: Manifest, out: Location, keepers: Mapping[str, str]) -> None:
+    """Refuse a wrong place or weak codes, before the record is verified and the export of the roll is logged."""
+    verify_outside_record(out)
+    verify_name_is_free(out)
+    if suffix_of(out) == ".tar":
+        local_path(out)
+    for name, code in keepers.items():
+        verify_new_code(code, (name,), rehearsed=manifest.mode == "TEST")
+    if len(keepers) < 2:
+        raise ParameterError(
+            "Name at least two people who can open the roll: if one code is lost, the other still works.",
+            check="ARC-2",
+        )
+
+
+def verify_for_archive(
+    directory: Location, workers: int | None, progress: Progress, *, is_abandoned: bool
+) -> tuple[dict[str, bytes], bool]:
+    """Verify the record as far as it goes. Return the minutes and tables of a counted one, and the verdict."""
+    record = ElectionFolder(directory).record
+    if not (is_abandoned or record.is_cancelled()):
+        return render_documents(directory, workers, progress)
+    with local_engine(workers_for(directory, workers)) as engine:
+        report = audit_record(
+            record.path,
+            until="sealed" if is_abandoned else "end",
+            progress=progress,
+            means=VerifyOptions(engine),
+        )
+    return {}, report.verified
+
+
+def make_archive(directory: Location, out: Location, settings: ArchiveSettings) -> Archive:
+    """Do `write_archive` for an election's folder. Its only change there is an event in the log of operations."""
+    with BoxContext.open(directory, clock=lambda: settings.now) as context:
+        has_ended = context.record.has(paths.SEAL) and context.phase in (Phase.TALLIED, Phase.CANCELLED)
+        if not (has_ended or read_abandonment(directory)):
+            raise unfinished_error()
+        source = ArchiveSource(
+            context.election.id,
+            end_of_voting(directory),
+            partial(_export_roll, context, settings),
+            partial(_unencrypted_files, context),
+            partial(_contents_signer, context),
+        )
+        return write_archive(source, out, settings)
+
+
+def write_archive(source: ArchiveSource, out: Location, settings: ArchiveSettings) -> Archive:
+    """Write an archive as a new folder or `.tar` file, one file at a time, and return its list of contents.
 
     Raises:
-        StateError: The election has not ended (ARC-4).
         ParameterError: A code for the roll is missing or too short (KEY-9).
 
     Spec: ARC-1 to ARC-4
@@ -139,20 +238,20 @@ def make_archive(directory: Location, out: Location, settings: ArchiveSettings) 
         raise ParameterError("Specify who can open the sealed roll.", check="ARC-2")
     with _writing():
         make_folder(out.parent)
-    with BoxContext.open(directory, clock=lambda: settings.now) as context:
-        has_ended = context.record.has(paths.SEAL) and context.phase in (Phase.TALLIED, Phase.CANCELLED)
-        if not (has_ended or read_abandonment(directory)):
-            raise StateError("The election has not ended yet; finish the tally first.", check="ARC-4")
-        sealed = _encrypt_roll(context, settings)
-        # Listed before the sink exists, since a failure here would leave it open.
-        files = {**_unencrypted_files(context, settings), **sealed}
-        closed = end_of_voting(directory)
-        sink = (
-            _TarSink(local_path(out), out.name.removesuffix(".tar"), closed)
-            if suffix_of(out) == ".tar"
-            else _FolderSink(out)
-        )
-        return _write_archive(context, sink, files, settings)
+    sealed = _encrypt_roll(source, settings)
+    # Listed after the export's event, and before the sink exists, since a failure here would leave it open.
+    files = {
+        **source.files(),
+        **{f"documents/{name}": data for name, data in settings.documents.items()},
+        **sealed,
+        ARCHIVE_README: _README.encode(),
+    }
+    sink = (
+        _TarSink(local_path(out), out.name.removesuffix(".tar"), source.closed)
+        if suffix_of(out) == ".tar"
+        else _FolderSink(out)
+    )
+    return _write_files(source, sink, files, settings)
 
 
 def pack_record(directory: Location, out: Location) -> None:
@@ -178,33 +277,39 @@ def regular_files(top: Location) -> Iterator[tuple[str, Location]]:
             yield name_below(top, entry.path), entry.path
 
 
-def _encrypt_roll(context: BoxContext, settings: ArchiveSettings) -> dict[str, bytes]:
+def _encrypt_roll(source: ArchiveSource, settings: ArchiveSettings) -> dict[str, bytes]:
     """Encrypt the list of who voted for the archive; return the data files and their header file, by name.
 
     The list is encrypted under a new key, and that key under each keeper's secret code.
     """
-    election, key = context.election.id, secrets.token_bytes(_KEY_BYTES)
+    election, key = source.election, secrets.token_bytes(_KEY_BYTES)
     locks = []
     for keeper in settings.locks:
         box = encrypt_with_password(
             key, keeper.code, EncryptedRollHeader.associated(election, "key"), cost=settings.cost
         )
         locks.append(RollLock.make(holder=keeper.holder, sealed=SealedSecret.of(box)))
-    roll = export_attendance(context, actor=settings.actor, reason=settings.reason)
+    roll, issuer_files = source.export_roll()
     files = {
         ROLL_HEADER: EncryptedRollHeader.make(election=election, locks=tuple(locks)).to_bytes(),
         ROLL_DATA: encrypt_with_key(key, roll, EncryptedRollHeader.associated(election, "list")),
     }
-    if keys := stored_keys(context, context.manifest.issuer):  # the list cannot be checked without them
-        notes = write_notes(received_notes(context.private, keys.issuer))
-        for name, data in (("keys.csv", keys.to_csv()), ("notes.csv", notes)):
-            files[ISSUER_FILES[name]] = encrypt_with_key(
-                key, data, EncryptedRollHeader.associated(election, name)
-            )
+    for name, data in issuer_files.items():
+        files[ISSUER_FILES[name]] = encrypt_with_key(
+            key, data, EncryptedRollHeader.associated(election, name)
+        )
     return files
 
 
-def _unencrypted_files(context: BoxContext, settings: ArchiveSettings) -> dict[str, Location | bytes]:
+def _export_roll(context: BoxContext, settings: ArchiveSettings) -> tuple[bytes, dict[str, bytes]]:
+    roll = export_attendance(context, actor=settings.actor, reason=settings.reason)
+    if keys := stored_keys(context, context.manifest.issuer):  # the list cannot be checked without them
+        notes = write_notes(received_notes(context.private, keys.issuer))
+        return roll, {"keys.csv": keys.to_csv(), "notes.csv": notes}
+    return roll, {}
+
+
+def _unencrypted_files(context: BoxContext) -> dict[str, Location | bytes]:
     """Return the archive's unencrypted files, as source paths or bytes, by their name in the archive."""
     directory, found = context.directory, dict[str, Location | bytes]()
     tops = {"record": "record", "private/events": "operations"}
@@ -221,8 +326,6 @@ def _unencrypted_files(context: BoxContext, settings: ArchiveSettings) -> dict[s
             statement = files.read_valid(directory, trustee.id, name)
             if statement is not None:
                 found[f"statements/{trustee.id}/{name}"] = statement.to_bytes()
-    found |= {f"documents/{name}": data for name, data in settings.documents.items()}
-    found[ARCHIVE_README] = _README.encode()
     return found
 
 
@@ -290,8 +393,8 @@ class _TarSink:
         remove_file(self._part)
 
 
-def _write_archive(
-    context: BoxContext,
+def _write_files(
+    source: ArchiveSource,
     sink: _FolderSink | _TarSink,
     files: Mapping[str, Location | bytes],
     settings: ArchiveSettings,
@@ -299,14 +402,14 @@ def _write_archive(
     """Write the files and then their signed list of contents to the archive, and return that list."""
     listed = []
     with _writing(sink.abort):
-        for name, source in with_progress(Phrase("Copying the files"), sorted(files.items()), len(files)):
-            data = source if isinstance(source, bytes) else read_bounded(source, max_file_bytes(name))
+        for name, file in with_progress(Phrase("Copying the files"), sorted(files.items()), len(files)):
+            data = file if isinstance(file, bytes) else read_bounded(file, max_file_bytes(name))
             listed.append(ArchivedFile.make(path=name, size=len(data), digest=hashlib.sha256(data).digest()))
             sink.add(name, data)
-        name, signer = _contents_signer(context)
+        name, signer = source.signer()
         archive = Archive.make(
-            election=context.election.id,
-            closed=end_of_voting(context.directory),
+            election=source.election,
+            closed=source.closed,
             made=int(settings.now),
             files=tuple(listed),
             signer=name,

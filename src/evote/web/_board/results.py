@@ -24,6 +24,11 @@ from evote.verify.report import no_progress
 from evote.web._board.row_storage import RowStorage
 
 
+def folder_of(public: Mapping[str, bytes]) -> StoragePath:
+    """Return a live view of the record and the proposed acts, laid out as in an election's folder."""
+    return StoragePath(RowStorage(public))
+
+
 def record_of(public: Mapping[str, bytes]) -> RecordFolder:
     """Return a live view of the record. It reads nothing yet, and `open_plain` streams its files."""
     return RecordFolder(StoragePath(RowStorage(public, RECORD)))
@@ -39,7 +44,7 @@ def render_results(public: Mapping[str, bytes]) -> dict[str, bytes] | None:
         CouldNotCheck: The database or the machine has failed.
     """
     try:
-        files, layouts, verified = lay_out_documents(StoragePath(RowStorage(public)), 1, no_progress)
+        files, layouts, verified = lay_out_documents(folder_of(public), 1, no_progress)
     except (EncodingError, VerificationError):  # it is too damaged to be laid out
         return None
     if not verified:
@@ -57,7 +62,7 @@ def open_archive(public: Mapping[str, bytes]) -> BinaryIO:
 
     Reading raises `CouldNotCheck` if a row has gone, or has another length, since this call.
     """
-    time = end_of_voting(StoragePath(RowStorage(public)))
+    time = end_of_voting(folder_of(public))
     sizes = sizes_in(public, RECORD)  # a row's name is also its name in the archive
     return open_tar(sizes, time, lambda name: _open_unchanged(public, name, sizes[name]))
 

@@ -13,7 +13,7 @@ from typing import Any, BinaryIO, Final, NoReturn
 
 from evote._core.record.key_share import ShareCheck
 from evote.board.api import Board, context_of
-from evote.board.destruction import has_destroyed
+from evote.board.destruction import DESTROYED, has_destroyed
 from evote.board.erasable_keys import encrypted_rows
 from evote.board.last_signatures import end_log
 from evote.board.links import receive_file
@@ -21,8 +21,9 @@ from evote.board.notes import read_notes
 from evote.board.remarks import set_remarks
 from evote.board.state import State
 from evote.board.stored_shares import CHECKED, read_share_file, receive_check, share_row
-from evote.errors import CouldNotCheck, EvoteError
+from evote.errors import CouldNotCheck, EvoteError, StateError
 from evote.languages import Language, using_zone
+from evote.office.archive.hold import KEEP_SHARES, hold_in
 from evote.office.remote import stored_shares
 from evote.office.remote.refusal import absent, forbidden, judging, verify_check_not_ahead
 from evote.office.remote.snapshot import Participant
@@ -86,6 +87,8 @@ class BoardSeat:
             raise absent()
 
         def receive(state: State) -> None:
+            if name == DESTROYED and hold_in(board.tables.private):  # it would erase the stored share
+                raise StateError(KEEP_SHARES, check="ARC-5")
             if name == CHECKED:
                 verify_check_not_ahead(check := ShareCheck.from_bytes(data), board_time(board))
                 receive_check(board, state, trustee, check)

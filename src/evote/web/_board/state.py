@@ -13,6 +13,7 @@ from evote.board.gaps import answer_lines
 from evote.board.state import State
 from evote.board.stored_shares import share_row
 from evote.languages import Language, translate
+from evote.office.archive.hold import HOLD_ROW, REQUEST_ROW
 from evote.office.remote.seat_state import describe_seat, describe_vote, with_revision
 from evote.office.remote.snapshot import Participant
 from evote.office.remote.status import STEP_FAILED
@@ -30,11 +31,12 @@ def describe_state(
     if state.stage not in ("minutes", "ended"):  # which then repeat them
         notes += answer_lines(board, state, language)
     is_running = status.stage in ("scheduled", "voting")
+    found = board.tables.private.present([share_row(you.id), REQUEST_ROW, HOLD_ROW])
     described = describe_seat(status, you, board.secret.election.manifest.policy, language, notes) | {
         "zone": zone,
-        "share_stored": share_row(you.id) in board.tables.private,
-        "destruction_requested": False,
-        "legal_hold": False,
+        "share_stored": share_row(you.id) in found,
+        "destruction_requested": REQUEST_ROW in found,
+        "legal_hold": HOLD_ROW in found,
         "vote": describe_vote(board.election_at(state), now) if is_running else None,
     }
     return with_revision(described, state.step, now)

@@ -12,6 +12,7 @@ from typing import Final
 
 from evote._core.protocol.gap_answers import CANCEL_ONLY
 from evote._core.protocol.gaps import ARRIVAL_SECONDS, end_of_key_wait
+from evote._core.record.operations_audit_log import Event
 from evote._core.record.signatures import SignedAct
 from evote.board.amendments import has_closing_lapsed
 from evote.board.changes import can_close_early
@@ -29,6 +30,7 @@ from evote.board.state import Stage, State
 from evote.board.stored_shares import last_check
 from evote.board.ties import needs_decryptions, noted_ties
 from evote.office import endings
+from evote.office.archive.hold import REQUEST_ROW
 from evote.office.lifecycle import SHARE_CHECK_SECONDS, ExchangeStage, is_share_check_due, is_share_checked
 from evote.office.remote.lapsed_amendments import describe_recent_lapse
 from evote.office.remote.snapshot import STATION, Participant, RemoteDuty, list_participants
@@ -141,6 +143,14 @@ class BoardFacts:
         return destroyed_shares(self._board)
 
     @cached_property
+    def _abandonment(self) -> Event | None:
+        return read_abandonment(self._board, self._state)
+
+    @cached_property
+    def _is_given_up(self) -> bool:
+        return bool(self._abandonment) and REQUEST_ROW in self._board.tables.private
+
+    @cached_property
     def _needs_decryptions(self) -> bool:
         is_due = self._stage == "decryption" and not self._state.is_held
         return is_due and needs_decryptions(self._board, self._state)
@@ -156,7 +166,7 @@ class BoardFacts:
         if self._can_end:
             awaited = awaited_signers(board, self._acts["minutes"])
         act = next(iter(self._acts), "")
-        abandonment = read_abandonment(board, state)
+        abandonment = self._abandonment
         is_sealed, is_voting = bool(state.election), state.stage == "vote"
         return ExchangeStatus(
             stage=self._stage,
@@ -195,7 +205,7 @@ class BoardFacts:
 
     def _duties_of(self, person: Participant) -> Iterator[RemoteDuty]:
         if person.role == "trustee" and person.id not in self._destroyed:
-            yield from self._share_duties(person.id)
+            yield from [RemoteDuty("destroy")] if self._is_given_up else self._share_duties(person.id)
         if self._can_end and (person.chair or person.role == "station"):
             yield RemoteDuty("end")
 

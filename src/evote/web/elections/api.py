@@ -288,7 +288,8 @@ class Elections:
 
         Raises:
             KeyError: There is no such vote.
-            StateError: It is a real vote that was opened, and `close_file` has not purged it (ARC-6).
+            StateError: It is a real vote that was opened, and `close_file` has not purged it (ARC-6); or it has a
+                legal hold (ARC-5).
             CouldNotCheck: Its databases or backups cannot be reached. It is no longer served; the scheduler finishes.
                 Or it may have been restored elsewhere, as when its spare folder is missing; nothing was changed.
         """

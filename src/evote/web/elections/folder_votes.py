@@ -12,6 +12,7 @@ from starlette.types import ASGIApp
 
 from evote._core.manifest.draft import Draft
 from evote._core.record import paths
+from evote.office.archive.hold import verify_no_hold
 from evote.office.box.cast_stop import are_casts_stopped
 from evote.office.box.service import BallotBox
 from evote.office.box.stores.throttled_problem_logging import log_for_operator
@@ -127,6 +128,7 @@ class FolderVotes(Votes):
         if not self.has(name):
             raise KeyError(name)
         folder, office = self.settings.folder_of(name), self.vote(name).office
+        verify_no_hold(folder)
         was_opened = is_file(folder / "record" / paths.OPEN)
         if was_opened and office.election.manifest.mode == "REAL" and not is_voter_data_purged(folder):
             raise file_kept_error(name)

@@ -18,11 +18,17 @@ from evote._core.record import paths
 from evote._core.record.amendments import Amendment
 from evote.board.proxies import Proxy
 from evote.errors import EvoteError, ParameterError
+from evote.languages import Language, using_zone
+from evote.office.archive.hold import read_hold
+from evote.office.archive.purge import hold_purge
+from evote.office.organiser_api import Archived
 from evote.office.readers.roll.prepared_roll import PreparedRoll
 from evote.office.remote.exchange import Exchange
 from evote.office.remote.snapshot import Snapshot
 from evote.storage.election.record_folder import RecordFolder
-from evote.storage.file_location_type import Location
+from evote.storage.file_location_type import Location, LocationLike
+from evote.verify.log_audit import Progress
+from evote.verify.report import no_progress
 from evote.web._hosting.result_publishing import read_results
 from evote.web.elections import file_closing, lots, proxies, voter_state
 from evote.web.elections.lots import Tie
@@ -341,6 +347,54 @@ class Vote(Exchange):
             TooEarly: It is not sealed yet.
         """
         raise not_sealed_error(self._name)
+
+    def attendance_list(self, *, reason: str, language: Language | None = None, pdf: bool = False) -> bytes:
+        """Return that list to print and sign, as HTML or PDF, once the vote is closed. Its export is logged too."""
+        self._verify_exists()
+        with using_zone(self._votes.settings.zone.key):
+            return self.office.attendance_list(reason=reason, language=language, pdf=pdf)
+
+    def archive(
+        self,
+        out: LocationLike,
+        keepers: Mapping[str, str],
+        *,
+        reason: str = "",
+        progress: Progress = no_progress,
+    ) -> Archived:
+        """Verify the record, and write the archive, as `Office.archive` does. Call it before `close_file`.
+
+        A large vote takes long, so do not call it in a request. The result is false unless the record verifies.
+
+        Args:
+            out: A new folder or `.tar` file.
+            keepers: At least two names, each with a secret code that decrypts the roll in the archive.
+            reason: Why the roll is exported, for the log of operations.
+
+        Raises:
+            StateError: The vote is neither counted, cancelled nor abandoned, or its file is closed.
+        """
+        self._verify_exists()
+        with using_zone(self._votes.settings.zone.key):
+            return self.office.archive(out, keepers, reason=reason, progress=progress)
+
+    @property
+    def legal_hold(self) -> str:
+        """The reason that `set_legal_hold` was last given, or ""."""
+        self._verify_exists()
+        return read_hold(self._folder)
+
+    def set_legal_hold(self, reason: str) -> None:
+        """Keep everything while the vote is challenged; "" lifts the hold.
+
+        `close_file` and `Elections.delete` then refuse, and the trustees' pages say to keep the shares. A request to
+        destroy those is withdrawn, so tell the trustees. The reason is stored in clear, so it should name no voter.
+
+        Raises:
+            StateError: The vote is neither closed nor cancelled.
+        """
+        with self._lock():
+            hold_purge(self._folder, reason)
 
     def close_file(self, *, by: str) -> list[str]:
         """Erase the roll and who has voted; in a folder, also from the backups and from what a restore has set aside.

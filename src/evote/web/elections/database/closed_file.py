@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The last stage of a vote in a database: its key and private rows are erased, and its record and results stay.
 
-Spec: ARC-6, BBD-21
+Spec: ARC-5, ARC-6, BBD-21, BBD-35
 """
 
 from __future__ import annotations
@@ -15,19 +15,28 @@ from typing import Final, NoReturn
 
 from evote._core.manifest.sealed_manifest import Manifest
 from evote._core.record import paths
-from evote._core.record.signed_acts import Closing
 from evote.board.api import context_of
 from evote.board.running import Caller
 from evote.board.tables import LOCK, RECORD
-from evote.errors import EncodingError, EvoteError, StateError
+from evote.errors import REFUSALS, EvoteError, StateError
 from evote.languages import translate
+from evote.office.archive.hold import (
+    HOLD_ROW,
+    KEEP_SHARES,
+    REQUEST_ROW,
+    hold_in,
+    verify_hold_reason,
+    verify_no_hold_in,
+)
 from evote.office.archive.purge import closure_delays, two_years_after, verify_time_has_come
+from evote.office.endings import end_of_voting
 from evote.office.remote.refusal import ExchangeRefusal
 from evote.office.remote.status import ExchangeStatus
 from evote.phrases import Phrase
 from evote.storage.sql_board.key_table import purge_keys, unpurged_keys
-from evote.storage.sql_board.named_votes import Superseded, VoteEntry
+from evote.storage.sql_board.named_votes import Superseded, VoteEntry, VoteRows
 from evote.web._board.record_box import RecordBox
+from evote.web._board.results import folder_of
 from evote.web._hosting.deliveries import StoredDeliveries
 from evote.web._hosting.notifications import RESULT, Message
 from evote.web._hosting.screens.restore_notices import RestoreState
@@ -46,6 +55,7 @@ _DAMAGED: Final = Phrase("Its database was damaged.")
 
 def close_file(stage: Stage) -> list[Phrase]:
     """Ask the trustees to destroy their shares, erase the vote's key if that is due, and say what is left."""
+    verify_no_hold_in(stage.rows.private)
     if isinstance(stage, ClosedFile):
         return _leftovers(stage)
     if not isinstance(stage, OnBoard):
@@ -64,6 +74,32 @@ def close_file(stage: Stage) -> list[Phrase]:
             0, Phrase("The folder from which this vote was hosted still has its roll. Delete that folder.")
         )
     return left
+
+
+def set_legal_hold(stage: Stage, reason: str) -> None:
+    """Keep everything, and withdraw the request to the trustees; "" lifts the hold. A damaged vote can have one too."""
+    verify_hold_reason(reason)
+    rows = stage.rows
+    if reason and not _is_voting_over(stage):
+        raise StateError("A legal hold is possible once the vote is closed or cancelled.", check="BBD-35")
+    with rows.locked() as entry:
+        if not reason:
+            del rows.private[HOLD_ROW]
+            return
+        rows.private[HOLD_ROW] = reason.encode()
+        if entry.stage != "closed":
+            del rows.private[REQUEST_ROW]
+            rows.write_entry(entry.replace(asks_destruction=False))
+
+
+def _is_voting_over(stage: Stage) -> bool:
+    """Until then the roll may be replaced, and a cancellation erases the waiting ballots, whatever a hold promises."""
+    if not isinstance(stage, OnBoard):
+        return isinstance(stage, ClosedFile)
+    election = readable_election(stage.rows)
+    return bool(election and election.cancellation) or stage.votes.settings.clock() >= closing_time(
+        stage.rows
+    )
 
 
 def _leftovers(stage: Stage) -> list[Phrase]:
@@ -112,22 +148,26 @@ def _keep_for_now(stage: OnBoard, plan: Manifest, ended: int) -> Phrase | None:
     if now >= purgeable_at:
         return None
     with stage.rows.locked() as entry:
+        verify_no_hold_in(stage.rows.private)
+        if not entry.asks_destruction:  # a request that follows a hold is a new message
+            stage.rows.private[REQUEST_ROW] = secrets.token_hex(8).encode()
         stage.rows.write_entry(entry.replace(asks_destruction=True, is_settled=False))
     return kept_until(purgeable_at, settings.zone)
 
 
 def _retention_end(stage: OnBoard, ended: int) -> int:
-    with suppress(KeyError, EncodingError):  # there is no closing that can be read
-        ended = Closing.from_bytes(stage.rows.public[RECORD + paths.CLOSE]).time
+    with suppress(*REFUSALS):  # there is no closing or cancellation that can be read
+        ended = end_of_voting(folder_of(stage.rows.public))
     return two_years_after(ended)
 
 
 def _erase(stage: OnBoard, entry: VoteEntry, holders: Mapping[str, str], abandoned: str) -> None:
     """The caller holds the lock."""
     rows = stage.rows
+    verify_no_hold_in(rows.private)
     note_erasure(rows, stage.votes.settings.clock())
     rows.plain.delete_all(set(rows.plain.names("")) - {NOTIFIED, REPORTED})
-    rows.private.delete_all(set(rows.private.names("")) - {LOCK})
+    rows.private.delete_all(set(rows.private.names("")) - {LOCK, REQUEST_ROW})
     rows.erase_keys()
     rows.plain[_SHARE_HOLDERS] = json.dumps(holders).encode()
     rows.write_entry(entry.replace(stage="closed", abandoned=abandoned, is_settled=False))
@@ -155,7 +195,7 @@ class ClosedFile(SealedStage):
 
     def exchange(self, step: Callable[[ServedExchange], T]) -> T:
         """Tell a trustee what is left to do."""
-        return step(_ClosedExchange(is_real=self.rows.entry.mode == "REAL"))
+        return step(_ClosedExchange(self.rows))
 
     def own_status(self) -> ExchangeStatus:
         """Return how the vote has ended. Nobody is awaited."""
@@ -188,13 +228,14 @@ class ClosedFile(SealedStage):
         """Yield the requests to destroy the shares."""
         if self.is_published:
             yield RESULT
-        for trustee, account in json.loads(self.rows.plain.get(_SHARE_HOLDERS, b"{}")).items():
-            yield destruction_request(trustee, account)
+        if not hold_in(self.rows.private):
+            for trustee, account in json.loads(self.rows.plain.get(_SHARE_HOLDERS, b"{}")).items():
+                yield destruction_request(self.rows, trustee, account)
 
     @property
     def is_finished(self) -> bool:
-        """Whether the results are published, or there are none."""
-        return self.is_published or bool(self._served.ending)
+        """Whether the results are published, or there are none; and no request waits for a hold to be lifted."""
+        return (self.is_published or bool(self._served.ending)) and not hold_in(self.rows.private)
 
     def settle(self, entry: VoteEntry) -> None:
         """Also erase the trustees' accounts, which were kept in clear for their last message."""
@@ -214,13 +255,15 @@ def file_closed_error(name: str) -> StateError:
 class _ClosedExchange:
     """The tokens are erased, so every link gets the same answer."""
 
-    def __init__(self, *, is_real: bool) -> None:
-        self._is_real = is_real
+    def __init__(self, rows: VoteRows) -> None:
+        self._rows = rows
 
     def uses_own_copy(self) -> bool:
-        return self._is_real
+        return self._rows.entry.mode == "REAL"
 
     def identify(self, _token: str) -> NoReturn:
+        if hold_in(self._rows.private):
+            raise ExchangeRefusal(KEEP_SHARES, kind="conflict", check="ARC-5")
         raise ExchangeRefusal(
             "The file of this vote is closed, and nothing more is asked of you. Destroy your share and your code.",
             kind="conflict",

@@ -15,6 +15,7 @@ from evote.board.api import context_of
 from evote.board.integrity import verify_whole
 from evote.board.tables import LOCK
 from evote.errors import REFUSALS, EvoteError, StateError
+from evote.office.archive.hold import verify_no_hold_in
 from evote.office.archive.purge import APPEAL_DAYS
 from evote.storage.sql_board.database import Database
 from evote.storage.sql_board.named_votes import VoteEntry, VoteRows
@@ -85,5 +86,6 @@ def delete_unlisted(votes: DatabaseVotes, database: Database, name: str) -> None
         verify_appeals_over(rows, now)
     with database.begin():
         rows.private[LOCK] = b""
+        verify_no_hold_in(rows.private)
         note_erasure(rows, now)
         rows.delete()

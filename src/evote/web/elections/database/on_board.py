@@ -34,6 +34,7 @@ from evote.board.steps import Pass, run_pass
 from evote.board.tables import RECORD, STATE, ReadOnlyView, read_state
 from evote.errors import EvoteError, InvalidBallot, ParameterError, StateError
 from evote.keys.sealed_election import SealedElection
+from evote.office.archive.hold import REQUEST_ROW
 from evote.office.box.attendance_and_turnout import VoterStatus
 from evote.office.box.election_phase import Phase
 from evote.office.remote.refusal import ExchangeRefusal
@@ -249,7 +250,7 @@ class OnBoard(SealedStage):
         for person in status.participants:
             has_share = status.abandoned or status.duties[person.id]
             if person.role == "trustee" and has_share:
-                yield destruction_request(person.id, self.accounts.host_id_of(person.id))
+                yield destruction_request(self.rows, person.id, self.accounts.host_id_of(person.id))
 
     @property
     def is_finished(self) -> bool:
@@ -283,12 +284,11 @@ class OnBoard(SealedStage):
         return run_pass(context_of(self.board), Pass(now, "program")) != "busy"
 
 
-def destruction_request(trustee: str, account: str) -> Message:
+def destruction_request(rows: VoteRows, trustee: str, account: str) -> Message:
     """Return the message that a closed file sends to a trustee."""
     text = duty_text(RemoteDuty("destroy"))
-    return Message(
-        f"closed {trustee}", "destroy", text, "trustees", (trustee,), is_event=True, accounts=(account,)
-    )
+    key = f"closed {trustee} {rows.private.get(REQUEST_ROW, b'').decode()}".strip()
+    return Message(key, "destroy", text, "trustees", (trustee,), is_event=True, accounts=(account,))
 
 
 class _WatchedBox(BoardBox):

@@ -13,22 +13,32 @@ from uuid import UUID
 from evote._core.manifest.draft import Draft
 from evote._core.manifest.lot_drawing_model import Drawing
 from evote._core.manifest.timetable import PaperVoting, Timetable
+from evote._core.record import paths
 from evote._core.record.amendments import Amendment, Cause
 from evote._core.record.operations_audit_log import SERVICE, Event
 from evote.board.api import context_of
 from evote.board.attendance import attendance_list, voted
-from evote.board.operations import record_event
+from evote.board.operations import events_in, record_event
 from evote.board.proxies import Proxies, Proxy, holders_in_force
+from evote.board.tables import RECORD, ReadOnlyView
 from evote.errors import EvoteError, StateError
-from evote.languages import translate
+from evote.languages import Language, translate, using_zone
+from evote.office.archive.hold import hold_in
+from evote.office.documents.render import render_printout
+from evote.office.organiser_api import Archived
 from evote.office.readers.roll.prepared_roll import PreparedRoll
 from evote.office.readers.table_input import Table
 from evote.office.remote.decisions import nothing_to_amend_error
 from evote.office.remote.status import ExchangeStatus
 from evote.phrases import Phrase
+from evote.storage.file_location_type import Location, LocationLike, as_location
+from evote.verify.log_audit import Progress
+from evote.verify.report import no_progress
 from evote.web._board.organiser import BoardOrganiser
+from evote.web._board.results import folder_of
 from evote.web.elections import lots, voter_state
 from evote.web.elections.database import closed_file, proxies
+from evote.web.elections.database.archive import archive_vote, list_to_sign
 from evote.web.elections.database.change import change_vote
 from evote.web.elections.database.closed_file import ClosedFile, file_closed_error
 from evote.web.elections.database.on_board import OnBoard
@@ -57,6 +67,7 @@ class DatabaseVote(Vote):
     """The vote of a name."""
 
     _votes: DatabaseVotes
+    actor = "server"  # for the log of operations; a command names its user
 
     def __init__(self, votes: DatabaseVotes, name: str) -> None:  # it has no folder to give to `Exchange`
         self._votes = votes
@@ -344,6 +355,53 @@ class DatabaseVote(Vote):
             return listed
 
         return self._act(read)
+
+    def attendance_list(self, *, reason: str, language: Language | None = None, pdf: bool = False) -> bytes:
+        paper = self._act(lambda stage: list_to_sign(stage, self.export_attendance, reason))
+        with using_zone(self._votes.settings.zone.key):
+            return render_printout(paper, language, pdf=pdf)
+
+    def archive(
+        self,
+        out: LocationLike,
+        keepers: Mapping[str, str],
+        *,
+        reason: str = "",
+        progress: Progress = no_progress,
+    ) -> Archived:
+        def write(stage: Stage) -> Archived:
+            return archive_vote(
+                stage,
+                self.export_attendance,
+                as_location(out),
+                keepers,
+                actor=self.actor,
+                reason=reason,
+                progress=progress,
+            )
+
+        with using_zone(self._votes.settings.zone.key):
+            return self._act(write)
+
+    @property
+    def folder(self) -> Location:
+        """A read-only view of the sealed vote's public files, for the commands."""
+        public = self._act(lambda stage: stage.rows.public)
+        if RECORD + paths.SEAL not in public:
+            raise not_sealed_error(self._name)
+        return folder_of(public)
+
+    def events(self) -> list[Event]:
+        """Return the log of operations. Once the file is closed, that is what the record has of it."""
+        rows = self._act(lambda stage: stage.rows)
+        return events_in(ReadOnlyView(rows.public, RECORD), ReadOnlyView(rows.private))
+
+    @property
+    def legal_hold(self) -> str:
+        return self._act(lambda stage: hold_in(stage.rows.private))
+
+    def set_legal_hold(self, reason: str) -> None:
+        self._act(lambda stage: closed_file.set_legal_hold(stage, reason))
 
     def close_file(self, *, by: str) -> list[str]:
         verify_author(by)

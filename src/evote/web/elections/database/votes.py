@@ -22,6 +22,7 @@ from evote._internal.host_process import notice_fork, reset_after_fork
 from evote.board.running import Caller
 from evote.board.tables import RECORD
 from evote.errors import CouldNotCheck, EncodingError, EvoteError, StateError, WrongFile
+from evote.office.archive.hold import verify_no_hold_in
 from evote.office.readers.roll.prepared_roll import PreparedRoll
 from evote.office.remote.saved_problems import Problem
 from evote.storage.sql_board.address import checked_address
@@ -233,6 +234,7 @@ class DatabaseVotes(Votes):
 
         is_lost = is_kept(rows.entry) and (not rows.has_site_key() or damage.is_damaged(stage))
         with rows.locked() as entry:
+            verify_no_hold_in(rows.private)
             if is_kept(entry):
                 if not is_lost:
                     raise file_kept_error(rows.name)

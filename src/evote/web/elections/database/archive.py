@@ -1,0 +1,121 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The archive of a vote in a database, and its attendance list to sign. The office makes both from the rows.
+
+Spec: BBD-35, ARC-1, ATT-11
+"""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Callable, Iterator, Mapping
+from contextlib import suppress
+from typing import Final
+
+from evote._core.crypto.signed_notes import NoteSigner
+from evote._core.record import paths
+from evote._core.record.key_share import ShareCheck, ShareDestruction, verify_statement
+from evote._core.record.log_tiles import CHECKPOINT
+from evote.board.api import context_of
+from evote.board.context import Context
+from evote.board.destruction import DESTROYED
+from evote.board.endings import read_abandonment
+from evote.board.operations import read_events
+from evote.board.stored_shares import CHECKED
+from evote.board.tables import RECORD, inbox_row
+from evote.errors import REFUSALS
+from evote.office.archive import writer
+from evote.office.count.attendance_printing import verified_printout
+from evote.office.documents.building_blocks import Printout
+from evote.office.endings import end_of_voting
+from evote.office.organiser_api import Archived
+from evote.storage.election.manifest_draft_file import DRAFT_FILE
+from evote.storage.file_location_type import Location, StoragePath
+from evote.storage.sql_board.named_votes import Superseded
+from evote.verify.log_audit import Progress
+from evote.web._board.results import folder_of, record_of
+from evote.web._board.row_storage import RowStorage
+from evote.web.elections.database.closed_file import ClosedFile, file_closed_error
+from evote.web.elections.database.on_board import OnBoard
+from evote.web.elections.database.stage import Stage
+from evote.web.elections.votes import not_sealed_error
+
+LAST_NAMES: Final = "last-names"
+"""The encrypted row by which the list to sign is sorted. A roll without last names has none."""
+_SUPERSEDED: Final = "superseded/"
+
+Export = Callable[..., bytes]
+"""`Vote.export_attendance`, which logs the export."""
+
+
+def _on_board(stage: Stage) -> OnBoard:
+    if isinstance(stage, ClosedFile):
+        raise file_closed_error(stage.name)
+    if not (isinstance(stage, OnBoard) and stage.served()):
+        raise not_sealed_error(stage.name)
+    return stage
+
+
+def list_to_sign(stage: Stage, export: Export, reason: str) -> Printout:
+    """Return the attendance list, checked against the closing."""
+    rows = _on_board(stage).rows
+    last_names = json.loads(rows.read(LAST_NAMES)) if LAST_NAMES in rows.plain else {}
+    return verified_printout(
+        record_of(rows.public), lambda: export(reason=reason), last_names, lambda _line: None
+    )
+
+
+def archive_vote(
+    stage: Stage,
+    export: Export,
+    out: Location,
+    keepers: Mapping[str, str],
+    *,
+    actor: str,
+    reason: str,
+    progress: Progress,
+) -> Archived:
+    """Do `Vote.archive`. It holds no lock, and one row of the record at a time."""
+    board, folder = context_of(_on_board(stage).board), folder_of(stage.rows.public)
+    state, manifest = board.tables.state(), board.secret.election.manifest
+    abandonment = read_abandonment(board, state)
+    if not (state.is_over or abandonment):
+        raise writer.unfinished_error()
+    writer.verify_request(manifest, out, keepers)
+    documents, verified = writer.verify_for_archive(folder, 1, progress, is_abandoned=bool(abandonment))
+    settings = writer.ArchiveSettings.of(
+        manifest, keepers, documents, actor=actor, reason=reason, now=stage.votes.settings.clock()
+    )
+
+    def signer() -> tuple[str, NoteSigner]:
+        # An abandoned vote's log may go on, and any database may be put back or have the file closed.
+        stage.rows.current_entry()
+        if board.tables.record.get(CHECKPOINT) != state.checkpoint:
+            raise Superseded
+        return "register", board.secret.service_keys.register
+
+    is_closed = paths.CLOSE in board.tables.record
+    source = writer.ArchiveSource(
+        state.election,
+        abandonment.time if abandonment and not is_closed else end_of_voting(folder),
+        lambda: (export(reason=settings.reason), {}),
+        lambda: {**dict(_files(board)), f"election/{DRAFT_FILE}": stage.draft.to_bytes()},
+        signer,
+    )
+    return Archived(writer.write_archive(source, out, settings), verified)
+
+
+def _files(board: Context) -> Iterator[tuple[str, Location | bytes]]:
+    tables, election = board.tables, board.election
+    public, private = folder_of(tables.public), StoragePath(RowStorage(tables.private))
+    for row in tables.public.names(RECORD):
+        yield row, public / row
+    for row in tables.private.names(_SUPERSEDED):
+        yield f"{_SUPERSEDED}record-{row.removeprefix(_SUPERSEDED)}", private / row
+    for event in read_events(board):
+        yield f"operations/{event.number}.json", event.to_bytes()
+    for trustee in election.keys.trustees:
+        for name, kind in ((CHECKED, ShareCheck), (DESTROYED, ShareDestruction)):
+            if data := tables.private.get(inbox_row(trustee.id, name)):
+                with suppress(*REFUSALS):  # it was made under a former seal
+                    verify_statement(election.keys, election.id, kind.from_bytes(data), check="KEY-10")
+                    yield f"statements/{trustee.id}/{name}", data
