@@ -186,7 +186,7 @@ class Network:
 def serve(request, monkeypatch):
     """Return what runs a witness at a port. The office waits for its answers however busy the machine is."""
     ask = client.ask_witnesses
-    monkeypatch.setattr(client, "ask_witnesses", lambda *given: ask(*given[:-1], DEADLINE))
+    monkeypatch.setattr(client, "ask_witnesses", lambda *given, **named: ask(*given[:-1], DEADLINE, **named))
     if request.param == "real servers":
         return serving
     network = Network()

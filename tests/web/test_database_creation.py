@@ -132,7 +132,6 @@ def test_members_of_a_folder_raise_a_sentence(host) -> None:
         lambda: host.votes.restore("agm"),
         host.votes.switch_databases,
         lambda: vote.office,
-        lambda: vote.second_round("again"),
         vote.unfreeze,
     ]
     for call in calls:

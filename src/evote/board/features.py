@@ -18,7 +18,6 @@ def verify_board_can_hold(election: Election) -> None:
     """Raise `ParameterError` if an election uses what a board lacks."""
     features = (
         (election.paper, Phrase("paper votes")),
-        (election.witnesses, Phrase("witnesses of the log")),
         (election.issuer, Phrase("voting codes")),
         (election.issuer and election.proxy_limit, Phrase("proxies with voting codes")),
     )

@@ -54,11 +54,12 @@ from evote.board.server_key import answer_as_trustee, is_server_held
 from evote.board.state import State
 from evote.board.stored_proxies import proxies_at
 from evote.board.ties import follow_count
+from evote.board.witnesses import awaits_witnesses
 from evote.errors import StateError
 
 Awaited = Literal["trustees", "opening", "voters", "gap", "lots", "ended"]
-Outcome = Awaited | Literal["busy"]
-"""What a pass ends with; "busy" if the next step is left to another process."""
+Outcome = Awaited | Literal["busy", "witnesses"]
+"""What a pass ends with; "busy" if the next step is left to another process. Only `Elections` has "witnesses"."""
 _Progress = Outcome | Literal["advanced"]
 """What a step ends with; "advanced" if the board has changed, so that another step may be due."""
 
@@ -178,6 +179,8 @@ def _follow_stage(board: Context, state: State, this: Pass) -> _Progress:
             _propose_opening(board, state, this.now)
         case "vote":
             return _follow_vote(board, state, this)
+        case "closed" if awaits_witnesses(board, state):
+            return "witnesses"
         case "closed":
             return _under_lease(board, state, this, lambda: publish_sums(board, state))
         case "decrypt":
@@ -196,7 +199,7 @@ def _note_time(board: Context, state: State, now: int) -> bool:
             return commit_notes(board, state, sealed_at=now)
     if state.stage == "closed" and board.secret.election.manifest.checking_minutes:
         notes = read_notes(board)
-        if not notes.closed_at:
+        if not notes.closed_at and not awaits_witnesses(board, state):  # no ballot is confirmed before
             return commit_notes(board, state, closed_at=now)
     return False
 

@@ -3,23 +3,32 @@
 
 from __future__ import annotations
 
+from collections.abc import Callable
+from functools import partial
 from pathlib import Path
+from typing import TYPE_CHECKING
 
 import click
 
 from evote._core.crypto.signed_notes import MAX_NOTE_BYTES, NoteKey
+from evote._core.manifest.sealed_manifest import Manifest
 from evote._core.record import paths
 from evote._internal.translatable_count_phrases import entries_in_words
+from evote.cli.hosted.address import Place, VoteUrl, locate, place_argument
+from evote.cli.hosted.site import opened_site
 from evote.cli.terminal.console import say, say_digest, verify_not_a_record
 from evote.cli.terminal.error_to_exit_status import converting_errors
 from evote.cli.terminal.i18n import Misuse, Refusal
-from evote.cli.terminal.options import FILE_PATH, OUT_FILE, OrderedGroup, folder_argument
+from evote.cli.terminal.options import FILE_PATH, OUT_FILE, OrderedGroup
 from evote.errors import StateError
 from evote.phrases import Joined
 from evote.storage.election.checkpoint_monitor import record_fetcher, sealed_log_key, watch_log
-from evote.storage.election.record_folder import ElectionFolder
+from evote.storage.election.record_folder import ElectionFolder, RecordFolder
 from evote.storage.election.witness.quorum import count_cosignatures, import_cosignatures
 from evote.storage.files import read_bounded
+
+if TYPE_CHECKING:
+    from evote.web.elections.database.stage import Stage
 
 
 @click.group(cls=OrderedGroup)
@@ -28,32 +37,55 @@ def board() -> None:
 
 
 @board.command()
-@folder_argument
+@place_argument
 @click.argument("file", type=FILE_PATH)
-def cosign(directory: Path, file: Path) -> None:
+def cosign(directory: Place, file: Path) -> None:
     """Add to the record the cosignatures that a witness sent in a file.
 
     Each valid cosignature is added only to the checkpoint it signs.
 
     Example: evote board cosign election cosignature.txt
     """
-    verify_not_a_record(directory)
-    record = ElectionFolder(directory).record
-    manifest = record.election().manifest
+    place = locate(directory)
+    if isinstance(place, VoteUrl):
+        with opened_site(place) as votes:
+            votes.act(place.name, lambda stage: _cosign_hosted(stage, file))
+        return
+    verify_not_a_record(place)
+    folder = ElectionFolder(place)
+    manifest = folder.record.election().manifest
+    if _add_file(
+        folder.record, manifest, file, partial(import_cosignatures, folder.record, manifest, folder.private)
+    ):
+        say("Next: evote tally start {directory}", directory=place)
+
+
+def _cosign_hosted(stage: Stage, file: Path) -> None:
+    from evote.web._board.results import record_of
+    from evote.web.elections.database.closed_file import ClosedFile, file_closed_error
+    from evote.web.elections.database.on_board import OnBoard
+    from evote.web.elections.votes import not_sealed_error
+
+    if not isinstance(stage, OnBoard):
+        raise (file_closed_error if isinstance(stage, ClosedFile) else not_sealed_error)(stage.name)
+    _add_file(record_of(stage.rows.public), stage.plan, file, stage.witnesses.import_file)
+
+
+def _add_file(
+    record: RecordFolder, manifest: Manifest, file: Path, add: Callable[[bytes], tuple[str, ...]]
+) -> bool:
+    """Say what the file has added, and tell whether the closing has its quorum."""
     if not manifest.witnesses:
         raise StateError("The manifest names no witnesses; there is nothing to add.", check="WIT-8")
-    changed = import_cosignatures(
-        record, manifest, ElectionFolder(directory).private, read_bounded(file, MAX_NOTE_BYTES)
-    )
-    if changed:
+    if changed := add(read_bounded(file, MAX_NOTE_BYTES)):
         say("Added to {files}.", files=Joined(" and ", changed))
     else:
         say("Everything was already there.")
-    if record.has(paths.CLOSING_CHECKPOINT):
-        found = count_cosignatures(record, manifest, paths.CLOSING_CHECKPOINT)
-        say("{found}.", found=found)
-        if found.complete:
-            say("Next: evote tally start {directory}", directory=directory)
+    if not record.has(paths.CLOSING_CHECKPOINT):
+        return False
+    found = count_cosignatures(record, manifest, paths.CLOSING_CHECKPOINT)
+    say("{found}.", found=found)
+    return found.complete
 
 
 @board.command()

@@ -22,6 +22,8 @@ from evote._core.manifest.sealed_manifest import Manifest
 from evote._core.manifest.templates import QUESTION_TEMPLATES, small_list_election
 from evote._core.manifest.voter_anonymity_check import ballots_to_cast, describe_turnout_risks
 from evote._internal.translatable_count_phrases import ballots_in_words
+from evote.cli.hosted.address import VoteUrl, locate
+from evote.cli.hosted.second_round import follow_hosted_round
 from evote.cli.operator_commands import say_cosigned
 from evote.cli.terminal import options
 from evote.cli.terminal.console import format_time, say, say_digest, spinner
@@ -118,7 +120,12 @@ def new(
 
 
 def _new_second_round(directory: Path, first: Path) -> None:
-    draft = create_second_round(directory, first)
+    url = locate(first)
+    draft = (
+        follow_hosted_round(directory, first, url)
+        if isinstance(url, VoteUrl)
+        else create_second_round(directory, first)
+    )
     say(
         "Created {directory}/manifest.json for the vacant seats, with the same roll:"
         if all(question.seats for question in draft.questions.values())
@@ -142,6 +149,12 @@ def _new_second_round(directory: Path, first: Path) -> None:
     say("The vote opens {time}. Edit the times and the candidates.", time=format_time(draft.timetable.opens))
     if draft.paper:
         say_paper_hours(draft.paper)
+    if isinstance(url, VoteUrl):
+        say(
+            "To host it too, first run: evote setup {directory} --host {url}",
+            directory=directory,
+            url=f"{url}-2",
+        )
     say(
         "Next: evote lists import {directory} FILE" if empty else "Next: evote ceremony {directory}",
         directory=directory,

@@ -15,7 +15,7 @@ from evote._core.encoding.fields import Field, Text, Time
 from evote.errors import ParameterError, StateError
 from evote.phrases import Joined, Phrase, utc
 
-GapKind = Literal["loss", "moved", "silence", "spare", "url"]
+GapKind = Literal["loss", "moved", "silence", "witness", "spare", "url"]
 """The last two only record an answer: to a missing recovery folder, and to a change of the site's url."""
 _MAX_REASON: Final = 300
 _MAX_ANSWERS: Final = 100  # so that they always fit into the minutes
@@ -34,6 +34,11 @@ _ALERTS: Final = {
         "The server has no trace of the vote from {since} to {until}: it was stopped, its clock has leapt, or "
         "earlier data was put back. This stops no voting, but nothing is published or counted until the organiser "
         "says which, and continues the vote."
+    ),
+    "witness": Phrase(
+        "At {until}, these witnesses claimed to have cosigned a longer log, or another one: {witnesses}. If earlier "
+        "data was put back, restore the newer data, since they will never cosign this log. This stops no voting, but "
+        "nothing is published or counted until then, or until the organiser continues the vote without them."
     ),
 }
 _IF_COUNTED: Final = Phrase(
@@ -55,6 +60,11 @@ _CAUSES: Final = {
     ): "La base de données du vote a été restaurée, copiée ou remplacée entre {since} et {until}.",
     ("en", "silence"): "The server has no trace of the vote from {since} to {until}.",
     ("fr", "silence"): "Le serveur n’a aucune trace du vote entre {since} et {until}.",
+    ("en", "witness"): "At {until}, a witness claimed to have cosigned a longer log, or another one.",
+    (
+        "fr",
+        "witness",
+    ): "Le {until}, un témoin a déclaré avoir contresigné un journal plus long, ou un autre journal.",
     ("en", "spare"): "At {until}, the vote was continued without its recovery folder.",
     ("fr", "spare"): "Le {until}, le vote a été poursuivi sans son dossier de secours.",
     ("en", "url"): "At {until}, the vote was moved from {urls[0]} to {urls[1]}.",
@@ -83,6 +93,7 @@ class Gap(Part):
         until: When it was noticed. That is before `since` if the clock has gone back.
         is_final: Whether a loss in it leaves only a cancellation.
         urls: For the kind `url`, the former one and the new one.
+        witnesses: For the kind `witness`, the names of those who know another log.
         restored: Whether the answer says that ballots may have been lost.
     """
 
@@ -92,6 +103,7 @@ class Gap(Part):
     until: Time
     is_final: bool = False
     urls: Annotated[tuple[str, ...], Field(max_length=2)] = ()
+    witnesses: tuple[str, ...] | None = None
     reason: Text | None = None
     restored: bool = False
 
@@ -102,7 +114,7 @@ class Gap(Part):
 
     def describe(self) -> Phrase:
         """Say what has happened, and what the organiser must decide."""
-        text = _ALERTS[self.kind].filled(**self._times())
+        text = _ALERTS[self.kind].filled(**self._times(), witnesses=", ".join(self.witnesses or ()))
         return Joined(" ", (text, _IF_RESTORED if self.is_final and not self.has_loss else _IF_COUNTED))
 
     def remark(self, language: str) -> str:

@@ -60,13 +60,17 @@ from evote.storage.election.record_folder import ElectionFolder
 from evote.storage.election.restore_marker import restriction
 from evote.storage.election.spare_folder import verify_spare_not_ahead
 from evote.storage.election.time_note import has_note, is_held_up
-from evote.storage.election.witness.client import CosignResult, cosign_published, verify_no_rollback
+from evote.storage.election.witness.client import (
+    RETRY_SECONDS,
+    CosignResult,
+    cosign_published,
+    verify_no_rollback,
+)
 from evote.storage.election.witness.quorum import count_cosignatures
 from evote.storage.file_location_type import Location
 from evote.storage.file_lock import require_posix
 
 _WITNESS_START_SECONDS = 2.0
-_WITNESS_RETRY_SECONDS = 60.0
 
 
 def _is_unstorable(voter: str) -> bool:
@@ -268,7 +272,7 @@ class BoxContext:
         """Ask the witnesses again to cosign the log, at most once a minute, while the open vote lacks their quorum."""
         if not self.manifest.witnesses or self.phase not in (Phase.OPEN, Phase.GRACE):
             return
-        if time.monotonic() - self._asked_at < _WITNESS_RETRY_SECONDS:
+        if time.monotonic() - self._asked_at < RETRY_SECONDS:
             return
         if not count_cosignatures(self.record, self.manifest, CHECKPOINT).complete:
             self.ask_witnesses()

@@ -23,10 +23,10 @@ Spec: BOX-21
 from __future__ import annotations
 
 import re
-from collections.abc import Iterator, Mapping
-from dataclasses import dataclass
+from collections.abc import Iterable, Iterator, Mapping
+from dataclasses import dataclass, replace
 from datetime import datetime, timedelta
-from typing import Any, Final
+from typing import Any, Final, NamedTuple
 
 from evote._core.manifest.ballot_options import Option
 from evote._core.manifest.candidate_ages import without_numbering
@@ -87,6 +87,13 @@ _ROUND_SUFFIX: Final = re.compile(
 )
 
 
+class Counted(NamedTuple):
+    """The record and the roll of a first round that a board has run."""
+
+    record: Location
+    voters: Iterable[RegisteredVoter]
+
+
 @dataclass(frozen=True, slots=True)
 class SecondRound:
     """The plan of a second round, computed from the first round's results.
@@ -101,13 +108,22 @@ class SecondRound:
     remarks: tuple[Phrase, ...]
     seated: tuple[FirstRoundWinner, ...]
 
+    def note_in(self, directory: Location) -> None:
+        """Give the second round's folder the first round's winners, and its organiser the remarks."""
+        write_durably(directory / FIRST_ROUND_FILE, FirstRound.make(seated=self.seated).to_bytes())
+        for remark in self.remarks:
+            notice("{remark}", remark=remark)
 
-def plan_second_round(first: Location) -> SecondRound:
+
+def plan_second_round(first: Location, record: Location | None = None) -> SecondRound:
     """Compute the second round from the folder of a counted first round, without writing anything.
 
     Every question that left seats vacant is asked again two weeks later, without a quorum or majority requirement and
     without the candidates who were elected. Undecided motions are asked again unchanged, and so is every question of a
     contest that missed the quorum for all its questions. That quorum is kept.
+
+    Args:
+        record: The first round's, if it is not in that folder.
 
     Raises:
         StateError: The first round is not counted (DOC-4), or it left nothing undecided (BOX-21).
@@ -115,7 +131,7 @@ def plan_second_round(first: Location) -> SecondRound:
 
     Spec: BOX-21
     """
-    record = ElectionFolder(first).record.path
+    record = record or ElectionFolder(first).record.path
     options = VerifyOptions(certificates=cache_for(record), trusting=True)
     reading = read_record(record, verify_so_far(record, no_progress, options))
     raise_first_finding(reading.report)
@@ -170,10 +186,13 @@ def _describe_kept_quorums(draft: Draft) -> Iterator[Phrase]:
             )
 
 
-def create_second_round(directory: Location, first: Location) -> Draft:
+def create_second_round(directory: Location, first: Location, hosted: Counted | None = None) -> Draft:
     """Create the second round's election folder, with the first round's roll, and return its draft manifest.
 
     The plan's remarks are given as notices. The second round needs its own key, drawings and seal.
+
+    Args:
+        hosted: What the database has, if the first round's folder was hosted. The folder only adds its details.
 
     Raises:
         StateError: As `plan_second_round`, or the target holds an election (BOX-12).
@@ -181,22 +200,21 @@ def create_second_round(directory: Location, first: Location) -> Draft:
 
     Spec: BOX-21
     """
-    plan = plan_second_round(first)
+    record = hosted.record if hosted else ElectionFolder(first).record.path
+    plan = plan_second_round(first, record)
     draft = plan.draft
-    roll = _remaining_roll(first, draft)
+    roll = _with_details(first, remaining_roll(hosted.voters if hosted else _voters(first), draft), draft)
     if _lacks_roll(directory, draft.origin):
         draft = read_draft(directory)
     else:
-        create_election_folder(directory, draft, profession_files(first, draft))
-    write_durably(directory / FIRST_ROUND_FILE, FirstRound.make(seated=plan.seated).to_bytes())
+        create_election_folder(directory, draft, profession_files(record, draft))
+    plan.note_in(directory)
     carry_details(first, directory)
     carry_consent(first, directory)
     carry_numbers(first, directory)
     carry_rules(first, directory)
     carry_questions(first, directory)
-    import_roll(directory, roll, keys=carry_keys(first, directory))
-    for remark in plan.remarks:
-        notice("{remark}", remark=remark)
+    import_roll(directory, roll, keys=carry_keys(first, directory, plan.draft.issuer))
     return draft
 
 
@@ -360,21 +378,28 @@ def _remaining_options(first: FilledSeats) -> Iterator[Option]:
                 yield option.replace(candidates=left)
 
 
-def _remaining_roll(first: Location, draft: Draft) -> PreparedRoll:
-    """Return the first round's roll, with its details, for the contests of the second."""
+def remaining_roll(voters: Iterable[RegisteredVoter], draft: Draft) -> PreparedRoll:
+    """Return the first round's roll for the contests of the second."""
     units = {(unit.contest, section): unit.id for unit in draft.counting.units for section in unit.sections}
-    contests, voters = {contest.id for contest in draft.contests}, []
+    contests, remaining = {contest.id for contest in draft.contests}, []
+    for voter in voters:
+        kept = (slot for slot in voter.slots if slot.contest in contests)
+        if slots := tuple(
+            Slot(slot.contest, slot.section, units[slot.contest, slot.section], slot.weight) for slot in kept
+        ):
+            remaining.append(RegisteredVoter(voter.id, voter.name, slots))
+    return PreparedRoll(Roll(tuple(remaining)), is_copy=True)
+
+
+def _voters(first: Location) -> Iterator[RegisteredVoter]:
     with BoxContext.open(first) as context:
-        for voter in context.register.voters():
-            kept = (slot for slot in voter.slots if slot.contest in contests)
-            if slots := tuple(
-                Slot(slot.contest, slot.section, units[slot.contest, slot.section], slot.weight)
-                for slot in kept
-            ):
-                voters.append(RegisteredVoter(voter.id, voter.name, slots))
+        yield from context.register.voters()
+
+
+def _with_details(first: Location, prepared: PreparedRoll, draft: Draft) -> PreparedRoll:
+    """Add what the first round's folder keeps beside its roll."""
+    contests = {contest.id for contest in draft.contests}
     sexes = {key: electors for key, electors in read_sexes(first).items() if key[0] in contests}
     known = read_last_names(ElectionFolder(first).private)
-    last_names = {voter.id: known[voter.id] for voter in voters if voter.id in known}
-    return PreparedRoll(
-        Roll(tuple(voters)), (), read_applied_rules(first), sexes, last_names=last_names, is_copy=True
-    )
+    last_names = {voter.id: known[voter.id] for voter in prepared.roll.entries if voter.id in known}
+    return replace(prepared, rules=read_applied_rules(first), sexes=sexes, last_names=last_names)

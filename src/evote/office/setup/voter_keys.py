@@ -32,10 +32,10 @@ def stored_keys(context: BoxContext, issuer: str | None) -> VoterKeys | None:
     return VoterKeys(issuer, {voter: decode_base64url(key) for voter, key in texts.items() if key})
 
 
-def carry_keys(first: Location, second: Location) -> VoterKeys | None:
+def carry_keys(first: Location, second: Location, issuer: str | None) -> VoterKeys | None:
     """Copy the notes that a first round received to its second, and return the keys to import there."""
     with BoxContext.open(first) as context:
-        if keys := stored_keys(context, context.manifest.issuer):
+        if keys := stored_keys(context, issuer):
             notes = write_notes(received_notes(context.private, keys.issuer))
             write_durably(notes_file(ElectionFolder(second).private, keys.issuer), notes, mode=0o600)
     return keys

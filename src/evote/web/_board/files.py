@@ -14,6 +14,7 @@ from typing import BinaryIO, Final
 
 from evote._core.record import paths
 from evote._core.record.amendments import Amendment
+from evote._core.record.log_tiles import CHECKPOINT
 from evote._core.record.signatures import SignedAct
 from evote.board.context import ACTS, Context
 from evote.board.tables import RECORD, damaged_row
@@ -24,6 +25,7 @@ from evote.storage.file_location_type import as_location
 from evote.web._board.row_storage import RowStorage
 
 _KEYS: Final = "ceremony/keys.json"  # where trustees' tools look for the key before the seal
+_COSIGNED: Final = (RECORD + CHECKPOINT, RECORD + paths.CLOSING_CHECKPOINT)
 _SHOWN: Final = re.compile(r"(record|acts)/[A-Za-z0-9_./-]{1,290}")
 _PROPOSED: Final = re.compile(r"acts/([a-z]+)(?:-[0-9]+)?\.json")
 _KINDS: Final[dict[str, type[SignedAct]]] = dict(ACTS.items())
@@ -56,7 +58,7 @@ class BoardFiles:
         return file
 
     def listing(self) -> dict[str, tuple[int, str]]:
-        """Return the size and tag of every file. A file of the record is read only once, since none changes."""
+        """Return the size and tag of every file. Of the record, only the checkpoints change, and are read again."""
         listed = {}
         # Until a further seal takes effect, the record is the former one's.
         is_former = (
@@ -64,7 +66,7 @@ class BoardFiles:
         )
         sealed = {} if is_former else self._sealed
         for name in (_KEYS, *self._board.tables.public.names("")):
-            is_final = name.startswith("record/") and name != "record/checkpoint"
+            is_final = name.startswith(RECORD) and name not in _COSIGNED
             if is_final and (known := self._listed.get(name)):
                 listed[name] = known
             elif file := self.open(name):

@@ -12,11 +12,11 @@ from evote._core.manifest.draft import Draft
 from evote.office.remote.snapshot import Snapshot
 from evote.office.setup.candidate_list_editing import profession_files
 from evote.web.elections import file_closing, voter_state
-from evote.web.elections.meeting_choices import inherit_meeting
+from evote.web.elections.meeting_choices import MeetingChoices, inherit_meeting
 from evote.web.elections.setup.arguments import Voters, finish_setup, verify_own_origin
 from evote.web.elections.setup.change import changing
 from evote.web.elections.setup.creation import creating
-from evote.web.elections.setup.second_round import second_round_draft
+from evote.web.elections.setup.second_round import plan_at_hours
 from evote.web.elections.trustee_accounts import read_accounts, write_accounts
 from evote.web.elections.vote import Vote
 from evote.web.elections.voter_state import VoterState
@@ -77,14 +77,14 @@ class FolderVote(Vote):
         closes: datetime | None = None,
         prepare: Prepare = None,
     ) -> Vote:
-        self._votes.counted(self._name)
-        draft = second_round_draft(self._settings, self._folder, opens, closes)
-        attachments = profession_files(self._folder, draft)
+        record = self._votes.counted(self._name).record.path
+        draft = plan_at_hours(self._settings, self._folder, record, opens, closes).draft
+        attachments = profession_files(record, draft)
         with creating(self._settings, self._votes.scheduler, name, draft, attachments) as folder:
             self.office.second_round(folder)  # keeps the draft that it finds, and adds the roll
             write_accounts(folder, read_accounts(self._folder).under(draft.policy).replace(removed=()))
             finish_setup(second := FolderVote(self._votes, name, folder), prepare)
-            inherit_meeting(self._snapshot(), second._snapshot())
+            inherit_meeting(MeetingChoices.chosen(self._snapshot()), second._snapshot())
         return self._votes.vote(name)
 
     def _state_of(self, voter: str) -> VoterState:

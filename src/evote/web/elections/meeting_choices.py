@@ -69,9 +69,8 @@ def repeat_meeting(exchange: Exchange) -> None:
             MeetingChoices.of(snapshot).open_meeting(snapshot)
 
 
-def inherit_meeting(first: Snapshot, second: Snapshot) -> None:
+def inherit_meeting(choices: MeetingChoices | None, second: Snapshot) -> None:
     """Give a second round the choices of the first, unless `prepare` has made its own."""
-    choices = MeetingChoices.chosen(first)
     if choices and choices != MeetingChoices.of(second) and not (second.meeting or second.is_server_held):
         choices.open_meeting(second)
 

@@ -9,7 +9,7 @@ from __future__ import annotations
 import re
 import threading
 import time
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, replace
 from functools import partial
@@ -29,9 +29,11 @@ from evote.storage.election.http_fetch import HttpResponse, http_request
 from evote.storage.election.record_folder import RecordFolder, log_key
 from evote.storage.election.witness.quorum import (
     Cosigned,
+    Store,
     checkpoint_files,
     count_cosignatures,
     merge_cosignatures,
+    read_checkpoints,
 )
 from evote.storage.election.witness.server import (
     ADD_CHECKPOINT,
@@ -59,6 +61,7 @@ ConsistencyProver = Callable[[int], list[bytes]]
 """Old size -> proof that the checkpoint continues it."""
 DISTRUSTED_FILE: Final = "distrusted-witnesses"
 SECONDS: Final = 5.0
+RETRY_SECONDS: Final = 60
 
 
 @dataclass(frozen=True, slots=True)
@@ -142,6 +145,8 @@ def ask_witnesses(
     path: str,
     witnesses: Sequence[Witness],
     seconds: float,
+    *,
+    data: bytes = b"",
 ) -> list[WitnessReply]:
     """Ask several witnesses to cosign a record's checkpoint, in parallel threads, abandoning any that hangs.
 
@@ -149,6 +154,7 @@ def ask_witnesses(
         path: The checkpoint to be cosigned: `checkpoint` or `checkpoints/close`.
         witnesses: Each must have a URL.
         seconds: How long to wait for each part of an answer; twice as long for everything.
+        data: That file, if it has been read.
 
     Raises:
         VerificationError: The checkpoint is missing or not the log's (REC-2, BRD-6).
@@ -157,18 +163,16 @@ def ask_witnesses(
     Spec: WIT-7
     """
     key, log = log_key(election), record.log(election)
-    data = record.bytes_of(path, MAX_NOTE_BYTES)
+    data = data or record.bytes_of(path, MAX_NOTE_BYTES)
     checkpoint, note = Checkpoint.from_note(data, key), keep_only_signature_of(data, key)
     prove = partial(log.consistency_proof, new=checkpoint.size)
     replies = _ask_all(
         witnesses, lambda witness: ask_witness(witness, note, checkpoint, prove, seconds), 2 * seconds
     )
-    if not any(reply.ahead for reply in replies):
+    if path != CHECKPOINT or not any(reply.ahead for reply in replies):
         return replies
     size = record.log(election).checkpoint.size  # another process may have published meanwhile
-    return [
-        replace(reply, ahead=0) if log.checkpoint.size < reply.ahead <= size else reply for reply in replies
-    ]
+    return [replace(reply, ahead=0) if reply.ahead <= size else reply for reply in replies]
 
 
 def _ask_all(
@@ -233,26 +237,47 @@ def cosign_published(
 
     Spec: WIT-7, WIT-8
     """
-    manifest, failures = election.manifest, dict[str, Phrase]()
-    others: tuple[str, ...] = ()
-    paths = checkpoint_files(record)
-    if not manifest.witnesses:
-        return CosignResult(Cosigned(paths[0], (), (), 0))
-    cosigned = Cosigned(
-        paths[0], (), tuple(key.name for key in manifest.witness_keys), manifest.witness_quorum
-    )
+    manifest, first = election.manifest, checkpoint_files(record)[0]
+    names = tuple(key.name for key in manifest.witness_keys)
+    if not names:
+        return CosignResult(Cosigned(first, (), (), 0))
     try:
-        for path in paths:
-            wanted = set(count_cosignatures(record, manifest, path).missing) - set(failures)
-            waiting = [witness for name, witness in _online_witnesses(election).items() if name in wanted]
-            replies = ask_witnesses(record, election, path, waiting, seconds) if waiting else []
-            merge_cosignatures(record, manifest, private, [reply.line for reply in replies if reply.line])
-            failures |= {reply.name: reply.failure for reply in replies if reply.failure}
-            if path == CHECKPOINT:
-                others = tuple(reply.name for reply in replies if reply.ahead or reply.conflict)
-        cosigned = count_cosignatures(record, manifest, paths[0])
+        store = partial(merge_cosignatures, record, manifest, private)
+        return collect_cosignatures(record, election, read_checkpoints(record), store, seconds=seconds)
     except REFUSALS as error:
-        failures[""] = error.phrase
+        return CosignResult(Cosigned(first, (), names, manifest.witness_quorum), (error.phrase,))
+
+
+def collect_cosignatures(
+    record: RecordFolder,
+    election: PublicElection,
+    notes: Mapping[str, bytes],
+    store: Store,
+    *,
+    everybody: bool = False,
+    seconds: float = SECONDS,
+) -> CosignResult:
+    """Ask the witnesses about each of `read_checkpoints` in turn, and store their lines before the next.
+
+    Args:
+        everybody: Also ask those who have cosigned the newest checkpoint. They may know a later one (BRD-18).
+
+    Spec: WIT-7
+    """
+    manifest, online = election.manifest, _online_witnesses(election)
+    failures: dict[str, Phrase] = {}
+    behind: set[str] = set()
+    for path, note in notes.items():
+        is_for_all = everybody and path == CHECKPOINT
+        wanted = set(online if is_for_all else count_cosignatures(record, manifest, path).missing) - behind
+        asked = [witness for name, witness in online.items() if name in wanted]
+        replies = ask_witnesses(record, election, path, asked, seconds, data=note) if asked else []
+        store([reply.line for reply in replies if reply.line])
+        failures |= {reply.name: reply.failure for reply in replies if reply.failure}
+        others = tuple(reply.name for reply in replies if reply.ahead or reply.conflict)
+        # These may still cosign the closing, but never once they have cosigned a later checkpoint.
+        behind = failures.keys() - others
+    cosigned = count_cosignatures(record, manifest, next(iter(notes)))
     return CosignResult(cosigned, tuple(failures.values()), others)
 
 

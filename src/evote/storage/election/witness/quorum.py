@@ -6,8 +6,9 @@ Spec: WIT-3, WIT-8, ACT-6
 
 from __future__ import annotations
 
-from collections.abc import Iterable
+from collections.abc import Callable, Iterable, Sequence
 from dataclasses import dataclass
+from functools import partial
 
 from evote._core.crypto.cosignatures import add_cosignatures, read_cosignatures, select_cosignatures
 from evote._core.crypto.signed_notes import MAX_NOTE_BYTES, split_note
@@ -22,6 +23,9 @@ from evote.phrases import Joined, Phrase
 from evote.storage.election.record_folder import RecordFolder
 from evote.storage.file_location_type import Location
 from evote.storage.files import checkpoint_lock, write_durably
+
+Store = Callable[[Sequence[str]], tuple[str, ...]]
+"""Stores the `cosigned_notes` of some lines, in a folder or on a board, and returns their names."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -111,10 +115,8 @@ def verify_cosigned(record: RecordFolder, manifest: Manifest) -> None:
         )
 
 
-def merge_cosignatures(
-    record: RecordFolder, manifest: Manifest, private: Location, lines: Iterable[str]
-) -> tuple[str, ...]:
-    """Add witnesses' untrusted cosignature lines to the office's checkpoint files; return the files changed.
+def cosigned_notes(record: RecordFolder, manifest: Manifest, lines: Sequence[str]) -> dict[str, bytes]:
+    """Return, by name, the checkpoint files to which witnesses' untrusted cosignature lines add anything.
 
     Each line is added to the checkpoint that it signs.
 
@@ -126,16 +128,28 @@ def merge_cosignatures(
 
     Spec: WIT-8
     """
-    kept = list(lines)
-    changed = []
+    notes = read_checkpoints(record)
+    merged = {path: add_cosignatures(note, lines, manifest.witness_keys) for path, note in notes.items()}
+    return {path: note for path, note in merged.items() if note != notes[path]}
+
+
+def merge_cosignatures(
+    record: RecordFolder, manifest: Manifest, private: Location, lines: Iterable[str]
+) -> tuple[str, ...]:
+    """Write the `cosigned_notes` into the office's record, and return their names."""
     with checkpoint_lock(private):
-        for path in checkpoint_files(record):
-            note = record.bytes_of(path, MAX_NOTE_BYTES)
-            merged = add_cosignatures(note, kept, manifest.witness_keys)
-            if merged != note:
-                write_durably(record.path / path, merged)
-                changed.append(path)
-    return tuple(changed)
+        notes = cosigned_notes(record, manifest, list(lines))
+        for path, note in notes.items():
+            write_durably(record.path / path, note)
+    return tuple(notes)
+
+
+def read_checkpoints(record: RecordFolder) -> dict[str, bytes]:
+    """Return the notes of `checkpoint_files`, in that order."""
+    # First, so that it never follows a closing that was not seen: its witnesses could not go back to that.
+    newest = record.bytes_of(CHECKPOINT, MAX_NOTE_BYTES)
+    closing = {path: record.bytes_of(path, MAX_NOTE_BYTES) for path in checkpoint_files(record)[:-1]}
+    return {**closing, CHECKPOINT: newest}
 
 
 def checkpoint_files(record: RecordFolder) -> list[str]:
@@ -147,12 +161,17 @@ def checkpoint_files(record: RecordFolder) -> list[str]:
 def import_cosignatures(
     record: RecordFolder, manifest: Manifest, private: Location, data: bytes
 ) -> tuple[str, ...]:
+    """Do `import_file` for the office's record."""
+    return import_file(record, manifest, partial(merge_cosignatures, record, manifest, private), data)
+
+
+def import_file(record: RecordFolder, manifest: Manifest, store: Store, data: bytes) -> tuple[str, ...]:
     """Add the cosignatures in a witness's untrusted file to the record's checkpoints; return the files changed.
 
     Raises:
         EncodingError: Not text (BRD-4).
         InvalidSignature: No line is a known witness's cosignature of one of this record's checkpoints (WIT-8).
-        VerificationError: As in `merge_cosignatures`.
+        VerificationError: As in `cosigned_notes`.
 
     Spec: WIT-8
     """
@@ -163,7 +182,7 @@ def import_cosignatures(
             "This is not a file of cosignatures: it is not text. If it is one, save it as UTF-8.",
             check="BRD-4",
         ) from None
-    if changed := merge_cosignatures(record, manifest, private, lines):
+    if changed := store(lines):
         return changed
     sizes = []
     for path in checkpoint_files(record):

@@ -75,7 +75,7 @@ def change_vote(
         # The stored draft keeps the planned hours, so that the host's own draft never undoes an extension.
         election = in_force or context_of(stage.board).secret.election
         draft, unchanged = (change.with_extension(one, stage.draft, election) for one in (draft, unchanged))
-    voters = _voters(stage)
+    voters = voters_of(stage)
     new_roll = next_roll(draft)
     roll = new_roll or change.present_roll(voters, present, draft)
 
@@ -86,6 +86,7 @@ def change_vote(
             renamed = with_next_names(given, reload_of(vote.office.folder, voters, roll))
             save_proxies(vote.office.folder / "private", renamed.values())
         note_consent(vote.office.folder, stage.draft, voters)  # the present weights have passed a submission
+        change.copy_files(stage.first_round, vote.office.folder)
         finish_setup(vote, prepare, submit=False)
         prepared = Snapshot(vote.office.folder, vote.office.clock())
         if prepared.state.hold or prepared.meeting:  # only the copy's draft, roll and files are kept
@@ -153,7 +154,7 @@ def _verify_same_key(stage: Stage, draft: Draft) -> None:
         )
 
 
-def _voters(stage: OnBoard | Preparation) -> list[RegisteredVoter]:
+def voters_of(stage: OnBoard | Preparation) -> list[RegisteredVoter]:
     """Return the present roll."""
     slots: dict[str, list[Slot]] = {}
     if isinstance(stage, OnBoard):

@@ -23,13 +23,15 @@ from evote.office.box.proxies import read_proxies
 from evote.office.organiser_api import Office
 from evote.office.readers.roll.prepared_roll import PreparedRoll
 from evote.office.remote.stored_state import mark_hosted
+from evote.office.setup.first_round_winners import FIRST_ROUND_FILE, FirstRound
 from evote.storage.file_location_type import Location, StoragePath
+from evote.storage.files import is_file, read_bounded
 from evote.storage.sql_board.database import Database
 from evote.storage.sql_board.key_table import create_tables
 from evote.storage.sql_board.named_votes import Superseded, VoteEntry, VoteRows, read_entry
 from evote.storage.sql_board.row_folder import RowFolder
 from evote.web.elections.database.preparation import PreparedVote, roll_bytes
-from evote.web.elections.database.stage import ACCOUNTS, DRAFT, NAMES, ROLL, log
+from evote.web.elections.database.stage import ACCOUNTS, DRAFT, FIRST_ROUND, NAMES, ROLL, log
 from evote.web.elections.trustee_accounts import note_policy, read_accounts
 from evote.web.elections.vote import fill_and_submit
 from evote.web.elections.votes import Prepare, name_taken_error
@@ -150,7 +152,9 @@ def stage_vote(
 
 def description_rows(folder: Location, draft: Draft, voters: Sequence[RegisteredVoter]) -> dict[str, bytes]:
     """Return the encrypted rows that a vote keeps until its file is closed."""
+    winners = folder / FIRST_ROUND_FILE
     return {
+        **({FIRST_ROUND: read_bounded(winners, FirstRound.max_bytes)} if is_file(winners) else {}),
         DRAFT: draft.to_bytes(),
         ACCOUNTS: read_accounts(folder).under(draft.policy).to_bytes(),
         NAMES: json.dumps({voter.id: voter.name for voter in voters}).encode(),

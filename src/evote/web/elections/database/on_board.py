@@ -10,7 +10,7 @@ import hmac
 import math
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from contextlib import suppress
-from functools import cached_property
+from functools import cached_property, partial
 from hashlib import sha256
 from threading import Lock
 from typing import TYPE_CHECKING, Final
@@ -48,6 +48,7 @@ from evote.web._board.box import BoardBox
 from evote.web._board.exchange import BoardExchange
 from evote.web._board.organiser import BoardOrganiser
 from evote.web._board.status import STORED_KINDS, status_times, stored_alerts
+from evote.web._board.witnesses import BoardWitnesses
 from evote.web._hosting.announcements import Announcement
 from evote.web._hosting.deliveries import StoredDeliveries
 from evote.web._hosting.heartbeat import SILENT_SECONDS
@@ -120,6 +121,12 @@ class OnBoard(SealedStage):
     @cached_property
     def _exchange(self) -> BoardExchange:
         return BoardExchange(self.board, self.votes.settings.zone.key)
+
+    @cached_property
+    def witnesses(self) -> BoardWitnesses:
+        """What asks the witnesses of the log."""
+        report = partial(self.votes.report, self.name, "witnesses")
+        return BoardWitnesses(context_of(self.board), f"{self.votes.settings.url}/{self.name}", report)
 
     @property
     def plan(self) -> Manifest:
@@ -270,7 +277,8 @@ class OnBoard(SealedStage):
 
     def next_time(self, now: float) -> float:
         """Return the next of the board's times."""
-        later = (time for time in status_times(context_of(self.board)) if time > now)
+        times = (*status_times(context_of(self.board)), self.witnesses.next_time)
+        later = (time for time in times if time > now)
         return min(*later, super().next_time(now), math.inf)
 
     def next_pass(self, now: float) -> float:
@@ -281,7 +289,9 @@ class OnBoard(SealedStage):
 
     def _run_pass(self) -> bool:
         now = int(system_clock())  # which the board replaces with its own time
-        return run_pass(context_of(self.board), Pass(now, "program")) != "busy"
+        return (
+            self.witnesses.around(partial(run_pass, context_of(self.board), Pass(now, "program"))) != "busy"
+        )
 
 
 def destruction_request(rows: VoteRows, trustee: str, account: str) -> Message:

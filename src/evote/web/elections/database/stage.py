@@ -22,10 +22,13 @@ from evote._core.manifest.model import Election
 from evote.board.running import Caller
 from evote.office.remote.saved_problems import JobProblems, Problem
 from evote.office.remote.status import STEP_FAILED, ExchangeStatus, alert_of
+from evote.office.setup.first_round_winners import FIRST_ROUND_FILE
+from evote.storage.file_location_type import Location, StoragePath
 from evote.storage.sql_board.leases import Leases
 from evote.storage.sql_board.named_votes import Superseded, VoteEntry, VoteRows
 from evote.web._board.background_passes import BackgroundPasses
 from evote.web._board.organiser import BoardOrganiser
+from evote.web._board.row_storage import RowStorage
 from evote.web._hosting.deliveries import StoredDeliveries
 from evote.web._hosting.host import describe_failure
 from evote.web._hosting.notifications import Message
@@ -50,6 +53,7 @@ ROLL: Final = "roll"
 NAMES: Final = "names"
 DRAFT: Final = "draft"
 ACCOUNTS: Final = "accounts"
+FIRST_ROUND: Final = "first-round"
 FOR_CHECK: Final = "status"
 """The name under which the scheduler saves `problems_for_check`."""
 _STEP: Final = "step"  # that of the problems of a step under a lease, whichever process took it
@@ -103,6 +107,12 @@ class Stage(ABC):
         """The names on the roll, by id."""
         names: dict[str, str] = json.loads(self.rows.read(NAMES))
         return names
+
+    @property
+    def first_round(self) -> Location:
+        """A folder that has, for a second round, the file of the first round's winners."""
+        files = {FIRST_ROUND_FILE: self.rows.read(FIRST_ROUND)} if FIRST_ROUND in self.rows.plain else {}
+        return StoragePath(RowStorage(files))
 
     @abstractmethod
     def served(self) -> MountedElection | None:

@@ -43,6 +43,7 @@ from evote.web.elections.database.change import change_vote
 from evote.web.elections.database.closed_file import ClosedFile, file_closed_error
 from evote.web.elections.database.on_board import OnBoard
 from evote.web.elections.database.preparation import Preparation, PreparedVote
+from evote.web.elections.database.second_round import create_second_vote
 from evote.web.elections.database.stage import Organiser, Stage, T
 from evote.web.elections.file_closing import verify_author
 from evote.web.elections.lots import Tie
@@ -118,7 +119,17 @@ class DatabaseVote(Vote):
             voters = list(voters)  # the step may be repeated
         self._act(lambda stage: change_vote(stage, draft, next_roll, reason, prepare))
 
-    second_round = _needs_folder("second_round")
+    def second_round(
+        self,
+        name: str,
+        *,
+        opens: datetime | None = None,
+        closes: datetime | None = None,
+        prepare: Prepare = None,
+    ) -> Vote:
+        create_second_vote(self._votes, self._name, name, opens, closes, prepare)
+        return self._votes.vote(name)
+
     enter_paper = _needs_folder("enter_paper")
     submit = _needs_folder("submit")
     unfreeze = _needs_folder("unfreeze")
