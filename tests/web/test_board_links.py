@@ -153,10 +153,11 @@ def test_routes_for_what_a_board_lacks_are_absent(served) -> None:
     chair = served.link("chair")
     responses = [
         *map(chair.get, ("share", "circle/invitation", "circle/1/commit", "circle/1/commit/1")),
-        *map(chair.post, ("attendance", "circle/invitation")),
+        chair.post("circle/invitation"),
         *(chair.put(route, json={}) for route in ("key", "circle/1/commit/1")),
     ]
     assert {response.status_code for response in responses} == {404}
+    assert chair.post("attendance").status_code == 409  # without voting codes, as in a folder
 
 
 def test_signature_on_a_lapsed_extension_is_not_acknowledged(served) -> None:

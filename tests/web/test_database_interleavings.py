@@ -202,7 +202,7 @@ def test_vote_of_a_lagging_worker_gets_the_newest_key_although_the_first_try_fai
 
 
 def test_new_board_does_not_show_its_secret() -> None:
-    assert "s3cret" not in repr(NewBoard(None, b"s3cret", {}, {"server-share": b"s3cret"}))
+    assert "s3cret" not in repr(NewBoard(None, b"s3cret", {}, {"server-share": b"s3cret"}, None))
 
 
 # Failures

@@ -93,14 +93,16 @@ def _with_signatures(board: Context, act: Act, name: str, files: Mapping[str, by
     return signed
 
 
-def _receive_signatures(board: Context, state: State, files: Mapping[str, bytes]) -> None:
-    act = board.pending(state)
+def _receive_signatures(board: Context, state: State, files: dict[str, bytes]) -> None:
+    act, decided = board.pending(state), b""
+    if state.stage == "open" and board.election.manifest.issuer:  # to go on without checking the keys (ELG-5)
+        decided = files.pop(decisions_name(state.election), b"")
     signed = _with_signatures(board, act, state.stage, files)
     # After a quorum the act must not change: a step that failed to commit may have signed a checkpoint over it.
     # Over the minutes it signs none until the remarks are closed.
     is_fixed = state.remarks_closed if state.stage == "minutes" else board.has_quorum(act)
     if signed != act and not is_fixed:
-        board.propose(state, state.stage, signed)
+        board.propose(state, state.stage, signed, private=decision_rows(board, _decisions_in(decided)))
 
 
 def _receive_shares(board: Context, state: State, files: dict[str, bytes]) -> None:

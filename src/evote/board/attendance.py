@@ -16,6 +16,7 @@ from evote._core.record.attendance_list import in_list_order, write_attendance_l
 from evote.board.casting import mark_name
 from evote.board.context import Context
 from evote.board.endings import read_abandonment
+from evote.board.mark_signatures import Marks, minute_part, minutes_of, signatures_of, signed_lines
 from evote.board.proxies import Proxies, after_revocation, holder_of
 from evote.board.state import State
 from evote.board.stored_proxies import change_proxies, current_proxies
@@ -23,15 +24,20 @@ from evote.board.tables import VOTED
 from evote.keys.sealed_election import place_of, roll_of
 
 
-def voted(board: Context) -> Mapping[tuple[str, str], int]:
-    """Return the minute of each vote, by contest and voter. It takes a keyed hash for each line of the roll."""
+def read_marks(board: Context) -> Marks:
+    """Return each mark, by contest and voter. It takes a keyed hash for each line of the roll."""
     # The rows are read in the order of their names: the roll's order would tell the database whose each mark is.
-    marks = board.tables.private.rows(VOTED)
-    minutes = {}
+    rows = board.tables.private.rows(VOTED)
+    marks = {}
     for voter, contest in board.secret.slots:
-        if mark := marks.get(mark_name(board, voter, contest)):
-            minutes[contest, voter] = int(mark)
-    return minutes
+        if mark := rows.get(mark_name(board, voter, contest)):
+            marks[contest, voter] = mark
+    return marks
+
+
+def voted(board: Context) -> Mapping[tuple[str, str], int]:
+    """Return the minute of each vote, likewise."""
+    return minutes_of(read_marks(board))
 
 
 def contests_of(board: Context, voter: str) -> list[str]:
@@ -45,6 +51,13 @@ def marks_of(board: Context, voter: str) -> dict[str, bool]:
     marks = {contest: mark_name(board, voter, contest) for contest in contests_of(board, voter)}
     found = board.tables.private.present(marks.values()) if marks else ()
     return {contest: mark in found for contest, mark in marks.items()}
+
+
+def letters_of_marks(board: Context, voter: str) -> dict[str, str]:
+    """With voting codes, return the note under which each of a voter's ballots was cast, or "", by contest."""
+    cast = [contest for contest, is_cast in marks_of(board, voter).items() if is_cast]
+    marks = {(contest, voter): board.tables.private[mark_name(board, voter, contest)] for contest in cast}
+    return {contest: letter for (contest, _), (letter, _) in signatures_of(board, marks).items()}
 
 
 def revoke_proxy(board: Context, giver: str, now: int) -> None:
@@ -71,17 +84,19 @@ def attendance_note(board: Context, voter: str, contest: str) -> bytes:
     if mark is None:
         raise not_voted_error(contest)
     board.tables.confirm()  # the cast that wrote the mark may still be waiting for a standby
-    note = AttendanceNote.make(contest=contest, voter=voter, minute=int(mark))
+    note = AttendanceNote.make(contest=contest, voter=voter, minute=int(minute_part(mark)))
     return note.sign(board.election, board.secret.service_keys.register)
 
 
 def attendance_list(board: Context, names: Mapping[str, str]) -> bytes:
     """Return the list as CSV, given the voters' names by id; raise `StateError` while the vote is open (ATT-11)."""
     _verify_not_open(board)
-    minutes = voted(board)
+    marks = read_marks(board)
     _verify_not_open(board)  # it may have opened meanwhile
     manifest = board.secret.election.manifest
-    lines = in_list_order(manifest, roll_of(board.secret).lines(minutes, names))
+    lines = in_list_order(
+        manifest, signed_lines(board, marks, roll_of(board.secret).lines(minutes_of(marks), names))
+    )
     return write_attendance_list(with_holders(manifest, lines, current_proxies(board)))
 
 
@@ -94,7 +109,6 @@ def with_holders(election: Election, lines: list[AttendanceLine], proxies: Proxi
 
 def _verify_not_open(board: Context) -> None:
     state = board.tables.state()
-    if state.stage in ("vote", "close") and not read_abandonment(
-        board, state
-    ):  # which follows the last ballot
+    # An abandonment follows the last ballot.
+    if state.stage in ("vote", "close") and not read_abandonment(board, state):
         raise export_while_open_error()

@@ -30,6 +30,7 @@ from evote.board.context import Context
 from evote.board.copies import WITH_COPIES, Found, Stored, find_copy, find_copy_unlocked, seen_row
 from evote.board.gaps import look, note_row, remember
 from evote.board.grace import is_connected
+from evote.board.mark_signatures import signed_part
 from evote.board.proxies import verify_may_act
 from evote.board.reference_key import reference_signer
 from evote.board.state import State
@@ -49,7 +50,9 @@ def mark_name(board: Context, voter: str, contest: str) -> str:
     return VOTED + board.slot_key.voter_name(contest, voter).hex()
 
 
-def cast_ballot(board: Context, voter: str, data: bytes, now: int, holder: str | None = None) -> Receipt:
+def cast_ballot(
+    board: Context, voter: str, data: bytes, now: int, holder: str | None = None, signature: bytes = b""
+) -> Receipt:
     """Check a cast by the numbered steps of BOX-6, store its ballot, and then sign its receipt.
 
     `holder` is who is authenticated in the voter's place, and claims to hold their proxy.
@@ -83,10 +86,11 @@ def cast_ballot(board: Context, voter: str, data: bytes, now: int, holder: str |
     # 4. Voting hours (BOX-8). The grace period is that of the person who casts.
     _verify_open(board, state, holder or voter, now)
 
-    # 5. The election (BAL-2), and the voter's unit and weight (BAL-3).
+    # 5. The election (BAL-2), and the voter's unit and weight (BAL-3). Then their signature (ELG-8).
     election = board.election_at(state)
     verify_not_suspended(election, ballot.contest)
     verify_place(election, ballot, place)
+    signed_part(board, state, voter, place, signature)
 
     # 6. The proof (SEL). It is slow, so no lock is held.
     try:
@@ -95,7 +99,7 @@ def cast_ballot(board: Context, voter: str, data: bytes, now: int, holder: str |
         raise invalid_ballot(error) from None
 
     # No receipt is signed before its commit is safe (BBD-2).
-    due = _store(board, voter, ballot, data, square, now, holder)
+    due = _store(board, voter, ballot, data, square, now, holder, signature)
     return _sign_receipt(board, board.election_at(state), ballot, due)
 
 
@@ -167,7 +171,14 @@ def _verify_open(board: Context, state: State, voter: str, now: int) -> None:
 
 
 def _store(
-    board: Context, voter: str, ballot: Ballot, data: bytes, square: bytes, now: int, holder: str | None
+    board: Context,
+    voter: str,
+    ballot: Ballot,
+    data: bytes,
+    square: bytes,
+    now: int,
+    holder: str | None,
+    signature: bytes,
 ) -> int:
     """Commit the mark and the ballot, and return the time at which the ballot will be published."""
     mark = mark_name(board, voter, ballot.contest)
@@ -180,6 +191,9 @@ def _store(
             return _due_of_repeated_ballot(board, state, ballot, data)
         _verify_open(board, state, holder or voter, now)
         verify_not_suspended(board.election_at(state), ballot.contest)
+
+        # The letter may have been replaced, too (ELG-8).
+        signed = signed_part(board, state, voter, place_of(board.secret, voter, ballot.contest), signature)
 
         # The box holds no copy of the ballot, waiting or published (BAL-4).
         keys = batch_keys(board)
@@ -198,7 +212,7 @@ def _store(
             sealed = key.seal(data, square, slot=0)  # a board keeps that time in the row's name
             tables.add(
                 {
-                    mark: b"%d" % looked.note.minute,
+                    mark: b"%d" % looked.note.minute + signed,
                     f"{WAITING}{due}/{sealed.key.hex()}": sealed.sealed,
                     **seen_row(key, Stored(square, data, due)),
                 }

@@ -16,11 +16,7 @@ from evote.phrases import Joined, Phrase
 
 def verify_board_can_hold(election: Election) -> None:
     """Raise `ParameterError` if an election uses what a board lacks."""
-    features = (
-        (election.paper, Phrase("paper votes")),
-        (election.issuer, Phrase("voting codes")),
-        (election.issuer and election.proxy_limit, Phrase("proxies with voting codes")),
-    )
+    features = ((election.paper, Phrase("paper votes")),)
     used = tuple(name for is_used, name in features if is_used)
     if used:
         raise ParameterError(

@@ -35,6 +35,7 @@ from evote._core.protocol.gaps import (
 from evote._core.record.amendments import HoursChange
 from evote.board.context import Context
 from evote.board.erasable_keys import encrypted_rows
+from evote.board.mark_signatures import minute_part
 from evote.board.server_key import SERVER_SHARE, read_server_share
 from evote.board.state import State
 from evote.board.stored_shares import read_share_file, share_row
@@ -154,7 +155,7 @@ def _recall(board: Context, state: State, memory: Memory) -> Recalled:
     private = board.tables.private
     has_step = memory.history in (b"", state.history) or private.get(step_row(memory.step)) == memory.history
     # By its minute too, since the voter may have voted again through another process.
-    has_mark = not memory.mark or private.get(memory.mark) == b"%d" % memory.minute
+    has_mark = not memory.mark or minute_part(private.get(memory.mark, b"")) == b"%d" % memory.minute
     return Recalled(memory, has_step, has_mark)
 
 

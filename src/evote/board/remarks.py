@@ -111,7 +111,10 @@ def set_remarks(board: Context, state: State, author: str, name: str, text: str)
     else:  # no label tells the committee's lines from the others, so a row lists them
         labelled = new
         rows = {_COMMITTEE: "\n".join([*known, *new]).encode()}
-    if state.stage in ("close", "closed", "decrypt"):
+    # With voting codes, a trustee may have to state a decision before signing the opening (RMT-23).
+    if state.stage in ("close", "closed", "decrypt") or (
+        state.stage == "open" and board.election.manifest.issuer
+    ):
         board.tables.commit(state, private={**rows, **decision_rows(board, labelled)})
     elif state.is_counted:
         _add_to_proposed_minutes(board, state, author, labelled, rows)

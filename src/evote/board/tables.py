@@ -8,7 +8,9 @@ The public table has `record/`, and under `acts/` the act that awaits signatures
     step/N             the state's `history` after its step N
     note               a `Note`, which every cast and pass rewrites
     documents          the digest of each file of the record outside the log
-    voted/…            the minute of a vote, named by a keyed hash of contest and voter
+    voted/…            the minute of a vote and any encrypted signature, named by a keyed hash of contest and voter
+    issuer-notes       with voting codes, the encrypted `IssuerNotes`
+    tree/UNIT          the Merkle tree of a unit's salted marks, from the proposal of the closing
     waiting/TIME/…     a ballot under its batch's key, named by a keyed hash of it, until its publication at TIME
     seen/…             that keyed hash and TIME, named by a keyed hash of the squared ciphertext, until then too
     batch/TIME         the mark of that key

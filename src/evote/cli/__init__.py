@@ -103,7 +103,7 @@ _OF_PARTICIPANTS: Final = {"draw commit", "draw reveal", "draw accept"}
 _OF_SEALED_FOLDERS: Final = {
     *("open", "vote", "simulate", "publish", "integrity", "suspend", "resume", "close", "paper"),
     *("amend reference-key", "amend close-early", "amend software", "amend apply"),
-    *("tally guided", "tally start", "attendance prove"),
+    *("tally guided", "tally start"),
 }
 """The organiser's commands that a hosted folder refuses, since its seal is elsewhere."""
 _CREATING: Final = {"new", "setup", "demo"}

@@ -49,19 +49,23 @@ def attendance() -> None:
 
 
 @attendance.command(short_help="Create a proof of whether a voter is marked as having voted.")
-@options.folder_argument
+@place_argument
 @click.option("--voter", required=True, help="Voter id as on the roll.")
 @click.option("--contest", required=True, help="Contest id.")
 @click.option("--out", type=options.OUT_FILE, help="File to write; by default it is printed.")
-def prove(directory: Path, voter: str, contest: str, out: Path | None) -> None:
+def prove(directory: Place, voter: str, contest: str, out: Path | None) -> None:
     """Create a proof of whether the closing records a voter as having voted.
 
     It is for that voter alone, and only available after the closing.
 
     Example: evote attendance prove election --voter 1003 --contest cspm-2 --out 1003.json
     """
-    with BoxContext.open(directory) as context:
-        data = prove_attendance(context, voter, contest).to_bytes()
+    with opened_place(directory) as found:
+        if isinstance(found, Path):
+            with BoxContext.open(found) as context:
+                data = prove_attendance(context, voter, contest).to_bytes()
+        else:
+            data = found.prove_attendance(voter, contest).to_bytes()
     if out is None:
         click.echo(data)
         return

@@ -12,6 +12,8 @@ import click
 
 from evote._core.record import paths
 from evote._core.record.sealed_election_data import PublicElection
+from evote.cli.hosted.address import Place, VoteUrl, locate, place_argument
+from evote.cli.hosted.site import opened_vote
 from evote.cli.terminal.console import format_digest, progress_bar, say, say_each
 from evote.cli.terminal.i18n import Misuse, Refusal, language_in_use
 from evote.cli.terminal.options import (
@@ -22,7 +24,6 @@ from evote.cli.terminal.options import (
     actor_option,
     combined,
     disable_echo,
-    folder_argument,
     open_record_argument,
     verify_exist,
 )
@@ -212,18 +213,24 @@ def proxy(
 
 
 @letters.command()
-@folder_argument
+@place_argument
 @click.argument("file", metavar="FILE", type=FILE_PATH)
 @actor_option
-def accept(directory: Path, file: Path, actor: str) -> None:
+def accept(directory: Place, file: Path, actor: str) -> None:
     """Put the issuer's notes into force, on the server.
 
-    If one is refused, the others are still accepted, and the exit status is 1.
+    If one is refused, the others are still accepted, and the exit status is 1. For a vote in a database, give its
+    hosted folder or its URL, and set EVOTE_DATABASE and EVOTE_KEY as on the site.
 
     Example: evote letters accept election notes.csv
     """
     verify_exist(file)
-    outcome = Office(directory, actor).accept_notes(read_bounded(file, MAX_FILE_BYTES))
+    data = read_bounded(file, MAX_FILE_BYTES)
+    if isinstance(directory, Path):  # a hosted one too, since it may be hosted again
+        outcome = Office(directory, actor).accept_notes(data)
+    if isinstance(url := locate(directory), VoteUrl):
+        with opened_vote(url) as vote:
+            outcome = vote.accept_notes(data)
     say_each(outcome.describe())
     if outcome.refused:
         raise Refusal("Tell the committee which notes were refused.")

@@ -8,16 +8,17 @@ Spec: ATT-1 to ATT-3, WGT-4
 
 from __future__ import annotations
 
-from bisect import bisect_left
+from collections import Counter
 from collections.abc import Iterable, Iterator, Mapping
-from functools import cached_property, partial
+from functools import cached_property
+from types import MappingProxyType
 
-from evote._core.crypto.merkle import HASH_BYTES, fold_level, leaf_hash, tree_inclusion, tree_root
 from evote._core.encoding.base64url import decode_base64url, encode_base64url
 from evote._core.manifest.roll_commitment import RollCommitment
 from evote._core.manifest.sealed_manifest import Manifest
 from evote._core.record.attendance import AttendanceLine, roll_entry, units_by_section, unknown_section_error
 from evote._core.record.ballot import Slot
+from evote._core.record.packed_tree import PackedTree, pack_tree
 from evote._core.record.roll import voter_salt
 from evote._core.record.roll_hashing import RollRow, UnitHashes, hash_units
 
@@ -25,36 +26,8 @@ Right = tuple[str, str, str, int, str]
 """A voter's id, contest, section and weight, and the key of their voting code or ""."""
 Minutes = Mapping[tuple[str, str], int]
 """(contest, voter) -> the time of voting, for those who have voted."""
-
-
-class _RollTree:
-    """A counting unit's Merkle tree of registered voters. Each level is one string of hashes."""
-
-    def __init__(self, unit: UnitHashes) -> None:
-        entries = unit.entries()
-        self.weights = unit.weights
-        self._size = len(entries)
-        self._entries = b"".join(entries)
-        self._levels = []
-        level = [leaf_hash(entry) for entry in entries]
-        while level:
-            self._levels.append(b"".join(level))
-            level = fold_level(level)
-
-    def _node(self, height: int, index: int) -> bytes:
-        return _hash_at(self._levels[height], index)
-
-    def root(self) -> bytes:
-        return tree_root(self._size, self._node)
-
-    def prove(self, entry: bytes) -> tuple[int, list[bytes]]:
-        """Return an entry's index and path. The entries are sorted (ATT-2), so no table of indices is needed."""
-        index = bisect_left(range(self._size), entry, key=partial(_hash_at, self._entries))
-        return index, tree_inclusion(index, self._size, self._node)
-
-
-def _hash_at(hashes: bytes, index: int) -> bytes:
-    return hashes[index * HASH_BYTES : (index + 1) * HASH_BYTES]
+Signatures = Mapping[tuple[str, str], tuple[str, bytes]]
+"""With voting codes, the same for the issuer's note that was in force or "", and the signature."""
 
 
 class RollSlots(Mapping[tuple[str, str], Slot]):
@@ -86,7 +59,8 @@ class RollSlots(Mapping[tuple[str, str], Slot]):
         voter, contest = key
         salt = voter_salt(self.salt, contest, voter)
         entry = roll_entry(place.unit, voter, place.section, place.weight, salt, decode_base64url(place.key))
-        index, path = self._trees[place.unit].prove(entry)
+        tree, _ = self._trees[place.unit]
+        index = tree.find(entry)  # the entries are sorted (ATT-2)
         return Slot(
             place.contest,
             place.section,
@@ -95,7 +69,7 @@ class RollSlots(Mapping[tuple[str, str], Slot]):
             voter=voter,
             salt=encode_base64url(salt),
             place=index,
-            roll_path=tuple(map(encode_base64url, path)),
+            roll_path=tuple(map(encode_base64url, tree.path(index))),
             key=place.key,
         )
 
@@ -106,26 +80,32 @@ class RollSlots(Mapping[tuple[str, str], Slot]):
         return len(self.places)
 
     @cached_property
-    def _trees(self) -> dict[str, _RollTree]:
-        return {unit: _RollTree(hashes) for unit, hashes in self.hashes({}).items()}
+    def _trees(self) -> dict[str, tuple[PackedTree, Counter[int]]]:
+        """Each counting unit's tree of registered voters, and how many of them have each weight."""
+        return {
+            unit: (PackedTree(pack_tree(found.entries()).__getitem__, len(found.hashes)), found.weights)
+            for unit, found in self.hashes({}).items()
+        }
 
     def commitments(self) -> tuple[RollCommitment, ...]:
         """Return what a manifest holds of this roll."""
         return tuple(
-            RollCommitment.of(unit, tree.weights, tree.root(), sealed=self._manifest.seals_weights)
-            for unit, tree in self._trees.items()
+            RollCommitment.of(unit, weights, tree.root(), sealed=self._manifest.seals_weights)
+            for unit, (tree, weights) in self._trees.items()
         )
 
-    def hashes(self, minutes: Minutes, election_id: bytes = b"") -> dict[str, UnitHashes]:
+    def hashes(
+        self, minutes: Minutes, election_id: bytes = b"", signatures: Signatures = MappingProxyType({})
+    ) -> dict[str, UnitHashes]:
         """Return each counting unit's entries; with `election_id`, its marks too."""
-        return hash_units(self._manifest, self._rows(minutes), self.salt, election_id)
+        return hash_units(self._manifest, self.rows(minutes, signatures), self.salt, election_id)
 
-    def _rows(self, minutes: Minutes) -> Iterator[RollRow]:
-        issuer_note = None
-        signature = None
+    def rows(self, minutes: Minutes, signatures: Signatures) -> Iterator[RollRow]:
+        """Yield the roll as a register has it."""
         for (voter, contest), place in self.places.items():
             minute = minutes.get((contest, voter), 0)
-            yield contest, place.section, place.weight, voter, place.key, issuer_note, minute, signature
+            letter, signature = signatures.get((contest, voter), ("", b""))
+            yield contest, place.section, place.weight, voter, place.key, letter, minute, signature
 
     def lines(self, minutes: Minutes, names: Mapping[str, str]) -> Iterator[AttendanceLine]:
         """Yield the lines of the attendance list, given the voters' names by id."""

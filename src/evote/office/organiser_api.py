@@ -37,6 +37,7 @@ from evote._core.record.sealed_election_data import PublicElection
 from evote._core.record.signed_acts import Closing, Opening, Seal
 from evote._internal.clock import Clock, system_clock
 from evote.board.changes import in_manifest_order
+from evote.board.issuer_notes import AcceptedNotes
 from evote.board.proxies import Proxy, holders_in_force
 from evote.errors import REFUSALS, verify_type
 from evote.keys.sealed_election import SealedElection
@@ -99,7 +100,7 @@ from evote.office.setup.election_folder_creation import (
     read_voters,
 )
 from evote.office.setup.hosting import verify_fits_host
-from evote.office.setup.issuer_notes import AcceptedNotes, accept_notes
+from evote.office.setup.issuer_notes import accept_notes
 from evote.office.setup.list_import import ImportedLists, declare_no_candidates, import_lists
 from evote.office.setup.sealing import seal_election
 from evote.office.setup.weight_consent import note_consent

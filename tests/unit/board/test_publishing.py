@@ -145,6 +145,7 @@ def test_closing_deletes_the_rows_that_detect_copies() -> None:
         "step",
         "note",
         "documents",
+        "tree",
         "voted",
     }
     with refused(AlreadyVoted, "BOX-7"):

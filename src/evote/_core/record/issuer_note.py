@@ -6,6 +6,7 @@ Spec: ELG-9, ELG-12
 
 from __future__ import annotations
 
+from collections.abc import Iterable
 from contextlib import suppress
 from dataclasses import dataclass
 from typing import Final, Self
@@ -16,7 +17,7 @@ from evote._core.encoding.base64url import decode_base64url, encode_base64url
 from evote._core.manifest.model import Election
 from evote._core.manifest.validation import issuer_key
 from evote._core.record.attendance import MAX_VOTER_ID_LENGTH
-from evote.errors import REFUSALS, VerificationError
+from evote.errors import REFUSALS, ParameterError, VerificationError
 
 MAX_NOTE_BYTES: Final = 4 << 10
 MAX_NUMBER: Final = 999_999
@@ -89,6 +90,24 @@ def _not_a_note() -> VerificationError:
 def stored_note(letter: str) -> IssuerNote | None:
     """Parse the register's note for a place, if any, without its signature, which was verified on its way in."""
     return IssuerNote._parse(letter.partition("\n\n")[0] + "\n") if letter else None  # noqa: SLF001
+
+
+def number_of(letter: str) -> int:
+    """Return the number of the register's note for a place; 1 without one."""
+    return note.number if (note := stored_note(letter)) else 1
+
+
+def verify_numbering(notes: Iterable[IssuerNote]) -> None:
+    """Raise `ParameterError` if two different notes have the same origin, voter and number (ELG-9)."""
+    seen: dict[tuple[str, str, int], IssuerNote] = {}
+    for note in notes:
+        if seen.setdefault((note.origin, note.voter, note.number), note) != note:
+            raise ParameterError(
+                "Two different notes for {voter} have the number {number}. Was a backup of the issuer's folder used?",
+                voter=note.voter,
+                number=note.number,
+                check="ELG-9",
+            )
 
 
 def current_key(election: Election, voter: str, sealed: bytes, letter: bytes) -> bytes:

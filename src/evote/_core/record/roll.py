@@ -24,7 +24,7 @@ from evote._core.record.attendance import (
     unknown_section_error,
 )
 from evote._core.record.ballot import Slot
-from evote._core.record.issuer_note import stored_note
+from evote._core.record.issuer_note import number_of
 from evote._core.record.roll_hashing import commitments_of, hash_units
 from evote.errors import ParameterError
 
@@ -139,7 +139,7 @@ class Roll:
                     minute=minutes.get((slot.contest, voter.id), 0),
                     salt=voter_salt(salt, slot.contest, voter.id),
                     key=decode_base64url(slot.key) if slot.key else b"",
-                    number=note.number if (note := stored_note(slot.letter)) else 1,
+                    number=number_of(slot.letter),
                     signature=signatures.get((slot.contest, voter.id), b""),
                 )
 

@@ -7,10 +7,10 @@ Spec: ATT, BOX-11, ACT-4, ACT-9
 from __future__ import annotations
 
 from collections.abc import Iterable, Mapping
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
+from functools import partial
 from typing import Final, Literal
 
-from evote._core.encoding.base64url import decode_base64url
 from evote._core.manifest.model import Election
 from evote._core.manifest.sealed_manifest import Manifest
 from evote._core.protocol.casting_rules import export_while_open_error, not_voted_error
@@ -21,15 +21,14 @@ from evote._core.record.attendance import (
     AttendanceNote,
     AttendanceProof,
     UnitTrees,
-    attendance_mark,
-    credential_fields,
 )
 from evote._core.record.attendance_list import in_list_order, write_attendance_list
 from evote._core.record.roll import Roll
 from evote._core.record.signed_acts import Closing, ContestTurnout
 from evote.board.attendance import with_holders
+from evote.board.roll_proofs import make_proof, not_closed_error
 from evote.board.turnout import MarkCount, hours_by_contest
-from evote.errors import NotEligible, ParameterError, StateError, VerificationError
+from evote.errors import NotEligible, ParameterError, VerificationError
 from evote.office.box import locks
 from evote.office.box.casting import settled_state
 from evote.office.box.election_phase import Phase, is_past_grace
@@ -102,26 +101,12 @@ def prove_attendance(context: BoxContext, voter: str, contest: str) -> Attendanc
     """
     right = context.entitlement(voter, contest)
     if not is_closed(context):
-        raise StateError("Proofs are available once the vote is closed.", check="ATT-11", subject=contest)
-    election, present = context.election, right.state == Attendance.VOTED
-    place, salt, roll_path = prove_roll_entry(context, contest, voter)
-    unit = election.manifest.unit_of(contest, right.slot.section).id
-    key = decode_base64url(right.slot.key)
-    mark = attendance_mark(
-        election.id, unit, voter, salt, voted=present, signature=right.signature if key else None
-    )
-    proof = AttendanceProof.make(
-        election=election.id,
-        contest=contest,
-        section=right.slot.section,
-        voter=voter,
-        weight=right.slot.weight,
-        present=present,
-        salt=salt,
-        place=place,
-        roll_path=roll_path,
-        attendance_path=prove_mark(context, unit, place, mark),
-        **credential_fields(key, right.slot.letter.encode(), right.signature),
+        raise not_closed_error(contest)
+    election, entry = context.election, prove_roll_entry(context, contest, voter)
+    slot = replace(right.slot, unit=election.manifest.unit_of(contest, right.slot.section).id)
+    signature = right.signature if right.state == Attendance.VOTED else None
+    proof = make_proof(
+        election.id, voter, slot, entry, signature, partial(prove_mark, context, slot.unit, entry.place)
     )
     verify_attendance(election, context.record.read(paths.CLOSE, Closing), proof)
     return proof

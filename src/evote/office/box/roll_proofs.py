@@ -9,22 +9,15 @@ Spec: BOX-3, ATT-2, ATT-3
 
 from __future__ import annotations
 
-from bisect import bisect_left
 from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
 from contextlib import contextmanager
 from dataclasses import replace
-from itertools import accumulate
 from types import MappingProxyType
-from typing import BinaryIO, Final, NamedTuple, Self, TypeVar
+from typing import BinaryIO, Final, Self, TypeVar
 
 from evote._core.crypto.merkle import (
     HASH_BYTES,
-    fold_level,
-    leaf_hash,
     root_of_entries,
-    tree_inclusion,
-    tree_root,
-    verify_inclusion,
 )
 from evote._core.encoding.base64url import decode_base64url, encode_base64url
 from evote._core.manifest.roll_commitment import RollCommitment
@@ -32,13 +25,14 @@ from evote._core.record import paths
 from evote._core.record.attendance import UnitTrees, roll_entry, unit_trees
 from evote._core.record.ballot import Slot
 from evote._core.record.log_tiles import split_hashes
+from evote._core.record.packed_tree import PackedTree, pack_tree
 from evote._core.record.roll import voter_salt
 from evote._core.record.signed_acts import Closing
+from evote.board.roll_proofs import RollProof, changed_marks_error
 from evote.errors import (
     BoardInconsistency,
     CouldNotCheck,
     EvoteError,
-    VerificationError,
     WrongFile,
 )
 from evote.office.box.election_phase import Phase
@@ -59,17 +53,6 @@ Found = TypeVar("Found")
 _LOCK: Final = "trees.lock"
 _ATTEMPTS: Final = 2
 TREES: Final = "trees"
-
-
-class RollProof(NamedTuple):
-    """The Merkle proof that a voter is on their counting unit's sealed roll, with their index and 32-byte salt.
-
-    It is private to that voter.
-    """
-
-    place: int
-    salt: bytes
-    path: tuple[bytes, ...]
 
 
 def prove_roll_entry(context: BoxContext, contest: str, voter: str) -> RollProof:
@@ -122,7 +105,7 @@ def prove_mark(context: BoxContext, unit: str, place: int, mark: bytes) -> tuple
     Spec: ATT-3, BOX-3
     """
     root = _mark_roots(context)[unit]
-    return _read_tree(context, root, unit, lambda tree: tree.prove(place, mark), _changed_marks_error(unit))
+    return _read_tree(context, root, unit, lambda tree: tree.prove(place, mark), changed_marks_error(unit))
 
 
 def cache_missing_trees(context: BoxContext, known: Mapping[bytes, bytes] = MappingProxyType({})) -> None:
@@ -151,7 +134,7 @@ def cache_missing_trees(context: BoxContext, known: Mapping[bytes, bytes] = Mapp
                 cache_tree(private, root, hashes.entries())
             if marks.get(unit) in missing:
                 if root_of_entries(found := hashes.marks()) != marks[unit]:
-                    raise _changed_marks_error(unit)
+                    raise changed_marks_error(unit)
                 cache_tree(private, marks[unit], found)
 
 
@@ -218,17 +201,12 @@ def _sealed_roll(context: BoxContext, unit: str) -> RollCommitment:
     return next(roll for roll in context.manifest.roll if roll.unit == unit)
 
 
-def _changed_marks_error(unit: str) -> VerificationError:
-    return VerificationError("The closing does not confirm this voter's status.", check="ATT-6", subject=unit)
-
-
-class CachedTree:
-    """A Merkle tree in an open cache file: its 32-byte entries, then every level of complete subtrees above them."""
+class CachedTree(PackedTree):
+    """A Merkle tree in an open cache file."""
 
     def __init__(self, path: Location, file: BinaryIO, root: bytes, size: int) -> None:
-        self._path, self._file = path, file
-        self._root, self._size = root, size
-        self._starts = list(accumulate((size >> height for height in range(size.bit_length())), initial=0))
+        super().__init__(self._read_file, size)
+        self._path, self._file, self._root = path, file, root
 
     @classmethod
     @contextmanager
@@ -243,49 +221,25 @@ class CachedTree:
         with file:
             yield cls(path, file, root, size)
 
-    def find(self, entry: bytes) -> int:
-        """Return an entry's index in a Merkle tree of sorted entries, or where it would belong if it is absent.
-
-        Raises `BoardInconsistency` if the file is truncated (BRD-2).
-        """
-        return bisect_left(range(self._size), entry, key=self._entry)
-
     def prove(self, place: int, entry: bytes) -> tuple[bytes, ...]:
-        """Return a verified Merkle inclusion proof for the entry at an index.
-
-        Raises `BoardInconsistency` for a wrong entry or a damaged file (BRD-2).
-        """
-        if not 0 <= place < self._size:
-            raise _missing()
-        proof = tree_inclusion(place, self._size, self._node)
-        verify_inclusion(place, self._size, leaf_hash(entry), proof, self._root)
-        return tuple(proof)
+        """Return the verified inclusion proof of the entry at an index."""
+        return self.verified_path(place, entry, self._root)
 
     def is_intact(self) -> bool:
         """Read the whole cache file of a Merkle tree, and tell whether it matches the tree's root."""
-        data = self._read(2 * self._size + 1, 0)
+        data = self._read_file(slice(0, (2 * self._size + 1) * HASH_BYTES))
         entries = split_hashes(data)[: self._size]
-        is_whole = len(entries) == self._size and data == _pack(entries)
-        return is_whole and tree_root(self._size, self._node) == self._root
+        is_whole = len(entries) == self._size and data == pack_tree(entries)
+        return is_whole and self.root() == self._root
 
     def remove(self) -> None:
         """Remove the Merkle tree's cache file, so that the tree is rebuilt."""
         remove_file(self._path)
 
-    def _node(self, height: int, index: int) -> bytes:
-        """Return the hash of a complete subtree of the Merkle tree; at height 0, of a leaf."""
-        return self._entry(self._starts[height] + index) if height else leaf_hash(self._entry(index))
-
-    def _entry(self, index: int) -> bytes:
-        data = self._read(1, index)
-        if len(data) != HASH_BYTES:
-            raise _missing()
-        return data
-
-    def _read(self, count: int, index: int) -> bytes:
+    def _read_file(self, part: slice) -> bytes:
         with storing(self._path):
-            self._file.seek(index * HASH_BYTES)
-            return self._file.read(count * HASH_BYTES)
+            self._file.seek(part.start)
+            return self._file.read(part.stop - part.start)
 
 
 def cache_tree(private: Location, root: bytes, entries: Sequence[bytes]) -> None:
@@ -293,7 +247,7 @@ def cache_tree(private: Location, root: bytes, entries: Sequence[bytes]) -> None
     path = _path(private, root)
     with storing(path):
         make_folder(path.parent, mode=0o700)
-    write_durably(path, _pack(entries), mode=0o600)
+    write_durably(path, pack_tree(entries), mode=0o600)
 
 
 def prune_cache(private: Location, roots: Collection[bytes]) -> set[bytes]:
@@ -307,16 +261,3 @@ def prune_cache(private: Location, roots: Collection[bytes]) -> set[bytes]:
 
 def _path(private: Location, root: bytes) -> Location:
     return private / TREES / root.hex()
-
-
-def _pack(entries: Sequence[bytes]) -> bytes:
-    """Return the contents of a Merkle tree's cache file: the entries, then each level of hashes."""
-    parts, level = list(entries), fold_level([leaf_hash(entry) for entry in entries])
-    while level:
-        parts += level
-        level = fold_level(level)
-    return b"".join(parts)
-
-
-def _missing() -> BoardInconsistency:
-    return BoardInconsistency("This entry is not in the tree.", check="BRD-2")

@@ -12,6 +12,7 @@ from __future__ import annotations
 
 from collections.abc import Callable
 
+from evote._core.manifest.model import Election
 from evote.languages import translate
 from evote.office.box import locks
 from evote.office.box.attendance_and_turnout import attendance_csv, log_export
@@ -77,13 +78,19 @@ def _export_for_sheets(snapshot: Snapshot, actor: str) -> bytes:
 def _log_entry(snapshot: Snapshot) -> tuple[str, str]:
     """Return the reason and the detail with which an export is logged now; refuse if there may be none."""
     is_closed = snapshot.phase in (Phase.CLOSED, Phase.TALLIED)
-    if not snapshot.is_sealed or (snapshot.is_opened and not is_closed):
+    is_due = snapshot.is_sealed and (is_closed or not snapshot.is_opened)
+    reason = export_reason(snapshot.election.manifest if is_due else None, is_closed=is_closed)
+    return reason, election_detail(snapshot.election.id)
+
+
+def export_reason(manifest: Election | None, *, is_closed: bool) -> str:
+    """Return why a trustee gets the list of an election, or refuse. `manifest` is None while no list is given."""
+    if manifest is None:
         raise _not_now()
-    election = snapshot.election
-    if not election.manifest.issuer:
+    if not manifest.issuer:
         raise ExchangeRefusal("This election does not use voting codes.", kind="conflict", check="ELG-4")
     reason = Phrase("Check of the voters' signatures") if is_closed else Phrase("Check of the voters' keys")
-    return translate(election.manifest.languages[0], reason), election_detail(election.id)
+    return translate(manifest.languages[0], reason)
 
 
 def _not_now() -> ExchangeRefusal:

@@ -6,22 +6,62 @@ Spec: ELG-4
 
 from __future__ import annotations
 
+from typing import NamedTuple
+
 from evote._core.encoding.base64url import decode_base64url
 from evote._core.manifest.draft import Draft
 from evote._core.manifest.validation import issuer_key, verify_election
 from evote._core.record.issuer_note import stored_note
 from evote._core.record.roll import Roll, verify_roll_keys
+from evote.board.issuer_notes import IssuerNotes
 from evote.errors import ParameterError, StateError, verify_type
 from evote.notices import notice
 from evote.office.box.proxies import read_proxies
 from evote.office.box.shared_box_resources import BoxContext
 from evote.office.setup.hosting import verify_fits_host
-from evote.office.setup.issuer_notes import notes_file, received_notes, update_proxies
+from evote.office.setup.issuer_notes import (
+    notes_file,
+    notes_of,
+    received_notes,
+    save_received,
+    update_proxies,
+)
 from evote.storage.credentials.files import VoterKeys, voter_with_unusable_key, write_notes
 from evote.storage.election.manifest_draft_file import read_draft, write_draft
 from evote.storage.election.record_folder import ElectionFolder
 from evote.storage.file_location_type import Location
 from evote.storage.files import write_durably
+
+
+class VotingCodes(NamedTuple):
+    """All that an election has from its issuer. It keeps the notes when the keys are taken off."""
+
+    keys: VoterKeys | None = None
+    notes: IssuerNotes = IssuerNotes()
+
+
+def read_codes(directory: Location) -> VotingCodes:
+    """Return those of a folder's draft."""
+    if not (issuer := read_draft(directory).issuer):
+        return VotingCodes()
+    with BoxContext.open(directory) as context:
+        notes = notes_of(context.private, issuer, context.register.voters())
+        return VotingCodes(stored_keys(context, issuer), notes)
+
+
+def copy_codes(codes: VotingCodes, directory: Location) -> None:
+    """Give them to a copy of that election, with a roll, that nobody else uses. Its submission checks them."""
+    keys, notes = codes
+    if notes.issuer:
+        save_received(ElectionFolder(directory).private, notes)
+    if keys is None:
+        return
+    with BoxContext.open(directory) as context:
+        letters = {voter: notes.in_force(voter) for voter in notes.accepted}
+        roll = Roll(tuple(context.register.voters())).with_keys(keys.keys, letters)
+        context.register.import_roll(roll.entries, context.register.roll_salt())
+        write_draft(directory, read_draft(directory).with_issuer(keys.issuer))
+        update_proxies(context, {voter.id: voter for voter in roll.entries})
 
 
 def stored_keys(context: BoxContext, issuer: str | None) -> VoterKeys | None:

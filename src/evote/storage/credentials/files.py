@@ -15,8 +15,8 @@ from evote._core.crypto.signing import is_public_key
 from evote._core.encoding.base64url import decode_base64url, encode_base64url
 from evote._core.encoding.csv_writing import write_table
 from evote._core.manifest.validation import issuer_key
-from evote._core.record.issuer_note import IssuerNote
-from evote.errors import REFUSALS, EncodingError, ParameterError, verify_type
+from evote._core.record.issuer_note import IssuerNote, verify_numbering
+from evote.errors import REFUSALS, EncodingError, verify_type
 from evote.phrases import Phrase
 from evote.storage.tables.cell_text_cleaning import clean_cell
 from evote.storage.tables.header import Column
@@ -110,19 +110,6 @@ def read_notes(data: bytes, issuer: str) -> dict[IssuerNote, bytes]:
     faults.refuse_if_any()
     verify_numbering(notes)
     return notes
-
-
-def verify_numbering(notes: Iterable[IssuerNote]) -> None:
-    """Raise `ParameterError` if two different notes have the same origin, voter and number (ELG-9)."""
-    seen: dict[tuple[str, str, int], IssuerNote] = {}
-    for note in notes:
-        if seen.setdefault((note.origin, note.voter, note.number), note) != note:
-            raise ParameterError(
-                "Two different notes for {voter} have the number {number}. Was a backup of the issuer's folder used?",
-                voter=note.voter,
-                number=note.number,
-                check="ELG-9",
-            )
 
 
 def _rows(data: bytes, columns: tuple[Column, ...], faults: Faults) -> Iterator[tuple[int, dict[str, str]]]:

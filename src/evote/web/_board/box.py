@@ -20,6 +20,7 @@ from evote.board.api import Board, context_of
 from evote.board.attendance import attendance_note, contests_of, marks_of, revoke_proxy, voted
 from evote.board.casting import cast_ballot
 from evote.board.grace import connect_voter, is_connected
+from evote.board.mark_signatures import with_letter
 from evote.board.proxies import Proxies, holder_of, verify_may_act
 from evote.board.state import State
 from evote.board.stored_proxies import current_proxies
@@ -140,10 +141,10 @@ class BoardBox:
         if holder is None:
             slot = board.slot(voter, contest, arrival_time())  # even if refused: the proxy may yet be revoked
             verify_may_act(self.proxies(), voter, contest, None)
-            return slot
+            return with_letter(self._context, voter, slot)
         verify_may_act(self.proxies(), voter, contest, holder)
         board.slot(holder, contest, arrival_time())  # a holder is an elector in each of the giver's contests
-        return self._context.secret.slot(voter, contest)
+        return with_letter(self._context, voter, self._context.secret.slot(voter, contest))
 
     def cast(
         self,
@@ -152,12 +153,12 @@ class BoardBox:
         /,
         *,
         holder: str | None = None,
-        signature: bytes = b"",  # noqa: ARG002 - a board has no voting codes
+        signature: bytes = b"",
     ) -> Receipt:
         """Cast a voter's ballot."""
         self._advanced()
         arrival = self._context.running.arrival(int(arrival_time()))
-        return cast_ballot(self._context, voter, ballot, arrival, holder)
+        return cast_ballot(self._context, voter, ballot, arrival, holder, signature)
 
     def receipt(self, ballot: bytes) -> Receipt:
         """Return the receipt of a ballot in the box."""

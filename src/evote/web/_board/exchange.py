@@ -6,6 +6,8 @@ Spec: BBD-10, RMT-17, RMT-27
 
 from __future__ import annotations
 
+from collections.abc import Callable, Mapping
+
 from evote._core.manifest.regime import is_own_copy_advised
 from evote.board.api import Board, context_of
 from evote.board.context import Context
@@ -28,7 +30,8 @@ def uses_own_copy(board: Context) -> bool:
 class BoardExchange:
     """The `ServedExchange` of a board. Trustees read times in `zone`, or else in their own."""
 
-    def __init__(self, board: Board, zone: str = "") -> None:
+    def __init__(self, board: Board, zone: str = "", names: Callable[[], Mapping[str, str]] = dict) -> None:
+        self._names = names
         self._board = board
         self._context = context_of(board)
         self._scheduler = scheduler_of(board)
@@ -48,7 +51,7 @@ class BoardExchange:
     def seat(self, participant: str) -> BoardSeat:
         """Return the access of a participant who is authenticated."""
         if person := participants_of(self._context).get(participant):
-            return BoardSeat(person, self._board, self._scheduler, self._files, self._zone)
+            return BoardSeat(person, self._board, self._scheduler, self._files, self._zone, self._names)
         raise unknown_link()
 
     def advance(self) -> None:

@@ -6,7 +6,7 @@ Spec: BBD-10, RMT-7, RMT-17, RMT-19
 
 from __future__ import annotations
 
-from collections.abc import Callable
+from collections.abc import Callable, Mapping
 from contextlib import nullcontext
 from dataclasses import dataclass, field
 from typing import Any, BinaryIO, Final, NoReturn
@@ -30,6 +30,7 @@ from evote.office.remote.snapshot import Participant
 from evote.web._board.files import BoardFiles
 from evote.web._board.request_scheduler import RequestScheduler, board_time, serve_pass
 from evote.web._board.state import describe_state
+from evote.web._board.voting_codes import export_list
 
 _OWN_FAULTS: Final = ("ANS-4", "BBD-1", "BBD-2", "BRD-18")
 """The rules that the tables or their wiring can break, whatever a trustee posts."""
@@ -44,6 +45,7 @@ class BoardSeat:
     _scheduler: RequestScheduler = field(repr=False)
     _files: BoardFiles = field(repr=False)
     _zone: str = field(repr=False)
+    _names: Callable[[], Mapping[str, str]] = field(repr=False)
 
     def _require_role(self, *roles: str) -> None:
         if self.participant.role not in roles:
@@ -77,6 +79,11 @@ class BoardSeat:
         self._require_role("trustee", "station")
         with using_zone(self._zone) if self._zone else nullcontext():
             return self._files.minutes(language, draft=draft)
+
+    def export_attendance(self) -> bytes:
+        """Return the committee's secret list of an election with voting codes."""
+        self._require_role("trustee", "station")
+        return export_list(context_of(self._board), self._names, self.participant.id)
 
     def post_file(self, name: str, data: bytes, *, trustee: str = "") -> None:
         """Verify and store a file of this trustee's own; the station names any trustee."""
@@ -153,6 +160,6 @@ class BoardSeat:
     def _absent(self, *_: object, **__: object) -> NoReturn:
         raise absent()
 
-    # A board has no voting codes, and holds no key meeting.
-    post_key = export_attendance = _absent
+    # A board holds no key meeting.
+    post_key = _absent
     invitation = restart_attempt = senders = read_message = post_message = _absent

@@ -7,8 +7,10 @@ from __future__ import annotations
 from datetime import datetime
 from pathlib import Path
 from typing import TYPE_CHECKING
+from uuid import UUID
 
 from evote._core.manifest.draft import Draft
+from evote._core.record.attendance import AttendanceProof
 from evote.office.remote.snapshot import Snapshot
 from evote.office.setup.candidate_list_editing import profession_files
 from evote.web.elections import file_closing, voter_state
@@ -98,6 +100,9 @@ class FolderVote(Vote):
 
     def export_attendance(self, *, reason: str) -> bytes:
         return self._votes.box(self._name).export_attendance(actor=self.office.actor, reason=reason)
+
+    def prove_attendance(self, voter: str | int | UUID, contest: str) -> AttendanceProof:
+        return self._votes.box(self._name).prove_attendance(str(voter), contest)
 
     def close_file(self, *, by: str) -> list[str]:
         votes = self._votes

@@ -16,6 +16,8 @@ from evote._core.manifest.lot_drawing_model import Drawing
 from evote._core.manifest.timetable import Timetable
 from evote._core.record import paths
 from evote._core.record.amendments import Amendment
+from evote._core.record.attendance import AttendanceProof
+from evote.board.issuer_notes import AcceptedNotes
 from evote.board.proxies import Proxy
 from evote.errors import EvoteError, ParameterError
 from evote.languages import Language, using_zone
@@ -187,13 +189,14 @@ class Vote(Exchange):
                 unless it has a new closing time. An `event` that only repeated the title follows it.
             voters: The whole new roll, as for `Elections.create`. First revoke the proxies of anybody who leaves.
             reason: Published if the vote was already sealed, so it should name no voter.
-            prepare: As for `Elections.create`, for instance to draw lots for new lists.
+            prepare: As for `Elections.create`, for instance to draw lots for new lists, or to import the keys of new
+                voters' voting codes. The others keep theirs.
             accept_server_key: Allow a draft that takes the key from the trustees, and gives it to the server.
 
         Raises:
             ParameterError: A value is refused, and the error's `argument` names it.
-            StateError: The vote has opened, it has voting codes, a decision awaits the trustees, or a proxy no
-                longer fits.
+            StateError: The vote has opened, a decision awaits the trustees, or a proxy no longer fits. Or it is in a
+                folder, and has voting codes.
         """
         if not self._is_staged:
             raise needs_folder_error("change")
@@ -285,6 +288,15 @@ class Vote(Exchange):
         """Return the proxies in force: the holder's id, by the giver's, both as text."""
         return self.office.proxies()
 
+    # Voting codes. `prepare` gives their keys to `office.import_keys`.
+
+    def accept_notes(self, data: bytes) -> AcceptedNotes:
+        """Put the new letters and proxies of the issuer's `notes.csv` into force, as `Office.accept_notes` does.
+
+        The whole file may be given again, and must be after a restore. `describe()` says what was refused, and why.
+        """
+        return self.office.accept_notes(data)
+
     # The members
 
     def state_of(self, voter: str | int | UUID | None) -> VoterState:
@@ -345,6 +357,14 @@ class Vote(Exchange):
         Raises:
             StateError: The vote is open (ATT-11), or its file is closed.
             TooEarly: It is not sealed yet.
+        """
+        raise not_sealed_error(self._name)
+
+    def prove_attendance(self, voter: str | int | UUID, contest: str) -> AttendanceProof:
+        """Return a proof that the closing marks a member as having voted, or not. Give its `to_bytes()` only to them.
+
+        They check it with `evote attendance check`. It raises as `BallotBox.prove_attendance` does, and `StateError`
+        once the file is closed.
         """
         raise not_sealed_error(self._name)
 

@@ -28,6 +28,7 @@ from evote.office.readers.roll.prepared_roll import PreparedRoll
 from evote.office.remote import submission
 from evote.office.remote.snapshot import Snapshot
 from evote.office.setup.candidate_list_editing import profession_files
+from evote.office.setup.voter_keys import VotingCodes, copy_codes
 from evote.office.setup.voter_numbers import reload_of
 from evote.office.setup.weight_consent import note_consent
 from evote.software import software_for_database
@@ -39,6 +40,7 @@ from evote.web.elections.database.closed_file import file_closed_error
 from evote.web.elections.database.on_board import OnBoard
 from evote.web.elections.database.preparation import Preparation, PreparedVote, read_roll, roll_bytes
 from evote.web.elections.database.stage import DRAFT, NAMES, ROLL, SECRET, Stage
+from evote.web.elections.database.voting_codes import replace_notes, stored_codes
 from evote.web.elections.proxies import with_next_names
 from evote.web.elections.setup import change
 from evote.web.elections.setup.arguments import finish_setup, verify_own_origin
@@ -75,7 +77,7 @@ def change_vote(
         # The stored draft keeps the planned hours, so that the host's own draft never undoes an extension.
         election = in_force or context_of(stage.board).secret.election
         draft, unchanged = (change.with_extension(one, stage.draft, election) for one in (draft, unchanged))
-    voters = voters_of(stage)
+    voters, codes = voters_of(stage), stored_codes(stage)
     new_roll = next_roll(draft)
     roll = new_roll or change.present_roll(voters, present, draft)
 
@@ -87,6 +89,7 @@ def change_vote(
             save_proxies(vote.office.folder / "private", renamed.values())
         note_consent(vote.office.folder, stage.draft, voters)  # the present weights have passed a submission
         change.copy_files(stage.first_round, vote.office.folder)
+        copy_codes(codes, vote.office.folder)
         finish_setup(vote, prepare, submit=False)
         prepared = Snapshot(vote.office.folder, vote.office.clock())
         if prepared.state.hold or prepared.meeting:  # only the copy's draft, roll and files are kept
@@ -104,21 +107,23 @@ def change_vote(
 
     imported = Journal(staged.folder / "private").last("roll-imported") if new_roll else None
     is_same = staged.draft == unchanged and _rights(staged.voters) == _rights(voters)
+    is_same = is_same and staged.codes.keys == codes.keys
     if isinstance(stage, Preparation) and stage.draft.proxy_limit:  # its folder has the proxies
-        _submit_again(stage, staged, given)
+        _submit_again(stage, staged, given, codes)
     elif is_same:  # no seal holds a name or a proxy
         with stage.rows.locked():
             if isinstance(stage, OnBoard):
                 _verify_changeable(stage)
                 proxies.replace_on_board(stage, given, staged.proxies)
                 _record_import(stage, imported)
+            replace_notes(stage, codes, staged.codes)
             _store(stage, {NAMES: staged.description[NAMES]}, staged.draft)
     elif isinstance(stage, OnBoard):
         if staged.draft.timetable == draft.timetable:
             staged.description[DRAFT] = staged.draft.replace(timetable=planned).to_bytes()
-        _seal_again(stage, staged, reason, in_force, given, imported)
+        _seal_again(stage, staged, reason, in_force, given, imported, codes)
     else:
-        _submit_again(stage, staged, given, imported)
+        _submit_again(stage, staged, given, imported, codes)
     return not is_same
 
 
@@ -196,6 +201,7 @@ def _seal_again(
     in_force: PublicElection | None,
     given: Proxies,
     imported: Event | None,
+    codes: VotingCodes,
 ) -> None:
     board = context_of(stage.board)
     roll = roll_with_units(staged.voters, staged.draft)
@@ -217,6 +223,7 @@ def _seal_again(
             raise Superseded
         proxies.replace_on_board(stage, given, staged.proxies)
         _record_import(stage, imported)
+        replace_notes(stage, codes, staged.codes)
         propose_another_seal(board, board.tables.state(), secret, identity_of(secret), now)
         stage.rows.write(SECRET, data)
         _store(stage, staged.description, staged.draft)
@@ -231,7 +238,7 @@ def _record_import(stage: OnBoard, event: Event | None) -> None:
 
 
 def _submit_again(
-    stage: Preparation, staged: creation.Staged, given: Proxies, imported: Event | None
+    stage: Preparation, staged: creation.Staged, given: Proxies, imported: Event | None, codes: VotingCodes
 ) -> None:
     """Put the draft that has passed the submission into the folder, where the key is being made."""
 
@@ -250,6 +257,7 @@ def _submit_again(
         submission.freeze(Snapshot(office.folder, office.clock()), "")
 
     def commit(folder: RowFolder, _result: None) -> None:
+        replace_notes(stage, codes, staged.codes)
         folder.store()
         stage.rows.write(ROLL, roll_bytes(staged.voters))
         _store(stage, staged.description, staged.draft)

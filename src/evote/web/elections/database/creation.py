@@ -16,6 +16,7 @@ from evote._core.manifest.draft import Draft
 from evote._core.record import paths
 from evote._core.record.roll import RegisteredVoter
 from evote.board.features import verify_board_can_hold
+from evote.board.issuer_notes import ISSUER_NOTES
 from evote.board.tables import RECORD
 from evote.errors import EvoteError, ParameterError, StateError, StorageError, about_argument
 from evote.languages import using_zone
@@ -24,6 +25,7 @@ from evote.office.organiser_api import Office
 from evote.office.readers.roll.prepared_roll import PreparedRoll
 from evote.office.remote.stored_state import mark_hosted
 from evote.office.setup.first_round_winners import FIRST_ROUND_FILE, FirstRound
+from evote.office.setup.voter_keys import read_codes
 from evote.storage.file_location_type import Location, StoragePath
 from evote.storage.files import is_file, read_bounded
 from evote.storage.sql_board.database import Database
@@ -60,12 +62,15 @@ class Staged:
         self.proxies = read_proxies(self.folder / "private")
         self.description = description_rows(self.folder, draft, voters)
         self._roll = roll_bytes(voters)
+        self.codes = read_codes(self.folder)
 
     def store(self) -> None:
         """Write it as a new vote, in the caller's transaction."""
         self._storage.store()
         for row, data in {**self.description, ROLL: self._roll}.items():
             self._rows.write(row, data)
+        if self.codes.keys:
+            self._rows.write(ISSUER_NOTES, self.codes.notes.to_bytes())
 
 
 def create_vote(

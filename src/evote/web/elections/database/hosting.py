@@ -25,6 +25,7 @@ from evote.office.remote.snapshot import Snapshot
 from evote.office.remote.submission import report_findings, verify_set_up
 from evote.office.setup.board_secret import propose_secret
 from evote.office.setup.hosting import verify_unsealed
+from evote.office.setup.voter_keys import copy_codes, read_codes
 from evote.software import software_for_database
 from evote.storage.election.hosting_note import HostingNote, read_hosting_note, write_hosting_note
 from evote.storage.file_location_type import Location
@@ -37,6 +38,7 @@ from evote.web.elections.database.preparation import NewBoard
 from evote.web.elections.database.proxies import replace_in_folder
 from evote.web.elections.database.stage import Stage
 from evote.web.elections.database.votes import DatabaseVotes
+from evote.web.elections.database.voting_codes import follow_folder
 from evote.web.elections.setup.arguments import checked_draft, verify_own_ids, verify_own_origin
 from evote.web.elections.setup.change import carry_decisions
 from evote.web.elections.vote import Vote
@@ -114,6 +116,10 @@ def _change(votes: DatabaseVotes, name: str, office: Office[Location], reason: s
             directory=office.folder,
         )
 
+    def prepare(vote: Vote) -> None:
+        carry_decisions(office.folder, vote.office.folder)
+        follow_folder(office.folder, vote.office)
+
     def change(stage: Stage) -> bool:
         if keys and isinstance(stage, OnBoard) and keys != context_of(stage.board).secret.election.keys:
             raise StateError(
@@ -124,7 +130,7 @@ def _change(votes: DatabaseVotes, name: str, office: Office[Location], reason: s
             office.draft,
             lambda draft: PreparedRoll(roll_with_units(office.voters(), draft)),
             reason,
-            lambda vote: carry_decisions(office.folder, vote.office.folder),
+            prepare,
             office.attachments(),
         )
 
@@ -154,9 +160,10 @@ def _with_tested_key(votes: DatabaseVotes, rows: VoteRows, office: Office[Locati
     secret = propose_secret(office.folder, votes.settings.clock, software_for_database(office.draft))
     board = NewBoard.of(exchange, secret, votes.settings.key, rows)
     encrypted = creation.description_rows(office.folder, office.draft, office.voters())
+    notes = read_codes(office.folder).notes
 
     def write() -> None:
-        board.store(rows)
+        board.store(rows, notes)
         for row, data in encrypted.items():
             rows.write(row, data)
 
@@ -170,6 +177,7 @@ def _without_key(votes: DatabaseVotes, rows: VoteRows, office: Office[Location])
     def prepare(vote: Vote) -> None:
         carry_decisions(office.folder, vote.office.folder)
         replace_in_folder(vote.office.folder, {}, read_proxies(office.folder / "private"))
+        copy_codes(read_codes(office.folder), vote.office.folder)
 
     return creation.stage_vote(votes, rows, draft, roll, office.attachments(), prepare).store
 

@@ -13,13 +13,15 @@ from dataclasses import dataclass
 from typing import TYPE_CHECKING, ClassVar
 
 from evote._core.manifest.draft import Draft
+from evote._core.protocol.slot_key import SlotKey
 from evote._core.record.ballot import Slot
 from evote._core.record.keys import KEY_ALREADY_USED, Drill, KeyRecord
 from evote._core.record.roll import RegisteredVoter
+from evote.board.issuer_notes import ISSUER_NOTES, IssuerNotes, issuer_notes_row
 from evote.board.running import Caller
 from evote.errors import ParameterError, StateError
 from evote.keys.draft_sealing import propose_with_software
-from evote.keys.sealed_election import SealedElection, without_attachments
+from evote.keys.sealed_election import SealedElection, slot_key_of, without_attachments
 from evote.office.box.shared_box_resources import roll_with_units
 from evote.office.ceremony.dealer_key_generation import read_circle
 from evote.office.remote.exchange import Exchange
@@ -105,35 +107,54 @@ class NewBoard:
     secret: bytes
     public: dict[str, bytes]
     private: dict[str, bytes]
+    slot_key: SlotKey
 
     @classmethod
     def of(cls, exchange: Exchange, secret: SealedElection, host_key: HostKey, rows: VoteRows) -> NewBoard:
         """Propose the seal, and carry over what the trustees have left in the folder."""
         public, private = first_rows(exchange, secret, host_key, rows.site_keys)
-        return cls(secret.election.keys, without_attachments(secret).to_secret_bytes(), public, private)
+        return cls(
+            secret.election.keys,
+            without_attachments(secret).to_secret_bytes(),
+            public,
+            private,
+            slot_key_of(secret),
+        )
 
-    def store(self, rows: VoteRows) -> None:
+    def store(self, rows: VoteRows, notes: IssuerNotes) -> None:
         """Write it all; the caller holds the lock."""
         claim_key(rows.database, self.keys, rows.origin)
         rows.write(SECRET, self.secret)
-        insert_board(rows.database, rows.origin, self.public, self.private)
+        insert_board(
+            rows.database, rows.origin, self.public, self.private | issuer_notes_row(self.slot_key, notes)
+        )
 
 
 def roll_bytes(voters: Sequence[RegisteredVoter]) -> bytes:
     """Return the row that keeps the roll until there is a key to seal it with."""
     places = [
-        (one.id, [(slot.contest, slot.section, slot.unit, slot.weight) for slot in one.slots])
+        (one.id, [(slot.contest, slot.section, slot.unit, slot.weight, slot.key) for slot in one.slots])
         for one in voters
     ]
     return json.dumps(places).encode()
 
 
 def read_roll(rows: VoteRows) -> list[RegisteredVoter]:
-    """Return the voters of that row, without their names."""
+    """Return the voters of that row, without their names. One of release 0.7.0 has no keys."""
+
+    def slot(contest: str, section: str, unit: str, weight: int, key: str = "") -> Slot:
+        return Slot(contest, section, unit, weight, key=key)
+
     return [
-        RegisteredVoter(voter, "", tuple(Slot(*place) for place in places))
+        RegisteredVoter(voter, "", tuple(slot(*place) for place in places))
         for voter, places in json.loads(rows.read(ROLL))
     ]
+
+
+def prepared_notes(rows: VoteRows, draft: Draft) -> IssuerNotes:
+    """Return the issuer's notes of a vote that has no board yet."""
+    has_row = draft.issuer or ISSUER_NOTES in rows.plain
+    return IssuerNotes.from_bytes(rows.read(ISSUER_NOTES)) if has_row else IssuerNotes()
 
 
 class Preparation(Stage):
@@ -237,9 +258,9 @@ class Preparation(Stage):
     def _hand_over(self, _folder: RowFolder, board: NewBoard | None) -> None:
         if board is None:
             return
-        board.store(self.rows)
+        board.store(self.rows, prepared_notes(self.rows, self.draft))
         erase_folder(self.rows)
-        del self.rows.plain[ROLL]
+        self.rows.plain.delete_all([ROLL, ISSUER_NOTES])
         forget_problems(self.rows)
         self.rows.write_entry(
             self.rows.current_entry().replace(stage="board", handover=secrets.token_bytes(16))

@@ -15,11 +15,14 @@ from evote._core.manifest.lot_drawing_model import Drawing
 from evote._core.manifest.timetable import PaperVoting, Timetable
 from evote._core.record import paths
 from evote._core.record.amendments import Amendment, Cause
+from evote._core.record.attendance import AttendanceProof
 from evote._core.record.operations_audit_log import SERVICE, Event
 from evote.board.api import context_of
 from evote.board.attendance import attendance_list, voted
+from evote.board.issuer_notes import AcceptedNotes
 from evote.board.operations import events_in, record_event
 from evote.board.proxies import Proxies, Proxy, holders_in_force
+from evote.board.roll_proofs import prove_attendance
 from evote.board.tables import RECORD, ReadOnlyView
 from evote.errors import EvoteError, StateError
 from evote.languages import Language, translate, using_zone
@@ -32,6 +35,7 @@ from evote.office.remote.decisions import nothing_to_amend_error
 from evote.office.remote.status import ExchangeStatus
 from evote.phrases import Phrase
 from evote.storage.file_location_type import Location, LocationLike, as_location
+from evote.verify.claims.attendance_proof_checks import verify_attendance
 from evote.verify.log_audit import Progress
 from evote.verify.report import no_progress
 from evote.web._board.organiser import BoardOrganiser
@@ -45,6 +49,7 @@ from evote.web.elections.database.on_board import OnBoard
 from evote.web.elections.database.preparation import Preparation, PreparedVote
 from evote.web.elections.database.second_round import create_second_vote
 from evote.web.elections.database.stage import Organiser, Stage, T
+from evote.web.elections.database.voting_codes import accept_notes
 from evote.web.elections.file_closing import verify_author
 from evote.web.elections.lots import Tie
 from evote.web.elections.proxies import late_limit_error
@@ -322,6 +327,11 @@ class DatabaseVote(Vote):
             lambda board: board.draw_by_hand(contest, order, witnesses=witnesses, remark=remark)
         )
 
+    # Voting codes
+
+    def accept_notes(self, data: bytes) -> AcceptedNotes:
+        return self._act(lambda stage: accept_notes(stage, data))
+
     # The members
 
     def _state_of(self, voter: str) -> VoterState:
@@ -364,6 +374,18 @@ class DatabaseVote(Vote):
             listed = attendance_list(board, stage.names)
             record_event(board, "attendance-exported", now, actor=SERVICE, reason=reason)
             return listed
+
+        return self._act(read)
+
+    def prove_attendance(self, voter: str | int | UUID, contest: str) -> AttendanceProof:
+        def read(stage: Stage) -> AttendanceProof:
+            if isinstance(stage, ClosedFile):
+                raise file_closed_error(self._name)
+            if not (isinstance(stage, OnBoard) and stage.served()):
+                raise not_sealed_error(self._name)
+            proof, closing = prove_attendance(context_of(stage.board), str(voter), contest)
+            verify_attendance(stage.board.election, closing, proof)
+            return proof
 
         return self._act(read)
 
