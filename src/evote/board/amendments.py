@@ -22,6 +22,7 @@ from evote.board.gaps import last_look
 from evote.board.log import log_documents
 from evote.board.notes import Notes, notes_row, read_notes
 from evote.board.operations import step_event_rows
+from evote.board.paper import may_know_paper_count
 from evote.board.remarks import decision_rows
 from evote.board.state import State
 from evote.board.tables import NO_ROWS, Rows
@@ -176,7 +177,7 @@ def is_too_late(board: Context, state: State, act: Amendment, now: int) -> bool:
         return is_box_closed(board, state)
     if act.change.what != "cancel":
         return state.is_counted
-    if can_know_result(board, state):
+    if can_know_result(board, state) or may_know_paper_count(board, state, now):
         return True
     # With too few ballots for any sum, the minutes come next.
     return state.stage == "decrypt" and not any(map(needs_opening, read_sums(board, state).values()))

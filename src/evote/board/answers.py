@@ -12,12 +12,14 @@ from typing import TypeVar
 from evote._core.protocol.record_building.count import share_files
 from evote._core.protocol.sum_verification import needs_opening
 from evote._core.protocol.tally import verify_shares
+from evote._core.record.paper import PaperAct
 from evote._core.record.remarks import MAX_DECISIONS_BYTES, decisions_name, publishable_remarks
 from evote._core.record.signatures import ActSignature, SignedAct
 from evote._core.record.tally import DecryptionShare
-from evote.board.context import Context, amendment_name
+from evote.board.context import Context, act_path, amendment_name, paper_name
 from evote.board.count import awaits_shares, read_sums
 from evote.board.gaps import verify_not_held
+from evote.board.paper import are_minutes_final, is_paper_signed
 from evote.board.remarks import decision_rows
 from evote.board.state import State
 from evote.board.tables import inbox_row
@@ -32,7 +34,7 @@ def receive_answer(board: Context, state: State, answer: Mapping[str, bytes]) ->
 
     # An amendment awaits signatures beside the stage's own duty, so only the files' names tell which is answered.
     name = amendment_name(state)
-    if any(row.endswith(f"/{signature_file(name)}") for row in files):
+    if _signs(files, name):
         amendment = board.pending_amendment(state)
         if amendment:
             signed = _with_signatures(board, amendment, name, files)
@@ -40,7 +42,10 @@ def receive_answer(board: Context, state: State, answer: Mapping[str, bytes]) ->
                 board.propose_amendment(state, signed)
             return
 
-    if state.pending:
+    # So does a paper act.
+    if _signs(files, paper_name(state)) and (paper := board.pending_paper(state)):
+        _receive_paper_signatures(board, state, paper, files)
+    elif state.pending:
         _receive_signatures(board, state, files)
     elif state.stage == "decrypt":
         verify_not_held(state)  # a quorum's shares would give the result to the server
@@ -52,6 +57,10 @@ def receive_answer(board: Context, state: State, answer: Mapping[str, bytes]) ->
 def signature_file(act: str) -> str:
     """Return the name of the file in which a trustee signs the act of this name (EXC-1)."""
     return f"sign-{act}.json"
+
+
+def _signs(files: Mapping[str, bytes], act: str) -> bool:
+    return any(row.endswith(f"/{signature_file(act)}") for row in files)
 
 
 def _not_awaited() -> StateError:
@@ -100,9 +109,21 @@ def _receive_signatures(board: Context, state: State, files: dict[str, bytes]) -
     signed = _with_signatures(board, act, state.stage, files)
     # After a quorum the act must not change: a step that failed to commit may have signed a checkpoint over it.
     # Over the minutes it signs none until the remarks are closed.
-    is_fixed = state.remarks_closed if state.stage == "minutes" else board.has_quorum(act)
+    # Of the minutes and a correction of their figures, only one ever gets a quorum (BBD-30).
+    if state.stage == "minutes":
+        is_fixed = state.remarks_closed or is_paper_signed(board, state)
+    else:
+        is_fixed = board.has_quorum(act)
     if signed != act and not is_fixed:
         board.propose(state, state.stage, signed, private=decision_rows(board, _decisions_in(decided)))
+
+
+def _receive_paper_signatures(
+    board: Context, state: State, act: PaperAct, files: Mapping[str, bytes]
+) -> None:
+    signed = _with_signatures(board, act, paper_name(state), files)
+    if signed != act and not (board.has_quorum(act) or are_minutes_final(board, state)):
+        board.tables.commit(state, {act_path(paper_name(state)): signed.to_bytes()}, paper=signed.digest())
 
 
 def _receive_shares(board: Context, state: State, files: dict[str, bytes]) -> None:

@@ -6,7 +6,7 @@ Spec: BBD
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Container, Mapping
 from datetime import datetime
 from hashlib import sha256
 from types import MappingProxyType
@@ -14,6 +14,7 @@ from typing import Literal, cast
 
 from evote._core.encoding.times import posix_seconds
 from evote._core.manifest.lot_drawing_model import Drawing, DrawingSubject
+from evote._core.manifest.model import Election
 from evote._core.protocol.casting_rules import verify_has_candidates
 from evote._core.record.amendments import Amendment
 from evote._core.record.ballot import Slot
@@ -25,19 +26,18 @@ from evote.board.answers import receive_answer
 from evote.board.casting import cast_ballot, find_receipt, mark_name
 from evote.board.context import Context
 from evote.board.count import open_ties
-from evote.board.features import verify_board_can_hold, verify_needs_no_host
 from evote.board.gaps import answer_gap, verify_not_held
 from evote.board.grace import connect_voter
 from evote.board.last_signatures import end_log
 from evote.board.links import issue_token
-from evote.board.running import Running
+from evote.board.running import Running, needs_host_error
 from evote.board.sealing import verify_can_propose
 from evote.board.steps import Awaited, Pass, run_pass
-from evote.board.tables import Tables
+from evote.board.tables import STATE, Tables
 from evote.board.transactions import InMemory, Table, Transactions
 from evote.errors import CouldNotCheck, EvoteError, ParameterError, verify_type
 from evote.keys.sealed_election import SealedElection, dkg_record_of, place_of, roll_of, slot_key_of
-from evote.phrases import printable
+from evote.phrases import Phrase, printable
 
 
 class Board:
@@ -52,7 +52,7 @@ class Board:
         private: Another one. It gets the state, who has voted, and the ballots that await publication.
 
     Raises:
-        ParameterError: The election needs what only `Elections` and `Office` offer (BBD-7), it is real or a table is
+        ParameterError: The election needs what only `Elections` offers (BBD-7), it is real or a table is
             no dict (BBD-2), or the tables are the same or swapped (BBD-1).
         StateError: The tables belong to another election (BRD-18).
 
@@ -305,13 +305,27 @@ def context_of(board: Board) -> Context:
 def verify_secret(secret: SealedElection) -> None:
     """Refuse now a secret that a board could not take to the end."""
     verify_type("secret", secret, SealedElection)
-    verify_board_can_hold(secret.election.manifest)
     roll_of(secret)
     if secret.election.keys.is_distributed and not dkg_record_of(secret):
         raise ParameterError(
             "This secret lacks the record of its key generation. Make it again, with this release of evote.",
             check="BBD-8",
         )
+
+
+def verify_needs_no_host(election: Election, private: Container[str]) -> None:
+    """Refuse to begin a `Board` or an `SqlBoard` with what only the members and jobs of `Elections` can serve."""
+    features = (
+        (election.policy.is_server_held, Phrase("a server-held key")),
+        (election.paper, Phrase("paper votes")),
+        (election.witnesses, Phrase("witnesses of the log")),
+        (election.issuer, Phrase("voting codes")),
+        (election.proxy_limit, Phrase("proxies")),
+        (election.early_closing, Phrase("an early closing")),
+    )
+    used = [name for is_used, name in features if is_used]
+    if used and STATE not in private:
+        raise needs_host_error(*used)
 
 
 def identity_of(secret: SealedElection) -> bytes:

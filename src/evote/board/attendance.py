@@ -17,6 +17,7 @@ from evote.board.casting import mark_name
 from evote.board.context import Context
 from evote.board.endings import read_abandonment
 from evote.board.mark_signatures import Marks, minute_part, minutes_of, signatures_of, signed_lines
+from evote.board.paper import note_sheets
 from evote.board.proxies import Proxies, after_revocation, holder_of
 from evote.board.state import State
 from evote.board.stored_proxies import change_proxies, current_proxies
@@ -60,7 +61,7 @@ def letters_of_marks(board: Context, voter: str) -> dict[str, str]:
     return {contest: letter for (contest, _), (letter, _) in signatures_of(board, marks).items()}
 
 
-def revoke_proxy(board: Context, giver: str, now: int) -> None:
+def revoke_proxy(board: Context, giver: str, now: int, *, by_organiser: bool = False) -> None:
     """Give an elector back the ballots that their holder has not cast (PRX-3)."""
 
     def revoke(state: State, proxies: Proxies) -> Proxies:
@@ -74,7 +75,7 @@ def revoke_proxy(board: Context, giver: str, now: int) -> None:
             voted=[contest for contest, is_cast in marks_of(board, giver).items() if is_cast],
         )
 
-    change_proxies(board, now, revoke)
+    change_proxies(board, now, revoke, is_logged=by_organiser)
 
 
 def attendance_note(board: Context, voter: str, contest: str) -> bytes:
@@ -90,6 +91,7 @@ def attendance_note(board: Context, voter: str, contest: str) -> bytes:
 
 def attendance_list(board: Context, names: Mapping[str, str]) -> bytes:
     """Return the list as CSV, given the voters' names by id; raise `StateError` while the vote is open (ATT-11)."""
+    note_sheets(board)
     _verify_not_open(board)
     marks = read_marks(board)
     _verify_not_open(board)  # it may have opened meanwhile
@@ -109,6 +111,6 @@ def with_holders(election: Election, lines: list[AttendanceLine], proxies: Proxi
 
 def _verify_not_open(board: Context) -> None:
     state = board.tables.state()
-    # An abandonment follows the last ballot.
-    if state.stage in ("vote", "close") and not read_abandonment(board, state):
+    is_open = state.stage == "vote" or (state.stage == "close" and not state.sheets)
+    if is_open and not read_abandonment(board, state):  # which follows the last ballot
         raise export_while_open_error()

@@ -14,6 +14,7 @@ from evote._core.protocol.slot_key import SlotKey
 from evote._core.record import paths
 from evote._core.record.amendments import Amendment
 from evote._core.record.key_share import KeyShare
+from evote._core.record.paper import PaperAct
 from evote._core.record.quorum_text import describe_need
 from evote._core.record.sealed_election_data import PublicElection
 from evote._core.record.signatures import SignedAct
@@ -130,6 +131,12 @@ class Context:
             return None
         return Amendment.from_bytes(self._proposed(amendment_name(state), state.amending))
 
+    def pending_paper(self, state: State) -> PaperAct | None:
+        """Return the paper act that awaits signatures, if any."""
+        if state.paper is None:
+            return None
+        return PaperAct.from_bytes(self._proposed(paper_name(state), state.paper))
+
     def _proposed(self, name: str, digest: bytes) -> bytes:
         data = self.tables.public.get(act_path(name), b"")
         if sha256(data).digest() != digest:
@@ -157,6 +164,11 @@ class Context:
 def amendment_name(state: State) -> str:
     """Return the name under which the next amendment is proposed."""
     return f"amend-{(state.amendments or 0) + 1}"
+
+
+def paper_name(state: State) -> str:
+    """Return the name under which the next paper act is proposed."""
+    return f"paper-{(state.paper_acts or 0) + 1}"
 
 
 def act_path(name: str) -> str:

@@ -8,7 +8,7 @@ Spec: SUM-3, RES, SEA-6, MIN-2, END
 
 from __future__ import annotations
 
-from collections.abc import Callable, Mapping
+from collections.abc import Callable, Mapping, Sequence
 from hashlib import sha256
 from typing import Literal
 
@@ -16,6 +16,7 @@ from evote._core.encoding.canonical_document_base import Document
 from evote._core.manifest.lot_drawing_model import Drawing, DrawingSubject, verify_drawing
 from evote._core.protocol.ballot_verification import BallotAuditor, invalid_ballot
 from evote._core.protocol.minutes_derivation import MinutesContext, key_holders
+from evote._core.protocol.paper_count import add_paper
 from evote._core.protocol.record_building.acts import make_end, make_minutes_act
 from evote._core.protocol.record_building.count import (
     Decided,
@@ -25,12 +26,13 @@ from evote._core.protocol.record_building.count import (
     share_files,
     sum_files,
 )
-from evote._core.protocol.sum_verification import ClosingPoint, expected_sums, needs_opening
+from evote._core.protocol.sum_verification import ClosingPoint, ContestCount, expected_sums, needs_opening
 from evote._core.protocol.tally import TallyResult
 from evote._core.record import paths
 from evote._core.record.checkpoint import Checkpoint
 from evote._core.record.log_entry import Kind
 from evote._core.record.operations_audit_log import election_detail
+from evote._core.record.paper import PaperAct
 from evote._core.record.quorum_text import describe_need
 from evote._core.record.signatures import SignedAct
 from evote._core.record.signed_acts import Closing, Opening
@@ -38,6 +40,7 @@ from evote._core.record.tally import DecryptionShare, Sum
 from evote.board.context import Context, act_path
 from evote.board.log import log_documents, published_ballots, record_rows
 from evote.board.operations import due_events, step_event_rows
+from evote.board.paper import paper_acts
 from evote.board.remarks import collected_remarks
 from evote.board.sealed_software import other_software_rows
 from evote.board.state import State
@@ -112,15 +115,23 @@ def _read_share(board: Context, unit: str, trustee: str) -> DecryptionShare:
     return DecryptionShare.from_bytes(data)
 
 
-def _kept_drawing(board: Context, name: str) -> Drawing | None:
-    data = board.tables.private.get(paths.lots_path(name))
+def lots_row(board: Context, name: str, tie: DrawingSubject) -> str:
+    """Return the name of the private row that keeps the lots of a question's tie."""
+    if not board.secret.election.manifest.paper:
+        return paths.lots_path(name)
+    # A correction may bring another tie, and then this one again, which is not drawn twice (PAP-3).
+    return f"{paths.lots_path(name)}/{tie.context(1).hex()}"
+
+
+def _kept_drawing(board: Context, name: str, tie: DrawingSubject) -> Drawing | None:
+    data = board.tables.private.get(lots_row(board, name, tie))
     return None if data is None else Drawing.from_bytes(data)
 
 
 def verify_not_drawn_otherwise(board: Context, drawings: Mapping[str, Drawing]) -> None:
     """Raise `StateError` if other lots have already decided one of these questions."""
     for name, drawing in drawings.items():
-        kept = _kept_drawing(board, name)
+        kept = _kept_drawing(board, name, drawing.subject)
         if kept is not None and kept != drawing:
             raise StateError(
                 "Other lots were already drawn for {name}.", name=name, check="LOT-6", subject=name
@@ -129,19 +140,23 @@ def verify_not_drawn_otherwise(board: Context, drawings: Mapping[str, Drawing]) 
 
 def verify_lots_taken(board: Context, drawings: Mapping[str, Drawing]) -> None:
     """Raise `StateError` if one of these drawings has decided nothing."""
-    for name in drawings:
-        if not _kept_drawing(board, name):
+    for name, drawing in drawings.items():
+        if not _kept_drawing(board, name, drawing.subject):
             raise StateError("No tie awaits a drawing for {name}.", name=name, check="LOT-6", subject=name)
 
 
-def _decide(board: Context, tally: TallyResult, given: Mapping[str, Drawing]) -> Decided:
+def _totals(tally: TallyResult, paper: Sequence[PaperAct]) -> Sequence[ContestCount]:
+    return add_paper(tally.counts, paper[-1]) if paper else tally.counts
+
+
+def _decide(board: Context, counts: Sequence[ContestCount], given: Mapping[str, Drawing]) -> Decided:
     def find_drawing(name: str, subject: DrawingSubject) -> Drawing | None:
-        drawing = _kept_drawing(board, name) or given.get(name)
+        drawing = _kept_drawing(board, name, subject) or given.get(name)
         if drawing:
             verify_drawing(drawing, subject)
         return drawing
 
-    return decide(board.election, tally.counts, find_drawing)
+    return decide(board.election, counts, find_drawing)
 
 
 def open_ties(board: Context, state: State) -> dict[str, DrawingSubject]:
@@ -151,7 +166,7 @@ def open_ties(board: Context, state: State) -> dict[str, DrawingSubject]:
     tally = _open_sums(board, state)
     if tally is None:
         return {}
-    return _decide(board, tally, given={}).ties
+    return _decide(board, _totals(tally, paper_acts(board, state)), given={}).ties
 
 
 def publish_result(
@@ -164,12 +179,14 @@ def publish_result(
 
     election = board.election
     tables = board.tables
+    paper = paper_acts(board, state)
+    counts = _totals(tally, paper)
 
     # Lots are stored as soon as they decide a tie, so that no others can replace them (LOT-6).
-    decided = _decide(board, tally, given)
-    new = {name: drawing for name, drawing in decided.drawings.items() if not _kept_drawing(board, name)}
-    if new:
-        tables.commit(state, private={paths.lots_path(name): lots.to_bytes() for name, lots in new.items()})
+    decided = _decide(board, counts, given)
+    rows = {lots_row(board, name, lots.subject): lots.to_bytes() for name, lots in decided.drawings.items()}
+    if new := {row: data for row, data in rows.items() if row not in tables.private}:
+        tables.commit(state, private=new)
         return "advanced"
 
     # Nothing is published before every tie is decided (SEA-6).
@@ -185,9 +202,11 @@ def publish_result(
     opening = Opening.from_bytes(files[paths.OPEN])
     closing = Closing.from_bytes(files[paths.CLOSE])
     holders = key_holders(election, tally.shares)
-    course = MinutesContext(opening, closing, _closing_point(board, files), holders, (), tally.counts)
+    course = MinutesContext(opening, closing, _closing_point(board, files), holders, paper, counts)
     derived = outcome_files(election, course, decided.outcomes, decided.drawings)
     logged = {Kind.SHARE: share_files(tally.shares), Kind.RESULT: result_files(tally.openings)}
+    if logged[Kind.RESULT].keys() <= files.keys():  # before a correction of the paper count
+        logged = {}
     act = make_minutes_act(election, closing, now, _digests(files, derived), collected_remarks(board))
     board.propose(state, "minutes", act, {**log_documents(board, state, logged), **record_rows(derived)})
     return "advanced"

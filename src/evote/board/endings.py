@@ -16,7 +16,7 @@ from evote._core.record.log_entry import Kind
 from evote._core.record.operations_audit_log import SERVICE, Event, amendment_detail, election_detail
 from evote.board.batch_keys import erased_batch_keys
 from evote.board.casting import WAITING
-from evote.board.context import Context, act_path, amendment_name
+from evote.board.context import Context, act_path, amendment_name, paper_name
 from evote.board.copies import deleted_rows
 from evote.board.erasable_keys import erased_rows
 from evote.board.grace import deleted_connections
@@ -58,7 +58,7 @@ def log_cancellation(board: Context, state: State, act: Amendment) -> None:
     rows = log_documents(
         board, state, {Kind.EVENT: events, Kind.AMEND: {paths.amendment_path(act.number): act}}
     )
-    cleared = dict.fromkeys(map(act_path, ("open", "close", amendment_name(state))))
+    cleared = dict.fromkeys(map(act_path, ("open", "close", paper_name(state), amendment_name(state))))
     board.tables.commit(
         state,
         {**rows, **cleared},
@@ -66,6 +66,7 @@ def log_cancellation(board: Context, state: State, act: Amendment) -> None:
         stage="cancelled",
         pending=b"",
         amending=None,
+        paper=None,
         amendments=act.number,
     )
 

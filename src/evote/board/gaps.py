@@ -120,6 +120,8 @@ def remember(board: Context, looked: Looked) -> None:
         memory = memory._replace(ending="cancellation")
     elif state.is_decrypted:
         memory = memory._replace(ending="count")
+    elif state.sheets:
+        memory = memory._replace(ending="sheets")
     board.memory.add(memory)
     board.memory.difference_update(looked.checked - {memory})
 

@@ -28,16 +28,20 @@ from evote.board.alerts import (
     dropped_alert,
     overdue_alert,
 )
+from evote.board.attendance import read_marks
 from evote.board.casting import WAITING, mark_name
 from evote.board.context import Context
 from evote.board.copies import WITH_COPIES, count_findable
 from evote.board.gaps import ballots_cast, note_pass
 from evote.board.log import head_of
+from evote.board.mark_signatures import verified_signatures
 from evote.board.operations import event_rows, unlogged_events
 from evote.board.publishing import ballots_in_box, waiting_rows
+from evote.board.reference_key import reference_signer
 from evote.board.sealed_software import is_other_software
 from evote.board.sealing import verify_can_propose
 from evote.board.state import State
+from evote.board.stored_proxies import proxies_at
 from evote.board.tables import LOCK, RECORD, STATE, VOTED, Tables, damaged_row, different_ages
 from evote.board.transactions import InMemory
 from evote.errors import (
@@ -127,6 +131,8 @@ def _verify_documents(board: Context, state: State) -> None:
     if state.pending:
         board.pending(state)
     board.pending_amendment(state)
+    board.pending_paper(state)
+    proxies_at(board, state)
 
 
 def check_integrity(board: Context, now: int) -> list[Alert]:
@@ -224,6 +230,9 @@ def _check_record(board: Context, state: State) -> None:
     tables = board.tables
     _verify_documents(board, state)
     unlogged_events(board, state)
+    reference_signer(board, board.election_at(state))
+    if board.secret.election.manifest.issuer:
+        verified_signatures(board, read_marks(board))
 
     # The tiles above the leaves, which `published_ballots` does not read.
     edge, tiles = TileEdge(), list[Tile]()

@@ -225,6 +225,15 @@ def proxies_under_notes(voters: Mapping[str, RegisteredVoter], stored: Proxies) 
     return proxies
 
 
+def received_detail(result: AcceptedNotes) -> str:
+    """Return what the log of operations says of a file of notes; "" if it has had no new one.
+
+    A refusal is logged too, since it may tell that somebody has voted (ATT-11).
+    """
+    accepted, refused = len(result.accepted), len(result.refused)
+    return f"Accepted: {accepted}. Refused: {refused}." if accepted or refused else ""
+
+
 def verify_takes_notes(board: Context, state: State) -> None:
     """Raise `StateError` once a board takes no more ballots (ELG-9), or if it is a copy (GAP-1)."""
     board.tables.verify_url(state)

@@ -19,6 +19,7 @@ from evote.board.erasable_keys import erased_rows
 from evote.board.gaps import answer_lines, verify_not_held
 from evote.board.links import linked_ids
 from evote.board.operations import step_event_rows
+from evote.board.paper import awaits_confirmation
 from evote.board.server_key import SERVER_SHARE
 from evote.board.state import State
 from evote.errors import StateError
@@ -76,8 +77,14 @@ def end_log(board: Context, state: State) -> None:
     # The minutes must say what the organiser answers (GAP-2).
     verify_not_held(state)
 
+    # With paper votes, a server-held key waits for this before it signs the minutes (PAP-3).
+    if awaits_confirmation(board, state):
+        state = board.tables.commit(state, paper_final=True)
+    if state.paper_final and not board.pending(state).signatures:
+        return
+
     # The minutes are proposed, and a quorum has signed them (RMT-18).
-    if state.stage != "minutes":
+    if state.stage != "minutes" or state.paper:
         raise _unsigned_minutes()
     act = board.pending(state)
     if not board.has_quorum(act) or late_answers(board, state):

@@ -20,13 +20,14 @@ from typing import Final
 from evote._core.protocol.sum_verification import needs_opening
 from evote._core.protocol.tally import verify_shares
 from evote._core.record.amendments import CANCELLED
-from evote._core.record.signatures import ActSignature
+from evote._core.record.signatures import ActSignature, SignedAct
 from evote._core.record.tally import DecryptionShare
 from evote.board.answers import misfiled_error, receive_answer, signature_file
-from evote.board.context import ACTS, Context, amendment_name
+from evote.board.context import ACTS, Context, amendment_name, paper_name
 from evote.board.count import read_sums
 from evote.board.destruction import DESTROYED, receive_destruction
 from evote.board.gaps import verify_not_held
+from evote.board.paper import paper_acts
 from evote.board.state import State
 from evote.board.tables import inbox_row
 from evote.errors import EncodingError, ParameterError, StateError, VerificationError
@@ -107,6 +108,8 @@ def _awaited_signatures(state: State) -> list[str]:
         names.append(signature_file(state.stage))
     if state.amending:
         names.append(signature_file(amendment_name(state)))
+    if state.paper:
+        names.append(signature_file(paper_name(state)))
     return names
 
 
@@ -119,10 +122,11 @@ def _verify_in_force(board: Context, state: State, act: str, signature: bytes) -
     if act in ACTS and f"{act}.json" in board.tables.record:
         return
     election = board.election_at(state)
-    for amendment in election.amendments:
-        if act == f"amend-{amendment.number}":  # an amendment that was replaced had the same name
-            ActSignature.from_bytes(signature).verify(election.keys, amendment)
-            return
+    numbered: dict[str, SignedAct] = {f"amend-{one.number}": one for one in election.amendments}
+    numbered |= {f"paper-{one.number}": one for one in paper_acts(board, state)}
+    if act in numbered:  # one that was replaced had the same name
+        ActSignature.from_bytes(signature).verify(election.keys, numbered[act])
+        return
     # Not a `StateError`, after which a trustee's tool would send the file again at every visit.
     raise VerificationError("This act no longer awaits signatures, and is not in the record.", check="ACT-8")
 

@@ -67,6 +67,11 @@ def parties_to(proxies: Proxies) -> set[str]:
     return {*proxies, *(proxy.holder for proxy in proxies.values())}
 
 
+def change_detail(proxies: Iterable[Proxy]) -> str:
+    """Return what the log of operations says of the organiser's change. A giver's own is never logged (PRX-3)."""
+    return f"Proxies in force: {sum(not proxy.revoked for proxy in proxies)}."
+
+
 def holders_in_force(proxies: Proxies) -> dict[str, str]:
     """Return the holder of each proxy that is not revoked, by giver."""
     return {giver: proxy.holder for giver, proxy in proxies.items() if not proxy.revoked}

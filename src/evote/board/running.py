@@ -12,6 +12,8 @@ from typing import TYPE_CHECKING, Literal, Protocol
 
 from evote._core.manifest.sealed_manifest import Software
 from evote._core.protocol.gaps import ARRIVAL_SECONDS
+from evote.errors import ParameterError
+from evote.phrases import Joined, Phrase
 
 if TYPE_CHECKING:
     from evote.board.context import Context
@@ -58,3 +60,12 @@ class Running:
     ) -> AbstractContextManager[bool]:
         """Return a context for a long step from a state. It yields False if the step is another process's."""
         return nullcontext(enter_result=True)
+
+
+def needs_host_error(*features: Phrase) -> ParameterError:
+    """Return the refusal of features on a board that `Elections` does not run."""
+    return ParameterError(
+        "Board and SqlBoard cannot have {features}. Use Elections.",
+        features=Joined(", ", features),
+        check="BBD-7",
+    )

@@ -16,7 +16,7 @@ from evote._core.manifest.trustee_threshold_policy import SERVER
 from evote._core.record.key_share import KeyShare, KeyShareSecret
 from evote.board.context import Context
 from evote.board.erasable_keys import encrypted_rows, read_encrypted
-from evote.board.features import needs_host_error
+from evote.board.running import needs_host_error
 from evote.board.tables import Rows, damaged_row
 from evote.keys.share_encryption import secret_of_share
 from evote.phrases import Phrase

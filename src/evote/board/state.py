@@ -69,6 +69,10 @@ class State(_Course):
         has_lasting_rows: Whether release 0.7.0 or an earlier one has taken ballots, under the secret's own key.
         proxies: The SHA-256 of the row of that name, once a proxy has been given.
         abandonment: The number of the event that has declared the vote abandoned.
+        paper: The SHA-256 of a paper act that awaits signatures, beside `pending`.
+        paper_acts: How many are in force, if any.
+        paper_final: Whether the organiser has let a server-held key sign the minutes, which ends all corrections.
+        sheets: What trustees sign for the closing under which the attendance list has left for a paper vote.
     """
 
     version: Literal[2] = 2
@@ -79,6 +83,10 @@ class State(_Course):
     has_lasting_rows: Literal[True] | None = None
     proxies: Digest | None = None
     abandonment: Count | None = None
+    paper: Digest | None = None
+    paper_acts: Count | None = None
+    paper_final: Literal[True] | None = None
+    sheets: Digest | None = None
 
     def after_step(self, private: Mapping[str, bytes | None], **changes: object) -> State:
         """Return the state after a step that writes these private rows. The other fields cover the public ones."""

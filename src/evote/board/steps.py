@@ -45,6 +45,7 @@ from evote.board.last_signatures import end_log, is_waiting, late_answers, start
 from evote.board.log import log_documents
 from evote.board.notes import commit_notes, read_notes
 from evote.board.operations import step_event_rows
+from evote.board.paper import follow_paper, latest_closing_time, server_duty
 from evote.board.publishing import publish_frozen
 from evote.board.remarks import remarks_closed_error
 from evote.board.running import Caller
@@ -137,16 +138,14 @@ def _act_as_trustee(board: Context, state: State, this: Pass) -> _Progress:
     """Sign or decrypt with a server-held key. From the closing on, that verifies every ballot."""
 
     def answer() -> None:
-        # The stage is named like its duty.
-        receive_answer(board, state, answer_as_trustee(board, state.stage, this.now))
+        receive_answer(board, state, answer_as_trustee(board, duty, this.now))
+
+    if not (duty := server_duty(board, state)):
+        return "trustees"
 
     # It decrypts only once a restore could no longer pass unseen (GAP-1).
     is_real = applies_to(board.secret.election.manifest)
-    if (
-        state.stage == "decrypt"
-        and is_real
-        and this.now <= end_of_key_wait(board.election_at(state), state.gaps)
-    ):
+    if duty == "decrypt" and is_real and this.now <= end_of_key_wait(board.election_at(state), state.gaps):
         return "trustees"
 
     if state.is_opened:
@@ -170,6 +169,8 @@ def _follow_stage(board: Context, state: State, this: Pass) -> _Progress:
     if missing := late_answers(board, state):
         _add_remarks(board, state, board.pending_minutes(state), "\n".join(missing))
         return "advanced"
+    if paper := follow_paper(board, state):
+        return paper
     if state.stage in ACTS:
         return _follow_act(board, state, this.now, this.remarks)
     match state.stage:
@@ -309,7 +310,7 @@ def _revise_act(board: Context, state: State, act: SignedAct, now: int, remarks:
             return "advanced"
 
     if isinstance(act, Closing):
-        time = max(now, board.election.timetable.grace_ends)
+        time = max(now, board.election.timetable.grace_ends, latest_closing_time(board, state))
         if act.time > time + MAX_CLOCK_SKEW:
             propose_closing(board, state, now)
             return "advanced"

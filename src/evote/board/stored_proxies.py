@@ -16,9 +16,10 @@ from typing import Final
 from evote._core.crypto.key_wrapping import WrappingKey
 from evote.board.context import Context
 from evote.board.gaps import look, note_row, remember
-from evote.board.proxies import Proxies, ProxyList
+from evote.board.operations import step_event_rows
+from evote.board.proxies import Proxies, ProxyList, change_detail
 from evote.board.state import State
-from evote.board.tables import damaged_row
+from evote.board.tables import NO_ROWS, damaged_row
 
 _ROW: Final = "proxies"
 _PURPOSE: Final = b"evote/proxies"
@@ -46,7 +47,7 @@ def current_proxies(board: Context) -> Proxies:
     return board.tables.reading(lambda state: proxies_at(board, state))
 
 
-def store_proxies(board: Context, state: State, proxies: Proxies) -> State:
+def store_proxies(board: Context, state: State, proxies: Proxies, *, is_logged: bool = False) -> State:
     """Take the step that replaces them, unless they are the same. The caller holds the lock."""
     if proxies == proxies_at(board, state):
         return state
@@ -54,14 +55,20 @@ def store_proxies(board: Context, state: State, proxies: Proxies) -> State:
     stored = WrappingKey(board.slot_key.key).encrypt(data, _PURPOSE)
     digest = sha256(stored).digest()
     board.proxies_copy = (digest, proxies)
-    return board.tables.take_step(state, {_ROW: stored}, proxies=digest)
+    event = (
+        step_event_rows(board, "proxies-changed", change_detail(proxies.values())) if is_logged else NO_ROWS
+    )
+    return board.tables.take_step(state, {_ROW: stored, **event}, proxies=digest)
 
 
-def change_proxies(board: Context, now: int, change: Callable[[State, Proxies], Proxies]) -> None:
+def change_proxies(
+    board: Context, now: int, change: Callable[[State, Proxies], Proxies], *, is_logged: bool
+) -> None:
     """Change them between two casts. The process remembers that step, so a restore that undoes it is a loss (GAP-1)."""
     current_proxies(board)  # a long list is parsed without the lock
     with board.tables.locked() as state:
         looked = look(board, state, now)
-        changed = store_proxies(board, looked.state, change(looked.state, proxies_at(board, state)))
         board.tables.write(private=note_row(looked.note))
+        after = change(looked.state, proxies_at(board, state))
+        changed = store_proxies(board, looked.state, after, is_logged=is_logged)
     remember(board, looked._replace(state=changed))

@@ -24,7 +24,7 @@ The public table has `record/`, and under `acts/` the act that awaits signatures
     decisions          the lines for the minutes
     committee          those of them that the station has posted
     notes, failure     a `Notes`, and why the last pass has failed
-    dropped/…          empty; named by an amendment that did not take effect
+    dropped/…          empty; named by an amendment or a paper act that did not take effect
     events/…           the journal of operations
     share-file/…       a trustee's encrypted share file, under an erasable key
     server-share       likewise the share of a server-held key, until the minutes are fixed or the vote is cancelled
@@ -314,7 +314,8 @@ class Tables:
     def digests(self, state: State) -> dict[str, bytes]:
         """Return the SHA-256 that each of the record's files outside the log had when the board wrote it."""
         lines = (line.partition(" ") for line in self._listed(state).decode().splitlines())
-        return {name: bytes.fromhex(digest) for digest, _, name in lines}
+        latest = {name: digest for digest, _, name in lines}
+        return {name: bytes.fromhex(digest) for name, digest in latest.items() if digest}
 
     def _listed(self, state: State) -> bytes:
         listed = self.private.get(DOCUMENTS, b"")
@@ -363,14 +364,14 @@ def step_row(step: int) -> str:
 
 
 def _document_lines(public: Rows) -> Iterator[str]:
-    """Yield a line of the row `documents` for each file that these rows add to the record."""
+    """Yield a line of the row `documents` for each file that these rows add to the record, or remove from it."""
     for row, data in public.items():
-        if data is None or not row.startswith(RECORD):
+        if not row.startswith(RECORD):
             continue
         name = row.removeprefix(RECORD)
         if name == CHECKPOINT or name.startswith(_LOG):  # the state's checkpoint already covers the log
             continue
-        yield f"{sha256(data).hexdigest()} {name}\n"
+        yield f" {name}\n" if data is None else f"{sha256(data).hexdigest()} {name}\n"
 
 
 def inbox_row(trustee: str, name: str) -> str:

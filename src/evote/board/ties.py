@@ -10,9 +10,8 @@ from collections.abc import Mapping
 from typing import Literal
 
 from evote._core.manifest.lot_drawing_model import Drawing, DrawingSubject, verify_drawing
-from evote._core.record import paths
 from evote.board.context import Context
-from evote.board.count import open_ties, publish_result
+from evote.board.count import lots_row, open_ties, publish_result
 from evote.board.notes import commit_notes, read_notes
 from evote.board.state import State
 
@@ -22,13 +21,13 @@ def noted_ties(board: Context, state: State) -> tuple[DrawingSubject, ...]:
     if state.stage != "decrypt":
         return ()
     ties = read_notes(board).ties
-    return tuple(tie for tie in ties if paths.lots_path(tie.contest) not in board.tables.private)
+    return tuple(tie for tie in ties if lots_row(board, tie.contest, tie) not in board.tables.private)
 
 
 def keep_drawing(board: Context, state: State, tie: DrawingSubject, drawing: Drawing) -> None:
     """Verify and store the untrusted lots for one of `noted_ties`."""
     verify_drawing(drawing, tie)
-    board.tables.commit(state, private={paths.lots_path(tie.contest): drawing.to_bytes()})
+    board.tables.commit(state, private={lots_row(board, tie.contest, tie): drawing.to_bytes()})
 
 
 def needs_decryptions(board: Context, state: State) -> bool:

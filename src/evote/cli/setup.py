@@ -14,7 +14,6 @@ from evote._core.manifest.ballot_options import PLACEHOLDER_OPTION_ID
 from evote._core.manifest.draft import Draft
 from evote._core.manifest.validation import verify_election
 from evote._core.record import paths
-from evote.board.features import verify_board_can_hold
 from evote.cli.amend import TimeParameter
 from evote.cli.hosted.address import UrlParameter, VoteUrl
 from evote.cli.hosted.host import advise_hosting_without_key
@@ -149,8 +148,6 @@ def setup(directory: Path, **options: Any) -> None:
         raise usage_error("--toy-key needs --test, since such a key protects nothing.")
     is_new = not exists(directory / DRAFT_FILE)
     draft = _first_draft(given) if is_new else _revise(directory, given)
-    if is_new and given.host:
-        verify_board_can_hold(draft)
     say("Opens: {time}", time=format_time(draft.timetable.opens))
     say("Closes: {time}", time=format_time(draft.timetable.closes))
     files = SetUpFiles(

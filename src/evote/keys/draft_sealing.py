@@ -63,6 +63,11 @@ def seal_draft(draft: Draft, deal: Deal, voters: Roll | Iterable[str] | Mapping[
         raise ParameterError(
             "A real election is sealed by its committee; use propose_seal, or Office.", check="ACT-8"
         )
+    # PAP-1. Without a record there is no paper act, and no share would ever decrypt.
+    if draft.paper:
+        raise ParameterError(
+            "Paper votes need a published record; seal this election with Office.", check="PAP-1"
+        )
     verify_key_record(deal.record, draft)
     return propose_seal(draft, deal.record, run_drill(deal), voters)
 
@@ -142,11 +147,6 @@ def propose_with_software(
     reason: str = "",
 ) -> SealedElection:
     """Do as `propose_seal`, for `Elections`, which alone compares a sealed software with its own (BBD-34)."""
-    # PAP-1. Without a record there is no paper act, and no share would ever decrypt.
-    if draft.paper:
-        raise ParameterError(
-            "Paper votes need a published record; seal this election with Office.", check="PAP-1"
-        )
     verify_ages(with_given_ages(draft))
     files = {} if attachments is None else _checked_attachments(draft, attachments)
     roll = voters if isinstance(voters, Roll) else Roll.of(draft, voters)

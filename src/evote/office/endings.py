@@ -11,6 +11,7 @@ from __future__ import annotations
 from pathlib import Path
 from typing import Final
 
+from evote._core.protocol.paper_count import MAY_BE_KNOWN, is_too_late_to_cancel
 from evote._core.record import paths
 from evote._core.record.amendments import Amendment
 from evote._core.record.log_entry import Entry, Kind
@@ -76,15 +77,16 @@ def verify_cancellable(
     verify_not_cancelled(election)
     if is_destruction_requested(directory):
         raise StateError(FILE_CLOSED, check="ARC-6")
-    if paper := election.in_force.paper:
+    if election.manifest.paper:
         acts = ActsFolder(directory)
-        # Trustees sign only before `ends`, but their signatures may arrive later.
-        is_decided = proposed and is_cancellation_signed(acts, election)
-        is_late = now >= paper.ends or acts.paper_proposal()
-        if (is_late and not is_decided) or acts.record.has(paths.paper_path(1)):
-            raise StateError(
-                "The paper count may be known, so the vote can no longer be cancelled.", check="CAN-4"
-            )
+        if is_too_late_to_cancel(
+            election,
+            now,
+            is_proposed=bool(acts.paper_proposal()),
+            is_in_force=acts.record.has(paths.paper_path(1)),
+            is_cancelling=proposed and is_cancellation_signed(acts, election),
+        ):
+            raise StateError(MAY_BE_KNOWN, check="CAN-4")
     has_begun = _can_know_result(directory, election) or (
         not proposed and bool(_decrypting_trustees(directory, election))
     )

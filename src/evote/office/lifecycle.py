@@ -16,10 +16,11 @@ from collections.abc import Iterator
 from enum import Enum
 from typing import TYPE_CHECKING, Final, Literal, NamedTuple
 
+from evote._core.protocol.paper_count import waits_for_paper
 from evote.office.box.election_phase import Phase
 from evote.office.ceremony.quorum_decryption_drill import position_of
 from evote.office.count.decryption_shares import awaits_spare_share
-from evote.storage.election.acts_awaiting_signatures import CLOSE, MINUTES, SEAL
+from evote.storage.election.acts_awaiting_signatures import MINUTES, SEAL
 from evote.storage.election.file_closure_markers import is_destruction_requested
 
 if TYPE_CHECKING:
@@ -248,10 +249,8 @@ def _owes_signature(facts: ElectionFacts, trustee: str, name: str) -> bool:
 
 
 def _waits_for_paper(facts: ElectionFacts, name: str) -> bool:
-    """A signed closing publishes the turnout while people still vote, and signed minutes end all corrections."""
-    if name == CLOSE:
-        return not facts.paper_proposal and not facts.election.manifest.checking_minutes
-    return name == MINUTES and facts.is_server_held and not facts.state.remarks_closed
+    is_proposed, is_confirmed = bool(facts.paper_proposal), facts.state.remarks_closed
+    return waits_for_paper(facts.election.manifest, name, is_proposed=is_proposed, is_confirmed=is_confirmed)
 
 
 def _owes_share_check(facts: ElectionFacts, trustee: str) -> bool:

@@ -18,6 +18,7 @@ from evote._core.manifest.lot_drawing_model import Drawing
 from evote._core.manifest.questions import Question
 from evote._core.manifest.timetable import PaperVoting
 from evote._core.manifest.validation import verify_election
+from evote._core.protocol.paper_count import PaperStatus, paper_hours, postponed_paper
 from evote._core.protocol.sum_verification import VerifiedClosing
 from evote._core.record import paths
 from evote._core.record.amendments import (
@@ -63,7 +64,7 @@ from evote.office.ceremony.interrupted_deal import (
 )
 from evote.office.ceremony.quorum_decryption_drill import complete_drill
 from evote.office.ceremony.share_handover import ShareWriter, common_folder_writer
-from evote.office.count.paper_acts import PaperStatus, propose_paper, read_paper_status, secrecy_warnings
+from evote.office.count.paper_acts import propose_paper, read_paper_status
 from evote.office.count.pipeline import Outcome, finish_tally, start_tally
 from evote.office.count.remarks_for_minutes import Remarks
 from evote.office.count.tie_break_drawing_lookup import open_ties
@@ -99,7 +100,6 @@ from evote.office.setup.election_folder_creation import (
     import_roll,
     read_voters,
 )
-from evote.office.setup.hosting import verify_fits_host
 from evote.office.setup.issuer_notes import accept_notes
 from evote.office.setup.list_import import ImportedLists, declare_no_candidates, import_lists
 from evote.office.setup.sealing import seal_election
@@ -128,6 +128,7 @@ from evote.verify.audit import audit_record
 from evote.verify.local_workers import local_engine, options_with_cache, workers_for
 from evote.verify.log_audit import Progress
 from evote.verify.options_and_state import VerifyOptions
+from evote.verify.paper_text import describe_small_paper_changes
 from evote.verify.report import Report, Stage, no_progress
 
 Codes = Mapping[str, str]
@@ -265,7 +266,6 @@ class Office(Generic[LocationT_co]):
         if not is_file(self.folder / DRAFT_FILE):
             private_folder(self.folder)  # refuses a mistyped path
         verify_election(draft)
-        verify_fits_host(self.folder, draft)
         with suppress(*REFUSALS):  # a damaged draft is simply replaced
             before = self.draft
             draft = keep_sections(before, draft)
@@ -636,10 +636,9 @@ class Office(Generic[LocationT_co]):
             if grace_ends is None
             else posix_seconds("grace_ends", grace_ends)
         )
-        known = self.election.in_force.paper
-        if paper is None and known and known.channels == ("post",) and known.ends < until:
-            paper = known.replace(opens=until, ends=until)
-        change = HoursChange.make(closes=new, grace_ends=until, paper=None if paper == known else paper)
+        change = HoursChange.make(
+            closes=new, grace_ends=until, paper=postponed_paper(self.election, paper, until)
+        )
         return self._propose(change, reason)
 
     def close_early(self, closes: datetime | int | None = None, *, reason: str) -> Amendment:
@@ -758,7 +757,9 @@ class Office(Generic[LocationT_co]):
 
         Figures that differ from earlier ones by a few envelopes can reveal the votes in them (PAP-5).
         """
-        return secrecy_warnings(self.election.manifest, self.paper_status(), contests)
+        return tuple(
+            describe_small_paper_changes(self.election.manifest, contests, self.paper_status().entered)
+        )
 
     def enter_paper(
         self,
@@ -783,10 +784,13 @@ class Office(Generic[LocationT_co]):
             InvalidProposal: The figures do not add up (PAP-4), or the hours or the reason are wrong (PAP-3).
         """
         repair_acts(self.folder)
-        start = None if opened is None else posix_seconds("opened", opened)
-        end = None if closed is None else posix_seconds("closed", closed)
         return propose_paper(
-            self.folder, contests, hours=(start, end), reason=reason, actor=self.actor, now=self.clock()
+            self.folder,
+            contests,
+            hours=paper_hours(opened, closed),
+            reason=reason,
+            actor=self.actor,
+            now=self.clock(),
         )
 
     def start_count(self, *, progress: Progress = no_progress) -> VerifiedClosing:

@@ -74,14 +74,16 @@ class SimulatedTrustees:
     def act_on_board(self, board: Board, status: ExchangeStatus, now: float) -> bool:
         """Have the first trustee who is awaited sign or decrypt, and tell whether there was one."""
         keys = context_of(board).secret.election.keys
+        first = (
+            RemoteDuty("sign", status.act) if status.act else RemoteDuty("decrypt")
+        )  # a device does that one
         for trustee in status.awaited:
-            is_asked = any(duty.step in ("sign", "decrypt") for duty in status.duties[trustee])
-            if is_asked and is_file(file := self._share_file(keys, trustee)):
+            if first in status.duties[trustee] and is_file(file := self._share_file(keys, trustee)):
                 device = TrusteeDevice(
                     open_key_share(keys, read_share_file(file), _CODE), file.parent / "memory"
                 )
                 task = device.review(dict(board.public.items()), now)
-                board.receive(device.answer(_agreed(task, now, is_count=status.stage == "decryption")))
+                board.receive(device.answer(_agreed(task, now, is_count=not status.act)))
                 return True
         return False
 

@@ -12,7 +12,7 @@ from evote._core.protocol.sum_verification import count_contests
 from evote._core.record.minutes import QuestionMinutes
 from evote._core.record.paper import PaperAct
 from evote.errors import InvalidProposal
-from evote.keys import deal_keys, propose_seal, run_drill
+from evote.keys import deal_keys, seal_draft
 from evote.notices import collect_notices
 from evote.office import prepare_duty
 from evote.office.documents.render import read_verified
@@ -235,7 +235,7 @@ def test_seats_need_the_paper_votes_exactly_once(paper_at):
 def test_election_without_a_record_cannot_have_paper_votes():
     deal = deal_keys(draft := paper_draft())
     with pytest.raises(ParameterError, match="need a published record"):
-        propose_seal(draft, deal.record, run_drill(deal), ["1"])
+        seal_draft(draft, deal, ["1"])
 
 
 def test_closing_cannot_overtake_the_station_nor_a_cancellation_follow_it(paper_at):

@@ -11,11 +11,10 @@ from typing import Final
 
 from django.utils.translation import gettext as _
 
-from evote._core.protocol.paper_count import PaperProblem
+from evote._core.protocol.paper_count import PaperProblem, PaperStatus
 from evote._core.record.signed_acts import Closing
 from evote.frontend.files import make_folder, remove_file
 from evote.manifest import Manifest, PaperVoting
-from evote.office.count.paper_acts import PaperStatus
 from evote.office.documents.paper_form import count_as_text, read_count
 from evote.record import PaperContest
 from evote.storage.files import hold_lock

@@ -73,7 +73,7 @@ class Memory(NamedTuple):
     ballots: int
     mark: str
     minute: int
-    ending: Literal["", "count", "cancellation"]
+    ending: Literal["", "sheets", "count", "cancellation"]
 
 
 class Recalled(NamedTuple):
@@ -185,6 +185,8 @@ def _undoes_ending(note: Note, recalled: Recalled, look: Look) -> bool:
     """Tell whether going on would count a cancelled vote, or another box than the one that was counted."""
     if recalled.memory.ending == "count":
         return not look.is_frozen or _lacks_ballots(note, recalled)
+    if recalled.memory.ending == "sheets":  # or reopen one whose list is at the polling station (PAP-2)
+        return not look.is_frozen and look.now < look.hours.grace_ends
     return recalled.memory.ending == "cancellation"
 
 

@@ -1,28 +1,37 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Checking the bureau's paper count, and adding it to the electronic one.
+"""The committee's paper count: when it is entered and signed, its checks, and its addition to the electronic one.
 
-Spec: PAP-3, PAP-4, PAP-6
+Spec: PAP-1 to PAP-4, PAP-6
 """
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
-from dataclasses import replace
+from collections.abc import Callable, Iterator, Sequence
+from dataclasses import dataclass, replace
+from datetime import datetime
 from operator import add
 from typing import Final, NamedTuple
 
+from evote._core.encoding.times import posix_seconds
 from evote._core.manifest.ballot_encoding_plan import QuestionCount
 from evote._core.manifest.questions import Question
 from evote._core.manifest.sealed_manifest import Manifest
+from evote._core.manifest.timetable import PaperVoting
 from evote._core.protocol.sum_verification import ContestCount
+from evote._core.record.amendments import CANCELLED
 from evote._core.record.paper import PaperAct, PaperContest, PaperQuestion
+from evote._core.record.paths import MAX_PAPER_ACTS
 from evote._core.record.sealed_election_data import PublicElection
 from evote._core.record.signatures import verify_signed_act
 from evote._core.record.signed_acts import Closing
-from evote.errors import ParameterError, VerificationError, verify_type
+from evote.errors import ParameterError, StateError, VerificationError, proposing, verify_type
 from evote.phrases import Phrase
 
 NO_PAPER: Final = Phrase("This election has no paper votes.")
+ALREADY_SIGNED: Final = Phrase(
+    "The paper count is signed. It can be corrected once the count has published it."
+)
+MAY_BE_KNOWN: Final = Phrase("The paper count may be known, so the vote can no longer be cancelled.")
 _OTHER_BALLOT: Final = Phrase("The figures do not match the questions, options and names of the ballot.")
 
 
@@ -37,6 +46,171 @@ class PaperProblem(NamedTuple):
 
     field: str
     sentence: Phrase
+
+
+@dataclass(frozen=True, slots=True)
+class PaperStatus:
+    """Where the paper count stands.
+
+    Attributes:
+        closing: The closing, in force or proposed; None before that.
+        acts: The paper acts in force. The last one counts.
+        proposed: The act that is not yet in force, if any.
+        refusal: Why figures cannot be entered now; None if they can.
+    """
+
+    closing: Closing | None
+    acts: tuple[PaperAct, ...]
+    proposed: PaperAct | None
+    refusal: Phrase | None
+
+    @property
+    def entered(self) -> tuple[PaperAct, ...]:
+        """The acts and the proposal: all the figures beside which new ones can reveal votes (PAP-5)."""
+        return (*self.acts, self.proposed) if self.proposed else self.acts
+
+    @property
+    def latest(self) -> PaperAct | None:
+        """The figures that were entered last, if any."""
+        return next(reversed(self.entered), None)
+
+
+def postponed_paper(
+    election: PublicElection, given: PaperVoting | None, grace_ends: int
+) -> PaperVoting | None:
+    """Return the `paper` of an extension, or None if that stays. A postal deadline follows by itself (PAP-1)."""
+    known = election.in_force.paper
+    if given is None and known and known.channels == ("post",) and known.ends < grace_ends:
+        return known.replace(opens=grace_ends, ends=grace_ends)
+    return None if given == known else given
+
+
+def waits_for_paper(manifest: Manifest, act: str, *, is_proposed: bool, is_confirmed: bool) -> bool:
+    """Tell whether a server does not yet ask for signatures on the act of this name.
+
+    Args:
+        is_proposed: Whether a paper act awaits signatures.
+        is_confirmed: Whether the organiser has said that the figures need no further correction.
+    """
+    if manifest.paper is None:
+        return False
+    # PAP-2. A signed closing publishes the turnout, while people still vote.
+    if act == "close":
+        return not is_proposed and not manifest.checking_minutes
+    # PAP-3. Signed minutes end all corrections.
+    return act == "minutes" and manifest.policy.is_server_held and not is_confirmed
+
+
+def is_too_late_to_cancel(
+    election: PublicElection, now: float, *, is_proposed: bool, is_in_force: bool, is_cancelling: bool
+) -> bool:
+    """Tell whether the paper count may be known, which rules out a cancellation (CAN-4).
+
+    Args:
+        is_proposed: Whether a paper act awaits signatures.
+        is_in_force: Whether one is in the record.
+        is_cancelling: Whether a quorum has signed the cancellation. They did so in time, and can no longer decrypt.
+    """
+    hours = election.in_force.paper
+    is_late = hours is not None and (now >= hours.ends or is_proposed)
+    return is_in_force or (is_late and not is_cancelling)
+
+
+def entry_refusal(
+    election: PublicElection,
+    closing: Closing | None,
+    acts: int,
+    now: float,
+    *,
+    is_cancelling: bool,
+    hindrance: Phrase | None,
+    are_minutes_final: bool,
+    is_signed: bool,
+    in_words: Callable[[int], Phrase],
+) -> Phrase | None:
+    """Return why figures cannot be entered now, if they cannot (PAP-3).
+
+    Args:
+        closing: In force or proposed.
+        acts: How many paper acts are in force.
+        is_cancelling: Whether a quorum has signed a cancellation that is not yet in force.
+        hindrance: What else holds the vote, such as a restore.
+        is_signed: Whether a quorum has signed a paper act that is not yet in the log.
+        in_words: Writes a time in the reader's zone.
+    """
+    hours = election.in_force.paper
+    if hours is None:
+        return NO_PAPER
+    if election.cancellation:
+        return CANCELLED
+    if is_cancelling:
+        return Phrase("Enough trustees have signed the cancellation, so no paper count is entered.")
+    if hindrance:
+        return hindrance
+    if closing is None:
+        return Phrase("The paper count comes after the closing of the electronic vote.")
+    if election.manifest.mode == "REAL" and now < hours.ends:
+        return Phrase(
+            "Paper voting ends {time}; its count can be sent from then on.", time=in_words(hours.ends)
+        )
+    if are_minutes_final:
+        return Phrase("The minutes are final, so the paper count can no longer be corrected.")
+    if acts >= MAX_PAPER_ACTS:
+        return Phrase("No further correction is possible. State the error in the remarks of the minutes.")
+    return ALREADY_SIGNED if is_signed else None
+
+
+def no_proposal_error() -> StateError:
+    """Return the refusal to withdraw figures when none await signatures."""
+    return StateError("No paper count is waiting for signatures.", check="ACT-8")
+
+
+def paper_hours(
+    opened: datetime | int | None, closed: datetime | int | None
+) -> tuple[int | None, int | None]:
+    """Return the actual hours of a paper vote in POSIX seconds, as far as a caller has given them."""
+    start = None if opened is None else posix_seconds("opened", opened)
+    end = None if closed is None else posix_seconds("closed", closed)
+    return start, end
+
+
+def next_paper_act(
+    election: PublicElection,
+    status: PaperStatus,
+    contests: Sequence[PaperContest],
+    *,
+    hours: tuple[int | None, int | None],
+    reason: str,
+    now: float,
+) -> PaperAct:
+    """Build and check the act that proposes these figures. Hours that are None stay as last entered, or as planned."""
+    planned, latest = election.in_force.paper, status.latest
+    if status.refusal or status.closing is None or planned is None:
+        raise StateError(status.refusal or NO_PAPER, check="PAP-3")
+    verify_type("reason", reason, str)
+    known = (latest.opened, latest.closed) if latest else (planned.opens, planned.ends)
+    opened, closed = (old if new is None else new for old, new in zip(known, hours, strict=True))
+    if "station" not in planned.channels and hours[0] is None:  # postal voting only has an end
+        opened = closed
+    act = PaperAct.make(
+        election=election.id,
+        number=len(status.acts) + 1,
+        time=max(int(now), status.closing.time),
+        reason=reason.strip(),
+        closing=status.closing.signed_bytes(),
+        opened=opened,
+        closed=closed,
+        contests=contests,
+        signatures=(),
+    )
+    if any(
+        (last.opened, last.closed, last.contests) == (opened, closed, act.contests)
+        for last in status.acts[-1:]
+    ):
+        raise StateError("These figures are already in force; there is nothing to correct.", check="PAP-3")
+    with proposing():
+        verify_paper_act(election, status.closing, act, act.number, signed=False)
+    return act
 
 
 def electronic_ballots(manifest: Manifest, closing: Closing, contest_id: str) -> int:

@@ -48,7 +48,11 @@ def read_last_names(private: Location) -> dict[str, str]:
 
 def with_last_names(lines: Iterable[AttendanceLine], private: Location) -> list[AttendanceLine]:
     """Return the lines of an attendance list, each with its elector's last name if that is known."""
-    last_names = read_last_names(private)
+    return add_last_names(lines, read_last_names(private))
+
+
+def add_last_names(lines: Iterable[AttendanceLine], last_names: Mapping[str, str]) -> list[AttendanceLine]:
+    """Do the same wherever the vote is kept, given the last names by voter id."""
     return [
         replace(line, last_name=last_names[line.voter]) if line.voter in last_names else line
         for line in lines

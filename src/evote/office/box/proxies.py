@@ -11,7 +11,15 @@ from functools import lru_cache
 from typing import Final
 
 from evote._core.manifest.model import Election
-from evote.board.proxies import Proxies, Proxy, ProxyChecker, ProxyList, after_revocation, parties_to
+from evote.board.proxies import (
+    Proxies,
+    Proxy,
+    ProxyChecker,
+    ProxyList,
+    after_revocation,
+    change_detail,
+    parties_to,
+)
 from evote.errors import ParameterError
 from evote.office.box.election_phase import Phase
 from evote.office.box.shared_box_resources import BoxContext
@@ -61,8 +69,7 @@ def save_proxies(private: Location, proxies: Iterable[Proxy]) -> None:
 def write_proxies(context: BoxContext, proxies: Sequence[Proxy], actor: str | None) -> None:
     """Replace the proxies, and log that under `actor`, if any. The caller holds the exclusive lock."""
     if actor is not None:
-        in_force = sum(not proxy.revoked for proxy in proxies)
-        context.record_operation("proxies-changed", actor=actor, detail=f"Proxies in force: {in_force}.")
+        context.record_operation("proxies-changed", actor=actor, detail=change_detail(proxies))
     save_proxies(context.private, proxies)
 
 

@@ -20,14 +20,11 @@ from evote._core.record.key_verification import verify_circle, verify_key_policy
 from evote._core.record.keys import CircleRecord, KeyRecord
 from evote._core.record.operations_audit_log import Operation
 from evote._internal.clock import Clock, system_clock
-from evote.board.features import verify_board_can_hold
 from evote.errors import ParameterError, StateError, VerificationError
 from evote.keys.activation_codes import random_code, verify_new_code
 from evote.keys.dealer import deal_keys
 from evote.keys.share_encryption import seal_key_share
 from evote.phrases import Phrase
-from evote.storage.election.hosting_note import read_hosting_note
-from evote.storage.election.manifest_draft_file import read_draft
 from evote.storage.election.operations_journal import SERVICE, Journal
 from evote.storage.election.purged_election import verify_not_purged
 from evote.storage.election.received_copy import verify_safe_to_use
@@ -161,8 +158,6 @@ def verify_dealable(directory: Location, *, again: bool) -> None:
     Spec: KEY-8
     """
     verify_not_purged(directory)
-    if read_hosting_note(directory):  # its draft may have been edited by hand
-        verify_board_can_hold(read_draft(directory))
     if exists(ElectionFolder(directory).record.path / paths.OPEN):
         raise StateError("The vote was opened with this key; a new one could never count it.", check="KEY-8")
     if exists(ceremony_folder(directory) / KEYS_FILE) and not again:

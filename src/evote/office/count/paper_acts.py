@@ -6,19 +6,15 @@ Spec: PAP-3, ACT-8, ACT-11, RES-5
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Sequence
+from collections.abc import Sequence
 from contextlib import nullcontext
-from dataclasses import dataclass
 
-from evote._core.manifest.sealed_manifest import Manifest
-from evote._core.protocol.paper_count import NO_PAPER, verify_paper_act
+from evote._core.protocol.paper_count import PaperStatus, entry_refusal, next_paper_act, verify_paper_act
 from evote._core.record import paths
-from evote._core.record.amendments import CANCELLED
 from evote._core.record.log_entry import Entry, Kind
 from evote._core.record.operations_audit_log import withdrawal
 from evote._core.record.paper import PaperAct, PaperContest
 from evote._core.record.signed_acts import Closing
-from evote.errors import StateError, proposing
 from evote.languages import hour_in_words
 from evote.notices import notice
 from evote.office.box import locks
@@ -39,74 +35,39 @@ from evote.storage.files import remove_tree
 from evote.verify.paper_text import describe_small_paper_changes
 
 
-@dataclass(frozen=True, slots=True)
-class PaperStatus:
-    """Where the paper count stands.
-
-    Attributes:
-        closing: The closing, in force or proposed; None before that.
-        acts: The paper acts in force. The last one counts.
-        proposed: The act that is not yet in force, if any.
-        refusal: Why figures cannot be entered now; None if they can.
-    """
-
-    closing: Closing | None
-    acts: tuple[PaperAct, ...]
-    proposed: PaperAct | None
-    refusal: Phrase | None
-
-    @property
-    def latest(self) -> PaperAct | None:
-        """The figures that were entered last, if any."""
-        return self.proposed or next(reversed(self.acts), None)
-
-
 def read_paper_status(directory: Location, now: float) -> PaperStatus:
     """Return where the paper count of a sealed election stands."""
     folder = ActsFolder(directory)
-    name = folder.paper_proposal()
-    proposed = folder.read(name, PaperAct) if name and not folder.is_in_force(name) else None
-    return PaperStatus(folder.closing(), folder.record.paper_acts(), proposed, _refusal(folder, now))
-
-
-def secrecy_warnings(
-    manifest: Manifest, status: PaperStatus, contests: Iterable[PaperContest]
-) -> tuple[Phrase, ...]:
-    """Return a warning for each contest whose new figures, beside earlier ones, can reveal votes (PAP-5)."""
-    # A replaced proposal counts too: trustees have read it, and the log gets its digest, which can be guessed.
-    earlier = (*status.acts, status.proposed) if status.proposed else status.acts
-    return tuple(describe_small_paper_changes(manifest, contests, earlier))
-
-
-def _refusal(folder: ActsFolder, now: float) -> Phrase | None:
     election, name = folder.record.election(), folder.paper_proposal()
-    if (hours := election.in_force.paper) is None:
-        return NO_PAPER
-    if election.cancellation:
-        return CANCELLED
-    if is_cancellation_signed(folder, election):
-        return Phrase("Enough trustees have signed the cancellation, so no paper count is entered.")
-    if is_destruction_requested(folder.directory):
+    closing, acts = folder.closing(), folder.record.paper_acts()
+    proposed = folder.read(name, PaperAct) if name and not folder.is_in_force(name) else None
+    refusal = entry_refusal(
+        election,
+        closing,
+        len(acts),
+        now,
+        is_cancelling=is_cancellation_signed(folder, election),
+        hindrance=_hindrance(directory),
+        are_minutes_final=are_minutes_final(folder),
+        is_signed=bool(name) and _is_signed(folder, name),
+        in_words=hour_in_words,
+    )
+    return PaperStatus(closing, acts, proposed, refusal)
+
+
+def _hindrance(directory: Location) -> Phrase | None:
+    if is_destruction_requested(directory):
         return FILE_CLOSED
-    if restricted := restriction(folder.directory):
-        return RESTRICTIONS[restricted]
-    if folder.closing() is None:
-        return Phrase("The paper count comes after the closing of the electronic vote.")
-    if election.manifest.mode == "REAL" and now < hours.ends:
-        return Phrase(
-            "Paper voting ends {time}; its count can be sent from then on.", time=hour_in_words(hours.ends)
-        )
-    if are_minutes_final(folder):
-        return Phrase("The minutes are final, so the paper count can no longer be corrected.")
-    if folder.record.has(paths.paper_path(paths.MAX_PAPER_ACTS)):
-        return Phrase("No further correction is possible. State the error in the remarks of the minutes.")
-    if (
-        name
-        and not is_obsolete(folder, name)
-        and (folder.is_in_force(name) or not folder.signatures_received(name, election.keys).need)
-    ):
-        return Phrase("The paper count is signed. It can be corrected once the count has published it.")
-    return None
+    restricted = restriction(directory)
+    return RESTRICTIONS[restricted] if restricted else None
+
+
+def _is_signed(folder: ActsFolder, name: str) -> bool:
+    if is_obsolete(folder, name):
+        return False
+    return (
+        folder.is_in_force(name) or not folder.signatures_received(name, folder.record.election().keys).need
+    )
 
 
 def propose_paper(
@@ -122,36 +83,11 @@ def propose_paper(
     folder, office = ActsFolder(directory), ElectionFolder(directory)
     with locks.sequencer_lock(office.private) if office.is_office else nullcontext():
         election, status = office.election(), read_paper_status(directory, now)
-        planned, latest, number = election.in_force.paper, status.latest, len(status.acts) + 1
-        if status.refusal or status.closing is None or planned is None:
-            raise StateError(status.refusal or NO_PAPER, check="PAP-3")
-        known = (latest.opened, latest.closed) if latest else (planned.opens, planned.ends)
-        opened, closed = (old if new is None else new for old, new in zip(known, hours, strict=True))
-        if "station" not in planned.channels and hours[0] is None:  # postal voting only has an end
-            opened = closed
-        act = PaperAct.make(
-            election=election.id,
-            number=number,
-            time=max(int(now), status.closing.time),
-            reason=reason.strip(),
-            closing=status.closing.signed_bytes(),
-            opened=opened,
-            closed=closed,
-            contests=contests,
-            signatures=(),
-        )
-        if any(
-            (last.opened, last.closed, last.contests) == (opened, closed, act.contests)
-            for last in status.acts[-1:]
-        ):
-            raise StateError(
-                "These figures are already in force; there is nothing to correct.", check="PAP-3"
-            )
-        with proposing():
-            verify_paper_act(election, status.closing, act, number, signed=False)
-        for warning in secrecy_warnings(election.manifest, status, act.contests):
+        act = next_paper_act(election, status, contests, hours=hours, reason=reason, now=now)
+        # A replaced proposal counts too: trustees have read it, and the log gets its digest, which can be guessed.
+        for warning in describe_small_paper_changes(election.manifest, act.contests, status.entered):
             notice("{text}", text=warning)
-        name = paper_name(number)
+        name = paper_name(act.number)
         if status.proposed:
             if status.proposed.replace(time=act.time, signatures=()) == act and not folder.is_withdrawn(name):
                 return status.proposed

@@ -40,7 +40,7 @@ def export_list(read_snapshot: Callable[[], Snapshot], participant: str) -> byte
         trees = build_unit_trees(context)
     # Compared afterwards instead of locked, so that a stream of requests cannot delay the opening or the count.
     if _log_entry(read_snapshot()) != entry:
-        raise _not_now()
+        raise not_now_error()
     _log_once(snapshot, participant, *entry)
     return attendance_csv(snapshot.election.manifest, trees, ElectionFolder(snapshot.directory).private)
 
@@ -62,7 +62,7 @@ def _export_for_sheets(snapshot: Snapshot, actor: str) -> bytes:
 
         def is_first() -> bool:
             if (closing := context.acts.closing()) is None:  # withdrawn meanwhile
-                raise _not_now()
+                raise not_now_error()
             private = context.private
             return not (
                 are_sheets_fetched(private, closing) and _is_logged(Journal(private), actor, reason, detail)
@@ -86,14 +86,15 @@ def _log_entry(snapshot: Snapshot) -> tuple[str, str]:
 def export_reason(manifest: Election | None, *, is_closed: bool) -> str:
     """Return why a trustee gets the list of an election, or refuse. `manifest` is None while no list is given."""
     if manifest is None:
-        raise _not_now()
+        raise not_now_error()
     if not manifest.issuer:
         raise ExchangeRefusal("This election does not use voting codes.", kind="conflict", check="ELG-4")
     reason = Phrase("Check of the voters' signatures") if is_closed else Phrase("Check of the voters' keys")
     return translate(manifest.languages[0], reason)
 
 
-def _not_now() -> ExchangeRefusal:
+def not_now_error() -> ExchangeRefusal:
+    """Return the refusal of the list while people vote."""
     return ExchangeRefusal(
         "The attendance list is given between the sealing and the opening, and after the closing.",
         kind="conflict",

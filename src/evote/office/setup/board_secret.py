@@ -10,7 +10,6 @@ from evote._core.manifest.sealed_manifest import Software
 from evote._core.protocol.manifest_and_seal_building import UNSPECIFIED_SOFTWARE
 from evote._core.record import paths
 from evote._internal.clock import Clock
-from evote.board.features import verify_board_can_hold
 from evote.keys.draft_sealing import propose_with_software
 from evote.keys.sealed_election import SealedElection
 from evote.office.box.shared_box_resources import BoxContext
@@ -28,7 +27,6 @@ def propose_secret(
     with BoxContext.open(directory, clock=clock) as context:
         verify_unsealed(directory)
         draft = read_draft(directory)
-        verify_board_can_hold(draft)
         setup = verify_folder_setup(context)
         roll = StoredRoll(context, draft).roll
     files = {one.file: setup.professions[paths.profession_path(one.file)] for one in draft.attachments}

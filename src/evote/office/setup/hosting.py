@@ -11,7 +11,6 @@ from collections.abc import Iterator
 from evote._core.manifest.draft import Draft
 from evote._core.manifest.regime import regime_of
 from evote._core.record import paths
-from evote.board.features import verify_board_can_hold
 from evote.errors import StateError
 from evote.notices import notice
 from evote.phrases import Phrase
@@ -35,9 +34,8 @@ def plan_hosting(directory: Location, url: str) -> None:
             raise _hosted_error(directory, note)
     elif url:
         verify_unsealed(directory)
-        verify_board_can_hold(draft := read_draft(directory))
         write_hosting_note(directory, HostingNote.make(url=url))
-        for limit in describe_database_limits(draft):
+        for limit in describe_database_limits(read_draft(directory)):
             notice("{remark}", remark=limit)
     else:
         remove_hosting_note(directory)
@@ -50,12 +48,6 @@ def describe_database_limits(draft: Draft) -> Iterator[Phrase]:
             "A statutory election may need more than a site's database gives. It has the register and the ballot box "
             "together. The voting site keeps them apart."
         )
-
-
-def verify_fits_host(directory: Location, draft: Draft) -> None:
-    """Raise `ParameterError` if a folder is meant for a database that could not hold this draft."""
-    if read_hosting_note(directory):
-        verify_board_can_hold(draft)
 
 
 def verify_unsealed(directory: Location) -> None:

@@ -21,6 +21,7 @@ from evote.board.issuer_notes import (
     proxies_under_notes,
     proxy_check,
     receive_notes,
+    received_detail,
     too_late_error,
 )
 from evote.office.box import locks
@@ -77,8 +78,7 @@ def accept_notes(context: BoxContext, data: bytes, actor: str) -> AcceptedNotes:
 
         with context.exclusive_lock():  # each cast is clearly before or after
             notes, result = receive_notes(election.origin, before, given, marks, add_proxy, is_open=is_open)
-            if result.accepted or result.refused:  # a refusal may tell that somebody has voted (ATT-11)
-                detail = f"Accepted: {len(result.accepted)}. Refused: {len(result.refused)}."
+            if detail := received_detail(result):
                 context.record_operation("notes-received", actor=actor, detail=detail)
             save_received(context.private, notes)
             letters = {note.voter: notes.in_force(note.voter) for note in result.accepted}

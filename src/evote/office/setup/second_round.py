@@ -67,7 +67,7 @@ from evote.office.setup.first_round_winners import (
 )
 from evote.office.setup.open_questions import carry_questions
 from evote.office.setup.roll_details import carry_rules, read_applied_rules, read_sexes
-from evote.office.setup.voter_keys import carry_keys
+from evote.office.setup.voter_keys import VotingCodes, carry_keys, read_codes
 from evote.office.setup.voter_numbers import carry_numbers
 from evote.office.setup.weight_consent import carry_consent
 from evote.office.setup.works_council import carry_details
@@ -88,10 +88,11 @@ _ROUND_SUFFIX: Final = re.compile(
 
 
 class Counted(NamedTuple):
-    """The record and the roll of a first round that a board has run."""
+    """The record, the roll and the voting codes of a first round that a board has run."""
 
     record: Location
     voters: Iterable[RegisteredVoter]
+    codes: VotingCodes
 
 
 @dataclass(frozen=True, slots=True)
@@ -214,7 +215,7 @@ def create_second_round(directory: Location, first: Location, hosted: Counted | 
     carry_numbers(first, directory)
     carry_rules(first, directory)
     carry_questions(first, directory)
-    import_roll(directory, roll, keys=carry_keys(first, directory, plan.draft.issuer))
+    import_roll(directory, roll, keys=carry_keys(hosted.codes if hosted else read_codes(first), directory))
     return draft
 
 

@@ -18,19 +18,16 @@ from evote.errors import ParameterError, StateError, verify_type
 from evote.notices import notice
 from evote.office.box.proxies import read_proxies
 from evote.office.box.shared_box_resources import BoxContext
-from evote.office.setup.hosting import verify_fits_host
 from evote.office.setup.issuer_notes import (
-    notes_file,
     notes_of,
     received_notes,
     save_received,
     update_proxies,
 )
-from evote.storage.credentials.files import VoterKeys, voter_with_unusable_key, write_notes
+from evote.storage.credentials.files import VoterKeys, voter_with_unusable_key
 from evote.storage.election.manifest_draft_file import read_draft, write_draft
 from evote.storage.election.record_folder import ElectionFolder
 from evote.storage.file_location_type import Location
-from evote.storage.files import write_durably
 
 
 class VotingCodes(NamedTuple):
@@ -72,13 +69,11 @@ def stored_keys(context: BoxContext, issuer: str | None) -> VoterKeys | None:
     return VoterKeys(issuer, {voter: decode_base64url(key) for voter, key in texts.items() if key})
 
 
-def carry_keys(first: Location, second: Location, issuer: str | None) -> VoterKeys | None:
+def carry_keys(codes: VotingCodes, second: Location) -> VoterKeys | None:
     """Copy the notes that a first round received to its second, and return the keys to import there."""
-    with BoxContext.open(first) as context:
-        if keys := stored_keys(context, issuer):
-            notes = write_notes(received_notes(context.private, keys.issuer))
-            write_durably(notes_file(ElectionFolder(second).private, keys.issuer), notes, mode=0o600)
-    return keys
+    if codes.keys:
+        save_received(ElectionFolder(second).private, codes.notes)
+    return codes.keys
 
 
 def verify_new_keys(context: BoxContext, roll: Roll, keys: VoterKeys) -> None:
@@ -112,8 +107,6 @@ def store_roll(context: BoxContext, roll: Roll, salt: bytes, keys: VoterKeys | N
     Otherwise a lost letter would be valid again.
     """
     draft, issuer, notes = read_draft(context.directory), keys.issuer if keys else None, {}
-    if issuer:  # before the register changes
-        verify_fits_host(context.directory, draft.with_issuer(issuer))
     newest = dict(keys.keys) if keys else {}
     for received, signed in received_notes(context.private, issuer).items() if issuer else ():
         if received.holder:

@@ -107,9 +107,16 @@ def prepare_paper_sheets(
 
 def office_sheets(directory: Location, actor: str, clock: Clock, roll: bytes | None) -> PaperSheets:
     """Return the sheets from the office's own register. Its box has verified the ballots; see `Office.paper_sheets`."""
+    return own_sheets(directory, partial(_export, directory, actor, clock), roll)
+
+
+def own_sheets(
+    directory: Location, export: Callable[[], Sequence[AttendanceLine]], roll: bytes | None
+) -> PaperSheets:
+    """Do the same wherever the vote is kept, given its record and proposed acts, and what exports its list."""
     election, paper, closing = _read_due(directory)
     verify_closing_form(election, closing, signed=False)
-    return _checked_sheets(election, paper, closing, _export(directory, actor, clock), roll)
+    return _checked_sheets(election, paper, closing, export(), roll)
 
 
 def compare_with_roll_file(lines: Sequence[AttendanceLine], data: bytes, manifest: Manifest) -> None:

@@ -11,9 +11,9 @@ from dataclasses import dataclass
 from functools import partial
 from typing import Final
 
+from evote._core.protocol.paper_count import PaperStatus
 from evote._core.record import paths
 from evote.errors import ParameterError, StateError
-from evote.office.count.paper_acts import PaperStatus
 from evote.office.documents.paper_table import MAX_TABLE_BYTES, read_count_table, write_count_table
 from evote.office.organiser_api import Office
 from evote.office.wizard.paper_vote import (

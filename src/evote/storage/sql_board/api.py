@@ -14,8 +14,7 @@ from typing import Final, Self
 from evote._core.protocol.gaps import applies_to
 from evote._core.record.ballot import Slot
 from evote._internal.clock import Clock, system_clock
-from evote.board.api import Board, identity_of, verify_secret
-from evote.board.features import verify_needs_no_host
+from evote.board.api import Board, identity_of, verify_needs_no_host, verify_secret
 from evote.board.integrity import checked_rows
 from evote.board.sealing import verify_can_propose
 from evote.board.state import State

@@ -6,8 +6,6 @@ Spec: BBD-10, RMT-17, RMT-27
 
 from __future__ import annotations
 
-from collections.abc import Callable, Mapping
-
 from evote._core.manifest.regime import is_own_copy_advised
 from evote.board.api import Board, context_of
 from evote.board.context import Context
@@ -15,6 +13,7 @@ from evote.board.links import holder_of
 from evote.board.notes import read_notes
 from evote.languages import zone_by_name
 from evote.office.remote.refusal import unknown_link
+from evote.web._board.attendance import ReadNames
 from evote.web._board.files import BoardFiles
 from evote.web._board.request_scheduler import scheduler_of
 from evote.web._board.seat import BoardSeat
@@ -30,8 +29,8 @@ def uses_own_copy(board: Context) -> bool:
 class BoardExchange:
     """The `ServedExchange` of a board. Trustees read times in `zone`, or else in their own."""
 
-    def __init__(self, board: Board, zone: str = "", names: Callable[[], Mapping[str, str]] = dict) -> None:
-        self._names = names
+    def __init__(self, board: Board, zone: str = "", read_names: ReadNames = lambda: ({}, {})) -> None:
+        self._read_names = read_names
         self._board = board
         self._context = context_of(board)
         self._scheduler = scheduler_of(board)
@@ -51,7 +50,7 @@ class BoardExchange:
     def seat(self, participant: str) -> BoardSeat:
         """Return the access of a participant who is authenticated."""
         if person := participants_of(self._context).get(participant):
-            return BoardSeat(person, self._board, self._scheduler, self._files, self._zone, self._names)
+            return BoardSeat(person, self._board, self._scheduler, self._files, self._zone, self._read_names)
         raise unknown_link()
 
     def advance(self) -> None:

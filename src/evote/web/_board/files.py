@@ -15,8 +15,10 @@ from typing import BinaryIO, Final
 from evote._core.record import paths
 from evote._core.record.amendments import Amendment
 from evote._core.record.log_tiles import CHECKPOINT
+from evote._core.record.paper import PaperAct
 from evote._core.record.signatures import SignedAct
 from evote.board.context import ACTS, Context
+from evote.board.paper import DERIVED
 from evote.board.tables import RECORD, damaged_row
 from evote.errors import CouldNotCheck, EncodingError
 from evote.languages import Language
@@ -28,7 +30,7 @@ _KEYS: Final = "ceremony/keys.json"  # where trustees' tools look for the key be
 _COSIGNED: Final = (RECORD + CHECKPOINT, RECORD + paths.CLOSING_CHECKPOINT)
 _SHOWN: Final = re.compile(r"(record|acts)/[A-Za-z0-9_./-]{1,290}")
 _PROPOSED: Final = re.compile(r"acts/([a-z]+)(?:-[0-9]+)?\.json")
-_KINDS: Final[dict[str, type[SignedAct]]] = dict(ACTS.items())
+_KINDS: Final[dict[str, type[SignedAct]]] = {**dict(ACTS.items()), "paper": PaperAct}
 
 
 class BoardFiles:
@@ -38,6 +40,8 @@ class BoardFiles:
         self._board = board
         attachments = board.secret.election.manifest.attachments
         self._sealed = {RECORD + paths.profession_path(one.file): one.digest for one in attachments}
+        has_paper = board.secret.election.manifest.paper is not None
+        self._changing = ("record/checkpoint", *(DERIVED if has_paper else ()))
         self._listed: dict[str, tuple[int, str]] = {}
         self._minutes: dict[Language, tuple[bytes, bytes]] = {}
         self._rendering = Lock()
@@ -58,7 +62,7 @@ class BoardFiles:
         return file
 
     def listing(self) -> dict[str, tuple[int, str]]:
-        """Return the size and tag of every file. Of the record, only the checkpoints change, and are read again."""
+        """Return the size and tag of every file. A file of the record that cannot change is read only once."""
         listed = {}
         # Until a further seal takes effect, the record is the former one's.
         is_former = (
@@ -66,7 +70,7 @@ class BoardFiles:
         )
         sealed = {} if is_former else self._sealed
         for name in (_KEYS, *self._board.tables.public.names("")):
-            is_final = name.startswith(RECORD) and name not in _COSIGNED
+            is_final = name.startswith(RECORD) and not name.startswith(self._changing)
             if is_final and (known := self._listed.get(name)):
                 listed[name] = known
             elif file := self.open(name):

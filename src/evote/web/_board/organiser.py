@@ -14,7 +14,7 @@ from hashlib import sha256
 from evote._core.encoding.times import posix_seconds
 from evote._core.manifest.lot_drawing_model import Drawing, DrawingSubject, drawn_by_hand
 from evote._core.manifest.timetable import PaperVoting
-from evote._core.protocol.paper_count import NO_PAPER
+from evote._core.protocol.paper_count import postponed_paper
 from evote._core.record.amendments import (
     Amendment,
     CancelChange,
@@ -167,13 +167,12 @@ class BoardOrganiser:
         """Postpone the closing. If the server holds the key, the new time is in force when this returns."""
         decisions.verify_texts(reason=reason)
         seconds = posix_seconds("closes", closes)
-        if paper is not None:
-            raise ParameterError(NO_PAPER, check="PAP-1", argument="paper")
 
         def extend(state: State, now: int) -> HoursChange:
             election = self._context.election_at(state)
             decisions.verify_extension(election.timetable, max(now, state.frozen), seconds)
-            return changes.moved_hours(election.timetable, seconds)
+            change = changes.moved_hours(election.timetable, seconds)
+            return change.replace(paper=postponed_paper(election, paper, change.grace_ends))
 
         return self._amend(extend, reason, at_once=True)
 
@@ -232,10 +231,10 @@ class BoardOrganiser:
         """Propose to cancel the vote, also during a gap. If the server holds the key, it takes effect or raises."""
         decisions.verify_texts(reason=reason)
 
-        def cancel(state: State, _now: int) -> CancelChange:
+        def cancel(state: State, now: int) -> CancelChange:
             if state.stage == "ended":
                 raise decisions.nothing_to_amend_error(Phrase("ended"))
-            status.verify_cancellable(self._context, state)
+            status.verify_cancellable(self._context, state, now)
             return CancelChange.make()
 
         return self._amend(cancel, reason, at_once=False)

@@ -6,8 +6,8 @@ Spec: BBD-10, RMT-7, RMT-17, RMT-19
 
 from __future__ import annotations
 
-from collections.abc import Callable, Mapping
-from contextlib import nullcontext
+from collections.abc import Callable, Iterator
+from contextlib import contextmanager, nullcontext
 from dataclasses import dataclass, field
 from typing import Any, BinaryIO, Final, NoReturn
 
@@ -27,13 +27,26 @@ from evote.office.archive.hold import KEEP_SHARES, hold_in
 from evote.office.remote import stored_shares
 from evote.office.remote.refusal import absent, forbidden, judging, verify_check_not_ahead
 from evote.office.remote.snapshot import Participant
+from evote.web._board.attendance import ReadNames, export_list
 from evote.web._board.files import BoardFiles
 from evote.web._board.request_scheduler import RequestScheduler, board_time, serve_pass
 from evote.web._board.state import describe_state
-from evote.web._board.voting_codes import export_list
 
 _OWN_FAULTS: Final = ("ANS-4", "BBD-1", "BBD-2", "BRD-18")
 """The rules that the tables or their wiring can break, whatever a trustee posts."""
+
+
+@contextmanager
+def _judging() -> Iterator[None]:
+    with judging():
+        try:
+            yield
+        except EvoteError as error:
+            if (
+                error.check in _OWN_FAULTS
+            ):  # no verdict on the trustee's file, which their tool would set aside
+                raise CouldNotCheck(error.phrase, check=error.check) from None
+            raise
 
 
 @dataclass(frozen=True, slots=True)
@@ -45,7 +58,7 @@ class BoardSeat:
     _scheduler: RequestScheduler = field(repr=False)
     _files: BoardFiles = field(repr=False)
     _zone: str = field(repr=False)
-    _names: Callable[[], Mapping[str, str]] = field(repr=False)
+    _read_names: ReadNames = field(repr=False)
 
     def _require_role(self, *roles: str) -> None:
         if self.participant.role not in roles:
@@ -81,9 +94,10 @@ class BoardSeat:
             return self._files.minutes(language, draft=draft)
 
     def export_attendance(self) -> bytes:
-        """Return the committee's secret list of an election with voting codes."""
+        """Return the committee's secret list, for a paper vote's sheets or to check the voters' signatures."""
         self._require_role("trustee", "station")
-        return export_list(context_of(self._board), self._names, self.participant.id)
+        with _judging():
+            return export_list(context_of(self._board), self._read_names, self.participant.id)
 
     def post_file(self, name: str, data: bytes, *, trustee: str = "") -> None:
         """Verify and store a file of this trustee's own; the station names any trustee."""
@@ -147,15 +161,8 @@ class BoardSeat:
         self._post(lambda state: end_log(context_of(self._board), state))
 
     def _post(self, step: Callable[[State], None]) -> None:
-        with judging():
-            try:
-                context_of(self._board).tables.retrying(step)
-            except EvoteError as error:
-                if (
-                    error.check in _OWN_FAULTS
-                ):  # no verdict on the trustee's file, which their tool would set aside
-                    raise CouldNotCheck(error.phrase, check=error.check) from None
-                raise
+        with _judging():
+            context_of(self._board).tables.retrying(step)
 
     def _absent(self, *_: object, **__: object) -> NoReturn:
         raise absent()

@@ -12,11 +12,13 @@ from typing import Final
 
 from evote._core.protocol.gap_answers import CANCEL_ONLY
 from evote._core.protocol.gaps import ARRIVAL_SECONDS, end_of_key_wait
+from evote._core.protocol.paper_count import MAY_BE_KNOWN
 from evote._core.record.operations_audit_log import Event
 from evote._core.record.signatures import SignedAct
+from evote.board import paper
 from evote.board.amendments import has_closing_lapsed
 from evote.board.changes import can_close_early
-from evote.board.context import Context, amendment_name
+from evote.board.context import Context, amendment_name, paper_name
 from evote.board.destruction import destroyed_shares
 from evote.board.endings import can_know_result, decrypting_trustees, read_abandonment
 from evote.board.failures import read_failure
@@ -29,6 +31,7 @@ from evote.board.server_key import is_server_held
 from evote.board.state import Stage, State
 from evote.board.stored_shares import last_check
 from evote.board.ties import needs_decryptions, noted_ties
+from evote.errors import StateError
 from evote.office import endings
 from evote.office.archive.hold import REQUEST_ROW
 from evote.office.lifecycle import SHARE_CHECK_SECONDS, ExchangeStage, is_share_check_due, is_share_checked
@@ -76,11 +79,16 @@ def proposed_acts(board: Context, state: State) -> dict[str, SignedAct]:
         acts[amendment_name(state)] = amendment
     if state.pending:
         acts[state.stage] = board.pending(state)
+    if figures := board.pending_paper(state):
+        acts.pop("minutes", None)  # a correction comes first
+        acts[paper_name(state)] = figures
     return acts
 
 
-def verify_cancellable(board: Context, state: State) -> None:
+def verify_cancellable(board: Context, state: State, now: int) -> None:
     """Raise `StateError` if it is too late to propose the cancellation of a sealed vote."""
+    if state.stage != "cancelled" and paper.may_know_paper_count(board, state, now):
+        raise StateError(MAY_BE_KNOWN, check="CAN-4")
     has_begun = can_know_result(board, state) or bool(decrypting_trustees(board, state))
     endings.verify_undecrypted(board.election_at(state), has_begun=has_begun)
 
@@ -100,6 +108,8 @@ def status_times(board: Context) -> Iterator[int]:
     yield end_of_key_wait(election, state.gaps) + 1
     if (amendment := board.pending_amendment(state)) and amendment.change.what == "hours":
         yield amendment.change.closes
+    if on_paper := election.in_force.paper:
+        yield from (on_paper.opens, on_paper.ends)
     if end := end_of_wait(state):
         yield end
 
@@ -129,6 +139,8 @@ class BoardFacts:
     def _stage(self) -> ExchangeStage:
         if self._ties:
             return "tie"
+        if paper.awaits_first_act(self._board, self._state):
+            return "paper"
         return "scheduled" if self._has_quorum("open") else _STAGES[self._state.stage]
 
     def _has_quorum(self, name: str) -> bool:
@@ -136,7 +148,8 @@ class BoardFacts:
 
     @cached_property
     def _can_end(self) -> bool:
-        return self._has_quorum("minutes") and not (self._state.remarks_closed or self._state.is_held)
+        is_ready = self._has_quorum("minutes") or paper.awaits_confirmation(self._board, self._state)
+        return is_ready and not (self._state.remarks_closed or self._state.is_held)
 
     @cached_property
     def _destroyed(self) -> set[str]:
@@ -154,6 +167,10 @@ class BoardFacts:
     def _needs_decryptions(self) -> bool:
         is_due = self._stage == "decryption" and not self._state.is_held
         return is_due and needs_decryptions(self._board, self._state)
+
+    @cached_property
+    def _awaits_sheets(self) -> bool:
+        return paper.awaits_sheets(self._board, self._state)
 
     def status(self) -> ExchangeStatus:
         """Return where the election stands."""
@@ -186,24 +203,28 @@ class BoardFacts:
             attempt="",
             stores_shares=notes.stores_shares,
             remarks=self._remarks(),
-            remarks_closed=state.stage == "ended" or bool(state.remarks_closed),
+            remarks_closed=state.stage == "ended" or bool(state.remarks_closed or state.paper_final),
             can_end=self._can_end,
             alerts=tuple(self._alerts()),
             can_close_early=is_voting
             and not state.is_held
             and can_close_early(board.election_at(state), self._now),
             closing_lapsed=is_voting and not state.amending and has_closing_lapsed(notes),
-            can_cancel=is_sealed and passes(lambda: verify_cancellable(board, state)),
+            can_cancel=is_sealed and passes(lambda: verify_cancellable(board, state, self._now)),
             can_abandon=is_sealed
             and not abandonment
             and passes(lambda: verify_abandonable(board, state, self._now)),
             abandoned=abandonment.reason if abandonment else "",
             checking_until=self._checking_until(),
             restriction="cancel-only" if state.is_cancel_only else "",
+            paper=paper.progress(board, state),
+            sheets_fetched=paper.are_sheets_fetched(board, state),
             ties=tuple(tie.contest for tie in self._ties),
         )
 
     def _duties_of(self, person: Participant) -> Iterator[RemoteDuty]:
+        if person.role != "observer" and self._awaits_sheets:
+            yield RemoteDuty("print")
         if person.role == "trustee" and person.id not in self._destroyed:
             yield from [RemoteDuty("destroy")] if self._is_given_up else self._share_duties(person.id)
         if self._can_end and (person.chair or person.role == "station"):
@@ -214,7 +235,9 @@ class BoardFacts:
         if amendment and amendment.change.what == "cancel" and trustee in amendment.signers:
             return  # their share never decrypts (CAN-3)
         for name, act in self._acts.items():
-            if name in ("close", "minutes") and self._state.is_held:
+            if name in ("close", "minutes", paper_name(self._state)) and self._state.is_held:
+                continue
+            if paper.is_postponed(self._board, self._state, name):
                 continue
             if trustee not in act.signers and (self._can_end or not self._has_quorum(name)):
                 yield RemoteDuty("sign", name)

@@ -51,7 +51,7 @@ from evote.web.elections.site_settings import (
     verify_backups_argument,
 )
 from evote.web.elections.vote import Vote
-from evote.web.elections.votes import Votes, needs_folder_error
+from evote.web.elections.votes import Votes
 
 
 class Elections:
@@ -79,8 +79,7 @@ class Elections:
     Args:
         folder: Where the votes are kept. Give a database's address, such as `postgresql://user:password@host/name`,
             `mariadb://…` or `sqlite:////srv/votes.db`, with the options of `SqlBoard`. Or give a folder on one
-            machine's lasting disk, which voting codes, paper votes, witnesses, an early closing and
-            `Vote.second_round` need.
+            machine's lasting disk, which keeps voters and ballots in two databases, and has evote's own backups.
         url: The public address at which it is mounted, such as `https://club.example.org/votes`. A real vote needs
             `https`, except on localhost. Give every process the same, since receipts and links are made from it, and a
             real vote in a database belongs to the one under which it was sealed.
@@ -196,7 +195,7 @@ class Elections:
 
     def _in_folder(self, member: str) -> FolderVotes:
         if not isinstance(self._votes, FolderVotes):
-            raise needs_folder_error(member)
+            raise StateError("{member} is only for votes in a folder, and not in a database.", member=member)
         return self._votes
 
     async def _route(self, scope: Scope, receive: Receive, send: Send) -> None:

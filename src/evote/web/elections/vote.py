@@ -38,14 +38,14 @@ from evote.web.elections.setup.arguments import finish_setup, verify_attachments
 from evote.web.elections.setup.change import change_staged
 from evote.web.elections.trustee_accounts import read_accounts, write_accounts
 from evote.web.elections.voter_state import VoterState
-from evote.web.elections.votes import Prepare, Votes, deleted_error, needs_folder_error, not_sealed_error
+from evote.web.elections.votes import Prepare, Votes, deleted_error, not_sealed_error
 
 
 class Vote(Exchange):
     """One vote of `Elections`, with every question and decision about it. Get it from `create` or `votes[name]`.
 
     It remembers nothing and keeps nothing open, so it is always up to date, and any thread may use it.
-    In a database, `office` and the members that need a folder raise `StateError`.
+    In a database, it has an `office` only within `prepare`.
 
     If the server holds the key, a decision such as `extend_vote`, `close_early`, `suspend` or `cancel_vote` takes
     effect or raises. Otherwise the trustees in `status().awaited` are notified, and the organiser hears of a lapse.
@@ -198,8 +198,6 @@ class Vote(Exchange):
             StateError: The vote has opened, a decision awaits the trustees, or a proxy no longer fits. Or it is in a
                 folder, and has voting codes.
         """
-        if not self._is_staged:
-            raise needs_folder_error("change")
         change_staged(self._votes.settings, self.office, draft, voters, accept_server_key=accept_server_key)
         finish_setup(self, prepare, submit=False)
 
@@ -226,7 +224,7 @@ class Vote(Exchange):
             TooEarly: This vote is not counted and verified yet.
             StateError: Nothing is left to decide, or the name is taken.
         """
-        raise needs_folder_error("second_round")
+        raise not_sealed_error(self._name)
 
     # Lots
 

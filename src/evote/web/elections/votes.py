@@ -135,8 +135,3 @@ def file_kept_error(name: str) -> StateError:
         name=name,
         check="ARC-6",
     )
-
-
-def needs_folder_error(member: str) -> StateError:
-    """Return the refusal of what only votes in a folder have."""
-    return StateError("{member} is only for votes in a folder, and not in a database.", member=member)

@@ -6,7 +6,6 @@ Spec: BBD-35, ARC-1, ATT-11
 
 from __future__ import annotations
 
-import json
 from collections.abc import Callable, Iterator, Mapping
 from contextlib import suppress
 from typing import Final
@@ -20,6 +19,8 @@ from evote.board.context import Context
 from evote.board.destruction import DESTROYED
 from evote.board.endings import read_abandonment
 from evote.board.operations import read_events
+from evote.board.proxies import holder_of
+from evote.board.stored_proxies import current_proxies
 from evote.board.stored_shares import CHECKED
 from evote.board.tables import RECORD, inbox_row
 from evote.errors import REFUSALS
@@ -28,6 +29,7 @@ from evote.office.count.attendance_printing import verified_printout
 from evote.office.documents.building_blocks import Printout
 from evote.office.endings import end_of_voting
 from evote.office.organiser_api import Archived
+from evote.storage.credentials.files import write_notes
 from evote.storage.election.manifest_draft_file import DRAFT_FILE
 from evote.storage.file_location_type import Location, StoragePath
 from evote.storage.sql_board.named_votes import Superseded
@@ -37,10 +39,9 @@ from evote.web._board.row_storage import RowStorage
 from evote.web.elections.database.closed_file import ClosedFile, file_closed_error
 from evote.web.elections.database.on_board import OnBoard
 from evote.web.elections.database.stage import Stage
+from evote.web.elections.database.voting_codes import stored_codes
 from evote.web.elections.votes import not_sealed_error
 
-LAST_NAMES: Final = "last-names"
-"""The encrypted row by which the list to sign is sorted. A roll without last names has none."""
 _SUPERSEDED: Final = "superseded/"
 
 Export = Callable[..., bytes]
@@ -57,10 +58,12 @@ def _on_board(stage: Stage) -> OnBoard:
 
 def list_to_sign(stage: Stage, export: Export, reason: str) -> Printout:
     """Return the attendance list, checked against the closing."""
-    rows = _on_board(stage).rows
-    last_names = json.loads(rows.read(LAST_NAMES)) if LAST_NAMES in rows.plain else {}
+    proxies = current_proxies(context_of(_on_board(stage).board))
     return verified_printout(
-        record_of(rows.public), lambda: export(reason=reason), last_names, lambda _line: None
+        record_of(stage.rows.public),
+        lambda: export(reason=reason),
+        stage.read_names()[1],
+        lambda line: holder_of(proxies, line.voter, line.contest),
     )
 
 
@@ -97,11 +100,16 @@ def archive_vote(
     source = writer.ArchiveSource(
         state.election,
         abandonment.time if abandonment and not is_closed else end_of_voting(folder),
-        lambda: (export(reason=settings.reason), {}),
+        lambda: (export(reason=settings.reason), _issuer_files(_on_board(stage))),
         lambda: {**dict(_files(board)), f"election/{DRAFT_FILE}": stage.draft.to_bytes()},
         signer,
     )
     return Archived(writer.write_archive(source, out, settings), verified)
+
+
+def _issuer_files(stage: OnBoard) -> dict[str, bytes]:
+    keys, notes = stored_codes(stage)
+    return {"keys.csv": keys.to_csv(), "notes.csv": write_notes(notes.parsed())} if keys else {}
 
 
 def _files(board: Context) -> Iterator[tuple[str, Location | bytes]]:

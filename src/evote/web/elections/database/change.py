@@ -8,6 +8,9 @@ from __future__ import annotations
 
 import secrets
 from collections.abc import Callable, Mapping, Sequence
+from dataclasses import replace
+from functools import partial
+from typing import NamedTuple
 
 from evote._core.manifest.draft import Draft
 from evote._core.record.ballot import Slot
@@ -39,7 +42,7 @@ from evote.web.elections.database import creation, proxies
 from evote.web.elections.database.closed_file import file_closed_error
 from evote.web.elections.database.on_board import OnBoard
 from evote.web.elections.database.preparation import Preparation, PreparedVote, read_roll, roll_bytes
-from evote.web.elections.database.stage import DRAFT, NAMES, ROLL, SECRET, Stage
+from evote.web.elections.database.stage import DRAFT, LAST_NAMES, NAMES, ROLL, SECRET, Stage
 from evote.web.elections.database.voting_codes import replace_notes, stored_codes
 from evote.web.elections.proxies import with_next_names
 from evote.web.elections.setup import change
@@ -49,6 +52,14 @@ from evote.web.elections.votes import Prepare
 
 NextRoll = Callable[[Draft], PreparedRoll | None]
 """Given the next draft, returns the new roll; None keeps the present one."""
+
+
+class _Before(NamedTuple):
+    """What the vote had when its copy was made. The change starts again if the proxies or the notes differ since."""
+
+    voters: list[RegisteredVoter]
+    proxies: Proxies
+    codes: VotingCodes
 
 
 def change_vote(
@@ -72,59 +83,61 @@ def change_vote(
     _verify_same_key(stage, draft)
     if draft.origin != present.origin:
         verify_own_origin(votes, stage.name, draft)
-    in_force, planned, unchanged = _in_force(stage), draft.timetable, stage.draft
+    in_force, planned, unchanged = _in_force(stage), draft, stage.draft
     if isinstance(stage, OnBoard):
         # The stored draft keeps the planned hours, so that the host's own draft never undoes an extension.
         election = in_force or context_of(stage.board).secret.election
         draft, unchanged = (change.with_extension(one, stage.draft, election) for one in (draft, unchanged))
-    voters, codes = voters_of(stage), stored_codes(stage)
+    before = _Before(voters_of(stage), proxies.proxies_in(stage), stored_codes(stage))
     new_roll = next_roll(draft)
-    roll = new_roll or change.present_roll(voters, present, draft)
-
-    given = proxies.proxies_in(stage)
-
-    def prepare_copy(vote: Vote) -> None:
-        if given:
-            renamed = with_next_names(given, reload_of(vote.office.folder, voters, roll))
-            save_proxies(vote.office.folder / "private", renamed.values())
-        note_consent(vote.office.folder, stage.draft, voters)  # the present weights have passed a submission
-        change.copy_files(stage.first_round, vote.office.folder)
-        copy_codes(codes, vote.office.folder)
-        finish_setup(vote, prepare, submit=False)
-        prepared = Snapshot(vote.office.folder, vote.office.clock())
-        if prepared.state.hold or prepared.meeting:  # only the copy's draft, roll and files are kept
-            raise ParameterError(
-                "A change cannot hold the opening or open a key meeting. Do that on the vote itself.",
-                argument="prepare",
-                check="BBD-26",
-            )
+    roll = new_roll or replace(
+        change.present_roll(before.voters, present, draft), last_names=stage.read_names()[1]
+    )
 
     scratch = VoteRows(stage.rows.database, stage.name, stage.rows.entry, ())
     scratch.generate_key()
     files = _attachments(stage, draft) if attachments is None else attachments
-    staged = creation.stage_vote(votes, scratch, draft, roll, files, prepare_copy)
+    staged = creation.stage_vote(
+        votes, scratch, draft, roll, files, partial(_prepare_copy, stage, before, roll, prepare)
+    )
     _verify_same_key(stage, staged.accounts.attached_to(staged.draft))  # `prepare` may have changed it
 
     imported = Journal(staged.folder / "private").last("roll-imported") if new_roll else None
-    is_same = staged.draft == unchanged and _rights(staged.voters) == _rights(voters)
-    is_same = is_same and staged.codes.keys == codes.keys
-    if isinstance(stage, Preparation) and stage.draft.proxy_limit:  # its folder has the proxies
-        _submit_again(stage, staged, given, codes)
+    is_same = staged.draft == unchanged and _rights(staged.voters) == _rights(before.voters)
+    is_same = is_same and staged.codes.keys == before.codes.keys
+    if isinstance(stage, Preparation):
+        _submit_again(stage, staged, before, imported)
     elif is_same:  # no seal holds a name or a proxy
         with stage.rows.locked():
-            if isinstance(stage, OnBoard):
-                _verify_changeable(stage)
-                proxies.replace_on_board(stage, given, staged.proxies)
-                _record_import(stage, imported)
-            replace_notes(stage, codes, staged.codes)
-            _store(stage, {NAMES: staged.description[NAMES]}, staged.draft)
-    elif isinstance(stage, OnBoard):
-        if staged.draft.timetable == draft.timetable:
-            staged.description[DRAFT] = staged.draft.replace(timetable=planned).to_bytes()
-        _seal_again(stage, staged, reason, in_force, given, imported, codes)
+            _verify_changeable(stage)
+            _carry_to_board(stage, staged, before, imported)
+            _store(stage, {row: staged.description[row] for row in (NAMES, LAST_NAMES)}, staged.draft)
     else:
-        _submit_again(stage, staged, given, imported, codes)
+        if staged.draft.timetable == draft.timetable:
+            paper = planned.paper if staged.draft.paper == draft.paper else staged.draft.paper
+            staged.description[DRAFT] = staged.draft.replace(
+                timetable=planned.timetable, paper=paper
+            ).to_bytes()
+        _seal_again(stage, staged, before, imported, reason, in_force)
     return not is_same
+
+
+def _prepare_copy(stage: Stage, before: _Before, roll: PreparedRoll, prepare: Prepare, vote: Vote) -> None:
+    folder = vote.office.folder
+    if before.proxies:
+        renamed = with_next_names(before.proxies, reload_of(folder, before.voters, roll))
+        save_proxies(folder / "private", renamed.values())
+    note_consent(folder, stage.draft, before.voters)  # the present weights have passed a submission
+    change.copy_files(stage.first_round, folder)
+    copy_codes(before.codes, folder)
+    finish_setup(vote, prepare, submit=False)
+    prepared = Snapshot(folder, vote.office.clock())
+    if prepared.state.hold or prepared.meeting:  # only the copy's draft, roll and files are kept
+        raise ParameterError(
+            "A change cannot hold the opening or open a key meeting. Do that on the vote itself.",
+            argument="prepare",
+            check="BBD-26",
+        )
 
 
 def _in_force(stage: Stage) -> PublicElection | None:
@@ -197,11 +210,10 @@ def _store(stage: Stage, description: Mapping[str, bytes], draft: Draft) -> None
 def _seal_again(
     stage: OnBoard,
     staged: creation.Staged,
+    before: _Before,
+    imported: Event | None,
     reason: str,
     in_force: PublicElection | None,
-    given: Proxies,
-    imported: Event | None,
-    codes: VotingCodes,
 ) -> None:
     board = context_of(stage.board)
     roll = roll_with_units(staged.voters, staged.draft)
@@ -221,16 +233,16 @@ def _seal_again(
         _verify_changeable(stage)  # it may have opened meanwhile
         if _in_force(stage) != in_force:  # it has been sealed or extended
             raise Superseded
-        proxies.replace_on_board(stage, given, staged.proxies)
-        _record_import(stage, imported)
-        replace_notes(stage, codes, staged.codes)
+        _carry_to_board(stage, staged, before, imported)
         propose_another_seal(board, board.tables.state(), secret, identity_of(secret), now)
         stage.rows.write(SECRET, data)
         _store(stage, staged.description, staged.draft)
 
 
-def _record_import(stage: OnBoard, event: Event | None) -> None:
-    """Repeat the staged copy's event on the board. The caller holds the lock."""
+def _carry_to_board(stage: OnBoard, staged: creation.Staged, before: _Before, event: Event | None) -> None:
+    """Give the board the copy's proxies, notes and event of an import. The caller holds the lock."""
+    proxies.replace_on_board(stage, before.proxies, staged.proxies)
+    replace_notes(stage, before.codes, staged.codes)
     if event:
         board = context_of(stage.board)
         rows = event_rows(board, event.operation, event.time, actor=event.actor, detail=event.detail)
@@ -238,7 +250,7 @@ def _record_import(stage: OnBoard, event: Event | None) -> None:
 
 
 def _submit_again(
-    stage: Preparation, staged: creation.Staged, given: Proxies, imported: Event | None, codes: VotingCodes
+    stage: Preparation, staged: creation.Staged, before: _Before, imported: Event | None
 ) -> None:
     """Put the draft that has passed the submission into the folder, where the key is being made."""
 
@@ -247,7 +259,7 @@ def _submit_again(
         submission.withdraw_submission(office, Snapshot(office.folder, office.clock()))
         change.copy_files(staged.folder / "professions", office.folder / "professions")
         office.revise(staged.draft)
-        proxies.replace_in_folder(office.folder, given, staged.proxies)
+        proxies.replace_in_folder(office.folder, before.proxies, staged.proxies, logged_at=office.clock())
         if imported:
             journal = Journal(office.folder / "private")
             journal.record(
@@ -257,7 +269,7 @@ def _submit_again(
         submission.freeze(Snapshot(office.folder, office.clock()), "")
 
     def commit(folder: RowFolder, _result: None) -> None:
-        replace_notes(stage, codes, staged.codes)
+        replace_notes(stage, before.codes, staged.codes)
         folder.store()
         stage.rows.write(ROLL, roll_bytes(staged.voters))
         _store(stage, staged.description, staged.draft)

@@ -15,17 +15,18 @@ from typing import TYPE_CHECKING
 from evote._core.manifest.draft import Draft
 from evote._core.record import paths
 from evote._core.record.roll import RegisteredVoter
-from evote.board.features import verify_board_can_hold
 from evote.board.issuer_notes import ISSUER_NOTES
 from evote.board.tables import RECORD
-from evote.errors import EvoteError, ParameterError, StateError, StorageError, about_argument
+from evote.errors import EvoteError, ParameterError, StateError, StorageError
 from evote.languages import using_zone
+from evote.office.box.last_names import read_last_names
 from evote.office.box.proxies import read_proxies
 from evote.office.organiser_api import Office
 from evote.office.readers.roll.prepared_roll import PreparedRoll
 from evote.office.remote.stored_state import mark_hosted
 from evote.office.setup.first_round_winners import FIRST_ROUND_FILE, FirstRound
 from evote.office.setup.voter_keys import read_codes
+from evote.storage.election.record_folder import ElectionFolder
 from evote.storage.file_location_type import Location, StoragePath
 from evote.storage.files import is_file, read_bounded
 from evote.storage.sql_board.database import Database
@@ -33,7 +34,7 @@ from evote.storage.sql_board.key_table import create_tables
 from evote.storage.sql_board.named_votes import Superseded, VoteEntry, VoteRows, read_entry
 from evote.storage.sql_board.row_folder import RowFolder
 from evote.web.elections.database.preparation import PreparedVote, roll_bytes
-from evote.web.elections.database.stage import ACCOUNTS, DRAFT, FIRST_ROUND, NAMES, ROLL, log
+from evote.web.elections.database.stage import ACCOUNTS, DRAFT, FIRST_ROUND, LAST_NAMES, NAMES, ROLL, log
 from evote.web.elections.trustee_accounts import note_policy, read_accounts
 from evote.web.elections.vote import fill_and_submit
 from evote.web.elections.votes import Prepare, name_taken_error
@@ -92,8 +93,6 @@ def create_vote(
 
 def new_rows(votes: DatabaseVotes, name: str, draft: Draft, stage: str, source: bytes = b"") -> VoteRows:
     """Refuse what this site could not take to the end, and return the rows that a vote will have."""
-    with about_argument("draft"):
-        verify_board_can_hold(draft)
     if not votes.settings.key.keys:
         raise StateError(
             "A vote in a database needs the site's key, in EVOTE_KEY or the argument key. Make it once, with "
@@ -147,8 +146,6 @@ def stage_vote(
         fill_and_submit(staged, roll, prepare)
         staged.invite_trustees()
     draft, voters = staged.office.draft, staged.office.voters()
-    with about_argument("prepare"):
-        verify_board_can_hold(draft)
     rows.entry = rows.entry.replace(mode=draft.mode, closes=draft.timetable.closes)
     if draft.mode == "REAL":
         rows.database.verify_durable()
@@ -163,6 +160,7 @@ def description_rows(folder: Location, draft: Draft, voters: Sequence[Registered
         DRAFT: draft.to_bytes(),
         ACCOUNTS: read_accounts(folder).under(draft.policy).to_bytes(),
         NAMES: json.dumps({voter.id: voter.name for voter in voters}).encode(),
+        LAST_NAMES: json.dumps(read_last_names(ElectionFolder(folder).private)).encode(),
     }
 
 

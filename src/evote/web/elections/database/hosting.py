@@ -12,10 +12,11 @@ import secrets
 from contextlib import nullcontext
 from typing import Literal
 
+from evote._core.manifest.draft import Draft
 from evote.board.api import context_of
-from evote.board.features import verify_board_can_hold
 from evote.errors import StateError
 from evote.notices import collect_notices, notice
+from evote.office.box.last_names import read_last_names
 from evote.office.box.proxies import read_proxies
 from evote.office.box.shared_box_resources import roll_with_units
 from evote.office.organiser_api import Office
@@ -28,6 +29,7 @@ from evote.office.setup.hosting import verify_unsealed
 from evote.office.setup.voter_keys import copy_codes, read_codes
 from evote.software import software_for_database
 from evote.storage.election.hosting_note import HostingNote, read_hosting_note, write_hosting_note
+from evote.storage.election.record_folder import ElectionFolder
 from evote.storage.file_location_type import Location
 from evote.storage.sql_board.named_votes import VoteRows
 from evote.storage.sql_board.used_keys import owner_of
@@ -128,7 +130,7 @@ def _change(votes: DatabaseVotes, name: str, office: Office[Location], reason: s
         return change_vote(
             stage,
             office.draft,
-            lambda draft: PreparedRoll(roll_with_units(office.voters(), draft)),
+            lambda draft: _roll_of(office, draft),
             reason,
             prepare,
             office.attachments(),
@@ -139,10 +141,14 @@ def _change(votes: DatabaseVotes, name: str, office: Office[Location], reason: s
         return "resealed" if votes.act(name, change) else "renamed"
 
 
+def _roll_of(office: Office[Location], draft: Draft) -> PreparedRoll:
+    last_names = read_last_names(ElectionFolder(office.folder).private)
+    return PreparedRoll(roll_with_units(office.voters(), draft), last_names=last_names)
+
+
 def _verify_ready(office: Office[Location], facts: Snapshot) -> None:
     """Check the folder itself, so that a refusal advises a command, and no database is made."""
     verify_unsealed(office.folder)
-    verify_board_can_hold(facts.draft)
     verify_own_ids(office)
     findings = verify_set_up(office, facts.draft)
     if facts.draft_keys and not facts.is_drilled:
@@ -172,11 +178,13 @@ def _with_tested_key(votes: DatabaseVotes, rows: VoteRows, office: Office[Locati
 
 def _without_key(votes: DatabaseVotes, rows: VoteRows, office: Office[Location]) -> creation.Write:
     draft = checked_draft(votes.settings, office.draft)
-    roll = PreparedRoll(roll_with_units(office.voters(), draft))
+    roll = _roll_of(office, draft)
 
     def prepare(vote: Vote) -> None:
         carry_decisions(office.folder, vote.office.folder)
-        replace_in_folder(vote.office.folder, {}, read_proxies(office.folder / "private"))
+        replace_in_folder(
+            vote.office.folder, {}, read_proxies(office.folder / "private"), logged_at=votes.settings.clock()
+        )
         copy_codes(read_codes(office.folder), vote.office.folder)
 
     return creation.stage_vote(votes, rows, draft, roll, office.attachments(), prepare).store

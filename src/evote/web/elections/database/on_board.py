@@ -120,7 +120,7 @@ class OnBoard(SealedStage):
 
     @cached_property
     def _exchange(self) -> BoardExchange:
-        return BoardExchange(self.board, self.votes.settings.zone.key, lambda: self.names)
+        return BoardExchange(self.board, self.votes.settings.zone.key, self.read_names)
 
     @cached_property
     def witnesses(self) -> BoardWitnesses:

@@ -8,6 +8,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Collection
 
+from evote._core.record.operations_audit_log import SERVICE
 from evote._core.record.roll import RegisteredVoter
 from evote.board import attendance
 from evote.board.api import context_of
@@ -17,6 +18,7 @@ from evote.board.proxies import (
     Proxy,
     ProxyChecker,
     after_revocation,
+    change_detail,
     holders_in_force,
     parties_to,
     refused_proxy_error,
@@ -29,12 +31,13 @@ from evote.office.box.proxies import read_proxies, save_proxies
 from evote.office.readers.doubts import collect_doubts
 from evote.office.readers.table_input import Table
 from evote.office.setup.proxy_import import add_table, proxy_reader, report_import
+from evote.storage.election.operations_journal import Journal
 from evote.storage.file_location_type import Location
 from evote.storage.sql_board.named_votes import Superseded
 from evote.web._board.request_scheduler import board_time
 from evote.web.elections.database.closed_file import file_closed_error
 from evote.web.elections.database.on_board import OnBoard
-from evote.web.elections.database.preparation import Preparation, read_roll
+from evote.web.elections.database.preparation import Preparation, PreparedVote, read_roll
 from evote.web.elections.database.stage import Stage
 from evote.web.elections.proxies import verify_giver, verify_on_roll
 
@@ -93,7 +96,7 @@ def _register(stage: Stage, add: Callable[[ProxyChecker], object], named: Collec
 
     if isinstance(stage, OnBoard):
         board = context_of(stage.board)
-        change_proxies(board, board_time(board), on_board)
+        change_proxies(board, board_time(board), on_board, is_logged=True)
     else:
         _change_prepared(stage, change)
     return after
@@ -119,7 +122,7 @@ def revoke_proxy(stage: Stage, giver: str) -> None:
     if isinstance(stage, OnBoard):
         board = context_of(stage.board)
         verify_giver(stage.names, holders_in_force(current_proxies(board)), giver)
-        attendance.revoke_proxy(board, giver, board_time(board))
+        attendance.revoke_proxy(board, giver, board_time(board), by_organiser=True)
     else:
         _change_prepared(stage, revoke)
 
@@ -128,10 +131,12 @@ def _change_prepared(stage: Stage, change: Callable[[Proxies], Proxies]) -> None
     if not isinstance(stage, Preparation):
         raise file_closed_error(stage.name)
 
-    def rewrite(private: Location) -> None:
-        save_proxies(private, change(read_proxies(private)).values())
+    def rewrite(vote: PreparedVote) -> None:
+        folder = vote.office.folder
+        before = read_proxies(folder / "private")
+        replace_in_folder(folder, before, change(before), logged_at=vote.office.clock())
 
-    stage.prepare(lambda vote: rewrite(vote.office.folder / "private"))
+    stage.prepare(rewrite)
 
 
 # A change of the vote. Its copy has had the proxies `before`, so it starts again if they have changed since.
@@ -143,12 +148,14 @@ def replace_on_board(stage: OnBoard, before: Proxies, after: Proxies) -> None:
     state = board.tables.state()
     if proxies_at(board, state) != before:
         raise Superseded
-    store_proxies(board, state, after)
+    store_proxies(board, state, after, is_logged=True)
 
 
-def replace_in_folder(folder: Location, before: Proxies, after: Proxies) -> None:
+def replace_in_folder(folder: Location, before: Proxies, after: Proxies, *, logged_at: float) -> None:
     """Give them to a preparation."""
     if read_proxies(folder / "private") != before:
         raise Superseded
     if after != before:
+        detail = change_detail(after.values())
+        Journal(folder / "private").record("proxies-changed", actor=SERVICE, now=logged_at, detail=detail)
         save_proxies(folder / "private", after.values())

@@ -15,6 +15,7 @@ from evote.board.notes import read_notes
 from evote.office.remote.snapshot import Snapshot
 from evote.office.setup.candidate_list_editing import profession_files
 from evote.office.setup.second_round import Counted, remaining_roll
+from evote.office.setup.voter_keys import copy_codes
 from evote.office.setup.weight_consent import note_consent
 from evote.storage.election.hosting_note import read_hosting_note
 from evote.storage.file_location_type import Location
@@ -22,6 +23,7 @@ from evote.web.elections.database.change import voters_of
 from evote.web.elections.database.closed_file import file_closed_error
 from evote.web.elections.database.on_board import OnBoard
 from evote.web.elections.database.stage import Stage
+from evote.web.elections.database.voting_codes import stored_codes
 from evote.web.elections.meeting_choices import MeetingChoices, inherit_meeting
 from evote.web.elections.setup.arguments import finish_setup, verify_name
 from evote.web.elections.setup.second_round import plan_at_hours
@@ -36,7 +38,7 @@ def _counted(stage: Stage) -> tuple[OnBoard, Counted]:
     record = stage.votes.counted(stage.name).record.path
     if not isinstance(stage, OnBoard):  # its roll is erased
         raise file_closed_error(stage.name)
-    return stage, Counted(record, voters_of(stage))
+    return stage, Counted(record, voters_of(stage), stored_codes(stage))
 
 
 def create_second_vote(
@@ -48,7 +50,7 @@ def create_second_vote(
     prepare: Prepare,
 ) -> None:
     """Store the second round of the vote `first`, which is only read."""
-    stage, (record, voters) = votes.act(first, _counted)
+    stage, (record, voters, codes) = votes.act(first, _counted)
     plan = plan_at_hours(votes.settings, stage.first_round, record, opens, closes)
     draft, notes = stage.accounts.attached_to(plan.draft), read_notes(context_of(stage.board))
     chosen = MeetingChoices(notes.stores_shares, stage.organiser.uses_own_copy(), notes.observers)
@@ -56,6 +58,9 @@ def create_second_vote(
     def prepare_second(vote: Vote) -> None:
         plan.note_in(vote.office.folder)
         note_consent(vote.office.folder, stage.draft, voters)  # these weights have passed a submission
+        if codes.keys:
+            copy_codes(codes, vote.office.folder)
+            vote.office.import_keys(codes.keys)
         finish_setup(vote, prepare, submit=False)
         if not stage.plan.policy.is_server_held:
             second = Snapshot(vote.office.folder, vote.office.clock())

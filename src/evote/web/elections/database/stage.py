@@ -51,6 +51,7 @@ Organiser = Vote | BoardOrganiser
 SECRET: Final = "secret"  # noqa: S105 - the name of a row
 ROLL: Final = "roll"
 NAMES: Final = "names"
+LAST_NAMES: Final = "last-names"
 DRAFT: Final = "draft"
 ACCOUNTS: Final = "accounts"
 FIRST_ROUND: Final = "first-round"
@@ -107,6 +108,10 @@ class Stage(ABC):
         """The names on the roll, by id."""
         names: dict[str, str] = json.loads(self.rows.read(NAMES))
         return names
+
+    def read_names(self) -> tuple[Mapping[str, str], Mapping[str, str]]:
+        """Return those, and the last names that are known. A vote of release 0.7.0 has none."""
+        return self.names, json.loads(self.rows.read(LAST_NAMES)) if LAST_NAMES in self.rows.plain else {}
 
     @property
     def first_round(self) -> Location:

@@ -7,16 +7,18 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from contextlib import suppress
 from datetime import datetime
-from typing import TYPE_CHECKING, NoReturn
+from typing import TYPE_CHECKING, NoReturn, cast
 from uuid import UUID
 
 from evote._core.manifest.draft import Draft
 from evote._core.manifest.lot_drawing_model import Drawing
 from evote._core.manifest.timetable import PaperVoting, Timetable
+from evote._core.protocol.paper_count import PaperStatus
 from evote._core.record import paths
 from evote._core.record.amendments import Amendment, Cause
 from evote._core.record.attendance import AttendanceProof
-from evote._core.record.operations_audit_log import SERVICE, Event
+from evote._core.record.operations_audit_log import Event
+from evote._core.record.paper import PaperAct, PaperContest
 from evote.board.api import context_of
 from evote.board.attendance import attendance_list, voted
 from evote.board.issuer_notes import AcceptedNotes
@@ -32,6 +34,7 @@ from evote.office.organiser_api import Archived
 from evote.office.readers.roll.prepared_roll import PreparedRoll
 from evote.office.readers.table_input import Table
 from evote.office.remote.decisions import nothing_to_amend_error
+from evote.office.remote.seat import Seat
 from evote.office.remote.status import ExchangeStatus
 from evote.phrases import Phrase
 from evote.storage.file_location_type import Location, LocationLike, as_location
@@ -39,6 +42,7 @@ from evote.verify.claims.attendance_proof_checks import verify_attendance
 from evote.verify.log_audit import Progress
 from evote.verify.report import no_progress
 from evote.web._board.organiser import BoardOrganiser
+from evote.web._board.paper import BoardPaper
 from evote.web._board.results import folder_of
 from evote.web.elections import lots, voter_state
 from evote.web.elections.database import closed_file, proxies
@@ -49,6 +53,7 @@ from evote.web.elections.database.on_board import OnBoard
 from evote.web.elections.database.preparation import Preparation, PreparedVote
 from evote.web.elections.database.second_round import create_second_vote
 from evote.web.elections.database.stage import Organiser, Stage, T
+from evote.web.elections.database.trustees import VoteExchange
 from evote.web.elections.database.voting_codes import accept_notes
 from evote.web.elections.file_closing import verify_author
 from evote.web.elections.lots import Tie
@@ -56,17 +61,10 @@ from evote.web.elections.proxies import late_limit_error
 from evote.web.elections.setup.arguments import Voters, checked_roll
 from evote.web.elections.vote import Vote
 from evote.web.elections.voter_state import VoterState
-from evote.web.elections.votes import Prepare, needs_folder_error, not_sealed_error
+from evote.web.elections.votes import Prepare, not_sealed_error
 
 if TYPE_CHECKING:
     from evote.web.elections.database.votes import DatabaseVotes
-
-
-def _needs_folder(member: str) -> Callable[..., NoReturn]:
-    def refuse(*_arguments: object, **_options: object) -> NoReturn:
-        raise needs_folder_error(member)
-
-    return refuse
 
 
 class DatabaseVote(Vote):
@@ -135,11 +133,21 @@ class DatabaseVote(Vote):
         create_second_vote(self._votes, self._name, name, opens, closes, prepare)
         return self._votes.vote(name)
 
-    enter_paper = _needs_folder("enter_paper")
-    submit = _needs_folder("submit")
-    unfreeze = _needs_folder("unfreeze")
-    idle_until = _needs_folder("idle_until")
-    seat = _needs_folder("seat")
+    def submit(self, reason: str = "") -> None:
+        """Do nothing, since the vote was submitted when it was created."""
+
+    def unfreeze(self) -> NoReturn:
+        raise StateError(
+            "A vote in a database needs no unfreezing. Call change, or hold to keep it from opening."
+        )
+
+    def idle_until(self) -> float:
+        now = self._votes.settings.clock()
+        return self._act(lambda stage: min(stage.next_time(now), stage.next_pass(now)))
+
+    def seat(self, participant: str) -> Seat:
+        vote = self._act(lambda stage: stage.rows.entry.id)
+        return cast("Seat", VoteExchange(self._votes, self._name).seat(f"{vote.hex()} {participant}"))
 
     # What the vote is
 
@@ -311,6 +319,43 @@ class DatabaseVote(Vote):
     def end_log(self) -> None:
         self._organise(lambda organiser: organiser.end_log())
 
+    # Paper votes
+
+    def _with_paper(self, step: Callable[[BoardPaper], T]) -> T:
+        def run(stage: Stage) -> T:
+            if isinstance(stage, ClosedFile):
+                raise file_closed_error(self._name)
+            if not (isinstance(stage, OnBoard) and stage.served()):
+                raise not_sealed_error(self._name)
+            with using_zone(self._votes.settings.zone.key):
+                return step(BoardPaper(context_of(stage.board), stage.read_names))
+
+        return self._act(run)
+
+    def enter_paper(
+        self,
+        contests: Sequence[PaperContest],
+        *,
+        opened: datetime | int | None = None,
+        closed: datetime | int | None = None,
+        reason: str = "",
+    ) -> PaperAct:
+        return self._with_paper(lambda paper: paper.enter_paper(contests, opened, closed, reason))
+
+    def withdraw_paper(self) -> None:
+        self._with_paper(BoardPaper.withdraw_paper)
+
+    def paper_status(self) -> PaperStatus:
+        return self._with_paper(BoardPaper.paper_status)
+
+    def paper_warnings(self, contests: Sequence[PaperContest]) -> tuple[Phrase, ...]:
+        return self._with_paper(lambda paper: paper.paper_warnings(contests))
+
+    def paper_sheets(
+        self, *, language: Language | None = None, pdf: bool = False, roll: bytes | None = None
+    ) -> bytes:
+        return self._with_paper(lambda paper: paper.paper_sheets(roll).render(language, pdf=pdf))
+
     # Lots
 
     def open_ties(self) -> tuple[Tie, ...]:
@@ -372,7 +417,7 @@ class DatabaseVote(Vote):
                 raise not_sealed_error(self._name)
             board, now = context_of(stage.board), self._votes.settings.clock()
             listed = attendance_list(board, stage.names)
-            record_event(board, "attendance-exported", now, actor=SERVICE, reason=reason)
+            record_event(board, "attendance-exported", now, actor=self.actor, reason=reason)
             return listed
 
         return self._act(read)

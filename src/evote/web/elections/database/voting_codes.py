@@ -14,6 +14,7 @@ from typing import NamedTuple
 
 from evote._core.encoding.base64url import decode_base64url
 from evote._core.record.ballot import Slot
+from evote._core.record.operations_audit_log import SERVICE
 from evote._core.record.roll import RegisteredVoter
 from evote.board.api import context_of
 from evote.board.attendance import letters_of_marks
@@ -28,9 +29,11 @@ from evote.board.issuer_notes import (
     proxy_check,
     read_issuer_notes,
     receive_notes,
+    received_detail,
     too_late_error,
     verify_takes_notes,
 )
+from evote.board.operations import step_event_rows
 from evote.board.proxies import Proxies
 from evote.board.stored_proxies import proxies_at, store_proxies
 from evote.errors import EvoteError
@@ -39,6 +42,7 @@ from evote.office.box.proxies import read_proxies, save_proxies
 from evote.office.organiser_api import Office
 from evote.office.setup.voter_keys import VotingCodes, read_codes
 from evote.storage.credentials.files import VoterKeys, read_notes, write_notes
+from evote.storage.election.operations_journal import Journal
 from evote.storage.file_location_type import Location, StoragePath
 from evote.storage.sql_board.named_votes import Superseded
 from evote.storage.sql_board.row_folder import RowFolder
@@ -131,6 +135,8 @@ def _accept_on_board(
         if notes != before:
             store_proxies(board, state, proxies)
             _write_notes(stage, notes)
+        if detail := received_detail(result):
+            board.tables.take_step(board.tables.state(), step_event_rows(board, "notes-received", detail))
     with suppress(EvoteError):  # the notes are in force, and the next pass does the same
         stage.organiser.look_for_gaps()  # so that this process would notice their loss
     return result
@@ -143,6 +149,10 @@ def _accept_in_preparation(
         private = StoragePath(folder) / "private"
         decision = decide(read_proxies(private))
         save_proxies(private, decision.proxies.values())
+        if detail := received_detail(decision.result):
+            Journal(private).record(
+                "notes-received", actor=SERVICE, now=stage.votes.settings.clock(), detail=detail
+            )
         return decision
 
     def commit(folder: RowFolder, decision: _Decision) -> None:
