@@ -17,13 +17,12 @@ from evote.keys.dealer import deal_keys
 from evote.notices import notice
 from evote.office.remote.snapshot import Snapshot
 from evote.storage.election.hosting_note import read_hosting_note
-from evote.storage.election.unsealed_key_record_reader import is_key_dealt
 from evote.web import Elections
 from evote.web.elections.database import creation
 from support.hosted_commands import SITE, URL, refused, site  # noqa: F401 - a fixture
 from support.sql_boards import address_on
 
-from .conftest import TRUSTEES, contents, run, succeed, write_codes
+from .conftest import TRUSTEES, contents, run, succeed
 
 HOSPITAL = Path(__file__).parents[2] / "examples" / "hospital"
 pytestmark = pytest.mark.usefixtures("site")
@@ -250,22 +249,6 @@ def test_folder_meant_for_hosting_advises_it_until_that_is_taken_back(at) -> Non
     succeed("setup", folder, "--no-host")
     assert Office(folder).agenda().step == "seal"
     assert "evote host" not in succeed("status", folder)
-
-
-def test_what_a_database_lacks_is_refused_before_any_key(site, tmp_path) -> None:
-    succeed("proxies", "allow", folder := site.folder(), "--limit", 2)
-    assert "cannot have proxies" in refused("setup", folder, "--host", URL)
-    assert "cannot have proxies" in refused("host", folder, URL)
-    with_proxies = (folder / "manifest.json").read_bytes()
-    succeed("proxies", "allow", folder, "--limit", 0)
-    assert f"evote host {folder}" in succeed("setup", folder, "--host", URL)
-    assert "cannot have proxies" in refused("proxies", "allow", folder, "--limit", 2)
-    assert "cannot have an early closing" in refused("options", folder, "--early-closing")
-
-    (folder / "manifest.json").write_bytes(with_proxies)
-    deal = ("ceremony", "deal", folder, "--out", tmp_path / "shares", "--codes", write_codes(tmp_path / "c"))
-    assert "cannot have proxies" in refused(*deal)
-    assert not is_key_dealt(folder)
 
 
 def test_guided_ceremony_ends_by_hosting(at, site, terminal) -> None:

@@ -144,7 +144,7 @@ def test_missing_link_is_shown_with_the_command_that_makes_one(at, site) -> None
     assert "issue_token" not in said
 
 
-@pytest.mark.parametrize("command", ["suspend --reason x", "close", "tally", "draw finish", "seal"])
+@pytest.mark.parametrize("command", ["publish", "close", "tally", "draw finish", "seal"])
 def test_what_a_database_cannot_do_is_refused(command: str) -> None:
     assert "is only for a vote in a folder" in refused(*command.split(), URL)
 

@@ -15,7 +15,7 @@ from evote.storage.sql_board.named_votes import VoteRows, read_entry, vote_list
 from evote.testing.simulated_trustees import SimulatedTrustees
 from evote.web import Elections
 from support.embedded import MEMBERS, URL
-from support.embedded_database import OLD_KEY, SERVER_HELD, DatabaseHost, dump
+from support.embedded_database import OLD_KEY, DatabaseHost, dump
 from support.hosted import CLOSES, OPENS, START, hosted_draft
 from support.sql_boards import address_on
 
@@ -91,20 +91,6 @@ def test_rows_name_no_voter_and_no_key(host) -> None:
         b"PRIVATE+KEY",
     ):
         assert needle not in everything
-
-
-@pytest.mark.parametrize(
-    ("fields", "prepare"),
-    [
-        ({"proxy_limit": 1}, None),
-        ({}, lambda vote: vote.allow_proxies(2)),
-        ({}, lambda vote: vote.office.allow_proxies(2)),
-    ],
-)
-def test_what_a_board_cannot_hold_is_refused_before_anything_is_stored(host, fields, prepare) -> None:
-    with pytest.raises(ParameterError, match="keep this vote in a folder") as refusal:
-        host.create(draft=hosted_draft(SERVER_HELD, **fields), prepare=prepare)
-    assert (refusal.value.check, list(host.votes)) == ("BBD-7", [])
 
 
 @pytest.mark.parametrize("argument", ["databases", "backup_to", "backup_key", "spare"])

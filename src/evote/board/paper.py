@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Sequence
 from hashlib import sha256
-from typing import Final, Literal, cast
+from typing import Any, Final, Literal, cast
 
 from evote._core.protocol.gap_answers import CANCEL_ONLY, unanswered_gap_error
 from evote._core.protocol.paper_count import (
@@ -247,7 +247,7 @@ def _replace_proposal(board: Context, state: State, act: PaperAct | None) -> Non
     """The minutes name whoever has signed the former proposal, or their tools would refuse those minutes."""
     public = {act_path(paper_name(state)): act.to_bytes() if act else None}
     private: dict[str, bytes | None] = {}
-    changes = {"paper": act.digest() if act else None}
+    changes: dict[str, Any] = {"paper": act.digest() if act else None}
     if former := board.pending_paper(state):
         private[_DROPPED + former.signed_bytes().hex()] = b""
         lines = _unrecorded_lines(board, former)
@@ -300,7 +300,7 @@ def _log_paper(board: Context, state: State, act: PaperAct) -> None:
     public = dict(log_documents(board, state, {Kind.PAPER: {paths.paper_path(act.number): act}}))
     public[act_path(paper_name(state))] = None
     private = dict(notes_row(board, ties=()))
-    changes: dict[str, object] = {"paper": None, "paper_acts": act.number}
+    changes: dict[str, Any] = {"paper": None, "paper_acts": act.number}
     if state.stage == "minutes":
         # Remarks that came after the count are only in the minutes that are withdrawn.
         collected = collected_remarks(board).splitlines()

@@ -101,9 +101,8 @@ _OF_TRUSTEES: Final = {
 _OF_PARTICIPANTS: Final = {"draw commit", "draw reveal", "draw accept"}
 """With `--secret` they count as a trustee's commands; without, as an organiser's."""
 _OF_SEALED_FOLDERS: Final = {
-    *("open", "vote", "simulate", "publish", "integrity", "suspend", "resume", "close", "paper"),
-    *("amend reference-key", "amend close-early", "amend software", "amend apply"),
-    *("tally guided", "tally start"),
+    *("open", "vote", "simulate", "publish", "integrity", "close"),
+    *("amend apply", "tally guided", "tally start"),
 }
 """The organiser's commands that a hosted folder refuses, since its seal is elsewhere."""
 _CREATING: Final = {"new", "setup", "demo"}

@@ -3,8 +3,9 @@
 
 from __future__ import annotations
 
+from collections.abc import Callable
 from pathlib import Path
-from typing import Any
+from typing import TYPE_CHECKING, Any
 
 import click
 
@@ -37,6 +38,9 @@ from evote.office.wizard.prompts import show_lines
 from evote.office.wizard.typed_time import TimeReader
 from evote.storage.election.acts_awaiting_signatures import ActsFolder, amendment_name
 from evote.storage.election.record_folder import ElectionFolder
+
+if TYPE_CHECKING:
+    from evote.web.elections.database.vote import DatabaseVote
 
 reason_option = click.option("--reason", required=True, help="What happened (will be published).")
 contest_option = click.option(
@@ -88,7 +92,7 @@ class _AmendGroup(UrlGroup):
 def amend() -> None:
     """Amendments to a sealed election, signed by the committee.
 
-    A vote in a database has hours and continue. Give its URL in place of DIR; evote amend URL is short for hours.
+    For a vote in a database, give its URL in place of DIR. It needs no apply; evote amend URL is short for hours.
     """
 
 
@@ -105,18 +109,25 @@ def _say_proposed(directory: Path, act: Amendment) -> None:
         say("Next: trustees run: evote sign {directory} --share FILE", directory=directory)
 
 
+def _propose(place: Place, propose: Callable[[Office[Path] | DatabaseVote], Amendment]) -> None:
+    if isinstance(found := locate(place), VoteUrl):
+        decisions.amend(found, propose)
+    else:
+        _say_proposed(found, propose(Office(found)))
+
+
 @amend.command(name="reference-key", short_help="Create a new ballot reference key.")
-@folder_argument
+@place_argument
 @click.option(
     "--cause", required=True, type=click.Choice(["lost", "stolen"]), help="Why the key is withdrawn."
 )
 @reason_option
-def reference_key(directory: Path, cause: Cause, reason: str) -> None:
+def reference_key(directory: Place, cause: Cause, reason: str) -> None:
     """Create a new ballot reference key and propose the act that brings it into use.
 
     Example: evote amend reference-key election --cause lost --reason "The server's disk failed"
     """
-    _say_proposed(directory, Office(directory).replace_reference_key(cause, reason=reason))
+    _propose(directory, lambda election: election.replace_reference_key(cause, reason=reason))
 
 
 @amend.command(name="continue", short_help="Continue a vote that a restore has halted.")
@@ -178,70 +189,71 @@ def hours(
 
     Example: evote amend hours election --closes "2024-06-18 18:00+02:00" --reason "No network from 10 to 11"
     """
-    directory = locate(directory)
-    if isinstance(directory, VoteUrl):
-        decisions.refuse_options(
-            {"--grace-ends": grace_ends, "--paper-opens": paper_opens, "--paper-ends": paper_ends}
-        )
-        decisions.extend(directory, closes, reason)
-        return
-    office, paper = Office(directory), None
-    if paper_opens is not None or paper_ends is not None:
-        if (former := office.election.in_force.paper) is None:
-            raise usage_error("This election has no paper votes.")
-        paper = with_paper_hours(former, paper_opens, paper_ends)
-    _say_proposed(directory, office.extend_vote(closes, reason=reason, grace_ends=grace_ends, paper=paper))
+
+    def extend(election: Office[Path] | DatabaseVote) -> Amendment:
+        paper = None
+        if paper_opens is not None or paper_ends is not None:
+            if (former := ElectionFolder(election.folder).election().in_force.paper) is None:
+                raise usage_error("This election has no paper votes.")
+            paper = with_paper_hours(former, paper_opens, paper_ends)
+        if isinstance(election, Office):
+            return election.extend_vote(closes, reason=reason, grace_ends=grace_ends, paper=paper)
+        return election.extend_vote(closes, reason=reason, paper=paper)
+
+    if isinstance(locate(directory), VoteUrl):
+        decisions.refuse_options({"--grace-ends": grace_ends})
+    _propose(directory, extend)
 
 
 @amend.command(name="close-early", short_help="Bring the closing forward.")
-@folder_argument
+@place_argument
 @click.option("--closes", type=TimeParameter(), help="New closing time; by default in five minutes.")
 @reason_option
-def close_early(directory: Path, closes: int | None, reason: str) -> None:
+def close_early(directory: Place, closes: int | None, reason: str) -> None:
     """Propose an act that brings the closing forward, if the sealed rules allow it.
 
     It lapses unless it is signed and applied before the new time. The usual closing follows.
 
     Example: evote amend close-early election --reason "Everybody present has voted"
     """
-    _say_proposed(directory, Office(directory).close_early(closes, reason=reason))
+    _propose(directory, lambda election: election.close_early(closes, reason=reason))
 
 
 @amend.command(short_help="Accept the software that is installed here.")
-@folder_argument
+@place_argument
 @reason_option
-def software(directory: Path, reason: str) -> None:
+def software(directory: Place, reason: str) -> None:
     """Propose an act that accepts the software installed here instead of the sealed one.
 
     Example: evote amend software election --reason "Release 0.9.1 fixes the export"
     """
-    _say_proposed(directory, Office(directory).accept_software(reason=reason))
+    _propose(directory, lambda election: election.accept_software(reason=reason))
 
 
 @click.command()
-@folder_argument
+@place_argument
 @contest_option
 @reason_option
-def suspend(directory: Path, contests: tuple[str, ...], reason: str) -> None:
+def suspend(directory: Place, contests: tuple[str, ...], reason: str) -> None:
     """Propose an act that suspends voting; the timetable does not change.
 
     The reason is shown to voters in these contests.
 
     Example: evote suspend election --contest cspm-2 --reason "A list was shown with the wrong name"
     """
-    _say_proposed(directory, Office(directory).suspend(*contests, reason=reason))
+    _propose(directory, lambda election: election.suspend(*contests, reason=reason))
 
 
 @click.command()
-@folder_argument
+@place_argument
 @contest_option
 @reason_option
-def resume(directory: Path, contests: tuple[str, ...], reason: str) -> None:
+def resume(directory: Place, contests: tuple[str, ...], reason: str) -> None:
     """Propose an act that resumes voting.
 
     Example: evote resume election --reason "The page has been fixed"
     """
-    _say_proposed(directory, Office(directory).resume(*contests, reason=reason))
+    _propose(directory, lambda election: election.resume(*contests, reason=reason))
 
 
 @click.command()
@@ -260,11 +272,7 @@ def cancel(directory: Place, reason: str) -> None:
 
     Example: evote cancel election --reason "A list was left off the ballot"
     """
-    directory = locate(directory)
-    if isinstance(directory, VoteUrl):
-        decisions.cancel(directory, reason)
-        return
-    _say_proposed(directory, Office(directory).cancel_vote(reason=reason))
+    _propose(directory, lambda election: election.cancel_vote(reason=reason))
 
 
 @click.command()

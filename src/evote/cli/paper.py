@@ -6,11 +6,15 @@ from __future__ import annotations
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from pathlib import Path
+from typing import TYPE_CHECKING
 
 import click
 
 from evote._core.protocol.paper_count import NO_PAPER
 from evote.cli.amend import TimeParameter
+from evote.cli.hosted.address import Place, locate, place_argument
+from evote.cli.hosted.decisions import refuse_options
+from evote.cli.hosted.site import opened_office
 from evote.cli.remote.trustee_link import connecting
 from evote.cli.terminal import options
 from evote.cli.terminal.console import progress_bar, say, say_each
@@ -30,11 +34,17 @@ from evote.office.wizard.prompts import show_lines
 from evote.phrases import printable
 from evote.storage.election.received_copy import is_copy_from_server
 from evote.storage.election.record_folder import ElectionFolder
+from evote.storage.file_location_type import Location
 from evote.storage.files import exists, holds, read_bounded, write_durably
+
+if TYPE_CHECKING:
+    from evote.web.elections.database.vote import DatabaseVote
+
+    Organiser = Office[Path] | DatabaseVote
 
 
 @click.command()
-@options.folder_argument
+@place_argument
 @click.option("--print", "sheets", type=options.OUT_FILE,
               help="Write the attendance list and count sheets, as .pdf or .html.")  # fmt: skip
 @click.option(
@@ -54,7 +64,7 @@ from evote.storage.files import exists, holds, read_bounded, write_durably
 @options.workers_option
 @options.actor_option
 def paper(
-    directory: Path,
+    directory: Place,
     *,
     sheets: Path | None,
     roll: Path | None,
@@ -86,48 +96,50 @@ def paper(
         raise usage_error("The file name must end in .html or .pdf.")
     if table and table.suffix.lower() != ".csv":
         raise usage_error("The table's name must end in .csv.")
-    options.verify_is_election(directory, sealed=True)
     options.verify_exist(filled, roll, attendance)
-    folder = ElectionFolder(directory)
+    if isinstance(place := locate(directory), Path):
+        options.verify_is_election(place, sealed=True)
+        folder = ElectionFolder(place)
+        _verify_has_paper(folder)
+        if not folder.is_office and (table or not sheets):
+            raise Refusal(
+                "The count is entered by the organiser. On a copy, use: evote paper {directory} --print sheets.pdf",
+                directory=directory,
+            )
+        if sheets and (attendance or not folder.is_office):
+            _print_sheets(place, sheets, roll, attendance, workers)
+            if not table:
+                return
+            sheets = None
+    else:
+        refuse_options({"--attendance": attendance})
+    with opened_office(directory, actor, workers) as office:
+        _verify_has_paper(ElectionFolder(office.folder))
+        if sheets:
+            _print_sheets(office, sheets, roll, None, workers)
+        if filled:
+            _enter(office, filled, opened, closed, reason)
+        if table:
+            _write_table(office, directory, table)
+        elif not sheets:
+            _say_status(office, directory)
+
+
+def _verify_has_paper(folder: ElectionFolder[Location]) -> None:
     if folder.election().manifest.paper is None:
         raise StateError(NO_PAPER, check="PAP-3")
-    if not folder.is_office and (table or not sheets):
-        raise Refusal(
-            "The count is entered by the organiser. On a copy, use: evote paper {directory} --print sheets.pdf",
-            directory=directory,
-        )
-    if sheets:
-        _print_sheets(folder, sheets, roll, attendance, workers, actor)
-    if table:
-        _write_table(Office(directory), table)
-    elif filled:
-        _enter(Office(directory, actor), filled, opened, closed, reason)
-    elif not sheets:
-        _say_status(Office(directory))
 
 
 def _print_sheets(
-    folder: ElectionFolder[Path],
-    out: Path,
-    roll: Path | None,
-    attendance: Path | None,
-    workers: int | None,
-    actor: str,
+    source: Organiser | Path, out: Path, roll: Path | None, attendance: Path | None, workers: int | None
 ) -> None:
     own_roll = read_bounded(roll, MAX_ROLL_BYTES) if roll else None
     language, pdf = language_chosen(), out.suffix.lower() == ".pdf"
-    if folder.is_office and not attendance:
-        data = Office(folder.path, actor, workers=workers).paper_sheets(
-            language=language, pdf=pdf, roll=own_roll
-        )
+    if not isinstance(source, Path):
+        data = source.paper_sheets(language=language, pdf=pdf, roll=own_roll)
     else:
-        with (
-            _list_source(folder.path, attendance) as source,
-            progress_bar("Verifying the record") as progress,
-        ):
-            checked = prepare_paper_sheets(
-                folder.path, source, roll=own_roll, workers=workers, progress=progress
-            )
+        with _list_source(source, attendance) as listed, progress_bar("Verifying the record") as progress:
+            checked = prepare_paper_sheets(source, listed, roll=own_roll, workers=workers, progress=progress)
         data = checked.render(language, pdf=pdf)
     write_durably(out, data, mode=0o600)
     say("Wrote {path}, readable only by you.", path=printable(out))
@@ -149,9 +161,11 @@ def _list_source(directory: Path, attendance: Path | None) -> Iterator[Path | Ca
         yield remote.fetch_attendance
 
 
-def _write_table(office: Office, out: Path) -> None:
+def _write_table(office: Organiser, directory: Place, out: Path) -> None:
     latest = office.paper_status().latest
-    data = write_count_table(office.election, latest.contests if latest else (), language_in_use())
+    data = write_count_table(
+        ElectionFolder(office.folder).election(), latest.contests if latest else (), language_in_use()
+    )
     if exists(out) and not holds(out, data):
         raise Refusal("{path} exists and may hold your figures; choose another name.", path=printable(out))
     write_durably(out, data)
@@ -161,14 +175,17 @@ def _write_table(office: Office, out: Path) -> None:
         else "Wrote {path}. Fill in the column Count in a spreadsheet.",
         path=printable(out),
     )
-    say("Next: evote paper {directory} --enter {file}", directory=office.folder, file=out)
+    say("Next: evote paper {directory} --enter {file}", directory=directory, file=out)
 
 
-def _enter(office: Office, file: Path, opened: int | None, closed: int | None, reason: str) -> None:
+def _enter(office: Organiser, file: Path, opened: int | None, closed: int | None, reason: str) -> None:
     before = office.paper_status()
     if before.refusal or before.closing is None:
         raise StateError(before.refusal or NO_PAPER, check="PAP-3")
-    counts, problems = read_count_table(office.election, before.closing, read_bounded(file, MAX_TABLE_BYTES))
+    folder = ElectionFolder(office.folder)
+    counts, problems = read_count_table(
+        folder.election(), before.closing, read_bounded(file, MAX_TABLE_BYTES)
+    )
     if problems:
         say_each(problems)
         raise Refusal(
@@ -182,20 +199,20 @@ def _enter(office: Office, file: Path, opened: int | None, closed: int | None, r
             raise Refusal("Nothing was entered.")
     # A hosted election's server may be at work on the same files.
     target = (
-        Exchange(office.folder, actor=office.actor) if ElectionFolder(office.folder).is_hosted else office
+        Exchange(office.folder, actor=office.actor)
+        if isinstance(office, Office) and folder.is_hosted
+        else office
     )
     act = target.enter_paper(counts, opened=opened, closed=closed, reason=reason)
     if before.proposed and before.proposed != act:
         say("This replaces the former proposal. Whoever signed that one must sign again.")
-    _say_status(office)
 
 
-def _say_status(office: Office) -> None:
-    status, election, directory = office.paper_status(), office.election, office.folder
+def _say_status(office: Organiser, directory: Place) -> None:
+    folder = ElectionFolder(office.folder)
+    status, election = office.paper_status(), folder.election()
     if status.latest:
-        show_lines(
-            describe_act(status.latest, election, ElectionFolder(directory).record, closing=status.closing)
-        )
+        show_lines(describe_act(status.latest, election, folder.record, closing=status.closing))
         say(
             "These figures are proposed, and not yet in force."
             if status.proposed
@@ -208,7 +225,9 @@ def _say_status(office: Office) -> None:
         say(status.refusal)
     elif status.latest:
         say("To change them: evote paper {directory} --sheet correction.csv", directory=directory)
-    if (agenda := office.agenda()).step == "enter_paper":
+    if not isinstance(office, Office):
+        say("Next: {command}", command=f"evote status {directory}")
+    elif (agenda := office.agenda()).step == "enter_paper":
         say_paper_steps(directory)
     elif status.closing:
         for wait in agenda.waits:

@@ -602,7 +602,6 @@ class Office(Generic[LocationT_co]):
         `to_secret_bytes()`, and give it to `SqlBoard.create`. The folder does not change.
 
         Raises:
-            ParameterError: The draft uses what a board lacks (BBD-7).
             StateError: The folder is sealed (RMT-22), or as for `seal`.
         """
         return propose_secret(self.folder, self.clock)

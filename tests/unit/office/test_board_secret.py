@@ -70,7 +70,7 @@ def test_feature_that_a_board_lacks_is_refused(tmp_path) -> None:
     office = drilled(tmp_path / "election")
     office.allow_proxies(1)
     with pytest.raises(ParameterError, match="proxies") as refusal:
-        office.propose_secret()
+        Board(office.propose_secret(), public={}, private={})
     assert refusal.value.check == "BBD-7"
 
 

@@ -6,6 +6,7 @@ from __future__ import annotations
 from collections.abc import Callable, Sequence
 from typing import TYPE_CHECKING
 
+from evote._core.record.amendments import Amendment
 from evote._core.record.operations_audit_log import ABANDONED
 from evote.cli.hosted.address import VoteUrl
 from evote.cli.hosted.site import no_votes_error, opened_site, opened_vote
@@ -37,34 +38,30 @@ def _decide(url: VoteUrl, decision: Callable[[DatabaseVote], object]) -> None:
         say_alerts(url, status)
 
 
-def _amend(url: VoteUrl, vote: DatabaseVote, propose: Callable[[], object]) -> None:
-    try:
-        propose()
-    except StateError as error:
-        gaps = [alert.gap for alert in vote.status().alerts if alert.gap] if error.check == "GAP-2" else []
-        if not gaps:
-            raise
-        raise Refusal(  # the library's sentence names a method
-            "The server has lost track of this vote. First say why: {command}",
-            command=CONTINUE.filled(url=url, gap=gaps[0]),
-        ) from None
-    if amendment_number(vote.status().act):
-        say("The decision takes effect once a quorum of trustees has signed it through their links.")
+def amend(url: VoteUrl, propose: Callable[[DatabaseVote], Amendment]) -> None:
+    """Propose an amendment, and say what it changes, and whom it awaits."""
 
+    def decide(vote: DatabaseVote) -> None:
+        try:
+            act = propose(vote)
+        except StateError as error:
+            gaps = (
+                [alert.gap for alert in vote.status().alerts if alert.gap] if error.check == "GAP-2" else []
+            )
+            if not gaps:
+                raise
+            raise Refusal(  # the library's sentence names a method
+                "The server has lost track of this vote. First say why: {command}",
+                command=CONTINUE.filled(url=url, gap=gaps[0]),
+            ) from None
+        if amendment_number(vote.status().act):
+            say("The decision takes effect once a quorum of trustees has signed it through their links.")
+        else:
+            say("Amendment {amendment} is in force and in the log.", amendment=act.number)
+        if act.change.what == "hours":
+            say("New closing time: {time}", time=format_time(act.change.closes))
 
-def extend(url: VoteUrl, closes: int, reason: str) -> None:
-    """Do `evote amend hours`."""
-
-    def propose(vote: DatabaseVote) -> None:
-        _amend(url, vote, lambda: vote.extend_vote(closes, reason=reason))
-        say("New closing time: {time}", time=format_time(closes))
-
-    _decide(url, propose)
-
-
-def cancel(url: VoteUrl, reason: str) -> None:
-    """Do `evote cancel`."""
-    _decide(url, lambda vote: _amend(url, vote, lambda: vote.cancel_vote(reason=reason)))
+    _decide(url, decide)
 
 
 def withdraw(url: VoteUrl, act: str) -> None:

@@ -13,10 +13,14 @@ from evote.cli.hosted.address import HOSTED_AT, VoteUrl
 from evote.cli.hosted.site import is_configured, opened_vote
 from evote.cli.terminal.console import format_time, say, say_json
 from evote.cli.terminal.i18n import language_in_use
+from evote.cli.terminal.paper_voting import say_paper_steps
 from evote.cli.terminal.prompts import say_mode, show_command, tell
+from evote.office.documents.signed_act_text import name_contests
+from evote.office.wizard.prompts import show_lines
 from evote.office.wizard.remote.stage_text import STAGE_TEXTS
 from evote.phrases import Phrase
 from evote.storage.election.acts_awaiting_signatures import amendment_number
+from evote.storage.election.record_folder import ElectionFolder
 
 if TYPE_CHECKING:
     from evote.office.remote.status import Alert, ExchangeStatus
@@ -115,6 +119,10 @@ def say_stage(url: VoteUrl, vote: DatabaseVote, status: ExchangeStatus) -> None:
         tell("The vote is over.")
     elif status.stage == "voting":
         tell("The vote is open.")
+        if suspended := ElectionFolder(vote.folder).election().in_force.suspended:
+            say("Now suspended:")
+            show_lines(name_contests(suspended))
+            show_command('evote resume {url} --reason "why"', url=url)
     elif status.stage == "cancelled":
         tell(CANCELLED)
     elif status.stage in STAGE_TEXTS and not (status.server_held and status.stage == "preparation"):
@@ -123,6 +131,10 @@ def say_stage(url: VoteUrl, vote: DatabaseVote, status: ExchangeStatus) -> None:
         tell("The vote opens {time}.", time=format_time(int(vote.opens.timestamp())))
     if status.stage in (*_BEFORE_THE_SEAL, "opening", "scheduled", "voting") and not is_past:
         tell("The vote closes {time}.", time=format_time(int(vote.closes.timestamp())))
+    if status.paper == "awaited":
+        say_paper_steps(url)
+    if status.closing_lapsed:
+        tell("The early closing did not take effect in time. The vote is still open.")
     if status.hold:
         tell("The organiser is holding back the opening.")
     for tie in vote.open_ties():
@@ -181,7 +193,9 @@ def say_awaited(url: VoteUrl, status: ExchangeStatus) -> None:
         tell("Awaited, through their links:")
         for person in awaited:
             say("{text}", text=f"  {person.id}  {person.name}")
-    elif not (status.alerts or status.abandoned or status.stage in _WITHOUT_DUE_STEP):
+    elif not (
+        status.alerts or status.abandoned or status.paper == "awaited" or status.stage in _WITHOUT_DUE_STEP
+    ):
         tell("The next step is the site's. If it does not come, check that votes.run() is running.")
 
 
@@ -198,5 +212,7 @@ def _remedies(url: VoteUrl, status: ExchangeStatus, alert: Alert) -> Iterator[Ph
         for person in status.participants:
             if person.id in status.awaited and not person.has_token:
                 yield Phrase("evote host {url} --link {trustee}", url=url, trustee=person.id)
+    elif alert.kind == "software":
+        yield Phrase('evote amend software {url} --reason "why"', url=url)
     elif alert.kind == "lapsed" and status.stage == "voting":
         yield Phrase('evote amend hours {url} --closes HOUR --reason "why"', url=url)

@@ -5,7 +5,6 @@ from __future__ import annotations
 
 from evote._core.manifest.timetable import PaperVoting
 from evote.cli.terminal.console import format_time, say
-from evote.storage.file_location_type import Location
 
 
 def say_paper_hours(paper: PaperVoting) -> None:
@@ -15,7 +14,7 @@ def say_paper_hours(paper: PaperVoting) -> None:
     say("Paper voting ends {time}.", time=format_time(paper.ends))
 
 
-def say_paper_steps(directory: Location) -> None:
+def say_paper_steps(directory: object) -> None:
     """Print the commands that lead from the closing of the online vote to the paper count."""
     say("Next, print the sheets: evote paper {directory} --print sheets.pdf", directory=directory)
     say("Once the papers are counted: evote paper {directory} --sheet count.csv", directory=directory)

@@ -10,6 +10,7 @@ from collections.abc import Iterable
 from dataclasses import dataclass, field, replace
 from typing import Self
 
+from evote._core.protocol.manifest_and_seal_building import UNSPECIFIED_SOFTWARE
 from evote._core.protocol.record_building.acts import MAX_CLOCK_SKEW
 from evote._core.protocol.seal_verification import verify_proposed_seal
 from evote._core.protocol.sum_verification import VerifiedClosing
@@ -280,16 +281,21 @@ def _verify_clock(election: PublicElection, name: str, time: int, known: int, no
     """
     if time <= max(known, now) + MAX_CLOCK_SKEW:
         return
-    raise StateError(
-        "The act {name} is dated {time}, but this machine's clock shows {now}. Correct whichever clock is wrong. "
-        "If it was the service's, wait until it has proposed the act again. For an election in a folder, the "
-        "organiser must first run: evote withdraw DIR {name}",
-        name=name,
-        time=utc(time),
-        now=utc(now),
-        check="ACT-12",
-        subject=name,
-    )
+    values = {"name": name, "time": utc(time), "now": utc(now)}
+    if election.manifest.software == UNSPECIFIED_SOFTWARE:  # only a board, which has no such command
+        sentence = Phrase(
+            "The act {name} is dated {time}, but this machine's clock shows {now}. Correct whichever clock is wrong. "
+            "If it was the service's, wait until it has proposed the act again.",
+            **values,
+        )
+    else:
+        sentence = Phrase(
+            "The act {name} is dated {time}, but this machine's clock shows {now}. Correct whichever clock is wrong. "
+            "If it was the service's, a vote in a database proposes the act again by itself. In a folder, withdraw it "
+            "first: evote withdraw DIR {name}",
+            **values,
+        )
+    raise StateError(sentence, check="ACT-12", subject=name)
 
 
 def verify_not_lapsed(election: PublicElection, act: Amendment, now: float) -> None:

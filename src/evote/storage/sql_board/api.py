@@ -9,7 +9,7 @@ from __future__ import annotations
 import time
 from collections.abc import Mapping
 from datetime import datetime
-from typing import Final, Self
+from typing import Final, Self, cast
 
 from evote._core.protocol.gaps import applies_to
 from evote._core.record.ballot import Slot
@@ -151,7 +151,7 @@ class SqlBoard(Board):
         if applies_to(self._context.secret.election.manifest) and not is_from_person:
             self._running.leases.note_scheduler()
         purge_keys(self._database)
-        return outcome
+        return cast("Awaited", outcome)  # it has no witnesses
 
     def continue_vote(
         self, now: datetime | float | None = None, *, reason: str, restored: bool, gap: str | None = None
