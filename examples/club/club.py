@@ -10,7 +10,7 @@ ZONE = "America/Chicago"
 SECRETARY = "1"
 TRUSTEES = {"1": "Ada Roy", "2": "Bo Duc", "3": "Cy Lam"}
 
-# A database's address, which needs EVOTE_KEY too. Or a folder, for proxies, `change` or a second round.
+# A database's address, which needs EVOTE_KEY too. Or a folder, for two databases and evote's own backups.
 VOTES_PLACE = os.environ.get("EVOTE_DATABASE") or os.environ["VOTES_FOLDER"]
 VOTES_URL = os.environ.get("VOTES_URL", "http://localhost:8000/votes")
 
