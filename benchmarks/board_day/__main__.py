@@ -94,7 +94,7 @@ def main(arguments: list[str] | None = None) -> bool:
         direct = [address_on(cluster, "postgresql") for _ in range(4)]
         if given.against:
             here, there, ratio = cast_cost.compare(given.against, direct[2:])
-            report.judge(f"a cast, {1000 * here:.1f} ms against {1000 * there:.1f}", ratio, 1.3)
+            report.judge(f"a cast, {1000 * here:.1f} ms against {1000 * there:.1f}", ratio, 1.2)
         if given.ballots:
             with pgbouncer(servers, cluster, direct[:1], pool_mode="transaction") as port:
                 urls = [

@@ -72,6 +72,7 @@ from evote.errors import CouldNotCheck, EncodingError, EvoteError, ParameterErro
 RECORD: Final = "record/"
 LOCK: Final = "lock"
 STATE: Final = "state"
+NOTE: Final = "note"
 INBOX: Final = "inbox/"
 KEY: Final = "key/"
 VOTED: Final = "voted/"
@@ -164,6 +165,10 @@ class Tables:
         self._private = private
         self._transactions = transactions
         self._secret = secret
+        self._parsed = (
+            b"",
+            State.make(secret=secret),
+        )  # a cast reads the state twice, and seldom finds it changed
         self.url = ""
         self.public = ReadOnlyView(public)
         self.record = ReadOnlyView(public, RECORD)
@@ -176,7 +181,11 @@ class Tables:
         """Read the state without the lock; raise `StateError` if it is another election's."""
         if (data := self.private.get(STATE)) is None:
             return State.make(secret=self._secret)
-        state = read_state(data, self.private)
+        known, state = self._parsed
+        if not data or data != known:
+            state = read_state(data, self.private)
+            if data == state.to_bytes():  # an earlier release's also depends on its time note
+                self._parsed = data, state
         if state.secret != self._secret:
             raise StateError(
                 "These tables belong to another election, or to another secret. Make the secret only once, keep its "
@@ -233,9 +242,9 @@ class Tables:
                     table[name] = data
 
     def add(self, private: Mapping[str, bytes]) -> None:
-        """Write private rows that are known to be new, in half the statements; the caller holds the lock."""
-        for name, data in private.items():
-            insert_into(self._keys if name.startswith(KEY) else self._private, name, data)
+        """Write private rows that are known to be new, in few statements; the caller holds the lock."""
+        insert_into(self._keys, {name: data for name, data in private.items() if name.startswith(KEY)})
+        insert_into(self._private, {name: data for name, data in private.items() if not name.startswith(KEY)})
 
     def commit(
         self,

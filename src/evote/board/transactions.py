@@ -48,7 +48,7 @@ class _InDatabase(Protocol):
     def present(self, names: Collection[str]) -> set[str]: ...
     def open(self, name: str) -> BinaryIO: ...
     def delete_all(self, names: Collection[str]) -> None: ...
-    def insert(self, name: str, data: bytes) -> None: ...
+    def insert_all(self, rows: Mapping[str, bytes]) -> None: ...
     def identity(self, name: str) -> Identity: ...
 
 
@@ -101,12 +101,12 @@ def delete_from(table: Table, names: Collection[str]) -> None:
             del table[name]
 
 
-def insert_into(table: Table, name: str, data: bytes) -> None:
-    """Add a row that the table does not have."""
+def insert_into(table: Table, rows: Mapping[str, bytes]) -> None:
+    """Add rows that the table does not have."""
     if isinstance(table, dict):
-        table[name] = data
+        table.update(rows)
     else:
-        cast("_InDatabase", table).insert(name, data)
+        cast("_InDatabase", table).insert_all(rows)
 
 
 def identity_of_row(table: Table, name: str) -> Identity:

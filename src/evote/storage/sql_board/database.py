@@ -111,7 +111,9 @@ class Database:
         with self._connection() as connection:
             return connection.execute(query, values).all()
 
-    def write(self, statement: sa.Executable, values: Mapping[str, object]) -> int:
+    def write(
+        self, statement: sa.Executable, values: Mapping[str, object] | Sequence[Mapping[str, object]]
+    ) -> int:
         """Run a statement in this thread's transaction, and return how many rows it has changed."""
         connection: sa.Connection = self._thread.connection
         return connection.execute(statement, values).rowcount

@@ -12,7 +12,7 @@ from __future__ import annotations
 import re
 import sys
 from collections import defaultdict
-from collections.abc import Collection, ItemsView, Iterator, MutableMapping, Sequence
+from collections.abc import Collection, ItemsView, Iterator, Mapping, MutableMapping, Sequence
 from functools import cache
 from typing import Any, BinaryIO, Final
 from zlib import crc32
@@ -22,7 +22,7 @@ from sqlalchemy.dialects.mysql import MEDIUMBLOB, VARCHAR
 
 from evote._core.protocol.gaps import Identity
 from evote._internal.joined_file import join_parts
-from evote.board.tables import LOCK, STATE
+from evote.board.tables import LOCK, NOTE, STATE
 from evote.board.transactions import changed_row_error
 from evote.errors import StorageError, WrongFile
 from evote.storage.database import postgresql
@@ -153,22 +153,35 @@ class SqlTable(MutableMapping[str, bytes]):
         return bool(self._database.read(self._sql.has, {**self._where, "of_name": name}))
 
     def __setitem__(self, name: str, data: bytes) -> None:
-        if name == LOCK:  # the other writers wait for an update, but would not find a row that is deleted
-            if not self._database.write(self._sql.update, {**self._where, "of_name": name, "new": data}):
-                raise no_board_error(self._origin)
+        # The other writers wait for an update of the lock, but would not find a row that is deleted.
+        if name in (LOCK, NOTE) and self._database.write(
+            self._sql.update, {**self._where, "of_name": name, "new": data}
+        ):
             return
+        if name == LOCK:
+            raise no_board_error(self._origin)
         del self[name]
         self.insert(name, data)
 
     def insert(self, name: str, data: bytes) -> None:
         """Add a row; the database refuses one that it has."""
+        for piece in self._pieces(name, data):
+            self._database.write(self._sql.insert, piece)
+
+    def insert_all(self, rows: Mapping[str, bytes]) -> None:
+        """Add a few short ones likewise, by one call of the driver."""
+        if pieces := [piece for name, data in rows.items() for piece in self._pieces(name, data)]:
+            self._database.write(self._sql.insert, pieces)
+
+    def _pieces(self, name: str, data: bytes) -> Iterator[dict[str, object]]:
         key = {"origin": self._origin, "part": self._part, "name": name}
         checksum = crc32(data) % _CHECKSUMS
         for index, start in enumerate(range(0, max(len(data), 1), _PIECE_BYTES)):
-            piece = checksum + index if index else 0
-            self._database.write(
-                self._sql.insert, {**key, "piece": piece, "data": data[start : start + _PIECE_BYTES]}
-            )
+            yield {
+                **key,
+                "piece": checksum + index if index else 0,
+                "data": data[start : start + _PIECE_BYTES],
+            }
 
     def __delitem__(self, name: str) -> None:
         self._database.write(self._sql.delete, {**self._where, "of_name": name})
