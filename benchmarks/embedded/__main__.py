@@ -90,7 +90,7 @@ def measure(workers: list[subprocess.Popen[str]], address: str, vote: Vote) -> b
     )
     Elections(address, url=URL, sign_in="/", clock=lambda: time.time() + 86_400).tick()
     met.append(report("MB that the record adds", ask(workers[2], "download published/record.tar"), 20))
-    met.append(report("MB of a worker without a lease, at its peak", ask(workers[2], "peak"), 450))
+    met.append(report("MB of a worker without a lease, at its peak", ask(workers[2], "peak"), 300))
     return all(met)
 
 

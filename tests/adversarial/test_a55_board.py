@@ -30,7 +30,9 @@ class Database:
 
     def note(self, _connection, _cursor, _statement, values, *_) -> None:
         for value in values.values() if isinstance(values, dict) else values:
-            if isinstance(value, list):  # the names that one statement deletes
+            if isinstance(value, tuple | dict):  # one of several rows
+                self.note(None, None, None, value)
+            elif isinstance(value, list):  # the names that one statement deletes
                 self.values += value
             elif not isinstance(value, int):
                 plain = getattr(value, "obj", value)  # psycopg wraps bytes
