@@ -195,6 +195,13 @@ def test_closing_that_was_dated_ahead_is_kept_for_its_sheets_if_it_can_be_signed
     assert (status.sheets_fetched, status.paper) == (is_kept, "proposed" if is_kept else "awaited")
 
 
+def test_figures_that_were_dated_ahead_can_be_entered_again(board_at) -> None:
+    vote = board_at("paper")
+    for now in (PAPER.ends + 3600, PAPER.ends):
+        vote.at(now)
+        assert vote.enter(0, 2, 0).time == now
+
+
 @pytest.mark.parametrize("now", [CLOSES - 60, GRACE_ENDS + 60])
 def test_restore_after_the_sheets_takes_no_ballot_and_no_figures(board_at, now) -> None:
     vote = board_at("voting")

@@ -87,6 +87,17 @@ def test_server_waits_for_the_organiser_and_a_drawing_returns_with_its_tie(host:
     assert "paper" in host.browser().get("/agm/results/").text
 
 
+def test_result_stays_published_while_a_correction_awaits_lots(database: DatabaseHost) -> None:
+    vote = database.open(draft=station_draft(SERVER_HELD))  # nobody votes online, so nobody decrypts
+    database.at(PAPER.ends)
+    for figures, reason in ((sheet(2, 0, 0), ""), (sheet(0, 1, 1), "Recount")):
+        vote.enter_paper(figures, reason=reason)
+        database.at(PAPER.ends)
+    assert (vote.status().stage, vote.status().can_abandon) == ("tie", False)
+    with pytest.raises(StateError, match="nothing more can be amended"):
+        vote.replace_reference_key("lost", reason="Too late.")
+
+
 @pytest.mark.exhaustive
 def test_real_count_waits_for_the_end_of_paper_voting_and_for_the_answer_to_a_gap(
     database: DatabaseHost,

@@ -205,7 +205,7 @@ def publish_result(
     course = MinutesContext(opening, closing, _closing_point(board, files), holders, paper, counts)
     derived = outcome_files(election, course, decided.outcomes, decided.drawings)
     logged = {Kind.SHARE: share_files(tally.shares), Kind.RESULT: result_files(tally.openings)}
-    if logged[Kind.RESULT].keys() <= files.keys():  # before a correction of the paper count
+    if state.is_corrected:  # they are in the log already
         logged = {}
     act = make_minutes_act(election, closing, now, _digests(files, derived), collected_remarks(board))
     board.propose(state, "minutes", act, {**log_documents(board, state, logged), **record_rows(derived)})

@@ -46,7 +46,7 @@ def decrypting_trustees(board: Context, state: State) -> set[str]:
 
 def can_know_result(board: Context, state: State) -> bool:
     """Tell whether the count is published, or a quorum's decryption shares have arrived."""
-    if state.stage != "decrypt":
+    if state.is_counted or state.stage != "decrypt":
         return state.is_counted
     return not board.secret.election.keys.still_needed(decrypting_trustees(board, state))
 

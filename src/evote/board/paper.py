@@ -21,6 +21,7 @@ from evote._core.protocol.paper_count import (
     verify_paper_act,
     waits_for_paper,
 )
+from evote._core.protocol.record_building.acts import MAX_CLOCK_SKEW
 from evote._core.record import paths
 from evote._core.record.log_entry import Kind
 from evote._core.record.operations_audit_log import withdrawal
@@ -225,8 +226,10 @@ def propose_paper(
 ) -> PaperAct:
     """Propose the next paper act, in place of any other. The same one keeps its signatures."""
     act = next_paper_act(board.election_at(state), status, contests, hours=hours, reason=reason, now=now)
-    if status.proposed and status.proposed.replace(time=act.time, signatures=()) == act:
-        return status.proposed
+    kept = status.proposed
+    # No trustee would sign one that a clock has dated ahead (ACT-12).
+    if kept and kept.replace(time=act.time, signatures=()) == act and kept.time <= act.time + MAX_CLOCK_SKEW:
+        return kept
     # A signature on a dropped act may be on its way, so none comes back within its second (ACT-11).
     while _DROPPED + act.signed_bytes().hex() in board.tables.private:
         act = act.replace(time=act.time + 1)
@@ -308,5 +311,5 @@ def _log_paper(board: Context, state: State, act: PaperAct) -> None:
         private |= decision_rows(board, later)
         public |= dict.fromkeys(row for folder in DERIVED for row in board.tables.public.names(folder))
         public[act_path("minutes")] = None
-        changes |= {"stage": "decrypt", "pending": b"", "quorum_at": None}
+        changes |= {"stage": "decrypt", "pending": b"", "quorum_at": None, "is_corrected": True}
     board.tables.commit(state, public, private, **changes)

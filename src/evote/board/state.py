@@ -72,6 +72,7 @@ class State(_Course):
         paper: The SHA-256 of a paper act that awaits signatures, beside `pending`.
         paper_acts: How many are in force, if any.
         paper_final: Whether the organiser has let a server-held key sign the minutes, which ends all corrections.
+        is_corrected: Whether a paper act has followed the result. The stage is then `decrypt` again for a while.
         sheets: What trustees sign for the closing under which the attendance list has left for a paper vote.
     """
 
@@ -86,6 +87,7 @@ class State(_Course):
     paper: Digest | None = None
     paper_acts: Count | None = None
     paper_final: Literal[True] | None = None
+    is_corrected: Literal[True] | None = None
     sheets: Digest | None = None
 
     def after_step(self, private: Mapping[str, bytes | None], **changes: object) -> State:
@@ -109,7 +111,7 @@ class State(_Course):
     @property
     def is_counted(self) -> bool:
         """Whether the result is published."""
-        return self.stage in ("minutes", "ended")
+        return self.stage in ("minutes", "ended") or bool(self.is_corrected)
 
     @property
     def is_over(self) -> bool:
