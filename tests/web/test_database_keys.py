@@ -143,7 +143,8 @@ def test_erasure_ends_when_the_key_is_replaced(kind, request, tmp_path, open_rea
     assert "note_backups_erased" in leftover
     assert vote.close_file(by="Ada") == [leftover]
     left = {(row["part"], row["name"]) for row in dump(host.address) if row["origin"] == "vote agm"}
-    assert {name for part, name in left if part in ("vote", "private")} == {
+    assert {name.partition("/")[0] for part, name in left if part in ("vote", "private")} == {
+        "events",
         "lock",
         "notified",
         "reported",

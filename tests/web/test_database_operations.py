@@ -93,6 +93,8 @@ def test_record_has_the_events_of_a_folder_from_the_preparation_on(host) -> None
     vote.export_attendance(reason="For the file.")
     export = read_events(board_of(host))[-1]
     assert (export.operation, export.reason, logged(host)) == ("attendance-exported", "For the file.", 13)
+    vote.close_file(by="Ada")
+    assert vote.events()[-1] == export
 
 
 def test_event_waits_for_the_next_entry_and_never_precedes_a_batch_that_was_due(voting) -> None:
@@ -112,6 +114,37 @@ def test_event_waits_for_the_next_entry_and_never_precedes_a_batch_that_was_due(
     assert logged(voting) == before + 2  # the opening, and the first alert
     load(voting.address, backup)
     assert publish(DUE + HOUR + 120) == checkpoint
+
+
+def test_event_that_a_clock_has_dated_ahead_does_not_enter_with_the_opening(host) -> None:
+    host.create()
+    host.at(START)
+    record_event(board_of(host), "alert", GRACE_ENDS + 24 * HOUR, actor="service")
+    host.at(OPENS)
+    assert max(event.time for event in read_events(board_of(host))[: logged(host)]) <= OPENS
+    host.count()
+    assert (logged(host), audit(host).verified) == (len(operations(host)), True)
+
+
+def test_full_journal_keeps_no_vote_from_ending(host, tmp_path, monkeypatch) -> None:
+    trustees, vote = SimulatedTrustees(tmp_path / "trustees"), host.create(draft=hosted_draft())
+    host.play(trustees)
+    host.at(OPENS)
+    monkeypatch.setattr("evote._core.record.paths.MAX_EVENTS", len(operations(host)))
+    vote.extend_vote(CLOSES + 60, reason="Nobody signs this.")
+    host.count()
+    assert vote.status().act == "close"
+    host.play(trustees)
+    assert vote.status().stage == "ended"
+
+
+def test_lost_journal_goes_on_from_the_record(voting) -> None:
+    tables = board_of(voting).tables
+    with tables.locked():
+        tables.write(private=dict.fromkeys(tables.private.names("events/")))
+    voting.at(OPENS + HOUR)
+    voting.count()
+    assert (operations(voting)[-1], audit(voting).verified) == ("tally-finished", True)
 
 
 def test_withdrawn_amendment_is_logged_and_the_same_decision_can_be_taken_again(host, tmp_path) -> None:

@@ -175,7 +175,7 @@ def test_rows_show_no_signature_or_note_and_a_restore_that_loses_a_note_is_a_gap
         assert not any(secret in bytes(row["data"]) for row in dump(host.address))
     assert "Ada Roy" not in stored
     coded.vote.close_file(by="Ada")
-    assert private(host).names("") == ["lock"]
+    assert private(host).names("") == [*private(host).names("events/"), "lock"]
     assert refusal(coded.vote.prove_attendance, "1", "council") == "ARC-6"
     assert refusal(coded.vote.accept_notes, notes) == "ELG-9"
 

@@ -17,9 +17,10 @@ from evote.board.context import Context
 from evote.board.gaps import last_look
 from evote.board.state import State
 from evote.board.tables import NO_ROWS, ReadOnlyView, Rows, damaged_row
-from evote.errors import EncodingError, VerificationError
+from evote.errors import EncodingError, StateError, VerificationError
 
 _EVENTS: Final = f"{paths.EVENTS}/"
+_FIRST: Final = paths.event_path(1)
 
 
 def record_event(
@@ -56,8 +57,8 @@ def event_rows(
     events = read_events(board, beside)
     head = ChainHead(len(events), events[-1].digest(), events[-1].time) if events else ChainHead()
     event = head.next_event(kind, actor=actor, now=now, reason=reason, detail=detail)
-    # Releases until 0.7.0 kept an abandonment in the record alone, which a further seal replaces.
-    written = (*events, event) if len(events) == 1 else (event,)
+    # A journal begins with the record's events: releases until 0.7.0 kept an abandonment there alone.
+    written = (event,) if _FIRST in board.tables.private else (*events, event)
     return {**beside, **{paths.event_path(one.number): one.to_bytes() for one in written}}
 
 
@@ -70,17 +71,22 @@ def step_event_rows(
     beside: Rows = NO_ROWS,
     once: bool = False,
 ) -> Rows:
-    """Return such rows for one of the board's own steps, at the board's time. A board without a journal gets none.
+    """Return such rows for one of the board's own steps, at the board's time.
 
-    With `once`, there is none either if the journal has this operation and detail.
+    There is no event if the journal is absent or full; nor with `once`, if it has this operation and detail.
     """
     private = board.tables.private
-    if paths.event_path(1) not in private:
+    if _FIRST not in private:
         return beside
     if once and any((one.operation, one.detail) == (kind, detail) for one in read_events(board, beside)):
         return beside
     now = board.running.time(last_look(private) or 0)
-    return event_rows(board, kind, now, actor=SERVICE, reason=reason, detail=detail, beside=beside)
+    try:
+        return event_rows(board, kind, now, actor=SERVICE, reason=reason, detail=detail, beside=beside)
+    except StateError as error:
+        if error.check != "EVT-2":  # a full journal must not keep a vote from ending
+            raise
+        return beside
 
 
 def read_events(board: Context, unwritten: Rows = NO_ROWS) -> list[Event]:
@@ -117,11 +123,12 @@ def due_events(board: Context, state: State) -> dict[str, Event]:
     if state.after or state.is_held:
         return {}
     events = unlogged_events(board, state)
-    if state.stage != "vote":
+    if not events or (state.is_opened and state.stage != "vote"):
         return events
 
     # An event's time shows a voter that their ballot is missing, so none precedes a batch that was due by then.
-    election = board.election_at(state)
+    # That holds before the opening too, when a wrong clock may have dated one.
+    election = board.election_at(state) if state.election else board.secret.election
     return {
         name: event for name, event in events.items() if last_slot(election, event.time) <= state.published
     }

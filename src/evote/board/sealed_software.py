@@ -7,7 +7,6 @@ Spec: BBD-34, BOX-12, EVT-2
 from __future__ import annotations
 
 from collections.abc import Iterable
-from contextlib import suppress
 from typing import Literal
 
 from evote._core.manifest.sealed_manifest import Software
@@ -61,7 +60,5 @@ def other_software_rows(board: Context, state: State, step: Step, beside: Rows =
     for detail in other_software_details(
         installation.loaded_software(), board.election_at(state).software, step
     ):
-        # A full journal must not keep a vote from ending. A damaged one stops the step's own entry.
-        with suppress(StateError):
-            beside = step_event_rows(board, "alert", detail, beside=beside, once=True)
+        beside = step_event_rows(board, "alert", detail, beside=beside, once=True)
     return beside

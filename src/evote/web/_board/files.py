@@ -14,7 +14,6 @@ from typing import BinaryIO, Final
 
 from evote._core.record import paths
 from evote._core.record.amendments import Amendment
-from evote._core.record.log_tiles import CHECKPOINT
 from evote._core.record.paper import PaperAct
 from evote._core.record.signatures import SignedAct
 from evote.board.context import ACTS, Context
@@ -27,7 +26,6 @@ from evote.storage.file_location_type import as_location
 from evote.web._board.row_storage import RowStorage
 
 _KEYS: Final = "ceremony/keys.json"  # where trustees' tools look for the key before the seal
-_COSIGNED: Final = (RECORD + CHECKPOINT, RECORD + paths.CLOSING_CHECKPOINT)
 _SHOWN: Final = re.compile(r"(record|acts)/[A-Za-z0-9_./-]{1,290}")
 _PROPOSED: Final = re.compile(r"acts/([a-z]+)(?:-[0-9]+)?\.json")
 _KINDS: Final[dict[str, type[SignedAct]]] = {**dict(ACTS.items()), "paper": PaperAct}
@@ -41,7 +39,7 @@ class BoardFiles:
         attachments = board.secret.election.manifest.attachments
         self._sealed = {RECORD + paths.profession_path(one.file): one.digest for one in attachments}
         has_paper = board.secret.election.manifest.paper is not None
-        self._changing = ("record/checkpoint", *(DERIVED if has_paper else ()))
+        self._changing = ("record/checkpoint", *(DERIVED if has_paper else ()))  # also `checkpoints/close`
         self._listed: dict[str, tuple[int, str]] = {}
         self._minutes: dict[Language, tuple[bytes, bytes]] = {}
         self._rendering = Lock()

@@ -36,11 +36,8 @@ from evote.storage.sql_board.named_votes import Superseded
 from evote.verify.log_audit import Progress
 from evote.web._board.results import folder_of, record_of
 from evote.web._board.row_storage import RowStorage
-from evote.web.elections.database.closed_file import ClosedFile, file_closed_error
 from evote.web.elections.database.on_board import OnBoard
-from evote.web.elections.database.stage import Stage
 from evote.web.elections.database.voting_codes import stored_codes
-from evote.web.elections.votes import not_sealed_error
 
 _SUPERSEDED: Final = "superseded/"
 
@@ -48,17 +45,9 @@ Export = Callable[..., bytes]
 """`Vote.export_attendance`, which logs the export."""
 
 
-def _on_board(stage: Stage) -> OnBoard:
-    if isinstance(stage, ClosedFile):
-        raise file_closed_error(stage.name)
-    if not (isinstance(stage, OnBoard) and stage.served()):
-        raise not_sealed_error(stage.name)
-    return stage
-
-
-def list_to_sign(stage: Stage, export: Export, reason: str) -> Printout:
+def list_to_sign(stage: OnBoard, export: Export, reason: str) -> Printout:
     """Return the attendance list, checked against the closing."""
-    proxies = current_proxies(context_of(_on_board(stage).board))
+    proxies = current_proxies(context_of(stage.board))
     return verified_printout(
         record_of(stage.rows.public),
         lambda: export(reason=reason),
@@ -68,7 +57,7 @@ def list_to_sign(stage: Stage, export: Export, reason: str) -> Printout:
 
 
 def archive_vote(
-    stage: Stage,
+    stage: OnBoard,
     export: Export,
     out: Location,
     keepers: Mapping[str, str],
@@ -78,7 +67,7 @@ def archive_vote(
     progress: Progress,
 ) -> Archived:
     """Do `Vote.archive`. It holds no lock, and one row of the record at a time."""
-    board, folder = context_of(_on_board(stage).board), folder_of(stage.rows.public)
+    board, folder = context_of(stage.board), folder_of(stage.rows.public)
     state, manifest = board.tables.state(), board.secret.election.manifest
     abandonment = read_abandonment(board, state)
     if not (state.is_over or abandonment):
@@ -100,7 +89,7 @@ def archive_vote(
     source = writer.ArchiveSource(
         state.election,
         abandonment.time if abandonment and not is_closed else end_of_voting(folder),
-        lambda: (export(reason=settings.reason), _issuer_files(_on_board(stage))),
+        lambda: (export(reason=settings.reason), _issuer_files(stage)),
         lambda: {**dict(_files(board)), f"election/{DRAFT_FILE}": stage.draft.to_bytes()},
         signer,
     )

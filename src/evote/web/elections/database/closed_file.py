@@ -47,6 +47,7 @@ from evote.web.elections.database.on_board import OnBoard, destruction_request
 from evote.web.elections.database.sealed import DatabaseElection, SealedStage
 from evote.web.elections.database.stage import Organiser, Stage, T
 from evote.web.elections.file_closing import kept_until, not_ended_error
+from evote.web.elections.votes import not_sealed_error
 from evote.web.served_interfaces import ServedExchange
 
 _SHARE_HOLDERS: Final = "share-holders"
@@ -167,7 +168,8 @@ def _erase(stage: OnBoard, entry: VoteEntry, holders: Mapping[str, str], abandon
     verify_no_hold_in(rows.private)
     note_erasure(rows, stage.votes.settings.clock())
     rows.plain.delete_all(set(rows.plain.names("")) - {NOTIFIED, REPORTED})
-    rows.private.delete_all(set(rows.private.names("")) - {LOCK, REQUEST_ROW})
+    journal = rows.private.names(f"{paths.EVENTS}/")  # it names no voter, and the record lacks its end
+    rows.private.delete_all(set(rows.private.names("")) - {LOCK, REQUEST_ROW, *journal})
     rows.erase_keys()
     rows.plain[_SHARE_HOLDERS] = json.dumps(holders).encode()
     rows.write_entry(entry.replace(stage="closed", abandoned=abandoned, is_settled=False))
@@ -245,6 +247,15 @@ class ClosedFile(SealedStage):
     def advance(self, caller: Caller) -> bool:
         """Publish the results, if the file was closed before that."""
         return self._publish_results(caller)
+
+
+def sealed_board(stage: Stage) -> OnBoard:
+    """Return the stage of a vote that is sealed, and whose file is not closed; otherwise raise."""
+    if isinstance(stage, ClosedFile):
+        raise file_closed_error(stage.name)
+    if not (isinstance(stage, OnBoard) and stage.served()):
+        raise not_sealed_error(stage.name)
+    return stage
 
 
 def file_closed_error(name: str) -> StateError:

@@ -80,6 +80,10 @@ class DatabaseVote(Vote):
     def _act(self, step: Callable[[Stage], T]) -> T:
         return self._votes.act(self._name, step)
 
+    def _when_sealed(self, step: Callable[[OnBoard], T]) -> T:
+        with using_zone(self._votes.settings.zone.key):
+            return self._act(lambda stage: step(closed_file.sealed_board(stage)))
+
     def _organise(self, step: Callable[[Organiser], T]) -> T:
         return self._act(lambda stage: stage.organise(step))
 
@@ -322,15 +326,7 @@ class DatabaseVote(Vote):
     # Paper votes
 
     def _with_paper(self, step: Callable[[BoardPaper], T]) -> T:
-        def run(stage: Stage) -> T:
-            if isinstance(stage, ClosedFile):
-                raise file_closed_error(self._name)
-            if not (isinstance(stage, OnBoard) and stage.served()):
-                raise not_sealed_error(self._name)
-            with using_zone(self._votes.settings.zone.key):
-                return step(BoardPaper(context_of(stage.board), stage.read_names))
-
-        return self._act(run)
+        return self._when_sealed(lambda stage: step(BoardPaper(context_of(stage.board), stage.read_names)))
 
     def enter_paper(
         self,
@@ -410,32 +406,24 @@ class DatabaseVote(Vote):
         return served.box.turnout()
 
     def export_attendance(self, *, reason: str) -> bytes:
-        def read(stage: Stage) -> bytes:
-            if isinstance(stage, ClosedFile):
-                raise file_closed_error(self._name)
-            if not (isinstance(stage, OnBoard) and stage.served()):
-                raise not_sealed_error(self._name)
+        def read(stage: OnBoard) -> bytes:
             board, now = context_of(stage.board), self._votes.settings.clock()
             listed = attendance_list(board, stage.names)
             record_event(board, "attendance-exported", now, actor=self.actor, reason=reason)
             return listed
 
-        return self._act(read)
+        return self._when_sealed(read)
 
     def prove_attendance(self, voter: str | int | UUID, contest: str) -> AttendanceProof:
-        def read(stage: Stage) -> AttendanceProof:
-            if isinstance(stage, ClosedFile):
-                raise file_closed_error(self._name)
-            if not (isinstance(stage, OnBoard) and stage.served()):
-                raise not_sealed_error(self._name)
+        def read(stage: OnBoard) -> AttendanceProof:
             proof, closing = prove_attendance(context_of(stage.board), str(voter), contest)
             verify_attendance(stage.board.election, closing, proof)
             return proof
 
-        return self._act(read)
+        return self._when_sealed(read)
 
     def attendance_list(self, *, reason: str, language: Language | None = None, pdf: bool = False) -> bytes:
-        paper = self._act(lambda stage: list_to_sign(stage, self.export_attendance, reason))
+        paper = self._when_sealed(lambda stage: list_to_sign(stage, self.export_attendance, reason))
         with using_zone(self._votes.settings.zone.key):
             return render_printout(paper, language, pdf=pdf)
 
@@ -447,7 +435,7 @@ class DatabaseVote(Vote):
         reason: str = "",
         progress: Progress = no_progress,
     ) -> Archived:
-        def write(stage: Stage) -> Archived:
+        def write(stage: OnBoard) -> Archived:
             return archive_vote(
                 stage,
                 self.export_attendance,
@@ -458,8 +446,7 @@ class DatabaseVote(Vote):
                 progress=progress,
             )
 
-        with using_zone(self._votes.settings.zone.key):
-            return self._act(write)
+        return self._when_sealed(write)
 
     @property
     def folder(self) -> Location:
@@ -470,7 +457,7 @@ class DatabaseVote(Vote):
         return folder_of(public)
 
     def events(self) -> list[Event]:
-        """Return the log of operations. Once the file is closed, that is what the record has of it."""
+        """Return the log of operations, also once the file is closed."""
         rows = self._act(lambda stage: stage.rows)
         return events_in(ReadOnlyView(rows.public, RECORD), ReadOnlyView(rows.private))
 
