@@ -145,6 +145,20 @@ def test_correction_replaces_the_minutes_and_keeps_their_remarks(board_at, tmp_p
     assert "Swapped" in str(vote.verified(tmp_path))
 
 
+def test_minutes_name_whoever_has_signed_an_amendment_that_the_count_overtakes(board_at) -> None:
+    vote = board_at("paper")
+    vote.at(PAPER.ends)
+    vote.enter(2, 0, 0)
+    vote.run_until("decryption")
+    act = vote.organiser.replace_reference_key("lost", reason="A lost key.")
+    vote.sign("amend-1", "chloe")
+    for trustee in QUORUM:
+        vote.do(trustee, RemoteDuty("decrypt"))
+    vote.at(vote.clock())
+    vote.sign("minutes", "chloe")
+    assert UnrecordedAct.of(vote.board.election, "chloe", act).statement in vote.remarks()
+
+
 def test_correction_lapses_once_a_quorum_has_signed_the_minutes(board_at) -> None:
     vote = board_at("minutes")
     vote.token("chloe")  # for whom the minutes then wait

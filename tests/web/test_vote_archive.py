@@ -113,6 +113,15 @@ def test_open_vote_has_no_hold_and_a_cancelled_one_has_an_archive(database, tmp_
     assert not [name for name in audited(tmp_path / "archive.tar")[0] if name.startswith("documents/")]
 
 
+def test_hold_keeps_the_roll_of_a_vote_that_has_never_opened(database) -> None:
+    vote = database.create()
+    database.at(START)
+    database.clock.now = GRACE_ENDS
+    vote.set_legal_hold("Case 12")
+    with refused(StateError, "ARC-5"):
+        vote.change(voters=dict.fromkeys("1234", "No Name"), reason="Other names.")
+
+
 def test_hold_needs_no_key_and_keeps_a_damaged_vote(database) -> None:
     vote = counted(database)
     keyless = database.another(key=NEW_KEY).votes

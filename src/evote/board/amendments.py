@@ -175,9 +175,10 @@ def is_too_late(board: Context, state: State, act: Amendment, now: int) -> bool:
         return max(now, state.frozen) >= amendment_deadline(board.election_at(state).timetable, act.change)
     if act.change.what in BEFORE_CLOSING:
         return is_box_closed(board, state)
-    if act.change.what != "cancel":
-        return state.is_counted
-    if can_know_result(board, state) or may_know_paper_count(board, state, now):
+    # The others lapse before the minutes are proposed, which must name their signers (RMT-24).
+    if can_know_result(board, state) or (
+        act.change.what == "cancel" and may_know_paper_count(board, state, now)
+    ):
         return True
     # With too few ballots for any sum, the minutes come next.
     return state.stage == "decrypt" and not any(map(needs_opening, read_sums(board, state).values()))

@@ -25,6 +25,7 @@ from evote.board.sealing import propose_another_seal, read_attachments
 from evote.errors import ParameterError, StateError
 from evote.keys.draft_sealing import propose_next_seal
 from evote.keys.sealed_election import roll_of, without_attachments
+from evote.office.archive.hold import verify_no_hold_in
 from evote.office.box.proxies import save_proxies
 from evote.office.box.shared_box_resources import roll_with_units
 from evote.office.readers.roll.prepared_roll import PreparedRoll
@@ -151,6 +152,7 @@ def _in_force(stage: Stage) -> PublicElection | None:
 def _verify_changeable(stage: OnBoard) -> None:
     state = context_of(stage.board).tables.state()
     stage.verify_not_a_copy()
+    verify_no_hold_in(stage.rows.private)  # a change replaces the roll
     if in_force := _in_force(stage):
         verify_not_cancelled(in_force)
     if state.is_opened:
