@@ -8,16 +8,18 @@ from pathlib import Path
 
 import pytest
 
-from evote import Choice, EvoteError, StateError, encrypt_ballot
-from evote.board import amendments
+from evote import Choice, EvoteError, NotOpen, StateError, encrypt_ballot
+from evote.board import amendments, casting
 from evote.board.api import context_of
 from evote.board.gaps import note_pass
 from evote.languages import translate
 from evote.office.trustee import unrecorded_acts
 from evote.testing.simulated_trustees import SimulatedTrustees
+from support.coded_vote import device_of
+from support.embedded import MEMBERS
 from support.embedded_database import SERVER_HELD, DatabaseHost, dump, load
 from support.gaps import as_if_real  # noqa: F401 - a fixture
-from support.hosted import CLOSES, GRACE_ENDS, OPENS, hosted_draft
+from support.hosted import CLOSES, GRACE_ENDS, OPENS, START, hosted_draft
 
 GRACE = GRACE_ENDS - CLOSES
 REASON = "Everybody is here."
@@ -38,6 +40,13 @@ def opened_by_trustees(host: DatabaseHost, folder: Path):
     host.play(trustees)
     host.at(OPENS)
     return trustees, vote
+
+
+def cast(host: DatabaseHost, voter: str):
+    """Cast under the amendments in force, which `host.cast` does not read."""
+    board = host.stage().board
+    ballot = encrypt_ballot(board.election, board.slot(voter, "council"), Choice.list("together"))
+    return board.cast(voter, ballot.to_bytes(), OPENS)
 
 
 def votes(host: DatabaseHost) -> tuple[int, ...]:
@@ -108,14 +117,15 @@ def test_slow_server_closes_at_a_later_time(host) -> None:
     assert vote.close_early(reason=REASON).change.closes == vote.closes.timestamp() == OPENS + 15 + 40
 
 
-def test_frozen_process_closes_no_vote_in_the_past(host, tmp_path, monkeypatch) -> None:
+@pytest.mark.parametrize("noted", [60, -60], ids=["later note", "stale note"])
+def test_frozen_process_closes_no_vote_in_the_past(host, tmp_path, monkeypatch, noted) -> None:
     trustees, vote = opened_by_trustees(host, tmp_path)
     closes, stage = vote.close_early(reason=REASON).change.closes, host.stage()
     board, log_documents = context_of(stage.board), amendments.log_documents
 
     def after_another_pass(*given):
         host.clock.now = closes + 60
-        note_pass(board, closes + 60)
+        note_pass(board, closes + noted)
         return log_documents(*given)
 
     monkeypatch.setattr(amendments, "log_documents", after_another_pass)
@@ -138,14 +148,40 @@ def test_server_never_counts_a_box_from_before_an_early_closing_again(host, as_i
     assert restored.votes["agm"].status().restriction == "cancel-only"
 
 
+def test_count_after_an_early_closing_does_not_wait_for_the_time_of_a_wrong_clock(host, as_if_real) -> None:
+    vote = host.open(draft=closable())
+    host.cast("1", "together")
+    for now in (OPENS + 7000, OPENS):
+        host.clock.now = now
+        vote.continue_vote(reason="The clock was wrong.", restored=False)
+    host.at(vote.close_early(reason=REASON).change.closes + GRACE + 121)
+    assert vote.status().stage == "ended"
+
+
+def test_change_keeps_an_early_closing_and_brings_back_no_stolen_key(host) -> None:
+    vote = host.create(draft=closable())
+    host.at(START)
+    vote.close_early(OPENS + 3600, reason="A mistake.")
+    stolen = vote.replace_reference_key("lost", reason="A disk failed.").change.key
+    vote.replace_reference_key("stolen", reason="A server was broken into.")
+    sealed = vote.election_id
+    vote.change(voters=MEMBERS | {"1": "Ada Roy-Lee"}, reason="A name.")
+    assert vote.election_id == sealed
+    vote.change(voters=MEMBERS | {"5": "Eve Lu"}, reason="A member.")
+    host.at(START)
+    assert vote.closes.timestamp() == OPENS + 3600
+    assert vote.replace_reference_key("lost", reason="Again.").change.key != stolen
+
+
 def test_suspended_contest_takes_no_ballot_until_it_is_resumed(host) -> None:
     vote = host.open()
     host.cast("1", "together")
     vote.suspend(reason="A name is wrong.")
     assert vote.state_of("2") == "not-open"
     assert "A name is wrong." in host.browser("2").get("agm/").text
-    with pytest.raises(AssertionError, match="suspended"):
-        host.cast("2", "together")
+    assert device_of(host, "2").post("/slot", {"contest": "council"}).json()["check"] == "BOX-16"
+    with pytest.raises(NotOpen, match="suspended"):
+        cast(host, "2")
     vote.resume("council", reason="It is mended.")
     host.cast("2", "together")
     host.count()
@@ -176,6 +212,26 @@ def test_key_of_receipts_is_replaced_before_and_after_the_closing(host, tmp_path
     vote.end_log()
     host.votes.tick()
     assert (votes(host), len(stage.board.election.amendments)) == ((2, 0), 2)
+
+
+def test_ballot_is_taken_only_with_a_receipt_under_the_key_in_force(host, monkeypatch) -> None:
+    vote, verify = host.open(), casting.verify_ballot_proof
+
+    def replace_meanwhile(*given):
+        vote.replace_reference_key("stolen", reason="A server was broken into.")
+        return verify(*given)
+
+    with monkeypatch.context() as patch:
+        patch.setattr(casting, "verify_ballot_proof", replace_meanwhile)
+        receipt = cast(host, "1")
+    assert receipt.reference.key_id == host.stage().board.election.reference_keys[-1].key.id
+
+    load(host.address, [row for row in dump(host.address) if "reference/" not in row["name"]])
+    with pytest.raises(StateError, match="is missing"):
+        cast(host, "2")
+    assert vote.state_of("2") == "can-vote"
+    vote.replace_reference_key("lost", reason="A table was not restored.")
+    cast(host, "2")
 
 
 def test_minutes_word_a_dropped_act_of_any_kind_as_the_trustees_expect() -> None:

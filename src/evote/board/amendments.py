@@ -142,15 +142,17 @@ def settle_amendment(board: Context, state: State, act: Amendment, now: int) -> 
         state,
         {**rows, **cleared},
         {**event, **(notes_row(board, lapsed="") if mends_lapse else NO_ROWS)},
-        # This process may have been frozen since it read its clock, while ballots were taken past the new time.
-        unless=lambda: (
-            act.closes_early and is_too_late(board, state, act, last_look(board.tables.private) or now)
-        ),
+        unless=lambda: act.closes_early and is_too_late(board, state, act, _present_time(board, now)),
         amending=None,
         amendments=act.number,
         late_amendments=(state.late_amendments or 0) + 1 if state.stage in ("closed", "decrypt") else None,
     )
     return True
+
+
+def _present_time(board: Context, now: int) -> int:
+    """A process may have been frozen since it read its clock, while ballots were taken past the new closing time."""
+    return board.running.time(last_look(board.tables.private) or now)
 
 
 def _lapse(board: Context, state: State, act: Amendment, now: int) -> None:

@@ -99,8 +99,8 @@ def cast_ballot(
         raise invalid_ballot(error) from None
 
     # No receipt is signed before its commit is safe (BBD-2).
-    due = _store(board, voter, ballot, data, square, now, holder, signature)
-    return _sign_receipt(board, board.election_at(state), ballot, due)
+    election, due = _store(board, voter, ballot, data, square, now, holder, signature)
+    return _sign_receipt(board, election, ballot, due)
 
 
 def find_receipt(board: Context, data: bytes) -> Receipt:
@@ -179,18 +179,22 @@ def _store(
     now: int,
     holder: str | None,
     signature: bytes,
-) -> int:
-    """Commit the mark and the ballot, and return the time at which the ballot will be published."""
+) -> tuple[PublicElection, int]:
+    """Commit the mark and the ballot; return the election as it is then, and when the ballot will be published."""
     mark = mark_name(board, voter, ballot.contest)
     tables = board.tables
     with tables.locked() as state:
         # Steps 2 to 4 again. While the proof was verified, a proxy may have been revoked, this ballot cast, or the
         # vote closed.
         verify_may_act(proxies_at(board, state), voter, ballot.contest, holder)
+        election = board.election_at(state)
         if mark in tables.private:
-            return _due_of_repeated_ballot(board, state, ballot, data)
+            return election, _due_of_repeated_ballot(board, state, ballot, data)
         _verify_open(board, state, holder or voter, now)
-        verify_not_suspended(board.election_at(state), ballot.contest)
+        verify_not_suspended(election, ballot.contest)
+
+        # No ballot is taken unless its receipt can be signed (BOX-14).
+        reference_signer(board, election)
 
         # The letter may have been replaced, too (ELG-8).
         signed = signed_part(board, state, voter, place_of(board.secret, voter, ballot.contest), signature)
@@ -206,7 +210,7 @@ def _store(
             raise NotOpen("The vote is closed.", check="BOX-8")
 
         # The three rows of a cast (BBD-3), and the note.
-        due = publication_slot(board.election_at(state), now, state.frozen)
+        due = publication_slot(election, now, state.frozen)
         if not looked.state.is_cancel_only:
             key = keys.get(due) or begin_batch(board, due)
             sealed = key.seal(data, square, slot=0)  # a board keeps that time in the row's name
@@ -221,7 +225,7 @@ def _store(
     if looked.state.is_cancel_only:  # only now, so that the gap which says so is committed
         raise NotOpen(CANCEL_ONLY, check="GAP-2")
     remember(board, looked)
-    return due
+    return election, due
 
 
 def _due_of_repeated_ballot(board: Context, state: State, ballot: Ballot, data: bytes) -> int:

@@ -21,7 +21,7 @@ from evote.board.erasable_keys import key_for, missing_key_error, read_key
 def next_reference_key(board: Context, election: PublicElection, cause: Cause) -> ReferenceKeyChange:
     """Store the key that would follow the present one, unless an earlier call has, and return its change."""
     with board.tables.locked():
-        key, key_row = key_for(board, _name(len(election.reference_keys)))
+        key, key_row = key_for(board, _name(election, len(election.reference_keys)))
         board.tables.write(private=key_row)
     return ReferenceKeyChange.make(key=_signer(election, key).note_key.to_text(), cause=cause)
 
@@ -31,14 +31,15 @@ def reference_signer(board: Context, election: PublicElection) -> NoteSigner:
     replaced = len(election.reference_keys) - 1
     if not replaced:
         return board.secret.service_keys.reference
-    key = read_key(board, _name(replaced))
+    key = read_key(board, _name(election, replaced))
     if key is None or (signer := _signer(election, key)).note_key != current_reference_key(election):
-        raise missing_key_error(_name(replaced))
+        raise missing_key_error(_name(election, replaced))
     return signer
 
 
-def _name(number: int) -> str:
-    return f"reference/{number}"
+def _name(election: PublicElection, number: int) -> str:
+    """A further seal begins its numbers again, and must not bring back a stolen key."""
+    return f"reference/{election.id.hex()[:16]}/{number}"
 
 
 def _signer(election: PublicElection, key: SlotKey) -> NoteSigner:

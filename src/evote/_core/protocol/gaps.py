@@ -146,7 +146,8 @@ def end_of_key_wait(election: PublicElection, gaps: Gaps) -> int:
     hours = election.timetable
     end = hours.grace_ends + WAIT_SECONDS
     if any(act.closes_early for act in election.amendments):  # older data does not know of these hours
-        return max(end, max([hours.closes, *(gap.until for gap in gaps)]) + GAP_SECONDS)
+        # The last gap, and not the latest: a clock that was corrected since may have dated one years ahead.
+        return max(end, max(hours.closes, gaps[-1].until if gaps else 0) + GAP_SECONDS)
     return end
 
 

@@ -12,6 +12,7 @@ from threading import Lock
 from typing import BinaryIO, Final, TypeVar
 
 from evote._core.manifest.question_validation import raw_ballot_size
+from evote._core.protocol.casting_rules import verify_not_suspended
 from evote._core.record.ballot import Slot
 from evote._core.record.ballot_reference import Receipt
 from evote._core.record.sealed_election_data import PublicElection
@@ -141,10 +142,13 @@ class BoardBox:
         if holder is None:
             slot = board.slot(voter, contest, arrival_time())  # even if refused: the proxy may yet be revoked
             verify_may_act(self.proxies(), voter, contest, None)
-            return with_letter(self._context, voter, slot)
-        verify_may_act(self.proxies(), voter, contest, holder)
-        board.slot(holder, contest, arrival_time())  # a holder is an elector in each of the giver's contests
-        return with_letter(self._context, voter, self._context.secret.slot(voter, contest))
+        else:
+            verify_may_act(self.proxies(), voter, contest, holder)
+            board.slot(holder, contest, arrival_time())  # who is an elector in each of the giver's contests
+            slot = self._context.secret.slot(voter, contest)
+        if (last := self._context.last_election) and last.amendments:  # or no query is needed
+            verify_not_suspended(board.election, contest)
+        return with_letter(self._context, voter, slot)
 
     def cast(
         self,

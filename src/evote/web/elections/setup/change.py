@@ -237,8 +237,10 @@ def with_extension(draft: Draft, planned: Election, election: PublicElection) ->
     if hours.closes != planned.timetable.closes or in_force.timetable.closes == hours.closes:
         return draft
     grace_ends = in_force.timetable.grace_ends + hours.grace_ends - planned.timetable.grace_ends
+    times = [time for time in draft.publication.times if time < in_force.timetable.closes]
     return draft.replace(
         timetable=hours.replace(closes=in_force.timetable.closes, grace_ends=grace_ends),
+        publication=draft.publication.replace(times=times),
         paper=in_force.paper if draft.paper == planned.paper else draft.paper,
     )
 
