@@ -9,6 +9,7 @@ import pytest
 from evote import Office
 from evote._core.record.attendance import AttendanceProof
 from evote._core.record.attendance_list import read_attendance_list
+from evote.storage.credentials.files import write_notes
 from evote.web._board.box import BoardBox
 from support.credentials import Issuer
 from support.hosted import GRACE_ENDS
@@ -31,7 +32,9 @@ def test_keys_and_notes_reach_the_site_and_outlast_a_second_hosting(site, tmp_pa
     accept(site.path, issuer.replace("1"), tmp_path)
     succeed("host", site.path, URL)
     accept(site.path, issuer.replace("2"), tmp_path)
+    accept(URL, issuer.replace("5"), tmp_path)
     succeed("host", site.path)
+    assert site.vote.accept_notes(write_notes(issuer.notes)).accepted == ()
     site.play()
     issuer.voters.append("9")
     office.import_roll([{"voter_id": one, "name": f"Voter {one}"} for one in issuer.voters], keys=issuer.keys)
@@ -48,7 +51,7 @@ def test_keys_and_notes_reach_the_site_and_outlast_a_second_hosting(site, tmp_pa
     site.play()
     listed = tmp_path / "list.csv"
     assert "--letters" in succeed("attendance", "export", URL, "--out", listed, "--reason", "Check.")
-    assert [line.number for line in read_attendance_list(listed.read_bytes())] == [2] * 4 + [1] * 4 + [2]
+    assert [line.number for line in read_attendance_list(listed.read_bytes())] == [2] * 5 + [1] * 3 + [2]
     proof = succeed("attendance", "prove", site.path, "--voter", "9", "--contest", "council")
     assert AttendanceProof.from_bytes(proof.strip().encode()).letter
 

@@ -29,14 +29,14 @@ def device_of(host, member: str) -> Device:
     return Device(f"{host.url}/agm", cookies={"member": member}, transport=httpx.WSGITransport(host.app))
 
 
-def signed_ballot(device: Device, credential, contest: str = "council", **headers: str):
+def signed_ballot(device: Device, credential, contest: str = "council", choice: str = "a", **headers: str):
     """Return a ballot's bytes, and the headers with its voter's signature."""
     election = device.election()
     slot = Slot(
         **device.http.post("/slot", json={"contest": contest}, headers=headers).raise_for_status().json()
     )
     mark = encode_base64url(credential.sign_mark(election, slot))
-    return encrypt_ballot(election, slot, Choice.list("a")).to_bytes(), {"Evote-Mark": mark, **headers}
+    return encrypt_ballot(election, slot, Choice.list(choice)).to_bytes(), {"Evote-Mark": mark, **headers}
 
 
 class CodedVote:

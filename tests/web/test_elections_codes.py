@@ -180,6 +180,16 @@ def test_rows_show_no_signature_or_note_and_a_restore_that_loses_a_note_is_a_gap
     assert refusal(coded.vote.accept_notes, notes) == "ELG-9"
 
 
+def test_restore_to_before_the_opening_lets_no_proxy_be_given(host) -> None:
+    coded = CodedVote(host, proxy_limit=1)
+    host.at(START)
+    backup = dump(host.address)
+    host.at(OPENS)
+    load(host.address, backup)
+    coded.vote.look_for_gaps()
+    assert refusal(coded.vote.accept_notes, coded.issuer.proxy("3", "2")) == "GAP-2"
+
+
 def test_no_ballot_is_taken_without_the_row_of_notes(host) -> None:
     coded = CodedVote(host).open()
     lost = coded.prepared("1")

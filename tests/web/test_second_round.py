@@ -7,6 +7,7 @@ from collections.abc import Iterator
 from datetime import timedelta
 from pathlib import Path
 
+import httpx
 import pytest
 
 from evote import Choice, KeyPolicy, ParameterError, StateError
@@ -14,9 +15,12 @@ from evote.errors import TooEarly
 from evote.manifest import Contest
 from evote.testing import Sandbox
 from evote.web import Vote
+from support.coded_vote import signed_ballot
+from support.credentials import Issuer
 from support.embedded import MEMBERS, Host, hosting
 from support.embedded_database import SERVER_HELD, DatabaseHost, dump
 from support.hosted import CLOSES, OPENS, START, hosted_draft
+from support.voter_client import Device
 
 UNFILLED = Contest.of_lists("Council", {"Together": ["First Elected"]}, seats=2)
 MANIFESTO = Path(__file__).parents[2] / "examples" / "hospital" / "professions" / "chene.pdf"
@@ -112,3 +116,32 @@ def test_second_round_keeps_the_trustees_accounts_and_the_choices_of_their_meeti
         status = second.status()
         assert (status.meeting, second.uses_own_copy(), status.stores_shares) == ("online", True, False)
         assert second.identify(second.issue_token("j.smith")) == "j-smith"
+
+
+def test_second_round_has_the_sealed_hours_after_an_early_closing(host: Host) -> None:
+    draft = hosted_draft(SERVER_HELD, contests=[UNFILLED], early_closing=True)
+    first = host.open("agm", draft.replace(publication=draft.publication.replace(times=(OPENS + 7200,))))
+    host.cast("1", "together")
+    host.at(first.close_early(reason="Everybody is here.").change.grace_ends + 60)
+    hours = first.second_round("again", prepare=stand).draft.timetable
+    assert hours.closes - hours.opens == CLOSES - OPENS
+
+
+@pytest.mark.parametrize("host", ["database"], indirect=True)
+def test_second_round_keeps_last_names_and_the_newest_codes_but_no_proxy(host: DatabaseHost) -> None:
+    draft = hosted_draft(SERVER_HELD, contests=[UNFILLED], proxy_limit=1)
+    issuer = Issuer(draft.origin, MEMBERS)
+    voters = [{"voter_id": one, "first_name": "Jo", "last_name": f"Le Roy {one}"} for one in MEMBERS]
+    first = host.create(draft=draft, members=voters, prepare=lambda new: new.office.import_keys(issuer.keys))
+    issuer.replace("2")
+    first.accept_notes(issuer.proxy("2", "1"))
+    host.at(START)
+    host.at(OPENS)
+    host.count()
+    second = first.second_round("again", prepare=stand)
+    assert (second.proxies(), host.stage("again").read_names()[1]["2"]) == ({}, "Le Roy 2")
+    host.votes.tick()
+    host.at(second.draft.timetable.opens)
+    device = Device(f"{host.url}/again", cookies={"member": "2"}, transport=httpx.WSGITransport(host.app))
+    ballot, headers = signed_ballot(device, issuer.credential("2"), choice="renewal")
+    assert device.post("/ballot", ballot, **headers).is_success

@@ -17,7 +17,7 @@ from evote.office.box.last_names import LAST_NAMES_FILE, read_last_names
 from evote.office.documents.alphabetical_order import listed_name
 from evote.office.setup.doubts import read_doubts, save_doubts
 from evote.office.setup.election_folder_creation import roll_commitments
-from evote.office.setup.second_round import _with_details, remaining_roll
+from evote.office.setup.second_round import remaining_roll
 from evote.office.trustee.paper_sheets import prepare_paper_sheets
 from evote.storage import MemoryStorage
 from evote.storage.files import is_file, write_durably
@@ -81,7 +81,7 @@ def test_last_names_follow_the_roll_and_leave_its_digest_alone():
     private = office.folder / "private"
     office.import_roll(b"Matricule;Nom;Pr\xc3\xa9nom\n1;Zola;Ada\n")
     sealed = roll_commitments(office.folder)
-    second = _with_details(office.folder, remaining_roll(office.voters(), office.draft), office.draft)
+    second = remaining_roll(office.voters(), office.draft, read_last_names(private) | {"2": "Gone"})
     assert read_last_names(private) == second.last_names == {"1": "Zola"}
     office.import_roll(b"Matricule;Nom\n1;Ada Zola\n", keep_salt=True)
     assert (read_last_names(private), roll_commitments(office.folder)) == ({}, sealed)

@@ -26,6 +26,7 @@ import re
 from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import dataclass, replace
 from datetime import datetime, timedelta
+from operator import attrgetter
 from typing import Any, Final, NamedTuple
 
 from evote._core.manifest.ballot_options import Option
@@ -143,9 +144,9 @@ def plan_second_round(first: Location, record: Location | None = None) -> Second
         *describe_seats_not_passed_on(sealed, outcomes),
     )
     further = follows_first_round(first, sealed)
-    draft = second_draft(
-        sealed, outcomes, reading.election.timetable, further=further, paper=reading.election.in_force.paper
-    )
+    # An extension is kept. An early closing was for that day alone, and may precede times of publication.
+    hours = max(sealed.timetable, reading.election.timetable, key=attrgetter("closes"))
+    draft = second_draft(sealed, outcomes, hours, further=further, paper=reading.election.in_force.paper)
     if draft is None:
         none = Phrase("No question left a seat vacant or stayed undecided; there is no second round.")
         raise StateError("{reason}", reason=Joined(" ", (none, *remarks)), check="BOX-21")
@@ -204,7 +205,9 @@ def create_second_round(directory: Location, first: Location, hosted: Counted | 
     record = hosted.record if hosted else ElectionFolder(first).record.path
     plan = plan_second_round(first, record)
     draft = plan.draft
-    roll = _with_details(first, remaining_roll(hosted.voters if hosted else _voters(first), draft), draft)
+    voters = hosted.voters if hosted else _voters(first)
+    last_names = read_last_names(ElectionFolder(first).private)
+    roll = _with_details(first, remaining_roll(voters, draft, last_names), draft)
     if _lacks_roll(directory, draft.origin):
         draft = read_draft(directory)
     else:
@@ -257,7 +260,7 @@ def second_draft(
 
     Args:
         outcomes: The first round's outcomes, by contest id.
-        hours: The first round's timetable, if it was amended.
+        hours: The first round's timetable, if it was extended.
         further: Whether `sealed` is itself a second round.
         paper: The first round's paper voting, if its hours were amended.
     """
@@ -379,7 +382,9 @@ def _remaining_options(first: FilledSeats) -> Iterator[Option]:
                 yield option.replace(candidates=left)
 
 
-def remaining_roll(voters: Iterable[RegisteredVoter], draft: Draft) -> PreparedRoll:
+def remaining_roll(
+    voters: Iterable[RegisteredVoter], draft: Draft, last_names: Mapping[str, str]
+) -> PreparedRoll:
     """Return the first round's roll for the contests of the second."""
     units = {(unit.contest, section): unit.id for unit in draft.counting.units for section in unit.sections}
     contests, remaining = {contest.id for contest in draft.contests}, []
@@ -389,7 +394,8 @@ def remaining_roll(voters: Iterable[RegisteredVoter], draft: Draft) -> PreparedR
             Slot(slot.contest, slot.section, units[slot.contest, slot.section], slot.weight) for slot in kept
         ):
             remaining.append(RegisteredVoter(voter.id, voter.name, slots))
-    return PreparedRoll(Roll(tuple(remaining)), is_copy=True)
+    known = {voter.id: last_names[voter.id] for voter in remaining if voter.id in last_names}
+    return PreparedRoll(Roll(tuple(remaining)), is_copy=True, last_names=known)
 
 
 def _voters(first: Location) -> Iterator[RegisteredVoter]:
@@ -401,6 +407,4 @@ def _with_details(first: Location, prepared: PreparedRoll, draft: Draft) -> Prep
     """Add what the first round's folder keeps beside its roll."""
     contests = {contest.id for contest in draft.contests}
     sexes = {key: electors for key, electors in read_sexes(first).items() if key[0] in contests}
-    known = read_last_names(ElectionFolder(first).private)
-    last_names = {voter.id: known[voter.id] for voter in prepared.roll.entries if voter.id in known}
-    return replace(prepared, rules=read_applied_rules(first), sexes=sexes, last_names=last_names)
+    return replace(prepared, rules=read_applied_rules(first), sexes=sexes)

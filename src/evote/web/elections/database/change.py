@@ -13,7 +13,6 @@ from functools import partial
 from typing import NamedTuple
 
 from evote._core.manifest.draft import Draft
-from evote._core.record.ballot import Slot
 from evote._core.record.operations_audit_log import Event
 from evote._core.record.roll import RegisteredVoter
 from evote._core.record.sealed_election_data import PublicElection, verify_not_cancelled
@@ -24,7 +23,7 @@ from evote.board.proxies import Proxies
 from evote.board.sealing import propose_another_seal, read_attachments
 from evote.errors import ParameterError, StateError
 from evote.keys.draft_sealing import propose_next_seal
-from evote.keys.sealed_election import roll_of, without_attachments
+from evote.keys.sealed_election import without_attachments
 from evote.office.archive.hold import verify_no_hold_in
 from evote.office.box.proxies import save_proxies
 from evote.office.box.shared_box_resources import roll_with_units
@@ -42,8 +41,9 @@ from evote.storage.sql_board.row_folder import RowFolder
 from evote.web.elections.database import creation, proxies
 from evote.web.elections.database.closed_file import file_closed_error
 from evote.web.elections.database.on_board import OnBoard
-from evote.web.elections.database.preparation import Preparation, PreparedVote, read_roll, roll_bytes
+from evote.web.elections.database.preparation import Preparation, PreparedVote, roll_bytes
 from evote.web.elections.database.stage import DRAFT, LAST_NAMES, NAMES, ROLL, SECRET, Stage
+from evote.web.elections.database.stored_roll import voters_of
 from evote.web.elections.database.voting_codes import replace_notes, stored_codes
 from evote.web.elections.proxies import with_next_names
 from evote.web.elections.setup import change
@@ -172,17 +172,6 @@ def _verify_same_key(stage: Stage, draft: Draft) -> None:
             "Other trustees, or another mode, need another key. Delete the vote, and create it again.",
             check="KEY-8",
         )
-
-
-def voters_of(stage: OnBoard | Preparation) -> list[RegisteredVoter]:
-    """Return the present roll."""
-    slots: dict[str, list[Slot]] = {}
-    if isinstance(stage, OnBoard):
-        for (voter, _), place in roll_of(context_of(stage.board).secret).places.items():
-            slots.setdefault(voter, []).append(Slot(place.contest, place.section, place.unit, place.weight))
-    else:
-        slots = {voter.id: list(voter.slots) for voter in read_roll(stage.rows)}
-    return [RegisteredVoter(voter, name, tuple(slots[voter])) for voter, name in stage.names.items()]
 
 
 def _rights(voters: Sequence[RegisteredVoter]) -> set[tuple[str, str, str, int]]:

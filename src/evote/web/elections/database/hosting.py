@@ -36,11 +36,11 @@ from evote.storage.sql_board.used_keys import owner_of
 from evote.web.elections.database import creation
 from evote.web.elections.database.change import change_vote
 from evote.web.elections.database.on_board import OnBoard
-from evote.web.elections.database.preparation import NewBoard
+from evote.web.elections.database.preparation import NewBoard, Preparation
 from evote.web.elections.database.proxies import replace_in_folder
 from evote.web.elections.database.stage import Stage
 from evote.web.elections.database.votes import DatabaseVotes
-from evote.web.elections.database.voting_codes import follow_folder
+from evote.web.elections.database.voting_codes import add_notes, follow_folder, stored_codes
 from evote.web.elections.setup.arguments import checked_draft, verify_own_ids, verify_own_origin
 from evote.web.elections.setup.change import carry_decisions
 from evote.web.elections.vote import Vote
@@ -91,6 +91,9 @@ def host_folder(
     # 3. Every check of the sealing, or of the submission.
     _verify_ready(office, facts)
     verify_own_origin(votes, name, office.draft)
+    # A letter that only the vote knows to be lost must not become valid again.
+    if office.draft.issuer and isinstance(stage, (OnBoard, Preparation)) and stage.rows.has_site_key():
+        add_notes(office, stored_codes(stage).notes)
     rows = creation.new_rows(votes, name, office.draft, "board" if keys else "preparation", note.source)
     write = _with_tested_key(votes, rows, office) if keys else _without_key(votes, rows, office)
 

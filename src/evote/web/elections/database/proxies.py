@@ -9,7 +9,6 @@ from __future__ import annotations
 from collections.abc import Callable, Collection
 
 from evote._core.record.operations_audit_log import SERVICE
-from evote._core.record.roll import RegisteredVoter
 from evote.board import attendance
 from evote.board.api import context_of
 from evote.board.gaps import verify_not_held
@@ -26,7 +25,6 @@ from evote.board.proxies import (
 )
 from evote.board.state import State
 from evote.board.stored_proxies import change_proxies, current_proxies, proxies_at, store_proxies
-from evote.keys.sealed_election import roll_of
 from evote.office.box.proxies import read_proxies, save_proxies
 from evote.office.readers.doubts import collect_doubts
 from evote.office.readers.table_input import Table
@@ -37,8 +35,9 @@ from evote.storage.sql_board.named_votes import Superseded
 from evote.web._board.request_scheduler import board_time
 from evote.web.elections.database.closed_file import file_closed_error
 from evote.web.elections.database.on_board import OnBoard
-from evote.web.elections.database.preparation import Preparation, PreparedVote, read_roll
+from evote.web.elections.database.preparation import Preparation, PreparedVote
 from evote.web.elections.database.stage import Stage
+from evote.web.elections.database.stored_roll import voters_of
 from evote.web.elections.proxies import verify_giver, verify_on_roll
 
 
@@ -81,7 +80,7 @@ def _register(stage: Stage, add: Callable[[ProxyChecker], object], named: Collec
     def change(stored: Proxies, *, is_opened: bool = False) -> Proxies:
         nonlocal after
         verify_can_give(stage.plan, is_opened=is_opened)
-        voters = _voters_among(stage, stage.names if named is None else {*named, *parties_to(stored)})
+        voters = voters_of(stage, None if named is None else {*named, *parties_to(stored)})
         checker = ProxyChecker(voters, stage.plan.proxy_limit or 0)
         checker.add_stored(stored.values())
         add(checker)
@@ -100,16 +99,6 @@ def _register(stage: Stage, add: Callable[[ProxyChecker], object], named: Collec
     else:
         _change_prepared(stage, change)
     return after
-
-
-def _voters_among(stage: Stage, ids: Collection[str]) -> list[RegisteredVoter]:
-    if isinstance(stage, OnBoard):
-        board = context_of(stage.board)
-        places = roll_of(board.secret).places
-        slots = {one: tuple(places[one, name] for name in attendance.contests_of(board, one)) for one in ids}
-    else:
-        slots = {voter.id: voter.slots for voter in read_roll(stage.rows) if voter.id in ids}
-    return [RegisteredVoter(voter, stage.names[voter], own) for voter, own in slots.items() if own]
 
 
 def revoke_proxy(stage: Stage, giver: str) -> None:

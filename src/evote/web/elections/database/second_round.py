@@ -15,14 +15,14 @@ from evote.board.notes import read_notes
 from evote.office.remote.snapshot import Snapshot
 from evote.office.setup.candidate_list_editing import profession_files
 from evote.office.setup.second_round import Counted, remaining_roll
-from evote.office.setup.voter_keys import copy_codes
+from evote.office.setup.voter_keys import carry_keys
 from evote.office.setup.weight_consent import note_consent
 from evote.storage.election.hosting_note import read_hosting_note
 from evote.storage.file_location_type import Location
-from evote.web.elections.database.change import voters_of
 from evote.web.elections.database.closed_file import file_closed_error
 from evote.web.elections.database.on_board import OnBoard
 from evote.web.elections.database.stage import Stage
+from evote.web.elections.database.stored_roll import voters_of
 from evote.web.elections.database.voting_codes import stored_codes
 from evote.web.elections.meeting_choices import MeetingChoices, inherit_meeting
 from evote.web.elections.setup.arguments import finish_setup, verify_name
@@ -58,9 +58,8 @@ def create_second_vote(
     def prepare_second(vote: Vote) -> None:
         plan.note_in(vote.office.folder)
         note_consent(vote.office.folder, stage.draft, voters)  # these weights have passed a submission
-        if codes.keys:
-            copy_codes(codes, vote.office.folder)
-            vote.office.import_keys(codes.keys)
+        if keys := carry_keys(codes, vote.office.folder):
+            vote.office.import_keys(keys)
         finish_setup(vote, prepare, submit=False)
         if not stage.plan.policy.is_server_held:
             second = Snapshot(vote.office.folder, vote.office.clock())
@@ -68,7 +67,8 @@ def create_second_vote(
             inherit_meeting(replace(chosen, own_copy=chosen.own_copy or second.draft.mode == "REAL"), second)
 
     verify_name(name)
-    votes.create(name, draft, remaining_roll(voters, draft), profession_files(record, draft), prepare_second)
+    roll = remaining_roll(voters, draft, stage.read_names()[1])
+    votes.create(name, draft, roll, profession_files(record, draft), prepare_second)
 
 
 def hosted_round(votes: DatabaseVotes, name: str, folder: Location) -> Counted:

@@ -6,19 +6,18 @@ Spec: BBD-28
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator, Mapping
+from collections.abc import Callable, Mapping
 from contextlib import suppress
 from dataclasses import replace
 from functools import cache
 from typing import NamedTuple
 
 from evote._core.encoding.base64url import decode_base64url
-from evote._core.record.ballot import Slot
 from evote._core.record.operations_audit_log import SERVICE
-from evote._core.record.roll import RegisteredVoter
 from evote.board.api import context_of
 from evote.board.attendance import letters_of_marks
 from evote.board.context import Context
+from evote.board.gaps import verify_not_held
 from evote.board.issuer_notes import (
     ISSUER_NOTES,
     AcceptedNotes,
@@ -37,7 +36,6 @@ from evote.board.operations import step_event_rows
 from evote.board.proxies import Proxies
 from evote.board.stored_proxies import proxies_at, store_proxies
 from evote.errors import EvoteError
-from evote.keys.sealed_election import roll_of
 from evote.office.box.proxies import read_proxies, save_proxies
 from evote.office.organiser_api import Office
 from evote.office.setup.voter_keys import VotingCodes, read_codes
@@ -47,15 +45,16 @@ from evote.storage.file_location_type import Location, StoragePath
 from evote.storage.sql_board.named_votes import Superseded
 from evote.storage.sql_board.row_folder import RowFolder
 from evote.web.elections.database.on_board import OnBoard
-from evote.web.elections.database.preparation import Preparation, prepared_notes, read_roll
+from evote.web.elections.database.preparation import Preparation, prepared_notes
 from evote.web.elections.database.stage import Stage
+from evote.web.elections.database.stored_roll import places_of, voters_of
 
 
 def stored_codes(stage: OnBoard | Preparation) -> VotingCodes:
     """Return all that a vote has from its issuer."""
     if not (issuer := stage.plan.issuer):
         return VotingCodes(None, _read_notes(stage))
-    keys = {voter: decode_base64url(slot.key) for voter, slot in _places(stage)}
+    keys = {voter: decode_base64url(slot.key) for voter, slot in places_of(stage)}
     return VotingCodes(VoterKeys(issuer, keys), _read_notes(stage))
 
 
@@ -71,10 +70,15 @@ def follow_folder(folder: Location, copy: Office[Location]) -> None:
     keys, notes = read_codes(folder)
     if keys or copy.draft.issuer:
         copy.import_keys(keys)
-    if keys:
-        origin = copy.draft.origin
-        copy.accept_notes(
-            write_notes({one: data for one, data in notes.parsed().items() if one.origin == origin})
+    add_notes(copy, notes)
+
+
+def add_notes(office: Office[Location], notes: IssuerNotes) -> None:
+    """Give an election those of the notes that its issuer has made for it."""
+    draft = office.draft
+    if notes.issuer == draft.issuer:
+        office.accept_notes(
+            write_notes({one: data for one, data in notes.parsed().items() if one.origin == draft.origin})
         )
 
 
@@ -82,17 +86,13 @@ def accept_notes(stage: Stage, data: bytes) -> AcceptedNotes:
     """Put the new notes of an untrusted `notes.csv` into force; see `Office.accept_notes`."""
     if not isinstance(stage, (OnBoard, Preparation)):
         raise too_late_error()
-    plan, names = stage.plan, stage.names
+    plan = stage.plan
     given = read_notes(data, issuer_of(plan))
 
     # Every note that is in force was received.
     before = _read_notes(stage)
     named = {one for note in (*given, *before.parsed()) for one in (note.voter, note.holder)}
-    slots: dict[str, list[Slot]] = {}
-    for voter, slot in _places(stage):
-        if voter in named:
-            slots.setdefault(voter, []).append(slot)
-    voters = {voter: RegisteredVoter(voter, names[voter], tuple(own)) for voter, own in slots.items()}
+    voters = {voter.id: voter for voter in voters_of(stage, named)}
 
     def decide(stored: Proxies, open_board: Context | None = None) -> _Decision:
         @cache
@@ -100,7 +100,8 @@ def accept_notes(stage: Stage, data: bytes) -> AcceptedNotes:
             return letters_of_marks(open_board, voter) if open_board else {}
 
         def marks(voter: str) -> list[bool]:
-            return [slot.contest in cast_under(voter) for slot in slots.get(voter, ())]
+            slots = voters[voter].slots if voter in voters else ()
+            return [slot.contest in cast_under(voter) for slot in slots]
 
         notes, result = receive_notes(
             plan.origin, before, given, marks, proxy_check(voters, plan), is_open=bool(open_board)
@@ -108,7 +109,7 @@ def accept_notes(stage: Stage, data: bytes) -> AcceptedNotes:
         changed = {}
         for voter in dict.fromkeys(note.voter for note in result.accepted):
             letter, cast = notes.in_force(voter), cast_under(voter)
-            own = tuple(replace(slot, letter=cast.get(slot.contest, letter)) for slot in slots[voter])
+            own = tuple(replace(slot, letter=cast.get(slot.contest, letter)) for slot in voters[voter].slots)
             changed[voter] = replace(voters[voter], slots=own)
         kept = {giver: proxy for giver, proxy in stored.items() if giver not in changed}
         return _Decision(result, notes, kept | proxies_under_notes(voters | changed, stored))
@@ -131,6 +132,8 @@ def _accept_on_board(
     with stage.rows.locked():  # each cast is clearly before or after
         _verify_unchanged(stage, before)
         verify_takes_notes(board, state := board.tables.state())
+        if not state.is_opened:
+            verify_not_held(state)  # it may have opened since the data that is here
         result, notes, proxies = decide(proxies_at(board, state), board if state.is_opened else None)
         if notes != before:
             store_proxies(board, state, proxies)
@@ -166,12 +169,6 @@ def _accept_in_preparation(
 def _verify_unchanged(stage: OnBoard | Preparation, notes: IssuerNotes) -> None:
     if _read_notes(stage) != notes:
         raise Superseded
-
-
-def _places(stage: OnBoard | Preparation) -> Iterator[tuple[str, Slot]]:
-    if isinstance(stage, OnBoard):
-        return ((voter, slot) for (voter, _), slot in roll_of(context_of(stage.board).secret).places.items())
-    return ((voter.id, slot) for voter in read_roll(stage.rows) for slot in voter.slots)
 
 
 def _read_notes(stage: OnBoard | Preparation) -> IssuerNotes:
