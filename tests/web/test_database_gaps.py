@@ -148,6 +148,24 @@ def test_counted_vote_that_is_restored_under_new_processes_gives_no_second_resul
     assert (new.votes["agm"].status().stage, alerts(new)) == ("voting", ["cancel-only"])
 
 
+def test_box_that_a_restore_has_replaced_is_not_counted_after_the_restored_one(host) -> None:
+    host.at(CLOSES - MINUTE)
+    older = dump(host.address)
+    host.cast("2", "together")
+    run_until(host, CLOSES + MINUTE)
+    replaced = dump(host.address)  # complete, and waiting to be counted
+
+    for backup, seconds in ((older, 70), (replaced, 20 * MINUTE)):
+        load(host.address, backup)
+        (new := host.another()).clock.now = CLOSES + seconds
+        new.votes.tick()
+        answer_all(new, restored=True)
+        run_until(new, new.clock.now + 3 * MINUTE, step=30)
+        if backup is older:
+            assert new.votes.results("agm")
+    assert alerts(new) == ["cancel-only"]
+
+
 def test_copy_under_another_url_neither_serves_nor_advances_nor_writes_to_anybody(host, tmp_path) -> None:
     copy = DatabaseHost(
         load(f"sqlite:///{tmp_path}/copy.db", dump(host.address)), url=STAGING, languages=["en"]

@@ -9,7 +9,7 @@ from __future__ import annotations
 from collections.abc import Callable, Mapping
 from contextlib import suppress
 from functools import partial
-from typing import Final, NamedTuple
+from typing import NamedTuple
 
 from evote._core.protocol.casting_rules import floor_to_minute
 from evote._core.protocol.gap_answers import (
@@ -22,12 +22,14 @@ from evote._core.protocol.gap_answers import (
     with_answer,
 )
 from evote._core.protocol.gaps import (
+    WAIT_SECONDS,
     Identity,
     Look,
     Memory,
     Note,
     Recalled,
     applies_to,
+    end_of_key_wait,
     find_gaps,
     is_box_complete,
     may_have_counted,
@@ -39,10 +41,8 @@ from evote.board.mark_signatures import minute_part
 from evote.board.server_key import SERVER_SHARE, read_server_share
 from evote.board.state import State
 from evote.board.stored_shares import read_share_file, share_row
-from evote.board.tables import STORED_TIME_NOTE, VOTED, Rows, read_stored_time_note, step_row
+from evote.board.tables import NOTE, STORED_TIME_NOTE, VOTED, Rows, read_stored_time_note, step_row
 from evote.errors import EncodingError, ParameterError, StateError
-
-_NOTE: Final = "note"
 
 
 class Looked(NamedTuple):
@@ -69,7 +69,7 @@ class Looked(NamedTuple):
 
 def note_row(note: Note) -> Rows:
     """Return the private row that holds a note."""
-    return {_NOTE: note.to_bytes()}
+    return {NOTE: note.to_bytes()}
 
 
 def look(board: Context, state: State, now: int, *, is_simulated: bool = False) -> Looked:
@@ -140,15 +140,18 @@ def _read_look(board: Context, state: State, now: int, memories: frozenset[Memor
     is_watched = applies_to(election.manifest) and not (state.is_decrypted or state.stage == "cancelled")
     changes = [act.change for act in election.amendments if isinstance(act.change, HoursChange)]
     ends = [election.manifest.timetable.grace_ends, *(change.grace_ends for change in changes)]
+    counts_unaided = election.manifest.policy.is_server_held
+    wait_ends = [end_of_key_wait(election, state.gaps), *(end + WAIT_SECONDS for end in ends[:-1])]
     return Look(
         now,
         election.timetable,
         is_watched,
         is_frozen=state.frozen >= election.timetable.grace_ends,
-        counts_unaided=election.manifest.policy.is_server_held,
+        counts_unaided=counts_unaided,
+        wait_ends=wait_ends if counts_unaided and is_watched else (),
         former_ends=ends[:-1],
         may_close_early=bool(election.manifest.early_closing),
-        identity=board.tables.identity(_NOTE) if is_watched else Identity(),
+        identity=board.tables.identity(NOTE) if is_watched else Identity(),
         recalled=[_recall(board, state, memory) for memory in memories],
     )
 
@@ -162,7 +165,7 @@ def _recall(board: Context, state: State, memory: Memory) -> Recalled:
 
 
 def _read_note(board: Context) -> Note | None:
-    data = board.tables.private.get(_NOTE)
+    data = board.tables.private.get(NOTE)
     try:
         return None if data is None else Note.from_bytes(data)
     except EncodingError:  # it vouches for no time, and this look replaces it
@@ -252,7 +255,7 @@ def answer_lines(board: Context, state: State, language: str = "") -> list[str]:
 def last_look(private: Mapping[str, bytes]) -> int | None:
     """Return the time of the last cast or pass, if it is known. That needs no secret."""
     with suppress(KeyError, EncodingError):  # the next look replaces it
-        return Note.from_bytes(private[_NOTE]).time
+        return Note.from_bytes(private[NOTE]).time
     return None
 
 

@@ -92,6 +92,7 @@ class Look(NamedTuple):
         is_frozen: Whether its last batch is.
         counts_unaided: Whether the server holds the key, and has no memory of a count outside this database.
         former_ends: Each `grace_ends` that an amendment has replaced.
+        wait_ends: Each time after which a server-held key could count, under any of those hours.
         may_close_early: Whether the sealed rules allow that.
     """
 
@@ -101,6 +102,7 @@ class Look(NamedTuple):
     is_frozen: bool = False
     counts_unaided: bool = False
     former_ends: Sequence[int] = ()
+    wait_ends: Sequence[int] = ()
     may_close_early: bool = False
     identity: Identity = Identity()
     recalled: Sequence[Recalled] = ()
@@ -108,8 +110,12 @@ class Look(NamedTuple):
 
 def find_gaps(gaps: Gaps, note: Note, look: Look, new_id: str) -> Gaps:
     """Return a vote's gaps after a look. At most one is new, and gets `new_id`."""
-    is_final = may_have_counted(note.time, look.now, look) or any(
-        gap.is_final and (gap.has_loss or gap.until <= look.now) for gap in gaps
+    # Even a complete box is final across the key's wait: another may have been restored in its place, and counted.
+    is_waited_out = any(note.time <= end < look.now for end in look.wait_ends)
+    is_final = (
+        is_waited_out
+        or may_have_counted(note.time, look.now, look)
+        or any(gap.is_final and (gap.has_loss or gap.until <= look.now) for gap in gaps)
     )
 
     # 1. The database lacks what a process has seen in it. This holds at every stage.
