@@ -5,14 +5,12 @@ from __future__ import annotations
 
 import pytest
 
-from evote import StateError, verify_record
+from evote import StateError
 from evote.web import Elections
 from support.forgery import refused
 from support.hosted import GRACE_ENDS
 from support.hosted_archives import KEEPERS, audited
-from support.offline_check import answers_to
-from support.second_verifier import second_report
-from support.two_servers import Site
+from support.two_servers import Site, verify_thrice
 
 pytestmark = pytest.mark.e2e
 
@@ -29,9 +27,7 @@ def test_archive_of_another_process_is_accepted_by_all_verifiers(site: Site) -> 
     out = site.folder / "archive"
     assert other.archive(out, KEEPERS)
     assert b"Voter 5" in audited(out)[1]
-    verify_record(out / "record", election=vote.election_id)
-    assert second_report(out / "record").findings == []
-    assert [found["answer"] for found in answers_to(out / "record")] == ["adopted"]
+    verify_thrice(out / "record", vote.election_id)
 
     other.set_legal_hold("Case 12")
     with refused(StateError, "ARC-5"):

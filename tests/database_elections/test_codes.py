@@ -3,19 +3,13 @@
 
 from __future__ import annotations
 
-import tarfile
-from io import BytesIO
-
 import pytest
 
-from evote import verify
 from evote.verify.claims.credential_checks import CredentialReport
 from support.coded_vote import CodedVote
 from support.embedded_database import DatabaseHost
-from support.offline_check import answers_to
-from support.second_verifier import second_report
 from support.sql_boards import address_on
-from support.two_servers import DATA_ONLY
+from support.two_servers import verified_download
 
 pytestmark = pytest.mark.e2e
 
@@ -35,8 +29,5 @@ def test_letter_replaced_on_one_server_holds_on_the_other_and_the_record_verifie
 
     assert coded.report() == CredentialReport(True, marks=3, replaced=1, by_proxy=0, to_ask=())
     assert [bool(coded.vote.prove_attendance(one, "council")) for one in "23"] == [True, False]
-    with tarfile.open(fileobj=BytesIO(first.browser().get("/agm/published/record.tar").content)) as archive:
-        archive.extractall(tmp_path, **DATA_ONLY)
-    verify.verify_record(tmp_path / "record", election=coded.vote.election_id)
-    assert second_report(tmp_path / "record").findings == []
-    assert answers_to(tmp_path / "record")[0]["answer"] == "adopted"
+    archive = first.browser().get("/agm/published/record.tar")
+    verified_download(archive, tmp_path, coded.vote.election_id)

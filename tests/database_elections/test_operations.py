@@ -3,22 +3,16 @@
 
 from __future__ import annotations
 
-import tarfile
-from io import BytesIO
-
 import pytest
 
-from clients.test_trustee_verification import verdicts_of, visit
 from evote import software
 from evote.board.api import context_of
 from evote.board.operations import read_events
 from evote.testing.simulated_trustees import SimulatedTrustees
-from evote.verify import verify_record
 from support.embedded_database import DatabaseHost
-from support.folders import DATA_ONLY
 from support.hosted import CLOSES, GRACE_ENDS, OPENS, hosted_draft
-from support.second_verifier import second_report
 from support.sql_boards import address_on
+from support.two_servers import verified_download
 
 pytestmark = pytest.mark.e2e
 
@@ -56,12 +50,8 @@ def test_record_has_every_event_and_three_verifiers_accept_it(postgres, tmp_path
     assert [event.operation for event in events[-5:]] == [
         *("published", "integrity-checked", "closed", "tally-started", "tally-finished")
     ]
-    with tarfile.open(fileobj=BytesIO(second.browser().get("/agm/published/record.tar").content)) as archive:
-        archive.extractall(tmp_path, **DATA_ONLY)
-    record = tmp_path / "record"
+    archive = second.browser().get("/agm/published/record.tar")
+    record = verified_download(archive, tmp_path, vote.election_id)
     assert len(list((record / "events").iterdir())) == len(events)
-    verify_record(record, election=vote.election_id)
-    assert second_report(record).findings == []
-    assert verdicts_of(visit(record, "closing")) == ["right"]
     pages = [name for name in second.stage().served().published_names if name.endswith(".html")]
     assert any("Integrity" in second.browser().get(f"/agm/published/{name}").text for name in pages)

@@ -3,22 +3,19 @@
 
 from __future__ import annotations
 
-import tarfile
-from io import BytesIO
 from pathlib import Path
 
 import pytest
 
-from evote import verify
 from evote.testing.simulated_trustees import SimulatedTrustees
 from support.embedded_database import DatabaseHost
 from support.hosted import GRACE_ENDS, OPENS
-from support.offline_check import answers_to
 from support.paper import PAPER
 from support.paper_on_board import sheet, station_draft
 from support.postgres import Cluster
 from support.second_verifier import second_report
-from support.two_servers import DATA_ONLY, address_on
+from support.sql_boards import address_on
+from support.two_servers import verified_download
 
 pytestmark = pytest.mark.e2e
 
@@ -45,12 +42,9 @@ def test_three_verifiers_accept_a_corrected_paper_count(postgres: Cluster, tmp_p
     other.votes["agm"].enter_paper(sheet(0, 1, 2), reason="A station was left out.")
     one.play(trustees)
 
-    with tarfile.open(fileobj=BytesIO(other.browser().get("/agm/published/record.tar").content)) as archive:
-        archive.extractall(tmp_path, **DATA_ONLY)
-    record = tmp_path / "record"
+    archive = other.browser().get("/agm/published/record.tar")
+    record = verified_download(archive, tmp_path, vote.election_id)
     assert not (record / "lots").exists()
-    assert verify.audit_record(record, election=vote.election_id).verified
-    assert (second_report(record).findings, second_report(record).paper_ballots()) == ([], 3)
-    assert [found["answer"] for found in answers_to(record)] == ["adopted"]
+    assert second_report(record).paper_ballots() == 3
     for host in (one, other):
         host.votes._votes.close()

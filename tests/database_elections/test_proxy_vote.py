@@ -4,21 +4,18 @@
 from __future__ import annotations
 
 import json
-import tarfile
 from concurrent.futures import ThreadPoolExecutor
-from io import BytesIO
 from pathlib import Path
 
 import pytest
 
-from clients.test_trustee_verification import verdicts_of, visit
-from evote import KeyPolicy, audit_record
+from evote import KeyPolicy
 from evote.testing.simulated_trustees import SimulatedTrustees
 from support.embedded_database import DatabaseHost
 from support.hosted import GRACE_ENDS, OPENS, TRUSTEES
 from support.proxy_votes import cast_for, created, device, revoke_on_page
-from support.second_verifier import second_report
 from support.sql_boards import address_on
+from support.two_servers import verified_download
 
 pytestmark = pytest.mark.e2e
 
@@ -66,13 +63,9 @@ def test_vote_with_proxies_gives_a_record_that_all_verifiers_accept(address: str
     one.play(trustees)
     one.votes.tick()
     assert other.votes.results("agm")["council"].questions[0].outcome.votes == (3, 1)
-    with tarfile.open(fileobj=BytesIO(other.browser().get("/agm/published/record.tar").content)) as archive:
-        archive.extractall(tmp_path, filter="data")
-    record = tmp_path / "record"
+    archive = other.browser().get("/agm/published/record.tar")
+    record = verified_download(archive, tmp_path, vote.election_id)
     assert json.loads((record / "close.json").read_bytes())["turnout"][0]["represented"] == 1 + is_by_proxy
     assert "represented" in one.stage().rows.results["minutes-en.html"].decode().lower()
-    assert not audit_record(record).failures
-    assert not second_report(record).findings
-    assert verdicts_of(visit(record, "closing"), visit(record, "adoption")) == ["right", "right"]
     for host in (one, other):
         host.votes._votes.close()

@@ -14,11 +14,11 @@ from evote.errors import StateError
 
 pytest.register_assert_rewrite("hosting")
 
+from hosting.drivers.address import AddressHost  # noqa: E402
 from hosting.drivers.embedded import EmbeddedHost  # noqa: E402
 from hosting.drivers.host import MINUTE, OTHER_VOTE, Host  # noqa: E402
 from hosting.drivers.site import SiteHost  # noqa: E402
 from hosting.matrix import Setup  # noqa: E402
-from hosting.stores import Stores  # noqa: E402
 from support.folders import copy_folder  # noqa: E402
 from support.postgres import Cluster, private_servers  # noqa: E402
 from support.shared import built_once  # noqa: E402
@@ -46,7 +46,7 @@ def cluster(request: pytest.FixtureRequest, setup: Setup) -> Cluster | None:
 
 @pytest.fixture
 def driver(setup: Setup) -> type[Host]:
-    return {"embedded": EmbeddedHost, "site": SiteHost}[setup.host]
+    return {"embedded": EmbeddedHost, "site": SiteHost, "address": AddressHost}[setup.host]
 
 
 @pytest.fixture
@@ -72,13 +72,13 @@ def start(
                 if stage == "two-open":
                     host.seal(OTHER_VOTE)
                 host.open()
-        Stores(host.folder()).dump(cluster, root)
+        host.stores.dump(cluster, root)
 
     def copy(stage: str, root: Path, *, has_backups: bool) -> Host:
         built = built_once(tmp_path_factory, f"hosting-{setup}-{stage}", lambda folder: build(stage, folder))
         host = driver(copy_folder(built, root), has_backups=has_backups)
         if cluster:
-            (stores := Stores(host.folder())).point_to(*request.getfixturevalue("_server")[1])
+            (stores := host.stores).point_to(*request.getfixturevalue("_server")[1])
             stores.load(cluster, root)
         return host
 
@@ -102,5 +102,5 @@ def host(start: Callable[..., Host]) -> Host:
 
 @pytest.fixture
 def busy_host(start: Callable[..., Host]) -> Host:
-    """The same with a second vote, on SQLite and with a server-held key."""
+    """The same with a second vote, with a server-held key. In a folder, it is on SQLite."""
     return start("two-open")

@@ -24,17 +24,15 @@ from support.form_client import text_of
 def continue_halted_votes(host: Host) -> None:
     host.tick()
     for vote in host.observed.votes:
-        if host.exchange(vote).status().restriction == "halted":
-            host.exchange(vote).continue_vote()
-            host.settle(vote)
+        host.continue_if_halted(vote)
 
 
 def count(host: Host) -> None:
     """Let the closing time pass, and the trustees do what they are asked."""
-    if host.now < PUBLISHES < host.exchange().office.election.timetable.closes:
+    if host.now < PUBLISHES < host.election().timetable.closes:
         host.wait_until(PUBLISHES)
     for vote in host.observed.votes:
-        host.set_time(max(host.now, host.exchange(vote).office.election.timetable.grace_ends) + MINUTE)
+        host.set_time(max(host.now, host.election(vote).timetable.grace_ends) + MINUTE)
         host.settle(vote)
 
 

@@ -12,33 +12,33 @@ from contextlib import contextmanager, suppress
 from pathlib import Path
 
 from hosting.drivers.host import Host
-from hosting.stores import Stores
+from hosting.stores import Row
 from support.disk_and_clock import fill
 from support.postgres import Cluster
 
 
 def lose_ballot(host: Host) -> None:
-    with Stores(host.folder()).transaction("box") as box:
-        box.execute("DELETE FROM sealed WHERE key = (SELECT key FROM sealed LIMIT 1)")
+    table, name, _, rows = host.stores.ballots
+    host.stores.sql(f"DELETE FROM {table} WHERE {name} = (SELECT {name} FROM {table} WHERE {rows} LIMIT 1)")
 
 
 def alter_ballots(host: Host) -> None:
     """No count changes, so only an integrity check can find this."""
-    with Stores(host.folder()).transaction("box") as box:
-        box.execute("UPDATE sealed SET sealed = substr(sealed, 2)")
+    table, _, data, rows = host.stores.ballots
+    host.stores.sql(f"UPDATE {table} SET {data} = substr({data}, 2) WHERE {rows}")
 
 
 @contextmanager
 def swapped_ballots(host: Host) -> Iterator[None]:
     """Two rows hold each other's contents, so no count changes."""
+    table, name, data, rows = host.stores.ballots
 
     def swap() -> None:
-        stores = Stores(host.folder())
-        statement = "UPDATE sealed SET sealed = ? WHERE key = ?".replace("?", "%s" if stores.urls else "?")
-        with stores.transaction("box") as box:
-            first, second = box.execute("SELECT key, sealed FROM sealed ORDER BY key LIMIT 2").fetchall()
-            box.execute(statement, (second[1], first[0]))
-            box.execute(statement, (first[1], second[0]))
+        first, second = host.stores.sql(
+            f"SELECT {name}, {data} FROM {table} WHERE {rows} ORDER BY {name} LIMIT 2"
+        )
+        for one, other in ((first, second), (second, first)):
+            host.stores.sql(f"UPDATE {table} SET {data} = ? WHERE {name} = ?", other[1], one[0])
 
     swap()
     yield
@@ -47,12 +47,12 @@ def swapped_ballots(host: Host) -> Iterator[None]:
 
 def lose_machine(host: Host) -> None:
     """Leave only the spare and the backups of a stopped host."""
-    Stores(host.folder()).drop()
+    host.stores.drop()
     shutil.rmtree(host.home)
 
 
 @contextmanager
-def replaced(file: Path, data: bytes) -> Iterator[None]:
+def replaced(file: Path | Row, data: bytes) -> Iterator[None]:
     original = file.read_bytes()
     file.write_bytes(data)
     yield

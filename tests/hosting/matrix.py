@@ -4,12 +4,15 @@
 from __future__ import annotations
 
 import re
+from collections.abc import Sequence
+from functools import partial
 from itertools import product
 from typing import NamedTuple
 
 import pytest
 
-HOSTS, DATABASES, KEYS = ("embedded", "site"), ("sqlite", "postgresql"), ("server", "trustees")
+FOLDERS = ("embedded", "site")
+HOSTS, DATABASES, KEYS = (*FOLDERS, "address"), ("sqlite", "postgresql"), ("server", "trustees")
 ALL, USUAL = "", "sqlite-server|postgresql-trustees"
 """The usual setups give each host both databases and both holders of the key, at half the cost of all."""
 
@@ -23,19 +26,25 @@ class Setup(NamedTuple):
         return "-".join(self)
 
 
-def setups(*sample: str, only: str = USUAL) -> pytest.MarkDecorator:
-    """Run a test in each setup whose name matches `only`; those whose name contains no `sample` are `exhaustive`."""
+def cases(*sample: str, only: str = USUAL, hosts: Sequence[str] = HOSTS) -> dict[Setup, pytest.MarkDecorator]:
+    """Return the tier of each setup whose name matches `only`: `exhaustive`, unless the name contains a `sample`."""
+    return {
+        setup: pytest.mark.resilience
+        if any(part in str(setup) for part in sample)
+        else pytest.mark.exhaustive
+        for setup in map(Setup._make, product(hosts, DATABASES, KEYS))
+        if re.search(only, str(setup))
+    }
+
+
+def setups(*sample: str, only: str = USUAL, hosts: Sequence[str] = HOSTS) -> pytest.MarkDecorator:
+    """Run a test in those setups."""
+    tiers = cases(*sample, only=only, hosts=hosts)
     return pytest.mark.parametrize(
-        "setup",
-        [
-            pytest.param(
-                setup,
-                id=str(setup),
-                marks=pytest.mark.resilience
-                if any(part in str(setup) for part in sample)
-                else pytest.mark.exhaustive,
-            )
-            for setup in map(Setup._make, product(HOSTS, DATABASES, KEYS))
-            if re.search(only, str(setup))
-        ],
+        "setup", [pytest.param(one, id=str(one), marks=tiers[one]) for one in tiers]
     )
+
+
+folder_setups = partial(setups, hosts=FOLDERS)
+"""For what needs evote's own backups, the spare or the standby."""
+address_setups = partial(setups, hosts=("address",))

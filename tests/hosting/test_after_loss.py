@@ -10,7 +10,7 @@ from hosting import faults
 from hosting.drivers.embedded import EmbeddedHost
 from hosting.drivers.host import CLEO, DAN, MINUTE, PUBLISHES, VOTE, Host
 from hosting.ending import continue_halted_votes, finish
-from hosting.matrix import setups
+from hosting.matrix import folder_setups
 from support.hosted_desk import CLOSES, DAY, HOUR
 
 
@@ -21,7 +21,7 @@ def lose_and_restore(host: Host) -> None:
     host.tick()
 
 
-@setups("embedded-sqlite-server")
+@folder_setups("embedded-sqlite-server")
 def test_organiser_is_told_how_many_ballots_are_lost(host: Host, caplog: pytest.LogCaptureFixture) -> None:
     host.wait(11 * MINUTE)
     host.vote(CLEO)
@@ -44,7 +44,7 @@ def act(host: Host, trustee: str) -> None:
     host.tick()
 
 
-@setups("site", only="sqlite-trustees")
+@folder_setups("site", only="sqlite-trustees")
 @pytest.mark.parametrize(
     "stage",
     [
@@ -71,7 +71,7 @@ def test_trustee_is_asked_again_for_what_was_lost(host: Host, stage: str) -> Non
     assert not any("at least" in text for text in host.messages())
 
 
-@setups(only="site-sqlite-trustees")
+@folder_setups(only="site-sqlite-trustees")
 def test_command_gives_the_figure_and_never_claims_every_ballot(host: Host) -> None:
     host.wait(11 * MINUTE)
     host.vote(CLEO)

@@ -20,7 +20,7 @@ from evote.web._hosting.jobs.backup import BackupJob
 from hosting import faults
 from hosting.drivers.host import CLEO, DAN, GIVER, HOLDER, MINUTE, PUBLISHES, Host, Refused
 from hosting.ending import continue_halted_votes, finish
-from hosting.matrix import ALL, setups
+from hosting.matrix import ALL, folder_setups
 from support.hosted_desk import CLOSES, DAY, HOUR
 from support.postgres import files_under
 from support.waiting import DEADLINE
@@ -42,7 +42,7 @@ def lose_and_restore_after(host: Host, change: Callable[[], object]) -> None:
         host.vote(CLEO)
 
 
-@setups("embedded-postgresql-trustees", only=ALL)
+@folder_setups("embedded-postgresql-trustees", only=ALL)
 def test_restore_after_an_extension(host: Host) -> None:
     lose_and_restore_after(
         host, lambda: host.exchange().office.extend_vote(CLOSES + DAY, reason="A power cut.")
@@ -53,7 +53,7 @@ def test_restore_after_an_extension(host: Host) -> None:
     finish(host, lost=[DAN])
 
 
-@setups("embedded-sqlite-server")
+@folder_setups("embedded-sqlite-server")
 def test_restore_after_a_revoked_proxy(host: Host) -> None:
     lose_and_restore_after(host, lambda: host.exchange().office.revoke_proxy(GIVER))
     with pytest.raises(Refused):
@@ -63,14 +63,14 @@ def test_restore_after_a_revoked_proxy(host: Host) -> None:
     finish(host, lost=[DAN])
 
 
-@setups("site-sqlite-server")
+@folder_setups("site-sqlite-server")
 def test_restore_after_a_publication(host: Host) -> None:
     host.wait_until(PUBLISHES - MINUTE)
     lose_and_restore_after(host, lambda: host.wait_until(PUBLISHES))
     finish(host, lost=[DAN])
 
 
-@setups("embedded-sqlite-server")
+@folder_setups("embedded-sqlite-server")
 def test_good_backup_outlasts_an_hour_of_damaged_ones(host: Host) -> None:
     host.wait(HOUR + MINUTE)
     faults.alter_ballots(host)
@@ -85,7 +85,7 @@ def test_good_backup_outlasts_an_hour_of_damaged_ones(host: Host) -> None:
     finish(host, lost=[CLEO])
 
 
-@setups("embedded-postgresql-trustees", "site-sqlite-server")
+@folder_setups("embedded-postgresql-trustees", "site-sqlite-server")
 def test_rehearsal_and_restore_beside_the_live_folder_leave_the_vote_alone(host: Host) -> None:
     host.vote(CLEO)
     before = files_under(host.spare), files_under(host.backups)
@@ -107,7 +107,7 @@ def extend_and_count_without_backups(host: Host) -> None:
     assert not list(host.spare.rglob("slot.key*"))
 
 
-@setups("embedded-sqlite-server")
+@folder_setups("embedded-sqlite-server")
 @pytest.mark.parametrize("fault", ["full", pytest.param("missing", marks=pytest.mark.exhaustive)])
 def test_vote_is_extended_closed_and_counted_while_backups_fail(host: Host, fault: str, monkeypatch) -> None:
     if fault == "missing":
@@ -117,7 +117,7 @@ def test_vote_is_extended_closed_and_counted_while_backups_fail(host: Host, faul
     extend_and_count_without_backups(host)
 
 
-@setups("embedded-sqlite-server")
+@folder_setups("embedded-sqlite-server")
 def test_vote_is_extended_closed_and_counted_while_a_backup_hangs(host: Host, monkeypatch) -> None:
     hanging, released, real_open = Event(), Event(), open
 
@@ -150,7 +150,7 @@ def test_vote_is_extended_closed_and_counted_while_a_backup_hangs(host: Host, mo
                 thread.join(DEADLINE)
 
 
-@setups("embedded-sqlite-server")
+@folder_setups("embedded-sqlite-server")
 def test_failing_closing_does_not_repeat_its_backups(host: Host) -> None:
     host.wait_until(PUBLISHES)
     with patch.object(BallotBox, "propose_closing", side_effect=OSError) as proposing:
@@ -161,7 +161,7 @@ def test_failing_closing_does_not_repeat_its_backups(host: Host) -> None:
     finish(host)
 
 
-@setups("embedded-sqlite-server")
+@folder_setups("embedded-sqlite-server")
 def test_key_that_a_killed_worker_has_kept_is_erased(host: Host) -> None:
     hold_key(host.folder() / "private")
     assert list(host.spare.rglob("slot.key.held"))

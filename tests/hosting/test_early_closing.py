@@ -29,6 +29,9 @@ def test_both_ballots_of_a_proxy_holder_count_and_an_old_visit_earns_nothing(hos
     host.cast(holder, giver=GIVER)
     host.cast(reader)
     host.wait(MINUTE)
+    if not host.has_folders:  # a board cannot tell that nobody is left
+        assert host.stage() == "voting"
+        host.wait_until(host.election().timetable.grace_ends + MINUTE)
     host.settle()
     assert host.stage() in ("minutes", "ended"), "The count waits for a voter who has left."
     assert host.messages() == []

@@ -20,7 +20,7 @@ from evote.storage.election.restore_marker import read_restored
 from hosting import faults
 from hosting.drivers.host import CLEO, DAN, MINUTE, PUBLISHES, Host
 from hosting.ending import continue_halted_votes, finish
-from hosting.matrix import ALL, setups
+from hosting.matrix import ALL, folder_setups
 from support.hosted_desk import CLOSES, OPENS
 
 pytestmark = pytest.mark.filterwarnings("ignore:.*use of fork:DeprecationWarning")
@@ -131,7 +131,7 @@ def lose(start: Callable[..., Host], tmp_path: Path, monkeypatch: pytest.MonkeyP
     return lose_at
 
 
-@setups("embedded-sqlite-server", only=ALL)
+@folder_setups("embedded-sqlite-server", only=ALL)
 def test_vote_survives_the_loss_of_its_machine_in_five_states(lose) -> None:
     assert lose(opening, 1, "*.evote-backup")
     assert lose(publication, 2, "slot.key.next")  # the key of the last backup has been replaced
@@ -140,12 +140,12 @@ def test_vote_survives_the_loss_of_its_machine_in_five_states(lose) -> None:
     assert lose(closing, 8, "log-head.json")  # the shares are
 
 
-@setups("site-postgresql-trustees", only="site-postgresql-trustees")
+@folder_setups("site-postgresql-trustees", only="site-postgresql-trustees")
 def test_closing_that_trustees_signed_survives_the_loss_of_the_site(lose) -> None:
     assert lose(closing, 5, "log-head.json")
 
 
-@setups(only="embedded-sqlite-server|site-postgresql-trustees")
+@folder_setups(only="embedded-sqlite-server|site-postgresql-trustees")
 @pytest.mark.parametrize("steps", [opening, extension, publication, closing])
 def test_vote_survives_the_loss_of_its_machine_in_every_state(lose, steps: Callable) -> None:
     place = 1

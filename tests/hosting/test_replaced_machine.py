@@ -12,7 +12,7 @@ from evote.errors import EvoteError
 from hosting import faults
 from hosting.drivers.host import CLEO, MINUTE, Host
 from hosting.ending import continue_halted_votes, finish
-from hosting.matrix import setups
+from hosting.matrix import folder_setups
 from support.folders import copy_folder
 from support.hosted_desk import DAY
 from support.postgres import files_under
@@ -53,7 +53,7 @@ def replace_and_tidy(host: Host) -> None:
 
 
 @pytest.mark.exhaustive
-@setups("embedded-postgresql")
+@folder_setups("embedded-postgresql")
 def test_tidying_the_old_machine_before_the_opening_harms_nothing(start: Callable[..., Host]) -> None:
     host = start("sealed")
     replace_and_tidy(host)
@@ -61,7 +61,7 @@ def test_tidying_the_old_machine_before_the_opening_harms_nothing(start: Callabl
     finish(host)
 
 
-@setups("site-postgresql")
+@folder_setups("site-postgresql")
 def test_tidying_the_old_machine_in_mid_vote_harms_nothing(host: Host) -> None:
     replace_and_tidy(host)
     continue_halted_votes(host)
@@ -69,7 +69,7 @@ def test_tidying_the_old_machine_in_mid_vote_harms_nothing(host: Host) -> None:
     finish(host)
 
 
-@setups("site-sqlite-server")
+@folder_setups("site-sqlite-server")
 def test_nothing_is_deleted_while_the_spare_is_unmounted(host: Host) -> None:
     before = files_under(host.backups)
     with faults.unmounted(host.spare), pytest.raises(EvoteError, match="Nothing was erased") as refusal:

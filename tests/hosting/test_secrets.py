@@ -18,13 +18,14 @@ from evote.office.remote.host_key import HostKey
 from evote.office.remote.share_code import ShareCode, is_code
 from evote.web._hosting.backup.file import BackupWriter
 from evote.web._hosting.result_publishing import is_published
+from hosting.drivers.address import SITE_KEY
 from hosting.drivers.host import BACKUP_KEY, CLEO, DAN, GIVER, HOLDER, MINUTE, PUBLISHES, VOTERS, Host
 from hosting.ending import count, finish
-from hosting.matrix import ALL, setups
-from hosting.stores import Stores
+from hosting.matrix import ALL, address_setups, folder_setups
+from support.embedded_database import dump
 from support.hosted_desk import HOUR
 from support.hosted_leftovers import Cast
-from support.postgres import files_under
+from support.postgres import Cluster, files_under
 from support.waiting import DEADLINE
 
 PEOPLE = [*VOTERS, *VOTERS.values()]
@@ -62,7 +63,7 @@ def ballot_traces(host: Host) -> list[str | bytes]:
     ]
 
 
-@setups("sqlite-server", only=ALL)
+@folder_setups("sqlite-server", only=ALL)
 def test_nothing_that_is_kept_links_a_voter_to_a_ballot(host: Host) -> None:
     keys = set(secret_keys(host.folder()))
 
@@ -95,10 +96,10 @@ def test_nothing_that_is_kept_links_a_voter_to_a_ballot(host: Host) -> None:
     assert not holding(files_under(host.spare), keys)
 
 
-@setups("sqlite-server")
+@folder_setups("sqlite-server")
 def test_visit_is_not_noted_in_the_vote_and_no_cast_causes_a_backup(host: Host) -> None:
     def kept() -> object:
-        with Stores(host.folder()).transaction("register") as register:
+        with host.stores.transaction("register") as register:
             rows = sorted(register.execute("SELECT * FROM entitlements").fetchall())
         return rows, set(host.folder().rglob("*"))
 
@@ -124,7 +125,7 @@ def test_visit_is_not_noted_in_the_vote_and_no_cast_causes_a_backup(host: Host) 
     finish(host)
 
 
-@setups("sqlite-server")
+@folder_setups("sqlite-server")
 def test_purge_during_a_backup_leaves_no_voter_in_any(host: Host, monkeypatch: pytest.MonkeyPatch) -> None:
     """The backup has read the voters, and goes on once the purge has ended or waits for a lock."""
     purges: list[Future] = []
@@ -156,3 +157,50 @@ def test_purge_during_a_backup_leaves_no_voter_in_any(host: Host, monkeypatch: p
     assert not holding(decrypted_backups(host), PEOPLE)
     assert not files_under(host.spare)
     finish(host)
+
+
+@address_setups(only=ALL)
+def test_database_has_no_voter_and_no_waiting_ballot_in_clear(host: Host, cluster: Cluster | None) -> None:
+    """Its files are searched too, since they keep what was deleted. A log archive keeps even the keys (BBD-25)."""
+
+    def rows() -> dict[str, bytes]:
+        return {
+            f"{row['table']} {row['name']} {row['piece']}": row["data"] for row in dump(host.stores.address)
+        }
+
+    def files() -> dict[str, bytes]:
+        if not cluster:
+            with host.stopped():
+                return files_under(host.home)
+        cluster.sql("CHECKPOINT")
+        named = host.stores.sql(
+            "SELECT pg_relation_filepath(oid) FROM pg_class WHERE relkind IN ('r', 't', 'i') AND oid > 16383"
+        )
+        return {name: (cluster.data / name).read_bytes() for (name,) in named}
+
+    def erasable_keys() -> set[bytes]:
+        return {data for name, data in rows().items() if name.startswith("evote_keys key/")}
+
+    def search() -> None:
+        found, kept, ballots = rows(), files(), ballot_traces(host)
+        assert not holding(found | kept, [*PEOPLE, SITE_KEY, bytes.fromhex(SITE_KEY)])
+        assert bool(holding(found | kept, ballots)) == (host.now >= PUBLISHES)
+        assert all(holding(kept, [key]) for key in erasable_keys()), "The search finds nothing."
+        assert not holding(kept, keys - erasable_keys())
+        keys.update(erasable_keys())
+
+    keys: set[bytes] = set()
+    host.vote(CLEO)
+    search()
+    host.wait_until(PUBLISHES)
+    host.wait(MINUTE)
+    host.cast(host.visit(HOLDER), giver=GIVER)
+    search()
+    assert keys - erasable_keys()
+    finish(host)
+    host.wait(MINUTE)
+    search()
+    assert not [name for name in rows() if " connected/" in name]
+    host.close_file()
+    search()
+    assert not erasable_keys()

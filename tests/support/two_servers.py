@@ -40,6 +40,7 @@ from evote.web import Elections, Vote
 from support.folders import DATA_ONLY
 from support.hosted import CODE, OPENS, hosted_draft
 from support.known_primes import known_primes
+from support.offline_check import answers_to
 from support.ports import listening_socket
 from support.postgres import Cluster, end_with_the_tests
 from support.second_verifier import second_report
@@ -64,6 +65,21 @@ def roll_of(size: int) -> dict[str, str]:
 def draw_lists(vote: Vote) -> None:
     for lists in vote.lists_to_draw():
         vote.draw_by_hand(lists.id, sorted(lists.options), witnesses=["Ada", "Bea"])
+
+
+def verify_thrice(record: Path, election: str) -> None:
+    """Have the library's verifier, the second one and the page's accept a finished record."""
+    verify.verify_record(record, election=election)
+    assert second_report(record).findings == []
+    assert [found["answer"] for found in answers_to(record)] == ["adopted"]
+
+
+def verified_download(archive: httpx.Response, folder: Path, election: str) -> Path:
+    """Unpack `record.tar` into a folder, and return the record once all three verifiers have accepted it."""
+    with tarfile.open(fileobj=BytesIO(archive.content)) as files:
+        files.extractall(folder, **DATA_ONLY)
+    verify_thrice(folder / "record", election)
+    return folder / "record"
 
 
 class Server:
@@ -238,14 +254,10 @@ class Site:
         return tally.read_result(read_files(self.verified_record(name))).votes[contest]
 
     def verified_record(self, name: str) -> Path:
-        """Await the results, download the record, and return its folder once both verifiers have accepted it."""
+        """Await the results, download the record, and return its folder once all verifiers have accepted it."""
         wait_until(lambda: "record.tar" in self.get(f"{name}/results/").text, self.votes[name].status)
-        with tarfile.open(fileobj=BytesIO(self.get(f"{name}/published/record.tar").content)) as archive:
-            archive.extractall(self.folder / f"{name}-record", **DATA_ONLY)
-        record = next((self.folder / f"{name}-record").rglob("seal.json")).parent
-        verify.verify_record(record, election=self.votes[name].election_id)
-        assert second_report(record).findings == []
-        return record
+        archive = self.get(f"{name}/published/record.tar")
+        return verified_download(archive, self.folder / f"{name}-record", self.votes[name].election_id)
 
 
 @contextmanager

@@ -169,6 +169,10 @@ def _verify_open(board: Context, state: State, voter: str, now: int) -> None:
     if state.stage != "vote" or now < hours.opens:
         raise NotOpen("The vote is not open yet.", check="BOX-8")
 
+    # The restore that repairs the box would lose this ballot (BAK-39).
+    if state.is_interrupted:
+        raise StateError("Voting is interrupted: the ballot box is damaged.", check="BOX-4")
+
 
 def _store(
     board: Context,

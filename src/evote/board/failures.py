@@ -15,6 +15,8 @@ from evote.board.notes import read_notes
 from evote.errors import EvoteError
 
 _FAILURE: Final = "failure"
+DAMAGE_RULES: Final = ("BOX-4", "ACT-4", "ANS-4")
+"""Those under which a pass fails on a ballot that is lost or altered."""
 
 
 def read_failure(private: Mapping[str, bytes]) -> tuple[str, str] | None:

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Checking a board's rows against its secret: while it runs, and before its tables are copied into a database.
 
-Spec: BOX-13, BBD-33, BBD-11, BBD-1
+Spec: BOX-13, BBD-33, BAK-39, BBD-11, BBD-1
 """
 
 from __future__ import annotations
@@ -31,7 +31,8 @@ from evote.board.alerts import (
 from evote.board.attendance import read_marks
 from evote.board.casting import WAITING, mark_name
 from evote.board.context import Context
-from evote.board.copies import WITH_COPIES, count_findable
+from evote.board.copies import WITH_COPIES, count_findable, count_published
+from evote.board.failures import DAMAGE_RULES, read_failure
 from evote.board.gaps import ballots_cast, note_pass
 from evote.board.log import head_of
 from evote.board.mark_signatures import verified_signatures
@@ -169,6 +170,35 @@ def _record_check(board: Context, now: int, alerts: list[Alert]) -> None:
         board.tables.take_step(state, rows)
 
 
+def may_be_damaged(board: Context) -> bool:
+    """Tell whether an open box seems to lack a ballot, or the last pass has failed on one. No ballot is read."""
+    if (failure := read_failure(board.tables.private)) and failure[0] in DAMAGE_RULES:
+        return True
+    try:
+        # In this order, a cast or a publication in between can only hide a loss until the next time.
+        return ballots_cast(board) > sum(1 for _ in waiting_rows(board)) + count_published(board)
+    except REFUSALS:
+        return True
+
+
+def update_cast_stop(board: Context) -> bool:
+    """Read the box, stop or allow the casts, and tell whether ballots are lost or altered.
+
+    A check's finding alone must not stop them, since a false one would cost voters their time to vote.
+    """
+
+    def update(state: State) -> bool:
+        kinds = {alert.kind for alert in _findings(_check_box, board, state)}
+        if AlertKind.SERVICE_KEY_MISSING in kinds:  # nothing could be read, and no cast succeeds anyway
+            return False
+        is_damaged = not kinds.isdisjoint(LOSS_KINDS)
+        if is_damaged != bool(state.casts_stopped):
+            board.tables.commit(state, casts_stopped=is_damaged or None)
+        return is_damaged
+
+    return board.tables.retrying(update)
+
+
 def _findings(
     part: Callable[[Context, State], Iterable[Alert] | None], board: Context, state: State
 ) -> Iterator[Alert]:
@@ -258,10 +288,11 @@ def _check_machine(board: Context, state: State, now: int) -> Iterator[Alert]:
         yield SOFTWARE_CHANGED
     if state.stage != "vote":
         return
-    if state.frozen > board.running.time(now) + MAX_CLOCK_SKEW:
-        yield CLOCK_WENT_BACK
     with suppress(*REFUSALS):  # a damaged seal is reported above
         election = board.election_at(state)
+        # After an early closing, the last freeze takes later batches too.
+        if min(state.frozen, election.timetable.grace_ends) > board.running.time(now) + MAX_CLOCK_SKEW:
+            yield CLOCK_WENT_BACK
         slot = last_slot(election, now - election.manifest.publication.delay)
         if slot > state.published and not state.is_held:
             yield overdue_alert(slot)

@@ -74,6 +74,7 @@ class State(_Course):
         paper_final: Whether the organiser has let a server-held key sign the minutes, which ends all corrections.
         is_corrected: Whether a paper act has followed the result. The stage is then `decrypt` again for a while.
         sheets: What trustees sign for the closing under which the attendance list has left for a paper vote.
+        casts_stopped: Whether the last reading of an open box has confirmed that ballots are lost or altered.
     """
 
     version: Literal[2] = 2
@@ -89,6 +90,7 @@ class State(_Course):
     paper_final: Literal[True] | None = None
     is_corrected: Literal[True] | None = None
     sheets: Digest | None = None
+    casts_stopped: Literal[True] | None = None
 
     def after_step(self, private: Mapping[str, bytes | None], **changes: object) -> State:
         """Return the state after a step that writes these private rows. The other fields cover the public ones."""
@@ -134,6 +136,11 @@ class State(_Course):
     def is_held(self) -> bool:
         """Whether nothing may be published, closed or counted."""
         return bool(self.open_gaps) or self.is_cancel_only
+
+    @property
+    def is_interrupted(self) -> bool:
+        """Whether the vote would be open, but for its damaged box (BAK-39)."""
+        return bool(self.casts_stopped) and self.stage == "vote"
 
     def is_foreign_to(self, url: str) -> bool:
         """Tell whether the site at a url must leave this vote alone. A process without one is not compared."""

@@ -9,14 +9,14 @@ from pathlib import Path
 
 import httpx
 
-from evote import KeyPolicy
+from evote import Draft, KeyPolicy
 from evote.errors import StateError
 from evote.manifest import Question, QuestionContest, Timetable
 from evote.office import Exchange
 from evote.office.remote.file_closure import FileClosure
 from evote.web import Elections, Notification
 from evote.web._hosting.backup.file import VOTE_FORMAT, read_backup
-from evote.web._hosting.vote_scheduler import VoteScheduler
+from evote.web._hosting.job_runner import JobRunner
 from hosting.drivers.host import (
     BACKUP_KEY,
     GIVER,
@@ -34,6 +34,19 @@ from hosting.drivers.host import (
 from support.embedded import ORIGIN, URL, host_site, member_of
 from support.hosted import hosted_draft
 from support.hosted_desk import CLOSES, OPENS
+
+
+def draft_of(vote: str, *, has_trustees: bool) -> Draft:
+    draft = hosted_draft(
+        None if has_trustees else KeyPolicy.server_held("The club"),
+        title=vote.title(),
+        origin=f"club.example.org/{vote}",
+        contests=[QuestionContest.of_questions("Accounts", [Question.of_motion("Approved?")])],
+        timetable=Timetable.make(opens=OPENS, closes=CLOSES, grace_ends=CLOSES + 20 * MINUTE),
+        early_closing=True,
+        proxy_limit=1,
+    )
+    return draft.replace(publication=draft.publication.replace(times=(PUBLISHES,)))
 
 
 class EmbeddedHost(Host):
@@ -58,7 +71,7 @@ class EmbeddedHost(Host):
         with self._worker(self.home) as self._votes:
             yield
 
-    def new_scheduler(self) -> VoteScheduler:
+    def new_scheduler(self) -> JobRunner:
         return self._running.enter_context(self._worker(self.home))._votes.scheduler
 
     def _notify(self, notification: Notification) -> None:
@@ -67,18 +80,7 @@ class EmbeddedHost(Host):
             self.observed.messages.append(Message(recipient, notification.text))
 
     def _submit(self, vote: str, *, has_trustees: bool, stores: tuple[str, str] | None) -> None:
-        draft = hosted_draft(
-            None if has_trustees else KeyPolicy.server_held("The club"),
-            title=vote.title(),
-            origin=f"club.example.org/{vote}",
-            contests=[QuestionContest.of_questions("Accounts", [Question.of_motion("Approved?")])],
-            timetable=Timetable.make(opens=OPENS, closes=CLOSES, grace_ends=CLOSES + 20 * MINUTE),
-            early_closing=True,
-            proxy_limit=1,
-        )
-        exchange = self._votes.create(
-            vote, draft.replace(publication=draft.publication.replace(times=(PUBLISHES,)))
-        )
+        exchange = self._votes.create(vote, draft_of(vote, has_trustees=has_trustees))
         if stores:
             exchange.office.use_stores(*stores)
         exchange.office.import_roll({"voter_id": voter, "name": name} for voter, name in VOTERS.items())

@@ -10,13 +10,17 @@ from contextlib import AbstractContextManager, ExitStack, contextmanager
 from dataclasses import dataclass, field
 from pathlib import Path
 from typing import NamedTuple, Self
+from unittest.mock import patch
 
 import httpx
 
-from evote import Choice, Slot, encrypt_ballot
+from evote import Choice, Office, RecordFolder, Slot, encrypt_ballot
+from evote._core.record.sealed_election_data import PublicElection
 from evote.office import Exchange
 from evote.office.remote.snapshot import RemoteDuty
-from evote.web._hosting.vote_scheduler import VoteScheduler
+from evote.web import Vote
+from evote.web._hosting.job_runner import JobRunner
+from hosting.stores import Stores
 from support.hosted import HostedElection
 from support.hosted_desk import HOUR, OPENS, START
 from support.passing_time import outlast_last_pass
@@ -73,6 +77,7 @@ class Observed:
     votes: list[str] = field(default_factory=list)
     receipts: list[Receipt] = field(default_factory=list)
     messages: list[Message] = field(default_factory=list)
+    stages: list[tuple[str, str]] = field(default_factory=list)
     checkpoints: set[tuple[str, str]] = field(default_factory=set)
 
 
@@ -81,9 +86,11 @@ class Host(ABC):
 
     Attributes:
         scheduler: That of the running server.
+        has_folders: Whether each vote has a folder, and databases of its own. Otherwise a board runs it.
     """
 
-    scheduler: VoteScheduler
+    scheduler: JobRunner
+    has_folders = True
 
     def __init__(self, root: Path, *, has_backups: bool = True) -> None:
         self.root, self.has_backups = root, has_backups
@@ -100,7 +107,7 @@ class Host(ABC):
         """Run the server, with nothing in its memory."""
 
     @abstractmethod
-    def new_scheduler(self) -> VoteScheduler:
+    def new_scheduler(self) -> JobRunner:
         """Return the scheduler of one more worker."""
 
     @abstractmethod
@@ -127,6 +134,16 @@ class Host(ABC):
         """Do that after the wait that the guide asks for."""
         outlast_last_pass(self.root)
         self.restore_at_once(accept_loss=accept_loss)
+
+    def restore_over_damage(self) -> None:
+        """Restore a vote that is still there."""
+        with self.stopped():
+            self.restore(accept_loss=True)
+
+    def continue_if_halted(self, vote: str) -> None:
+        if self.exchange(vote).status().restriction == "halted":
+            self.exchange(vote).continue_vote()
+            self.settle(vote)
 
     @abstractmethod
     def restore_beside(self) -> None:
@@ -182,6 +199,13 @@ class Host(ABC):
         self.scheduler.tick()
         self.note_checkpoints()
 
+    def outlast_dead_worker(self) -> None:  # noqa: B027 - a file's lock ends with its holder
+        """Wait until its locks are free."""
+
+    def results_held_back(self) -> AbstractContextManager[object]:
+        """Return a context in which votes are counted, but no results are published."""
+        return patch("evote.web._hosting.jobs.advance.publish", return_value=True)
+
     def note_checkpoints(self) -> None:
         for vote in self.observed.votes:
             if (file := self.folder(vote) / "record/checkpoint").exists():
@@ -207,6 +231,20 @@ class Host(ABC):
     def folder(self, vote: str = VOTE) -> Path:
         return self.home / "elections" / vote
 
+    @property
+    def stores(self) -> Stores:
+        return Stores(self.folder())
+
+    def organiser(self, vote: str = VOTE) -> Office | Vote:
+        """Return what takes an extension."""
+        return self.exchange(vote).office
+
+    def record(self, vote: str = VOTE) -> RecordFolder:
+        return RecordFolder(self.folder(vote) / "record")
+
+    def election(self, vote: str = VOTE) -> PublicElection:
+        return self.record(vote).election()
+
     def stage(self, vote: str = VOTE) -> str:
         return self.exchange(vote).status().stage
 
@@ -216,9 +254,12 @@ class Host(ABC):
         self._submit(vote, has_trustees=has_trustees, stores=stores)
         self.observed.votes.append(vote)
         if has_trustees:
-            self._trustees(vote).deal_on_laptop()
+            self._make_key(vote)
         self.settle(vote)
         assert self.stage(vote) == "scheduled"
+
+    def _make_key(self, vote: str) -> None:
+        self._trustees(vote).deal_on_laptop()
 
     def open(self) -> None:
         """Wait for the opening, and have two ballots cast in each vote."""
@@ -241,7 +282,7 @@ class Host(ABC):
         self.let_trustees_act()
         self.exchange().advance()  # as the request with the last signature does
         self.settle()
-        return self.exchange().office.election.timetable.closes
+        return self.election().timetable.closes
 
     def let_trustees_act(self, vote: str = VOTE) -> bool:
         trustees, has_acted = self._trustees(vote), False
@@ -264,7 +305,7 @@ class Host(ABC):
 
     def cast(self, browser: Browser, *, giver: str = "") -> None:
         """Cast as the ballot page's script does, and keep the receipt; or raise `Refused`."""
-        election, voter = self.exchange(browser.vote).office.election, giver or browser.voter
+        election, voter = self.election(browser.vote), giver or browser.voter
         (contest,) = election.manifest.contests
         headers = {"Content-Type": "application/json"} | ({"Evote-For": giver} if giver else {})
 

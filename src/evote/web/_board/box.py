@@ -92,8 +92,9 @@ class BoardBox:
 
     @property
     def is_interrupted(self) -> bool:
-        """Whether the vote can only be cancelled."""
-        return self._context.tables.state().is_cancel_only
+        """Whether the vote can only be cancelled, or its box is damaged."""
+        state = self._context.tables.state()
+        return state.is_cancel_only or state.is_interrupted
 
     def status(self, voter: str) -> dict[str, VoterStatus]:
         """Return whether a voter has voted, in each of their contests that has candidates."""

@@ -8,9 +8,10 @@ Spec: DOC-3, ARC-4, BBD-12
 
 from __future__ import annotations
 
+import json
 from collections.abc import Mapping
 from io import SEEK_END
-from typing import BinaryIO
+from typing import BinaryIO, Final
 
 from evote.board.tables import RECORD
 from evote.board.transactions import changed_row_error, open_in, sizes_in
@@ -22,6 +23,9 @@ from evote.storage.election.record_folder import RecordFolder
 from evote.storage.file_location_type import StoragePath
 from evote.verify.report import no_progress
 from evote.web._board.row_storage import RowStorage
+
+LAYOUTS: Final = "layouts/"
+"""Among the results, the minutes that await the typesetter, so that another attempt need not verify the record."""
 
 
 def folder_of(public: Mapping[str, bytes]) -> StoragePath:
@@ -37,7 +41,7 @@ def record_of(public: Mapping[str, bytes]) -> RecordFolder:
 def render_results(public: Mapping[str, bytes]) -> dict[str, bytes] | None:
     """Verify the record row by row, and return the minutes and tables by file name; None if it is invalid.
 
-    If the typesetter dies, a notice says that the PDF is missing.
+    If the typesetter dies, a notice says that the PDF is missing, and its layout is returned under `LAYOUTS`.
 
     Raises:
         StateError: Nothing is sealed (ACT-1), or the count is not finished (DOC-4).
@@ -50,11 +54,12 @@ def render_results(public: Mapping[str, bytes]) -> dict[str, bytes] | None:
     if not verified:
         return None
     try:
-        for stem, layout in layouts.items():
-            files |= typeset(layout, stem)
+        for stem in list(layouts):
+            files |= typeset(layouts[stem], stem)
+            del layouts[stem]
     except CouldNotCheck as error:
         notice_missing_pdf(error.phrase)
-    return files
+    return files | {f"{LAYOUTS}{stem}.json": json.dumps(layout).encode() for stem, layout in layouts.items()}
 
 
 def open_archive(public: Mapping[str, bytes]) -> BinaryIO:

@@ -237,7 +237,7 @@ class ClosedFile(SealedStage):
     @property
     def is_finished(self) -> bool:
         """Whether the results are published, or there are none; and no request waits for a hold to be lifted."""
-        return (self.is_published or bool(self._served.ending)) and not hold_in(self.rows.private)
+        return (self.has_all_results or bool(self._served.ending)) and not hold_in(self.rows.private)
 
     def settle(self, entry: VoteEntry) -> None:
         """Also erase the trustees' accounts, which were kept in clear for their last message."""

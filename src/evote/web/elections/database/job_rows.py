@@ -85,6 +85,12 @@ class RowDeliveries(StoredDeliveries):
         self._found: list[str] = []
         self._is_appending = False
 
+    def successor(self) -> RowDeliveries:
+        """Return a copy for another thread. While the database is away, nothing else knows what was told."""
+        other = RowDeliveries(self._rows)
+        other._salt, other._entries, other._unsaved = self._salt, self._entries.copy(), self._unsaved.copy()
+        return other
+
     def _read(self) -> bytes:
         self._is_appending = False
         found = self._rows.plain.rows(NOTIFIED)

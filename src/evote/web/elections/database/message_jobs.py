@@ -81,7 +81,8 @@ class _NotifyJob(MessageJob):
         self._titles.pop(vote, None)
 
     def give_up(self, vote: str) -> None:
-        if deliveries := self._deliveries.pop(vote, None):
+        if deliveries := self._deliveries.get(vote):
+            self._deliveries[vote] = deliveries.successor()
             self._outbox.give_up(deliveries)
 
     def _load(self, stage: Stage) -> RowDeliveries:

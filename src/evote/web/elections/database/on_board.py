@@ -23,6 +23,7 @@ from evote._internal.clock import system_clock
 from evote.board.alerts import AlertKind
 from evote.board.api import context_of
 from evote.board.endings import declared_abandonment
+from evote.board.failures import DAMAGE_RULES
 from evote.board.gaps import last_look
 from evote.board.grace import connect_voter
 from evote.board.links import linked_ids
@@ -233,10 +234,12 @@ class OnBoard(SealedStage):
             )
 
     def _alerts(self, status: ExchangeStatus) -> Iterator[Message]:
-        for gap in context_of(self.board).tables.state().open_gaps:
+        state = context_of(self.board).tables.state()
+        for gap in state.open_gaps:
             yield gap_message(gap, self.votes.settings.clock())
         for alert in status.alerts:
-            if alert.kind != "gap":
+            is_explained = state.is_interrupted and alert.check in DAMAGE_RULES  # by the problem `damaged`
+            if alert.kind != "gap" and not is_explained:
                 yield Message(f"{alert.kind} {alert.check}", alert.kind, alert.text, cause=alert.detail())
         if status.closing_lapsed:
             yield CLOSING_LAPSE
@@ -263,7 +266,7 @@ class OnBoard(SealedStage):
     def is_finished(self) -> bool:
         """Whether the results are published, or the vote is cancelled, and the step after that is taken."""
         board = context_of(self.board)
-        is_over = self.is_published or board.tables.state().stage == "cancelled"
+        is_over = self.has_all_results or board.tables.state().stage == "cancelled"
         return is_over and bool(read_notes(board).ended_at) and not board.tables.state().is_held
 
     def advance(self, caller: Caller) -> bool:
@@ -370,8 +373,11 @@ class _BoardElection(DatabaseElection):
     @property
     @once_per_page
     def restore_state(self) -> RestoreState:
-        if self._tables.state().is_cancel_only:
+        state = self._tables.state()
+        if state.is_cancel_only:
             return "stopped"
+        if state.is_interrupted:
+            return "halted"
         return "continued" if self._organiser.last_loss() else ""
 
     @property

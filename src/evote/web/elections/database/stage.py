@@ -255,4 +255,6 @@ def unexplained(saved: Iterable[JobProblems], alerts: Iterable[str]) -> list[Pro
     """Return one saved problem of each kind, unless an alert of these kinds already tells of it."""
     known = {"failure" if kind == "copy" else kind for kind in alerts}
     problems = {problem.kind: problem for its in saved for problem in its.problems}
+    if "disk" in problems:  # which is why no check is noted
+        known.add("unchecked")
     return [problem for kind, problem in problems.items() if kind not in known]
