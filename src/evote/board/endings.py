@@ -106,9 +106,8 @@ def log_abandonment(board: Context, state: State, now: int, reason: str) -> Even
 def declared_abandonment(record: ReadOnlyView, state: State) -> Event | None:
     """Return the organiser's declaration about the seal in force, whatever has followed it. That needs no secret."""
     # Releases until 0.7.0 logged no other event, and noted no number.
-    with suppress(
-        KeyError, EncodingError
-    ):  # a damaged event must stop no page, and the integrity check reports it
+    # A damaged event must stop no page, and the integrity check reports it.
+    with suppress(KeyError, EncodingError):
         event = Event.from_bytes(record[paths.event_path(state.abandonment or 1)])
         if (event.operation, event.detail) == ("abandoned", election_detail(state.election)):
             return event

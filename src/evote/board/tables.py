@@ -165,10 +165,8 @@ class Tables:
         self._private = private
         self._transactions = transactions
         self._secret = secret
-        self._parsed = (
-            b"",
-            State.make(secret=secret),
-        )  # a cast reads the state twice, and seldom finds it changed
+        # A cast reads the state twice, and seldom finds it changed.
+        self._parsed = (b"", State.make(secret=secret))
         self.url = ""
         self.public = ReadOnlyView(public)
         self.record = ReadOnlyView(public, RECORD)

@@ -74,9 +74,8 @@ class SimulatedTrustees:
     def act_on_board(self, board: Board, status: ExchangeStatus, now: float) -> bool:
         """Have the first trustee who is awaited sign or decrypt, and tell whether there was one."""
         keys = context_of(board).secret.election.keys
-        first = (
-            RemoteDuty("sign", status.act) if status.act else RemoteDuty("decrypt")
-        )  # a device does that one
+        # A device does that one.
+        first = RemoteDuty("sign", status.act) if status.act else RemoteDuty("decrypt")
         for trustee in status.awaited:
             if first in status.duties[trustee] and is_file(file := self._share_file(keys, trustee)):
                 device = TrusteeDevice(

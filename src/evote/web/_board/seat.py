@@ -42,9 +42,8 @@ def _judging() -> Iterator[None]:
         try:
             yield
         except EvoteError as error:
-            if (
-                error.check in _OWN_FAULTS
-            ):  # no verdict on the trustee's file, which their tool would set aside
+            # No verdict on the trustee's file, which their tool would set aside.
+            if error.check in _OWN_FAULTS:
                 raise CouldNotCheck(error.phrase, check=error.check) from None
             raise
 

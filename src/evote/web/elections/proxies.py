@@ -74,9 +74,8 @@ def with_next_names(proxies: Proxies, reload: Reload) -> Proxies:
     """Return the proxies for the next roll. An id is the host's account, so a corrected name is the same person's."""
     moves, people, renamed = reload.moves, reload.people, {}
     for giver, proxy in proxies.items():
-        if (
-            giver in moves or proxy.holder in moves
-        ):  # only the host knows whether accounts or names were exchanged
+        # Only the host knows whether accounts or names were exchanged.
+        if giver in moves or proxy.holder in moves:
             raise unclear_proxy_error(proxy)
         parties = zip((giver, proxy.holder), proxy.names, strict=False)
         renamed[giver] = proxy.replace(
