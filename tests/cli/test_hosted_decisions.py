@@ -58,7 +58,8 @@ def test_paper_count_is_printed_entered_and_postponed(site, tmp_path) -> None:
     site.cast("together", "together")
     site.move_to(GRACE_ENDS + 120)
     site.play()
-    assert f"evote paper {URL} --print" in succeed("status", URL)
+    assert f"evote paper {URL} --print" in (said := succeed("status", URL))
+    assert "awaits signatures" not in said
     succeed("paper", folder, "--print", sheets)
     assert "Voter 8" in sheets.read_text()
 
@@ -71,3 +72,11 @@ def test_paper_count_is_printed_entered_and_postponed(site, tmp_path) -> None:
     assert [event.actor for event in site.vote.events() if event.operation == "attendance-exported"] == [
         "office"
     ]
+
+
+def test_mistyped_url_replaces_no_link_and_an_open_vote_is_not_offered_for_deletion(site) -> None:
+    hosted(site, None)
+    token = site.vote.issue_token("alice")
+    assert f"URL is {URL}." in refused("host", URL.replace("/votes/", "/wrong/"), "--link", "alice")
+    assert site.vote.identify(token) == "alice"
+    assert "only once its vote has ended" in refused("purge", URL, "--delete")

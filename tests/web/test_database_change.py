@@ -5,6 +5,7 @@ from __future__ import annotations
 
 import json
 import tarfile
+from contextlib import nullcontext
 from io import BytesIO
 from pathlib import Path
 
@@ -15,7 +16,7 @@ from evote.errors import TooEarly
 from evote.manifest import Question, QuestionContest, real_draft
 from evote.testing.simulated_trustees import SimulatedTrustees
 from evote.web import Vote
-from support.embedded import MEMBERS
+from support.embedded import MEMBERS, hosting
 from support.embedded_database import SERVER_HELD, DatabaseHost, dump
 from support.hosted import CLOSES, OPENS, START, TRUSTEES, hosted_draft
 
@@ -212,3 +213,15 @@ def test_extension_that_trustees_have_signed_outlasts_a_change(host, tmp_path) -
     vote.change(voters=MORE, reason="One more.")
     host.play(trustees)
     assert (vote.status().stage, vote.closes.timestamp()) == ("scheduled", CLOSES + 3600)
+
+
+@pytest.mark.parametrize("in_folder", [False, True], ids=["database", "folder"])
+def test_seal_after_two_changes_has_both_reasons(host, tmp_path, in_folder) -> None:
+    with hosting(tmp_path / "folder") if in_folder else nullcontext(host) as site:
+        vote = site.votes.create("agm", hosted_draft(SERVER_HELD), voters=MEMBERS)
+        site.at(START)
+        vote.change(voters=MORE, reason="A member was forgotten.")
+        for _ in range(2):
+            vote.change(draft=vote.draft.replace(title="Another"), reason="A typo.")
+        site.at(START)
+        assert site.browser().get("/agm/v1/seal.json").json()["reason"] == "A member was forgotten. A typo."

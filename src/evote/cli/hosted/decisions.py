@@ -134,6 +134,10 @@ def purge(
     if hold is not None:
         with opened_vote(url) as vote:
             vote.set_legal_hold(hold)
+        if not hold:
+            say("There is no hold any more.")
+            if not deleting and erased_before is None:
+                return
     if deleting:
         _close_file(url, actor, sure=sure)
     if erased_before is not None:
@@ -156,7 +160,9 @@ def _say_what_is_left(url: VoteUrl, actor: str) -> None:
 
 def _close_file(url: VoteUrl, actor: str, *, sure: bool) -> None:
     with opened_vote(url) as vote:
-        if not (sure or vote.legal_hold):  # nobody is asked to confirm what is refused
+        status = vote.status()
+        has_ended = status.stage in ("ended", "cancelled") or status.abandoned
+        if has_ended and not (sure or vote.legal_hold):  # nobody is asked to confirm what is refused
             _describe_closing(url)
             if not confirm(Phrase("Delete permanently?")):
                 raise Refusal("Nothing was changed.")

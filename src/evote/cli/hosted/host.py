@@ -26,6 +26,7 @@ from evote.storage.election.hosting_note import HostingNote, read_hosting_note
 from evote.storage.election.unsealed_key_record_reader import is_key_dealt
 
 if TYPE_CHECKING:
+    from evote.web.elections.database.votes import DatabaseVotes
     from evote.web.elections.vote import Vote
 
 _IDS_SHOWN: Final = 3
@@ -111,6 +112,7 @@ def host_and_show_links(
     with opened_site(url, backups=backups) as votes:
         from evote.web.elections.database.hosting import host_folder, is_foreign_key
 
+        _verify_site(votes, url)
         if (stage := votes.stage(url.name)) and stage.rows.entry.mode == "REAL":  # that was accepted before
             votes.settings = replace(votes.settings, backups=False)
         try:
@@ -175,7 +177,21 @@ def advise_hosting_without_key(directory: Path) -> None:
         show_command("evote host {directory}", directory=directory)
 
 
+def _verify_site(votes: DatabaseVotes, url: VoteUrl) -> None:
+    """Links are made from the typed URL, so a mistake in it would replace them with dead ones."""
+    votes.scheduler.set_clock()
+    sites = sorted({beat.url for beat in votes.scheduler.heartbeat.running()})
+    if sites and votes.settings.url not in sites:
+        raise Refusal(
+            "This database's scheduler serves {site}, so the vote's URL is {site}/{name}. Nothing was changed.",
+            site=sites[0],
+            name=url.name,
+        )
+
+
 def _replace_link(url: VoteUrl, trustee: str) -> None:
+    with opened_site(url) as votes:
+        _verify_site(votes, url)
     with opened_vote(url) as vote:
         _print_link(vote, trustee)
     _note("The former link of {trustee} no longer works.", trustee=trustee)

@@ -125,6 +125,8 @@ def say_stage(url: VoteUrl, vote: DatabaseVote, status: ExchangeStatus) -> None:
             show_command('evote resume {url} --reason "why"', url=url)
     elif status.stage == "cancelled":
         tell(CANCELLED)
+    elif status.paper == "awaited":
+        say("No paper count has been entered.")
     elif status.stage in STAGE_TEXTS and not (status.server_held and status.stage == "preparation"):
         tell(STAGE_TEXTS[status.stage])
     if status.stage in (*_BEFORE_THE_SEAL, "opening", "scheduled"):

@@ -368,8 +368,8 @@ def read_record(path: Location, report: Report) -> RecordContents:
         if folder.has(paths.END):  # the count is finished, so the file has been lost
             raise_first_finding(report)
         raise StateError(
-            "There are no minutes for {contest} yet; they are produced when the count is finished: "
-            "evote tally finish DIR",
+            "There are no minutes for {contest} yet; they are produced when the count is finished. "
+            "For the next step, run evote status.",
             contest=missing[0],
             check="DOC-4",
         )

@@ -209,7 +209,10 @@ def _seal_again(
     board = context_of(stage.board)
     roll = roll_with_units(staged.voters, staged.draft)
     # A seal that never took effect is only withdrawn, and the next replaces what that one would have.
-    former = in_force.id if in_force else b"".join(board.secret.election.seal.supersedes)
+    proposed = board.secret.election.seal
+    former = in_force.id if in_force else b"".join(proposed.supersedes)
+    if former and not in_force:
+        reason = change.with_earlier_reason(proposed.reason, reason)
     secret = propose_next_seal(
         board.secret,
         staged.draft,

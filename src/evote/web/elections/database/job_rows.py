@@ -120,15 +120,16 @@ class RowDeliveries(StoredDeliveries):
 
 
 class Beat(NamedTuple):
-    """When a scheduler last looked, with the ids of its keys and the names of its callbacks."""
+    """When a scheduler last looked, with the ids of its keys, the names of its callbacks, and its site's url."""
 
     time: int
     key_ids: list[str]
     callbacks: list[str]
+    url: str
 
 
 class RowHeartbeat(Heartbeat):
-    """The heartbeats of one database. Schedulers that have the same keys and callbacks share a row."""
+    """The heartbeats of one database. Schedulers that have the same keys, callbacks and url share a row."""
 
     def __init__(self, votes: DatabaseVotes, clock: Clock) -> None:
         super().__init__(None, clock)
@@ -139,7 +140,7 @@ class RowHeartbeat(Heartbeat):
             return
         settings, table = self._votes.settings, SqlTable(database, "", "clock")
         callbacks = [name for name in ("notify", "on_change") if getattr(settings, name)]
-        beat = Beat(int(data), [key.id for key in settings.key.keys], callbacks)
+        beat = Beat(int(data), [key.id for key in settings.key.keys], callbacks, settings.url)
         own = sha256(json.dumps(beat[1:]).encode()).hexdigest()[:16]
         with database.begin(takes_lock=False):  # of two at once, one may fail
             rows = table.rows("")

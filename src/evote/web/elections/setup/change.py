@@ -16,6 +16,7 @@ from evote._core.manifest.draft import Draft
 from evote._core.manifest.model import Election
 from evote._core.manifest.questions import in_drawn_order
 from evote._core.params import MAX_PROFESSION_BYTES
+from evote._core.record import paths
 from evote._core.record.roll import RegisteredVoter
 from evote._core.record.sealed_election_data import PublicElection
 from evote.board.proxies import Proxy
@@ -84,6 +85,8 @@ def changing(
     with staging_folder(settings, name) as folder:
         _verify_changeable(_snapshot(office))
         verify_reason(reason)
+        if _snapshot(office).record.has(paths.SEAL):
+            reason = with_earlier_reason(_snapshot(office).state.reason, reason)
         before = _Contents.of(office)
         draft = next_draft(settings, before.draft, draft, accept_server_key=accept_server_key)
         roll = (
@@ -192,6 +195,13 @@ def verify_reason(reason: str) -> None:
         if not (isinstance(reason, str) and reason.strip()):
             raise ParameterError("Say why the vote is changed.", check="ACT-1")
         verify_texts(reason=reason)
+
+
+def with_earlier_reason(earlier: str, reason: str) -> str:
+    """Return the reason of a seal that replaces a proposed one, whose changes it has too."""
+    joined = earlier if reason in earlier else f"{earlier} {reason}".strip()
+    verify_reason(joined)
+    return joined
 
 
 def next_draft(
