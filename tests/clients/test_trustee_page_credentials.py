@@ -13,7 +13,7 @@ import pytest
 from evote import BallotBox, Choice, encrypt_ballot
 from evote._core.record.attendance import is_mark_signed
 from evote._core.record.signed_acts import MinutesAct
-from evote.office.box import mark_signatures
+from evote.board import mark_signatures
 from support.accessibility import axe, axe_faults  # noqa: F401 - fixture
 from support.browser_trustee import BrowserTrustee
 from support.hosted import HostedElection

@@ -59,7 +59,7 @@ def _build_stages(root: Path) -> None:
     honest.copy_to(root / "closing")
     honest.run_until("decryption", players=("bruno", "chloe"))
     with (
-        patch("evote.office.box.mark_signatures.is_mark_signed", return_value=True),
+        patch("evote.board.mark_signatures.is_mark_signed", return_value=True),
         patch.dict("os.environ", EVOTE_STATE_HOME=str(root / "state")),  # has not seen the honest log
         patch.object(Credential, "sign_mark", return_value=bytes(64)),
     ):

@@ -185,7 +185,10 @@ def _read_tree(
                 except BoardInconsistency:
                     if tree.is_intact():
                         raise refusal from None
-                    tree.remove()
+        # Under the lock, and read again: another reader may have rebuilt it since, and be about to open it.
+        with hold_lock(context.private / _LOCK), CachedTree.open(context.private, root, size) as tree:
+            if tree is not None and not tree.is_intact():
+                tree.remove()
         cache_missing_trees(context)
     raise CouldNotCheck("The trees in private/{folder} keep changing after being written.", folder=TREES)
 
