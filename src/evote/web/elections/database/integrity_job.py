@@ -28,7 +28,8 @@ from evote.web._hosting.jobs.job import BaseJob, BusyError, Run
 from evote.web._hosting.jobs.probe import PROBE_SECONDS
 from evote.web._hosting.probes import disk_problems
 from evote.web._hosting.served_election import CHECK_SECONDS
-from evote.web.elections.database.on_board import BOX_ALERTS, OnBoard
+from evote.web.elections.database.board_election import BOX_ALERTS
+from evote.web.elections.database.on_board import OnBoard
 
 if TYPE_CHECKING:
     from evote.web.elections.database.jobs import DatabaseJobs

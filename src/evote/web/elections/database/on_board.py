@@ -6,46 +6,36 @@ Spec: BBD-20
 
 from __future__ import annotations
 
-import hmac
 import math
-from collections.abc import Callable, Iterable, Iterator, Mapping
-from contextlib import suppress
+from collections.abc import Callable, Iterable, Iterator
 from functools import cached_property, partial
 from hashlib import sha256
 from threading import Lock
-from typing import TYPE_CHECKING, Final
+from typing import TYPE_CHECKING
 
 from evote import software
 from evote._core.manifest.sealed_manifest import Manifest
 from evote._core.protocol.gaps import PASS_SECONDS, applies_to
-from evote._core.record.ballot_reference import Receipt
 from evote._internal.clock import system_clock
-from evote.board.alerts import AlertKind
 from evote.board.api import context_of
 from evote.board.endings import declared_abandonment
 from evote.board.failures import DAMAGE_RULES
 from evote.board.gaps import last_look
-from evote.board.grace import connect_voter
 from evote.board.links import linked_ids
 from evote.board.notes import read_notes
-from evote.board.proxies import Proxies
 from evote.board.running import Caller
 from evote.board.state import State
 from evote.board.steps import Pass, run_pass
 from evote.board.tables import RECORD, STATE, ReadOnlyView, read_state
-from evote.errors import EvoteError, InvalidBallot, ParameterError, StateError
 from evote.keys.sealed_election import SealedElection
 from evote.office.archive.hold import REQUEST_ROW
-from evote.office.box.attendance_and_turnout import VoterStatus
-from evote.office.box.election_phase import Phase
 from evote.office.remote.refusal import ExchangeRefusal
-from evote.office.remote.saved_problems import JobProblems, Problem
+from evote.office.remote.saved_problems import Problem
 from evote.office.remote.snapshot import STATION, RemoteDuty
 from evote.office.remote.status import STEP_FAILED, ExchangeStatus
 from evote.office.trustee.server_answer import answer_as_server
 from evote.storage.sql_board.api import SqlBoard, open_board
 from evote.storage.sql_board.named_votes import VoteRows
-from evote.web._board.box import BoardBox
 from evote.web._board.exchange import BoardExchange
 from evote.web._board.organiser import BoardOrganiser
 from evote.web._board.status import STORED_KINDS, status_times, stored_alerts
@@ -53,7 +43,6 @@ from evote.web._board.witnesses import BoardWitnesses
 from evote.web._hosting.announcements import Announcement
 from evote.web._hosting.deliveries import StoredDeliveries
 from evote.web._hosting.heartbeat import SILENT_SECONDS
-from evote.web._hosting.integrity.problems import box_problem
 from evote.web._hosting.job_runner import HUNG
 from evote.web._hosting.notifications import (
     CLOSING_LAPSE,
@@ -63,13 +52,11 @@ from evote.web._hosting.notifications import (
     gap_message,
     tie_message,
 )
-from evote.web._hosting.page_memo import once_per_page, one_page
+from evote.web._hosting.page_memo import one_page
 from evote.web._hosting.screens.endings import early_closing
-from evote.web._hosting.screens.restore_notices import RestoreState
-from evote.web.arrival import arrival_time
 from evote.web.elections.announce_job import announcement_messages, proxy_messages
-from evote.web.elections.database.job_rows import save_problems
-from evote.web.elections.database.sealed import DatabaseElection, SealedStage
+from evote.web.elections.database.board_election import BoardElection
+from evote.web.elections.database.sealed import SealedStage
 from evote.web.elections.database.stage import (
     ACCOUNTS,
     DRAFT,
@@ -87,9 +74,6 @@ from evote.web.served_interfaces import ServedExchange
 if TYPE_CHECKING:
     from evote.web.elections.database.votes import DatabaseVotes
 
-BOX_ALERTS: Final = "box"
-"""The name under which a cast saves a problem. It stands until the next integrity check."""
-
 
 class OnBoard(SealedStage):
     """A vote that has its board."""
@@ -98,7 +82,7 @@ class OnBoard(SealedStage):
         super().__init__(votes, rows)
         self._opening = Lock()
         self._board: SqlBoard | None = None
-        self._served: _BoardElection | None = None
+        self._served: BoardElection | None = None
 
     @property
     def board(self) -> SqlBoard:
@@ -134,13 +118,13 @@ class OnBoard(SealedStage):
         """The manifest."""
         return context_of(self.board).secret.election.manifest
 
-    def served(self) -> _BoardElection | None:
+    def served(self) -> BoardElection | None:
         """Return the vote as it is sealed now. A database that was put back may have another seal, or none."""
         election = context_of(self.board).tables.state().election
         if not election:
             return None
         if self._served is None or self._served.id != election:
-            self._served = _BoardElection(self)
+            self._served = BoardElection(self)
         return self._served
 
     def verify_not_a_copy(self) -> None:
@@ -302,84 +286,3 @@ def destruction_request(rows: VoteRows, trustee: str, account: str) -> Message:
     text = duty_text(RemoteDuty("destroy"))
     key = f"closed {trustee} {rows.private.get(REQUEST_ROW, b'').decode()}".strip()
     return Message(key, "destroy", text, "trustees", (trustee,), is_event=True, accounts=(account,))
-
-
-class _WatchedBox(BoardBox):
-    """Tells the organiser of a copied ballot. It is no event, so nobody can fill the log with copies (BOX-13)."""
-
-    def __init__(self, stage: OnBoard) -> None:
-        super().__init__(stage.board)
-        self._rows = stage.rows
-
-    def cast(
-        self, voter: str, ballot: bytes, /, *, holder: str | None = None, signature: bytes = b""
-    ) -> Receipt:
-        try:
-            return super().cast(voter, ballot, holder=holder, signature=signature)
-        except InvalidBallot as error:
-            if error.check == "BAL-4":
-                with suppress(EvoteError):  # the voter gets the refusal in any case
-                    save_problems(self._rows, BOX_ALERTS, JobProblems((box_problem(AlertKind.COPY_REFUSED),)))
-            raise
-
-
-class _BoardElection(DatabaseElection):
-    is_purged = False
-    _box: BoardBox
-
-    def __init__(self, stage: OnBoard) -> None:
-        super().__init__(stage, _WatchedBox(stage))
-        self._board, self._organiser = stage.board, stage.organiser
-        self._tables = context_of(stage.board).tables
-
-    @cached_property
-    def _secret(self) -> bytes:
-        return hmac.digest(self._stage.rows.key.secret, b"evote.web.Elections", "sha256")
-
-    @property
-    def names(self) -> Mapping[str, str]:
-        return self._stage.names
-
-    def note_visit(self, voter: str) -> None:
-        board = context_of(self._board)
-        if self.manifest.early_closing and voter in self.names:
-            with suppress(EvoteError):  # they can still vote
-                connect_voter(board, voter, int(arrival_time()))
-
-    @property
-    @once_per_page
-    def all_proxies(self) -> Proxies:
-        return self._box.proxies()
-
-    def read_status(self, voter: str) -> dict[str, VoterStatus]:
-        return self._box.read_status(voter, is_in_grace=self.phase == Phase.GRACE)
-
-    def status_of_giver(self, giver: str) -> dict[str, VoterStatus]:
-        return {
-            one: state for one, state in self.read_status(giver).items() if self.contest(one).has_candidates
-        }
-
-    def revoke_proxy(self, giver: str) -> None:
-        with suppress(ParameterError, StateError):  # pressed twice, or too late
-            self._box.revoke_proxy(giver)
-
-    def _abandonment(self) -> str:
-        return self._organiser.abandonment()
-
-    @property
-    def is_opening_held(self) -> bool:
-        return self._organiser.is_opening_held()
-
-    @property
-    @once_per_page
-    def restore_state(self) -> RestoreState:
-        state = self._tables.state()
-        if state.is_cancel_only:
-            return "stopped"
-        if state.is_interrupted:
-            return "halted"
-        return "continued" if self._organiser.last_loss() else ""
-
-    @property
-    def is_held_up(self) -> bool:
-        return self._tables.state().is_held
