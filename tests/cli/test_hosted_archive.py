@@ -10,13 +10,12 @@ from pathlib import Path
 
 from evote import Choice, Office, encrypt_ballot
 from support.hosted import CLOSES, OPENS, START
-from support.hosted_archives import KEEPERS, audited
+from support.hosted_archives import FORGOTTEN_DOCTOR, KEEPERS, audited
 from support.hosted_commands import URL, refused, site  # noqa: F401 - a fixture
 
 from .conftest import run, succeed
 
 HOSPITAL = Path(__file__).parents[2] / "examples" / "hospital"
-LATE = "99900009990;13/29999;Mme;ABADIE;Zoé;MCU-PH;En activité;;;Psychiatrie;zoe@hopital.example;06 39 98 99 99\n"
 
 
 def test_forgotten_doctor_votes_and_the_archive_verifies(site, tmp_path) -> None:
@@ -36,7 +35,7 @@ def test_forgotten_doctor_votes_and_the_archive_verifies(site, tmp_path) -> None
     assert "not sealed" in refused("archive", URL, *make)
     site.play()
 
-    roll.write_text(roll.read_text() + LATE)
+    roll.write_text(roll.read_text() + FORGOTTEN_DOCTOR)
     succeed("setup", folder, "--roll", roll)
     succeed("host", folder, "--reason", "A doctor was forgotten.")
     site.open()

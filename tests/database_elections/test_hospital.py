@@ -3,6 +3,7 @@
 
 from __future__ import annotations
 
+import json
 import time
 from datetime import UTC, datetime
 from pathlib import Path
@@ -10,9 +11,10 @@ from pathlib import Path
 import pytest
 from click.testing import CliRunner
 
-from evote import Office, Trustee
+from evote import Office, StateError, Trustee
 from evote.cli import main
 from support.embedded import page_of
+from support.hosted_archives import FORGOTTEN_DOCTOR, KEEPERS
 from support.known_primes import known_primes
 from support.two_servers import RemoteTrustee, Site, decrypt, sign
 from support.waiting import wait_until
@@ -74,6 +76,14 @@ def test_the_hospitals_election_outlasts_its_servers_and_waits_a_day_for_absent_
     site.set_time(opens - 600)
     sign(quorum, "seal")
     sign(quorum, "open")
+
+    # A doctor was forgotten. The trustees keep their key and their links, and only sign again.
+    url, database = f"{site.url}/doctors", {"EVOTE_DATABASE": site.address}
+    (roll := site.folder / "roll.csv").write_text((HOSPITAL / "personnel.csv").read_text() + FORGOTTEN_DOCTOR)
+    evote("setup", office.folder, "--roll", roll)
+    evote("host", office.folder, "--reason", "A doctor was forgotten.", **database)
+    sign(quorum, "seal")
+    sign(quorum, "open")
     site.live_until(opens + 60)
 
     links = [
@@ -82,6 +92,7 @@ def test_the_hospitals_election_outlasts_its_servers_and_waits_a_day_for_absent_
     assert {site.get(link.removeprefix("/votes/")).content for link in links} == {
         file.read_bytes() for file in (HOSPITAL / "professions").iterdir()
     }
+    assert vote.state_of(FORGOTTEN_DOCTOR.partition(";")[0]) == "can-vote"
     receipts = [site.cast("doctors", one, "liste-chene", CONTEST) for one in doctors[:7]]
 
     site.live_until(hours.closes - 300)
@@ -114,6 +125,18 @@ def test_the_hospitals_election_outlasts_its_servers_and_waits_a_day_for_absent_
     assert {file.name: file.read_bytes() for file in record.with_name("professions").iterdir()} == manifestos
     for receipt in receipts:
         evote("check", receipt.reference, "--record", record.parent)
+
+    codes, archive = site.folder / "keepers", site.folder / "archive.tar"
+    codes.write_text("".join(f"{name}\t{code}\n" for name, code in KEEPERS.items()))
+    evote("archive", url, "--out", archive, "--codes", codes, **database)
+    evote("archive", "verify", archive)
+    events = {
+        event["operation"] for event in json.loads(evote("events", url, "--json", **database))["events"]
+    }
+    assert {"sealed", "opened", "integrity-checked", "closed", "attendance-exported"} <= events
+    evote("purge", url, "--hold", "Case 12", **database)
+    with pytest.raises(StateError, match="Case 12"):
+        vote.close_file(by="Ada")
 
 
 def test_a_roll_of_94_000_takes_ballots(site: Site):

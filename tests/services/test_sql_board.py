@@ -341,15 +341,15 @@ def test_server_killed_during_a_cast_gives_no_receipt_until_it_is_back(kind, req
     vote = opened(address_on(server, kind))
     first = vote.cast("voter-a")
     cast = partial(vote.board.cast, "voter-b", vote.encrypt("voter-b"), OPENS)
-    insert = SqlTable.insert
+    write = SqlTable.__setitem__
 
-    def insert_then_kill(table: SqlTable, name: str, data: bytes) -> None:
-        insert(table, name, data)
-        if name.startswith("seen/"):  # the last row before the commit
-            monkeypatch.setattr(SqlTable, "insert", insert)
+    def write_then_kill(table: SqlTable, name: str, data: bytes) -> None:
+        write(table, name, data)
+        if name == "note":  # the last row before the commit
+            monkeypatch.setattr(SqlTable, "__setitem__", write)
             server.kill()
 
-    monkeypatch.setattr(SqlTable, "insert", insert_then_kill)
+    monkeypatch.setattr(SqlTable, "__setitem__", write_then_kill)
     for _ in ("at the commit", "while it is down"):
         with pytest.raises(CouldNotCheck, match="database has failed") as caught:
             cast()

@@ -7,6 +7,8 @@ from pathlib import Path
 
 from evote.office.archive.reader import audit_bundle, open_bundle, open_sealed_roll
 
+FORGOTTEN_DOCTOR = "99900009990;13/29999;Mme;ABADIE;Zoé;MCU-PH;En activité;;;Psychiatrie;zoe@hopital.example;06 39 98 99 99\n"
+"""A line that the roll of `examples/hospital` lacks."""
 KEEPERS = {"Ada": "quiet lantern plum violet meadow", "Bea": "gentle harbour orbit walnut cinder"}
 
 
