@@ -106,10 +106,11 @@ def test_the_hospitals_election_outlasts_its_servers_and_waits_a_day_for_absent_
         refused = device.post("/ballot", device.encrypt(CONTEST, "liste-erable").to_bytes())
     assert (refused.status_code, refused.json()["error"]) == (403, "NotOpen")
     receipts.append(site.cast("doctors", slow, "liste-tilleul", CONTEST))
-    assert (vote.state_of(slow), vote.state_of(late)) == ("voted", "missed")
+    assert (vote.state_of(slow), vote.state_of(late)) == ("can-vote", "missed")  # each has a second ballot
 
     site.start("scheduler")  # to which the workers of a real vote leave the count
     site.live_until(closed := hours.grace_ends + 60)
+    assert vote.state_of(slow) == "voted"
     decrypt(quorum)
     sign(quorum, "minutes")
     wait_until(lambda: vote.status().can_end, vote.status)
