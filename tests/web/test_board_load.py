@@ -13,6 +13,7 @@ import pytest
 from evote import Choice, Contest, encrypt_ballot
 from evote.manifest import Question, QuestionContest
 from evote.web import create_app
+from evote.web._board import box
 from support.board_election import CLOSES, BoardElection, make_draft
 from support.served_board import refusal, serve_board  # noqa: F401 - a fixture
 from support.waiting import DEADLINE
@@ -73,10 +74,10 @@ def test_body_is_limited_to_the_largest_ballot(serve_board, contest, choice) -> 
     assert refusal(visitor.post("receipt", content=ballot + bytes(1000))) == (413, "WEB-2")
 
 
-def test_reads_are_answered_while_every_cast_waits(serve_board) -> None:
+def test_reads_are_answered_while_every_cast_waits(serve_board, monkeypatch) -> None:
     serve_board(vote := BoardElection.opened())
     app = create_app(vote.board, authenticate=lambda _: "voter-a", host="vote.test", threads=1)
-    ballot, cast = vote.encrypt("voter-a"), vote.board.cast
+    ballot, cast = vote.encrypt("voter-a"), box.cast_ballot
     is_waiting, may_go_on = threading.Event(), threading.Event()
 
     def waiting(*arguments):
@@ -95,6 +96,6 @@ def test_reads_are_answered_while_every_cast_waits(serve_board) -> None:
             assert (await client.get("voter")).json()["contests"] == {"council": "not voted"}
             may_go_on.set()
 
-    vote.board.cast = waiting
+    monkeypatch.setattr(box, "cast_ballot", waiting)
     anyio.run(visit)
     assert vote.board.has_voted("voter-a", "council")

@@ -86,7 +86,7 @@ def test_changes_in_a_row_supersede_the_seal_in_force_and_keep_attachments_and_a
     )
     host.at(START + 60)
     election = host.stage().served().public
-    assert (election.seal.supersedes, election.seal.reason) == ((first,), "A typo.")
+    assert (election.seal.supersedes, election.seal.reason) == ((first,), "One more. A typo.")
     assert (vote.title, vote.closes.timestamp(), vote.state_of("5")) == (
         "The council",
         CLOSES + 3600,
