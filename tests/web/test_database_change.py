@@ -225,3 +225,15 @@ def test_seal_after_two_changes_has_both_reasons(host, tmp_path, in_folder) -> N
             vote.change(draft=vote.draft.replace(title="Another"), reason="A typo.")
         site.at(START)
         assert site.browser().get("/agm/v1/seal.json").json()["reason"] == "A member was forgotten. A typo."
+
+
+def test_vote_is_submitted_already_and_gives_a_seat_and_its_next_time(host) -> None:
+    vote = host.create(draft=hosted_draft())
+    before = dump(host.address)
+    vote.submit()
+    assert dump(host.address) == before
+    assert vote.seat("alice").state()["stage"] == vote.status().stage
+
+    scheduled = host.create("other")
+    host.at(START)
+    assert START < scheduled.idle_until() <= OPENS

@@ -217,7 +217,7 @@ class Vote(Exchange):
         Args:
             name: The new vote's.
             opens: By default two weeks after this vote opened.
-            closes: By default it lasts as long as this one.
+            closes: By default it lasts as long as this one would have without an early closing.
             prepare: As for `Elections.create`. It may call `change`, to name candidates or drop the quorum.
 
         Raises:
