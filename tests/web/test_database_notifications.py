@@ -12,6 +12,7 @@ from evote import StateError
 from evote.errors import CouldNotCheck, TooEarly
 from evote.storage.sql_board.database import Database
 from evote.testing.simulated_trustees import SimulatedTrustees
+from evote.web._hosting.job_runner import HUNG
 from support.embedded import MEMBERS
 from support.embedded_database import DatabaseHost, dump, load
 from support.hosted import CLOSES, GRACE_ENDS, OPENS, hosted_draft
@@ -162,6 +163,15 @@ def test_organiser_hears_once_that_the_database_is_away(host) -> None:
     assert host.told[0].text.endswith("call votes.check().")
     host.votes.tick()
     assert (host.votes.check(), len(host.told)) == ([], 1)
+
+
+def test_job_that_hangs_on_that_database_is_no_further_news(host) -> None:
+    host.open()
+    with patch.object(Database, "_using", side_effect=CouldNotCheck("The database has failed: no answer.")):
+        host.votes.tick()
+        host.votes._votes.scheduler._fail("agm", "check", HUNG)
+        host.votes.tick()
+    assert host.kinds("organiser") == ["failure"]
 
 
 def test_silent_scheduler_is_seen_from_a_web_worker(host) -> None:

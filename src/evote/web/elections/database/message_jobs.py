@@ -161,9 +161,9 @@ class _NotifyJob(MessageJob):
 
 
 def _failures(run: Run[str]) -> list[Problem]:
-    """Return why the vote has not advanced."""
+    """Return why a vote that cannot be read has not advanced. That its other jobs fail too is no news."""
     failures = (known.failure for known in run.problems.by_job(run.vote).values())
-    return [failure for failure in failures if failure and failure.kind != "delivery"]
+    return [failure for failure in failures if failure and failure.kind == "failure"]
 
 
 def _message_of(problem: Problem) -> Message:
