@@ -36,6 +36,7 @@ from evote.board.reference_key import reference_signer
 from evote.board.state import State
 from evote.board.stored_proxies import proxies_at
 from evote.board.tables import VOTED
+from evote.board.turnout_counters import next_counters
 from evote.errors import REFUSALS, InvalidBallot, NotOpen, StateError
 from evote.keys.sealed_election import place_of
 
@@ -209,7 +210,8 @@ def _store(
             raise copied_ballot_error()
 
         # The rule on gaps (GAP-1). A held vote is not frozen, but its note may already vouch for every ballot.
-        looked = look(board, state, now).with_mark(mark)
+        looked = look(board, state, now)
+        looked = looked.with_mark(mark, next_counters(board, looked.note, ballot.contest))
         if looked.is_complete:
             raise NotOpen("The vote is closed.", check="BOX-8")
 

@@ -59,11 +59,11 @@ class Looked(NamedTuple):
     checked: frozenset[Memory]
     is_complete: bool
 
-    def with_mark(self, name: str) -> Looked:
+    def with_mark(self, name: str, turnout: bytes | None) -> Looked:
         """Return it as a cast at its time leaves it."""
-        note = self.note
+        note, minute = self.note, floor_to_minute(self.note.time)
         return self._replace(
-            note=note.replace(ballots=note.ballots + 1, mark=name, minute=floor_to_minute(note.time))
+            note=note.replace(ballots=note.ballots + 1, mark=name, minute=minute, turnout=turnout)
         )
 
 
@@ -78,7 +78,7 @@ def look(board: Context, state: State, now: int, *, is_simulated: bool = False) 
     tables.verify_url(state)
     checked = frozenset(board.memory)  # under the lock, so each was committed before what is read here
     found = _read_look(board, state, now, checked)
-    note = _read_note(board)
+    note = read_note(board)
     if note is None:
         state, note = _first_note(board, state, found)
     if is_simulated:
@@ -164,7 +164,8 @@ def _recall(board: Context, state: State, memory: Memory) -> Recalled:
     return Recalled(memory, has_step, has_mark)
 
 
-def _read_note(board: Context) -> Note | None:
+def read_note(board: Context) -> Note | None:
+    """Return the last note, unless the board has none yet."""
     data = board.tables.private.get(NOTE)
     try:
         return None if data is None else Note.from_bytes(data)
@@ -174,7 +175,7 @@ def _read_note(board: Context) -> Note | None:
 
 def ballots_cast(board: Context) -> int:
     """Return how many ballots the box has taken."""
-    note = _read_note(board)
+    note = read_note(board)
     return note.ballots if note else _count_marks(board)
 
 

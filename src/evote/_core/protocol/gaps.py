@@ -13,7 +13,7 @@ from collections.abc import Sequence
 from typing import Final, Literal, NamedTuple
 
 from evote._core.encoding.canonical_document_base import Document
-from evote._core.encoding.fields import Count, Time
+from evote._core.encoding.fields import Bytes, Count, Time
 from evote._core.manifest.model import Election
 from evote._core.manifest.timetable import Timetable
 from evote._core.protocol.gap_answers import Gap, GapKind, Gaps, unanswered
@@ -51,7 +51,10 @@ class Identity(NamedTuple):
 
 
 class Note(Document):
-    """What the last cast or pass has seen. `mark` names the last voter's mark, which holds `minute`."""
+    """What the last cast or pass has seen. `mark` names the last voter's mark, which holds `minute`.
+
+    `turnout` has `ballots` by contest, encrypted. The rule does not read it.
+    """
 
     type: Literal["evote/note"] = "evote/note"
     version: Literal[1] = 1
@@ -62,6 +65,7 @@ class Note(Document):
     timeline: str = ""
     transaction: str = ""
     is_synchronous: bool = False
+    turnout: Bytes | None = None
 
 
 class Memory(NamedTuple):

@@ -20,12 +20,14 @@ from evote._core.record.signed_acts import HOUR
 from evote.board.api import Board, context_of
 from evote.board.attendance import attendance_note, contests_of, marks_of, revoke_proxy, voted
 from evote.board.casting import cast_ballot
+from evote.board.gaps import read_note
 from evote.board.grace import connect_voter, is_connected
 from evote.board.mark_signatures import with_letter
 from evote.board.proxies import Proxies, holder_of, verify_may_act
 from evote.board.state import State
 from evote.board.stored_proxies import current_proxies
 from evote.board.turnout import MarkCount, turnout_by_contest, turnout_by_hour
+from evote.board.turnout_counters import read_counters
 from evote.errors import NotEligible
 from evote.keys.sealed_election import roll_of
 from evote.office.box.attendance_and_turnout import VoterStatus
@@ -196,7 +198,10 @@ class BoardBox:
 
     def turnout(self) -> dict[str, int]:
         """Return how many have voted in each contest. Only the committee may see it before the closing (BOX-11)."""
-        return turnout_by_contest(self._context.secret.election.manifest, self._mark_counts())
+        board = self._context
+        if (note := read_note(board)) and (counters := read_counters(board, note)):
+            return counters
+        return turnout_by_contest(board.secret.election.manifest, self._mark_counts())
 
     def turnout_by_hour(self) -> dict[str, dict[int, int]]:
         """Return the same by hour, without the hours that have too few voters."""
