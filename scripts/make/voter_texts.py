@@ -63,6 +63,7 @@ def extract() -> Texts:
         if not any(fnmatch(path.relative_to(SITE).as_posix(), pattern) for pattern in STAFF_ONLY)
     ] + [SITE / name for name in _SHARED_WITH_STAFF]
     files += source_files(SCREENS / "_hosting") + source_files(SCREENS / "elections")
+    files = [path for path in files if not path.is_relative_to(SCREENS / "elections" / "organiser")]
     texts = Texts()
     for message, path in (*_of_site(files), *_of_library(files), *_of_scripts()):
         texts.places.setdefault(message, []).append((path.relative_to(ROOT).as_posix(), 0))

@@ -23,7 +23,7 @@ pytestmark = pytest.mark.usefixtures("django_alone")
     ],
 )
 def test_warnings_follow_the_quorum_and_the_minimum(voted, needed, accept_small, paper, expected) -> None:
-    from voting_site.desk.turnout import ContestTurnout, closing_warnings
+    from evote.web._hosting.contest_turnout import ContestTurnout, closing_warnings
 
     election = Mock(counting=Mock(minimum=5), paper=paper)
     row = ContestTurnout(Mock(accept_small=accept_small), "Board", voted, 12, needed)

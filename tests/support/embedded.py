@@ -46,7 +46,7 @@ class Host:
         asked: The paths for which the host was asked who is signed in.
     """
 
-    def __init__(self, folder: Path, **options: Any) -> None:
+    def __init__(self, folder: Path, may_organise=None, **options: Any) -> None:
         self.folder, self.clock = folder, Clock(START)
         self.reports: list[tuple[str, str]] = []
         self.asked: list[str] = []
@@ -58,7 +58,7 @@ class Host:
         } | options
         self.votes = Elections(folder, clock=self.clock, **options)
         self.url = options["url"]
-        self._app = self.votes.wsgi(host_site, authenticate=self._authenticate)
+        self._app = self.votes.wsgi(host_site, authenticate=self._authenticate, may_organise=may_organise)
 
     def app(self, environ: dict, start_response) -> Iterable[bytes]:
         """The site, on a server without threads."""

@@ -5,7 +5,6 @@ from __future__ import annotations
 
 import os
 import time
-from collections import Counter
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any, Final
@@ -205,15 +204,6 @@ def advised_notes(election: Election) -> dict[str, Any]:
     if not advises_stored_shares(election):
         notes["stores_shares"] = False
     return notes
-
-
-def titles_of(election: Election) -> dict[str, str]:
-    """Map each contest's id to its title, adding its electoral college where two contests have the same title."""
-    times = Counter(contest.title for contest in election.contests)
-    return {
-        contest.id: contest.title + f" ({contest.college})" * (times[contest.title] > 1)
-        for contest in election.contests
-    }
 
 
 def as_real(draft: Draft) -> Draft:

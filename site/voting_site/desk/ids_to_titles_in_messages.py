@@ -7,7 +7,7 @@ from typing import Any, Final
 
 from evote._core.manifest.model import Election
 from evote.phrases import Phrase
-from voting_site.desk.election_templates import titles_of
+from evote.web._hosting.contest_titles import titles_of
 
 _CONTEST_PLACEHOLDERS: Final = frozenset(
     {"contest", "contests", "unit", "units", "name", "source", "full", "where"}

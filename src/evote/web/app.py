@@ -232,8 +232,15 @@ class BodyLimits:
     Spec: WEB-2, WEB-3
     """
 
-    def __init__(self, app: ASGIApp, seconds: float, ballot_bytes: int = Ballot.max_bytes) -> None:
+    def __init__(
+        self,
+        app: ASGIApp,
+        seconds: float,
+        ballot_bytes: int = Ballot.max_bytes,
+        other_bytes: int = _SMALL_BODY,
+    ) -> None:
         self._app = app
+        self._other_bytes = other_bytes
         self._ballot_bytes = ballot_bytes
         self._seconds = seconds
 
@@ -242,7 +249,7 @@ class BodyLimits:
         if scope["type"] != "http":
             await self._app(scope, receive, send)
             return
-        limit = self._ballot_bytes if scope["path"].endswith(_BALLOT_PATHS) else _SMALL_BODY
+        limit = self._ballot_bytes if scope["path"].endswith(_BALLOT_PATHS) else self._other_bytes
         try:
             body = await self._read(scope, receive, limit)
         except RequestRefused as error:

@@ -15,9 +15,9 @@ from evote._core.record.amendments import (
 )
 from evote.storage.election.restore_marker import read_restored
 from evote.storage.files import is_file, read_bounded
+from evote.web._hosting.contest_titles import titles_of
 from evote.web._hosting.screens.paper_notices import PaperNotices
 from evote.web._hosting.screens.time_formatting import day_and_time, from_timestamp
-from voting_site.desk.election_templates import titles_of
 from voting_site.desk.status import ElectionStatus
 
 

@@ -27,8 +27,8 @@ from evote.office.remote.exchange import verify_submission
 from evote.office.setup.roll_details import read_applied_rules
 from evote.storage.credentials.files import VoterKeys, voter_with_unusable_key
 from evote.storage.files import hold_lock, is_file
+from evote.web._hosting.contest_titles import titles_of
 from voting_site.desk.election_folders import DeskElection, read_json, write_json
-from voting_site.desk.election_templates import titles_of
 from voting_site.desk.hosted.election import HostedElection
 from voting_site.desk.hosted.late_additions import FILE, LateAdditions, basis_of, pending_additions, seal_of
 from voting_site.desk.hosted.late_doubles import verify_no_double

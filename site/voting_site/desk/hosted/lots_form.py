@@ -22,10 +22,10 @@ from evote.languages import translate
 from evote.office.count.provisional_results import read_provisional_results
 from evote.office.count.remarks_for_minutes import Remarks
 from evote.office.setup.candidate_list_editing import apply_drawing, drawing_tables
+from evote.web._hosting.contest_titles import titles_of
 from evote.web._hosting.screens.page_locale import language
 from evote.web._hosting.slip_names import slip_names
 from voting_site.desk.election_folders import DeskElection
-from voting_site.desk.election_templates import titles_of
 from voting_site.form_validation import FormError, collect_errors, parse_name
 
 _MAX_TITLES: Final = 8

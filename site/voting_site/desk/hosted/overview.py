@@ -16,6 +16,8 @@ from django.views.decorators.http import require_GET, require_POST
 from evote._core.encoding.csv_writing import write_table
 from evote.box import BallotBox
 from evote.office import Exchange
+from evote.web._hosting.contest_titles import titles_of
+from evote.web._hosting.contest_turnout import closing_warnings
 from evote.web._hosting.result_publishing import is_published
 from evote.web._hosting.screens.number_formatting import grouped_hex
 from evote.web._hosting.screens.suspended_contests import suspension_reasons
@@ -24,7 +26,6 @@ from voting_site.accounts.signed_in_voters import signed_in_voters
 from voting_site.accounts.voter_usernames import voter_id
 from voting_site.desk import encrypted_election_transfer, second_round, views
 from voting_site.desk.election_folders import TRUSTEES
-from voting_site.desk.election_templates import titles_of
 from voting_site.desk.hosted import contact_form, language_form, lots_form, trustee_mail, voter_invitations
 from voting_site.desk.hosted.actions import (
     ACTIONS,
@@ -46,7 +47,7 @@ from voting_site.desk.prepare.optimistic_locking import digest_of
 from voting_site.desk.rendering import DISPLAYED_ERRORS, election_view, render_page
 from voting_site.desk.roll import voter_import
 from voting_site.desk.status import ElectionStatus
-from voting_site.desk.turnout import closing_warnings, turnout
+from voting_site.desk.turnout import turnout
 from voting_site.form_validation import FormError, as_form_error
 from voting_site.models import HelpDeskAction
 from voting_site.office.voter_page import log_action

@@ -18,8 +18,8 @@ from evote.manifest import Manifest, PaperVoting
 from evote.office.documents.paper_form import count_as_text, read_count
 from evote.record import PaperContest
 from evote.storage.files import hold_lock
+from evote.web._hosting.contest_titles import titles_of
 from voting_site.desk.election_folders import DeskElection, read_json, write_json
-from voting_site.desk.election_templates import titles_of
 from voting_site.desk.prepare.optimistic_locking import digest_of
 from voting_site.desk.prepare.timetable_form import fields_of
 from voting_site.desk.status import ElectionStatus

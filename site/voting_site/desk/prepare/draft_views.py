@@ -22,6 +22,7 @@ from evote.manifest import Draft, Manifest
 from evote.storage.election.manifest_draft_file import DRAFT_FILE
 from evote.storage.election.record_folder import ElectionFolder
 from evote.storage.files import read_bounded
+from evote.web._hosting.contest_titles import titles_of
 from voting_site import time_zones
 from voting_site.desk import second_round
 from voting_site.desk.backend import backend
@@ -31,7 +32,6 @@ from voting_site.desk.election_templates import (
     advised_notes,
     first_draft,
     new_origin,
-    titles_of,
     with_mode,
 )
 from voting_site.desk.prepare import (

@@ -24,11 +24,11 @@ from evote.office.readers.roll.eligibility_rules import MAX_RULES_BYTES
 from evote.office.readers.roll.numbering import same_people
 from evote.office.readers.roll.prepared_roll import Exclusion, PreparedRoll
 from evote.storage.files import hold_lock, is_file
+from evote.web._hosting.contest_titles import titles_of
 from evote.web._hosting.screens.number_formatting import number
 from evote.web._hosting.screens.page_locale import language
 from voting_site.desk.backend import backend
 from voting_site.desk.election_folders import DeskElection
-from voting_site.desk.election_templates import titles_of
 from voting_site.desk.prepare.optimistic_locking import verify_current
 from voting_site.desk.prepare.setup_step_decorator import setup_step
 from voting_site.desk.rendering import election_view

@@ -14,8 +14,8 @@ from typing import Final
 from django.utils.translation import gettext as _
 
 from evote.frontend.files import remove_file
+from evote.web._hosting.contest_titles import titles_of
 from voting_site.desk.election_folders import DeskElection, read_json, write_json
-from voting_site.desk.election_templates import titles_of
 
 _FILE: Final = "changed-rights.json"
 _MAX_NAMES: Final = 10

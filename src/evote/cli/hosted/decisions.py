@@ -10,7 +10,7 @@ from evote._core.record.amendments import Amendment
 from evote._core.record.operations_audit_log import ABANDONED
 from evote.cli.hosted.address import VoteUrl
 from evote.cli.hosted.site import no_votes_error, opened_site, opened_vote
-from evote.cli.hosted.status import CONTINUE, say_alerts, say_awaited, say_hold, say_stage
+from evote.cli.hosted.status import CONTINUE, say_overview, say_release
 from evote.cli.terminal.console import format_time, say
 from evote.cli.terminal.i18n import Refusal, usage_error
 from evote.cli.terminal.prompts import confirm, show_command, tell
@@ -33,9 +33,7 @@ def refuse_options(given: dict[str, object]) -> None:
 def _decide(url: VoteUrl, decision: Callable[[DatabaseVote], object]) -> None:
     with opened_vote(url) as vote:
         decision(vote)
-        say_stage(url, vote, status := vote.status())
-        say_awaited(url, status)
-        say_alerts(url, status)
+        say_overview(url, vote.overview())
 
 
 def amend(url: VoteUrl, propose: Callable[[DatabaseVote], Amendment]) -> None:
@@ -52,7 +50,7 @@ def amend(url: VoteUrl, propose: Callable[[DatabaseVote], Amendment]) -> None:
                 raise
             raise Refusal(  # the library's sentence names a method
                 "The server has lost track of this vote. First say why: {command}",
-                command=CONTINUE.filled(url=url, gap=gaps[0]),
+                command=CONTINUE.filled(url=url, subject=gaps[0]),
             ) from None
         if amendment_number(vote.status().act):
             say("The decision takes effect once a quorum of trustees has signed it through their links.")
@@ -150,7 +148,8 @@ def _say_what_is_left(url: VoteUrl, actor: str) -> None:
     with opened_vote(url) as vote:
         hold, is_closed = vote.legal_hold, vote.is_file_closed()
     if hold:
-        say_hold(url, hold)
+        say("Everything is on hold: {reason}", reason=hold)
+        say_release(url)
     elif is_closed:
         _close_file(url, actor, sure=True)  # which only repeats what is left
     else:

@@ -14,6 +14,7 @@ from hashlib import sha256
 from evote._core.encoding.times import posix_seconds
 from evote._core.manifest.lot_drawing_model import Drawing, DrawingSubject, drawn_by_hand
 from evote._core.manifest.timetable import PaperVoting
+from evote._core.protocol.gap_answers import Gaps
 from evote._core.protocol.paper_count import postponed_paper
 from evote._core.record.amendments import (
     Amendment,
@@ -89,6 +90,14 @@ class BoardOrganiser:
     def open_ties(self) -> tuple[DrawingSubject, ...]:
         """Return the ties that the count waits for."""
         return noted_ties(self._context, self._tables.state())
+
+    def pending_decision(self) -> Amendment | None:
+        """Return the amendment that awaits signatures."""
+        return self._tables.reading(self._context.pending_amendment)
+
+    def open_gaps(self) -> Gaps:
+        """Return the gaps that await an answer."""
+        return self._tables.state().open_gaps
 
     def abandonment(self) -> str:
         """Return the reason for which the vote is abandoned; "" if it is not, or was counted or cancelled since."""

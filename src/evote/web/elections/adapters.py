@@ -21,12 +21,14 @@ from evote._internal.host_process import is_under_gevent
 from evote.office.box.stores.throttled_problem_logging import log_for_operator
 from evote.web.elections.greenlet_loop import greenlet_loop
 from evote.web.elections.mounted_election import VOTER
+from evote.web.elections.organiser.access import GRANTED, Organisers, granted, is_for_organiser
 from evote.web.elections.router import is_personal
 from evote.web.errors import BodyTooSlow, Unavailable, error_response
 
 Authenticate = Callable[[Any], object]
 _BUFFERED_BYTES: Final = 1 << 20
 _TASK: Final = "evote.task"
+_VISITOR: Final = "evote.visitor"
 _running: set[asyncio.Task[Any]] = set()
 """The tasks that answer WSGI requests. An event loop holds them only weakly."""
 
@@ -48,7 +50,9 @@ def _log_wrong_mount(prefix: str) -> None:
     )
 
 
-def asgi_app(router: ASGIApp, prefix: str, authenticate: Authenticate) -> ASGIApp:
+def asgi_app(
+    router: ASGIApp, prefix: str, authenticate: Authenticate, organisers: Organisers | None
+) -> ASGIApp:
     """Return an application to mount at `prefix`, or to serve on its own."""
 
     async def app(scope: Scope, receive: Receive, send: Send) -> None:
@@ -64,18 +68,27 @@ def asgi_app(router: ASGIApp, prefix: str, authenticate: Authenticate) -> ASGIAp
         if is_personal(path):
             if mount != unquote(prefix):
                 _log_wrong_mount(prefix)
-            answer = await run_sync(authenticate, Request(scope))
-            answer = await answer if inspect.isawaitable(answer) else answer
-        await router({**scope, "path": path, "root_path": "", VOTER: _voter_id(answer)}, receive, send)
+            answer = await _awaited(await run_sync(authenticate, Request(scope)))
+        own: dict[str, object] = {"path": path, "root_path": "", VOTER: _voter_id(answer)}
+        if organisers and is_for_organiser(path):
+            answers = await run_sync(organisers.ask, Request(scope), path)
+            own[GRANTED] = granted(answers and {name: await _awaited(one) for name, one in answers.items()})
+        await router({**scope, **own}, receive, send)
 
     return app
+
+
+async def _awaited(answer: object) -> object:
+    return await answer if inspect.isawaitable(answer) else answer
 
 
 class _Bridge:
     """Passes WSGI requests to the router, whose event loop starts with the first one, and so after any fork."""
 
-    def __init__(self, router: ASGIApp) -> None:
+    def __init__(self, router: ASGIApp, authenticate: Authenticate, organisers: Organisers | None) -> None:
         from a2wsgi import ASGIMiddleware
+
+        self._authenticate, self._organisers = authenticate, organisers
 
         async def app(scope: Scope, receive: Receive, send: Send) -> None:
             environ = scope["wsgi_environ"]
@@ -92,7 +105,7 @@ class _Bridge:
                     raise BodyTooSlow
                 return message
 
-            await router({**scope, VOTER: environ[VOTER]}, receive_until_cut, send)
+            await router({**scope, **environ[_VISITOR]}, receive_until_cut, send)
 
         self._middleware = ASGIMiddleware(app)  # type: ignore[arg-type]
 
@@ -101,12 +114,16 @@ class _Bridge:
         environ: WSGIEnvironment,
         start_response: StartResponse,
         path: str,
-        authenticate: Callable[[], object],
+        request: object,
     ) -> Iterable[bytes]:
         """Answer for a path below `url`. The host is asked in the request's own thread, where its session is."""
-        voter = _voter_id(authenticate()) if is_personal(path) else ""
+        visitor: dict[str, object] = {
+            VOTER: _voter_id(self._authenticate(request)) if is_personal(path) else ""
+        }
+        if self._organisers and is_for_organiser(path):
+            visitor[GRANTED] = granted(self._organisers.ask(request, path))
         own = {
-            VOTER: voter,
+            _VISITOR: visitor,
             "SCRIPT_NAME": "",
             "SERVER_PORT": "0",  # a Unix socket has no port, and no route needs one
             "REMOTE_PORT": "",
@@ -127,28 +144,35 @@ class _Bridge:
 
 
 def wsgi_app(
-    router: ASGIApp, prefix: str, host: WSGIApplication, authenticate: Authenticate
+    router: ASGIApp,
+    prefix: str,
+    host: WSGIApplication,
+    authenticate: Authenticate,
+    organisers: Organisers | None,
 ) -> WSGIApplication:
     """Return an application that answers below `prefix`, and leaves every other request to `host`."""
-    bridge, mount = _Bridge(router), unquote(prefix, encoding="latin-1")  # as WSGI gives paths
+    bridge = _Bridge(router, authenticate, organisers)
+    mount = unquote(prefix, encoding="latin-1")  # as WSGI gives paths
 
     def app(environ: WSGIEnvironment, start_response: StartResponse) -> Iterable[bytes]:
         path = environ.get("SCRIPT_NAME", "") + environ.get("PATH_INFO", "")
         if not path.startswith(f"{mount}/"):
             return host(environ, start_response)
-        return bridge(environ, start_response, path.removeprefix(mount), lambda: authenticate(environ))
+        return bridge(environ, start_response, path.removeprefix(mount), environ)
 
     return app
 
 
-def django_urls(router: ASGIApp, prefix: str, authenticate: Authenticate) -> Any:
+def django_urls(
+    router: ASGIApp, prefix: str, authenticate: Authenticate, organisers: Organisers | None
+) -> Any:
     """Return the second argument of Django's `path`."""
     from django.core.handlers.asgi import ASGIRequest
     from django.db import Error, connections, transaction
     from django.http import HttpRequest, HttpResponse, HttpResponseBase, StreamingHttpResponse
     from django.urls import include, re_path
 
-    bridge = _Bridge(router)
+    bridge = _Bridge(router, authenticate, organisers)
 
     def view(request: HttpRequest, path: str) -> HttpResponseBase:
         if is_personal(f"/{path}") and request.path != f"{unquote(prefix)}/{path}":
@@ -160,7 +184,7 @@ def django_urls(router: ASGIApp, prefix: str, authenticate: Authenticate) -> Any
 
         environ = {**request.META, "wsgi.input": request}  # not `request.body`, which stops at 2.5 MB
         try:
-            answer = bridge(environ, start_response, f"/{path}", lambda: authenticate(request))
+            answer = bridge(environ, start_response, f"/{path}", request)
         except Error as error:
             # The sessions are often in the votes' database, and fail with it. The error's text could quote a row.
             log_for_operator(f"authenticate could not use the site's database: {type(error).__name__}.")

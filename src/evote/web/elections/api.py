@@ -32,6 +32,7 @@ from evote.web.elections.callbacks import synchronous, verify_callback
 from evote.web.elections.database.votes import DatabaseVotes
 from evote.web.elections.database_urls import checked_databases
 from evote.web.elections.folder_votes import FolderVotes
+from evote.web.elections.organiser.access import Organisers
 from evote.web.elections.router import Router
 from evote.web.elections.settings import Settings, checked_folder
 from evote.web.elections.setup.arguments import (
@@ -70,6 +71,8 @@ class Elections:
     - `r` and `proof/`, for anybody: the page that checks a receipt;
     - `results/` and `published/`, for anybody: the result, the minutes and the record, once that has verified;
     - `trustee/`, for holders of a token: the trustees' page and API.
+
+    So is `url/_organiser/NAME/`, for those whom `may_organise` admits; without the name, it lists their votes.
 
     Any election that is put into a folder's subfolder `elections` is served, such as a second round or a restored one.
 
@@ -341,7 +344,11 @@ class Elections:
     # Serving
 
     def wsgi(
-        self, app: WSGIApplication, *, authenticate: Callable[[dict[str, Any]], str | None]
+        self,
+        app: WSGIApplication,
+        *,
+        authenticate: Callable[[dict[str, Any]], str | None],
+        may_organise: Callable[[dict[str, Any], str], bool] | None = None,
     ) -> WSGIApplication:
         """Wrap a WSGI application, such as Flask's `wsgi_app`, so that the votes answer below `url`.
 
@@ -352,18 +359,34 @@ class Elections:
                 change or pass to somebody else. Where your site makes the roll, use the account's primary key. For
                 `evote host`, it is the commissioner's number: with a primary key, user 1234 would get employee 1234's
                 ballot.
+            may_organise: Given the environ and a vote's name, returns whether the visitor may run that vote. With it,
+                votes in a database have the organiser's pages, at `url/_organiser/`. These show the turnout while the
+                vote is open, and afterwards who has voted, so admit only those who act for the election committee.
         """
-        return adapters.wsgi_app(self._route, self._votes.settings.path, app, authenticate)
+        organisers = self._organisers(may_organise)
+        return adapters.wsgi_app(self._route, self._votes.settings.path, app, authenticate, organisers)
 
-    def asgi(self, *, authenticate: Callable[[Any], object]) -> ASGIApp:
+    def asgi(
+        self,
+        *,
+        authenticate: Callable[[Any], object],
+        may_organise: Callable[[Any, str], object] | None = None,
+    ) -> ASGIApp:
         """Return an ASGI application to mount at the path of `url`: `app.mount("/votes", votes.asgi(…))`.
 
         Args:
             authenticate: As for `wsgi`, given Starlette's request. It may be a coroutine function.
+            may_organise: Likewise.
         """
-        return adapters.asgi_app(self._route, self._votes.settings.path, authenticate)
+        organisers = self._organisers(may_organise)
+        return adapters.asgi_app(self._route, self._votes.settings.path, authenticate, organisers)
 
-    def django(self, *, authenticate: Callable[[Any], str | None]) -> Any:
+    def django(
+        self,
+        *,
+        authenticate: Callable[[Any], str | None],
+        may_organise: Callable[[Any, str], bool] | None = None,
+    ) -> Any:
         """Return the votes for Django's URL configuration: `path("votes/", votes.django(…))`.
 
         Put it before any route that takes everything. It is a view, so your middleware runs. It is exempt only
@@ -371,8 +394,19 @@ class Elections:
 
         Args:
             authenticate: As for `wsgi`, given Django's request.
+            may_organise: Likewise.
         """
-        return adapters.django_urls(self._route, self._votes.settings.path, authenticate)
+        organisers = self._organisers(may_organise)
+        return adapters.django_urls(self._route, self._votes.settings.path, authenticate, organisers)
+
+    def _organisers(self, may_organise: Callable[[Any, str], object] | None) -> Organisers | None:
+        if may_organise is None:
+            return None
+        if not isinstance(self._votes, DatabaseVotes):
+            raise ParameterError(
+                "The organiser's pages are for votes in a database.", argument="may_organise"
+            )
+        return Organisers(may_organise, lambda: self._votes)
 
     # The scheduler
 

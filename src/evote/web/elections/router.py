@@ -6,7 +6,8 @@ from __future__ import annotations
 import re
 from collections.abc import Callable
 from dataclasses import replace
-from typing import Final, NamedTuple
+from functools import partial
+from typing import TYPE_CHECKING, Final, NamedTuple, cast
 
 from anyio import CapacityLimiter
 from anyio.to_thread import run_sync
@@ -25,6 +26,8 @@ from evote.web._hosting.static_files import static_response
 from evote.web.app import BodyLimits, ResponseGuard
 from evote.web.elections import pages
 from evote.web.elections.mounted_election import VOTER, MountedElection
+from evote.web.elections.organiser.access import GRANTED
+from evote.web.elections.organiser.pages import organiser_page
 from evote.web.elections.public_requests import PublicRequests
 from evote.web.elections.site_settings import STATIC, is_name
 from evote.web.elections.visit import PAGE_HEADERS, Visit
@@ -32,8 +35,12 @@ from evote.web.elections.votes import OVERDUE_SECONDS, Votes
 from evote.web.errors import AnotherOrigin, NotFound, Unavailable, error_response
 from evote.web.route_dependencies import is_from_another_origin
 
+if TYPE_CHECKING:
+    from evote.web.elections.database.votes import DatabaseVotes
+
 _THREADS: Final = 16
 _BODY_SECONDS: Final = 10.0
+_FORM_BYTES: Final = 64 << 10  # the lots of a tie between hundreds
 
 
 class _Page(NamedTuple):
@@ -90,12 +97,16 @@ class Router:
     async def __call__(self, scope: Scope, receive: Receive, send: Send) -> None:
         """Answer a request."""
         name, slash, page = scope["path"].removeprefix("/").partition("/")
+        is_private = GRANTED in scope or is_personal(scope["path"])
         app: ASGIApp
         if name == STATIC:
             app = static_response(library_files(), page, scope)
-        elif is_personal(scope["path"]) and is_from_another_origin(Request(scope), self._settings.url):
+        elif is_private and is_from_another_origin(Request(scope), self._settings.url):
             # The host's CORS middleware may have told the browser that this origin is welcome.
             app = ResponseGuard(error_response(AnotherOrigin()))
+        elif GRANTED in scope:
+            serve = partial(self._serve, partial(organiser_page, cast("DatabaseVotes", self._votes)))
+            app = ResponseGuard(BodyLimits(serve, _BODY_SECONDS, _FORM_BYTES, _FORM_BYTES))
         elif is_name(name) and (not slash or page == "trustee"):
             query = scope["query_string"].decode("latin-1")
             address = f"{self._settings.path}{scope['path']}/" + (f"?{query}" if query else "")
@@ -107,7 +118,7 @@ class Router:
             scope = {**scope, "root_path": f"/{name}/trustee"}
             app = await run_sync(self._trustee_app, name, page, limiter=self._threads)
         else:
-            app = ResponseGuard(BodyLimits(self._serve_page, _BODY_SECONDS))
+            app = ResponseGuard(BodyLimits(partial(self._serve, self._page), _BODY_SECONDS))
         await app(scope, receive, send)
 
     def _served(self, name: str, scope: Scope) -> MountedElection | None:
@@ -136,9 +147,11 @@ class Router:
             _log_failure(name, error)
             return error_response(Unavailable())
 
-    async def _serve_page(self, scope: Scope, receive: Receive, send: Send) -> None:
+    async def _serve(
+        self, view: Callable[[Request, bytes], Response], scope: Scope, receive: Receive, send: Send
+    ) -> None:
         request = Request(scope, receive)
-        response = await run_sync(self._page, request, await request.body(), limiter=self._threads)
+        response = await run_sync(view, request, await request.body(), limiter=self._threads)
         await response(scope, receive, send)
 
     def _page(self, request: Request, body: bytes) -> Response:

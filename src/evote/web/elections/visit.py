@@ -127,7 +127,7 @@ class Visit:
     def url(self, page: str) -> str:
         """Return the address of a page, or "" if there is no such page."""
         if page == "sign-in":
-            return self._sign_in_url(self.path)
+            return self.sign_in_url(self.path)
         return self.path + _PAGES[page] if page in _PAGES else ""
 
     def csrf_field(self) -> Markup:
@@ -152,7 +152,8 @@ class Visit:
 
     # Responses
 
-    def _sign_in_url(self, next_page: str) -> str:
+    def sign_in_url(self, next_page: str) -> str:
+        """Return the address of the host's sign-in, which is to lead back to a path."""
         return self.settings.sign_in.replace("{next}", quote(next_page, safe="/"))
 
     def ask_to_sign_in(self, page: str) -> Response:
@@ -161,10 +162,10 @@ class Visit:
             self.request.method == "POST"
         ):  # the page's policy lets no form lead to a sign-in on another origin
             context = {"text": _("Nothing was sent."), "onward": self.url("sign-in")}
-            return self._respond("embedded/message.html", _("Your session has ended."), context, 401)
+            return self.page("embedded/message.html", _("Your session has ended."), context, 401)
         language = self.request.query_params.get("lang")
         query = f"?lang={language}" if language in self.languages else ""
-        return self.redirect(self._sign_in_url(self.path + page + query))
+        return self.redirect(self.sign_in_url(self.path + page + query))
 
     def redirect(self, address: str) -> Response:
         """Send the visitor to another address."""
@@ -172,11 +173,11 @@ class Visit:
 
     def message(self, title: str, text: str, status: int) -> Response:
         """Show a page of one sentence, which says nothing about the vote."""
-        return self._respond("embedded/message.html", title, {"text": text}, status)
+        return self.page("embedded/message.html", title, {"text": text}, status)
 
     def show(self, screen: str, title: str, context: Mapping[str, Any], status: int = 200) -> Response:
         """Show a screen of the sealed vote."""
-        return self._respond(screen, title, {**self._election_context(), **context}, status)
+        return self.page(screen, title, {**self._election_context(), **context}, status)
 
     def tell_state(self, context: Mapping[str, Any]) -> Response:
         """Answer an open page's question. That keeps the visit's cookie for as long as the page is in use."""
@@ -195,7 +196,8 @@ class Visit:
             return Markup.escape(_("the organiser"))
         return Markup("{} ({})").format(_("the organiser"), _as_link(contact))
 
-    def _respond(self, screen: str, title: str, context: Mapping[str, Any], status: int) -> Response:
+    def page(self, screen: str, title: str, context: Mapping[str, Any], status: int) -> Response:
+        """Show a screen in the frame."""
         settings, size = (
             self.settings,
             self.request.query_params.get("text") or self.request.cookies.get("text"),

@@ -33,7 +33,7 @@ def results_context(served_elections: Sequence[ShownElection], *, is_counted: bo
             "audience": audience_context(served.record, served.public),
             "totals": totals_context(served.record, served.public),
             "minutes_digest": acts[served].signed_bytes() if served in acts else b"",
-            **_downloads(served),
+            **downloads(served),
         }
         for served in counted
     ]
@@ -61,7 +61,7 @@ def _file_titles() -> dict[str, str]:
     }
 
 
-def _downloads(served: ShownElection) -> dict[str, dict[str, str]]:
+def downloads(served: ShownElection) -> dict[str, dict[str, str]]:
     """Split the published files into the minutes, in the reader's language if they exist in it, and the rest."""
     published = served.published_names
     files = {name: words for name, words in _file_titles().items() if name in published}

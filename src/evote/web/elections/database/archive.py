@@ -8,7 +8,9 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterator, Mapping
 from contextlib import suppress
-from typing import Final
+from pathlib import Path
+from tempfile import TemporaryDirectory
+from typing import BinaryIO, Final
 
 from evote._core.crypto.signed_notes import NoteSigner
 from evote._core.record import paths
@@ -34,7 +36,8 @@ from evote.storage.election.manifest_draft_file import DRAFT_FILE
 from evote.storage.file_location_type import Location, StoragePath
 from evote.storage.sql_board.named_votes import Superseded
 from evote.verify.log_audit import Progress
-from evote.web._board.results import folder_of, record_of
+from evote.verify.report import no_progress
+from evote.web._board.results import LAYOUTS, folder_of, record_of
 from evote.web._board.row_storage import RowStorage
 from evote.web.elections.database.on_board import OnBoard
 from evote.web.elections.database.voting_codes import stored_codes
@@ -63,17 +66,25 @@ def archive_vote(
     keepers: Mapping[str, str],
     *,
     actor: str,
-    reason: str,
-    progress: Progress,
+    reason: str = "",
+    progress: Progress = no_progress,
+    verifies: bool = True,
 ) -> Archived:
-    """Do `Vote.archive`. It holds no lock, and one row of the record at a time."""
+    """Do `Vote.archive`. It holds no lock, and one row of the record at a time.
+
+    Unless it `verifies` the record, it takes the documents that were published, and its result is false.
+    """
     board, folder = context_of(stage.board), folder_of(stage.rows.public)
     state, manifest = board.tables.state(), board.secret.election.manifest
     abandonment = read_abandonment(board, state)
     if not (state.is_over or abandonment):
         raise writer.unfinished_error()
     writer.verify_request(manifest, out, keepers)
-    documents, verified = writer.verify_for_archive(folder, 1, progress, is_abandoned=bool(abandonment))
+    if verifies:
+        documents, verified = writer.verify_for_archive(folder, 1, progress, is_abandoned=bool(abandonment))
+    else:
+        results = stage.rows.results.rows("").items()
+        documents, verified = {name: data for name, data in results if not name.startswith(LAYOUTS)}, False
     settings = writer.ArchiveSettings.of(
         manifest, keepers, documents, actor=actor, reason=reason, now=stage.votes.settings.clock()
     )
@@ -94,6 +105,14 @@ def archive_vote(
         signer,
     )
     return Archived(writer.write_archive(source, out, settings), verified)
+
+
+def open_archive(stage: OnBoard, export: Export, keepers: Mapping[str, str], actor: str) -> BinaryIO:
+    """Return the archive as a tar file that has no name left. A request cannot wait for the record's verification."""
+    with TemporaryDirectory() as folder:
+        out = Path(folder, f"{stage.name}-archive.tar")
+        archive_vote(stage, export, out, keepers, actor=actor, verifies=False)
+        return out.open("rb")
 
 
 def _issuer_files(stage: OnBoard) -> dict[str, bytes]:

@@ -77,6 +77,12 @@ def close_file(stage: Stage) -> list[Phrase]:
     return left
 
 
+def closure_times(stage: OnBoard) -> tuple[int, int]:
+    """Return from when the file of an ended vote can be closed, and from when that erases the voters' data."""
+    ended = stage.organiser.ended_at()
+    return closure_delays(stage.plan, ended, lambda: _retention_end(stage, ended))
+
+
 def set_legal_hold(stage: Stage, reason: str) -> None:
     """Keep everything, and withdraw the request to the trustees; "" lifts the hold. A damaged vote can have one too."""
     verify_hold_reason(reason)

@@ -56,6 +56,7 @@ from evote.web._hosting.page_memo import one_page
 from evote.web._hosting.screens.endings import early_closing
 from evote.web.elections.announce_job import announcement_messages, proxy_messages
 from evote.web.elections.database.board_election import BoardElection
+from evote.web.elections.database.new_links import new_link_messages
 from evote.web.elections.database.sealed import SealedStage
 from evote.web.elections.database.stage import (
     ACCOUNTS,
@@ -183,6 +184,7 @@ class OnBoard(SealedStage):
 
     def messages(self, status: ExchangeStatus, _deliveries: StoredDeliveries) -> Iterator[Message]:
         """Yield what the organiser and the trustees must have been told."""
+        yield from new_link_messages(self.rows, status)
         if not status.abandoned:  # or the organiser has given up on what was wrong
             yield from self._alerts(status)
             yield from self._duties(status)

@@ -40,6 +40,7 @@ from evote.web._board.handover import first_rows
 from evote.web._hosting.deliveries import StoredDeliveries
 from evote.web._hosting.notifications import Message, alert_messages, trustee_messages
 from evote.web.elections.database.job_rows import forget_problems
+from evote.web.elections.database.new_links import new_link_messages
 from evote.web.elections.database.stage import ROLL, SECRET, Organiser, Stage, T
 from evote.web.elections.link_requests import link_messages, missing_links, must_wait_for_link, offer_link
 from evote.web.elections.meeting_choices import repeat_meeting
@@ -199,7 +200,7 @@ class Preparation(Stage):
             yield from alert_messages(folder, status, now)
             yield from trustee_messages(folder, status, now)
 
-        return self.prepare(lambda vote: list(read(vote)))
+        return [*new_link_messages(self.rows, status), *self.prepare(lambda vote: list(read(vote)))]
 
     def offer(self, message: Message, deliveries: StoredDeliveries, deliver: Callable[[], bool]) -> bool:
         """Deliver a message, and note a request for a link."""

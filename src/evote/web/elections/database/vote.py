@@ -7,7 +7,7 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from contextlib import suppress
 from datetime import datetime
-from typing import TYPE_CHECKING, NoReturn, cast
+from typing import TYPE_CHECKING, BinaryIO, NoReturn, cast
 from uuid import UUID
 
 from evote._core.manifest.draft import Draft
@@ -46,10 +46,12 @@ from evote.web._board.paper import BoardPaper
 from evote.web._board.results import folder_of
 from evote.web.elections import lots, voter_state
 from evote.web.elections.database import closed_file, proxies
-from evote.web.elections.database.archive import archive_vote, list_to_sign
+from evote.web.elections.database.archive import archive_vote, list_to_sign, open_archive
 from evote.web.elections.database.change import change_vote
 from evote.web.elections.database.closed_file import ClosedFile, file_closed_error
+from evote.web.elections.database.new_links import request_link
 from evote.web.elections.database.on_board import OnBoard
+from evote.web.elections.database.overview import Overview
 from evote.web.elections.database.preparation import Preparation, PreparedVote
 from evote.web.elections.database.second_round import create_second_vote
 from evote.web.elections.database.stage import Organiser, Stage, T
@@ -191,20 +193,9 @@ class DatabaseVote(Vote):
         with suppress(EvoteError):  # `status` shows why
             self._on_board(lambda board: board.look_for_gaps())
 
-    def grace_end(self) -> int | None:
-        """Return when the grace period ends, if the closing time has passed and the vote is not closed yet."""
-        hours = self._hours()
-        return hours.grace_ends if hours.closes <= self._votes.settings.clock() < hours.grace_ends else None
-
-    def is_past_grace(self) -> bool:
-        """Tell whether the time for any ballot is over."""
-        return self._votes.settings.clock() >= self._hours().grace_ends
-
-    def last_signatures_end(self) -> int | None:
-        """Return until when minutes that a quorum has signed wait for the other trustees, if they do."""
-        return self._act(
-            lambda stage: stage.organiser.last_signatures_end() if isinstance(stage, OnBoard) else None
-        )
+    def overview(self) -> Overview:
+        """Return where the vote stands, what is due and what is allowed."""
+        return self._act(Overview)
 
     def is_file_closed(self) -> bool:
         """Tell whether `close_file` has erased the roll."""
@@ -247,6 +238,10 @@ class DatabaseVote(Vote):
     def revoke_token(self, participant: str | int | UUID) -> None:
         person = self._participant(participant)
         self._organise(lambda organiser: organiser.revoke_token(person))
+
+    def request_link(self, trustee: str) -> None:
+        """Have `notify` send a trustee a new link, and tell the others. Their id is the key policy's."""
+        self._act(lambda stage: request_link(stage.rows, trustee, self._votes.settings.clock()))
 
     def identify(self, token: str) -> str:
         return self._act(lambda stage: stage.exchange(lambda exchange: exchange.identify(token)))
@@ -447,6 +442,12 @@ class DatabaseVote(Vote):
             )
 
         return self._when_sealed(write)
+
+    def open_archive(self, keepers: Mapping[str, str]) -> BinaryIO:
+        """Return the archive as an open tar file, without verifying the record again."""
+        return self._when_sealed(
+            lambda stage: open_archive(stage, self.export_attendance, keepers, self.actor)
+        )
 
     @property
     def folder(self) -> Location:
