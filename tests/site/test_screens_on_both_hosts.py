@@ -6,6 +6,7 @@ Each must pass axe-core, and fit a phone and a large screen. With EVOTE_PICTURES
 
 from __future__ import annotations
 
+import re
 from collections.abc import Callable, Iterator
 from pathlib import Path
 
@@ -14,6 +15,7 @@ from playwright.sync_api import Browser, expect
 from tests.site.test_languages_in_a_browser import faults_of
 
 from evote import KeyPolicy
+from evote.web import Look
 from support import site_tour
 from support.embedded_site import EmbeddedSite, on_both_hosts
 from support.hosted import hosted_draft
@@ -25,6 +27,15 @@ pytestmark = pytest.mark.e2e
 
 LANGUAGES = ("fr", "en", "de", "es", "it", "nl", "pt")
 DEVICE = LARGE | {"bypass_csp": True, "reduced_motion": "reduce"}
+LOOK = Look(
+    background="#f3e9d8",
+    text="#2b2118",
+    header="#1c2b24",
+    font="serif",
+    font_file="/font.woff2",
+    header_links=[({"en": "News", "de": "Aktuelles"}, "/news/"), ("Forum", "/forum/")],
+    footer_links=[({"en": "Privacy", "de": "Datenschutz"}, "/privacy/")],
+)
 
 
 def shared_screens(anna: Person) -> Iterator[str]:
@@ -78,23 +89,34 @@ def shared_screens(anna: Person) -> Iterator[str]:
 
 
 @pytest.mark.parametrize(
-    ("serve_site", "language", "every"),
+    ("serve_site", "language", "every", "settings"),
     [
-        ("embedded", "de", 3),
-        pytest.param("embedded", "en", 1, marks=pytest.mark.exhaustive),
-        pytest.param("site", "de", 3, marks=pytest.mark.exhaustive),
+        ("embedded", "de", 3, {"LOOK": LOOK, "ACCENT": "#8a2b1e"}),
+        pytest.param("embedded", "en", 1, {}, marks=pytest.mark.exhaustive),
+        pytest.param("site", "de", 3, {}, marks=pytest.mark.exhaustive),
     ],
     indirect=["serve_site"],
 )
 def test_shared_screens_are_accessible(
-    serve_site: Callable[..., LocalSite], browser: Browser, axe: Path, language: str, every: int
+    serve_site: Callable[..., LocalSite],
+    browser: Browser,
+    axe: Path,
+    language: str,
+    every: int,
+    settings: dict,
 ) -> None:
-    """Every screen must fit; axe-core examines every n-th."""
-    site = serve_site("sealed", VOTER_LANGUAGES=",".join(LANGUAGES[2:]))
-    anna = site.person(browser.new_context(**DEVICE | {"locale": language}), "anna", language)
+    """Every screen must fit, and obey the host's `default-src 'self'`; axe-core examines every n-th."""
+    site = serve_site("sealed", VOTER_LANGUAGES=",".join(LANGUAGES[2:]), **settings)
+    context = browser.new_context(**DEVICE | {"locale": language, "bypass_csp": False})
+    anna = site.person(context, "anna", language)
     host, faults = "embedded" if site.is_embedded else "site", []
+    anna.page.on("console", lambda said: "Content Security Policy" in said.text and faults.append(said.text))
     for place, name in enumerate(shared_screens(anna)):
-        faults += faults_of(anna.page, None if place % every else axe, f"{host}-{language}-{name}")
+        faults.extend(faults_of(anna.page, None if place % every else axe, f"{host}-{language}-{name}"))
+        if settings:
+            expect(anna.page.locator(".masthead")).to_have_css("background-color", "rgb(28, 43, 36)")
+            loaded = anna.run("return [...document.fonts].filter((one) => one.status != 'unloaded').length")
+            assert loaded == (0 if re.search("/ballot/|/proof/", anna.page.url) else 1), name
     assert faults == []
 
 

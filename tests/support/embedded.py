@@ -38,6 +38,10 @@ def page_of(response: httpx.Response) -> BeautifulSoup:
     return BeautifulSoup(response.text, "html.parser")
 
 
+def sheet_of(browser: httpx.Client, response: httpx.Response) -> httpx.Response:
+    return browser.get(response.url.join(page_of(response).select_one("[rel=stylesheet]")["href"]))
+
+
 class Host:
     """The site, its votes and its clock.
 

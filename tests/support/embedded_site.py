@@ -13,6 +13,7 @@ from contextlib import contextmanager
 from dataclasses import dataclass
 from html import escape
 from pathlib import Path
+from typing import Any
 
 import pytest
 import time_machine
@@ -21,11 +22,12 @@ from starlette.applications import Starlette
 from starlette.requests import Request
 from starlette.responses import HTMLResponse, RedirectResponse, Response
 from starlette.routing import Mount, Route
-from starlette.types import ASGIApp
+from starlette.types import ASGIApp, Message, Receive, Scope, Send
 
 from evote.storage.election.record_folder import RecordFolder
 from evote.web import Elections, Notification
 from evote.web._hosting.result_publishing import publish
+from evote.web._hosting.screens.assets import FONT, library_files
 from support import site_stages
 from support.site_browser import Person
 
@@ -81,7 +83,13 @@ class EmbeddedSite:
     @property
     def application(self) -> ASGIApp:
         votes = self.votes.asgi(authenticate=lambda request: request.cookies.get("member"))
-        return Starlette(routes=[Route("/login", _login), Route("/logout", _logout), Mount("/votes", votes)])
+        routes = [
+            Route("/login", _login),
+            Route("/logout", _logout),
+            Route("/font.woff2", _font),
+            Mount("/votes", votes),
+        ]
+        return _with_site_wide_policy(Starlette(routes=routes))
 
     def person(self, context: BrowserContext, name: str, language: str) -> Person:
         return Member(context, self, name, language)
@@ -89,6 +97,25 @@ class EmbeddedSite:
     def count(self) -> None:
         site_stages.count(self.folder)
         assert publish(self.election)
+
+
+def _with_site_wide_policy(app: ASGIApp) -> ASGIApp:
+    """Add a policy to every response, as a proxy does."""
+
+    async def proxy(scope: Scope, receive: Receive, send: Send) -> None:
+        async def add_policy(message: Message) -> None:
+            if message["type"] == "http.response.start":
+                policy = (b"content-security-policy", b"default-src 'self'")
+                message = {**message, "headers": [*message["headers"], policy]}
+            await send(message)
+
+        await app(scope, receive, add_policy)
+
+    return proxy
+
+
+def _font(_request: Request) -> Response:
+    return Response(library_files()[FONT].read_bytes(), media_type="font/woff2")
 
 
 def _login(request: Request) -> Response:
@@ -110,7 +137,7 @@ def _logout(_request: Request) -> Response:
 
 
 @contextmanager
-def embedded_site(folder: Path, url: str, moment: int, **settings: str) -> Iterator[EmbeddedSite]:
+def embedded_site(folder: Path, url: str, moment: int, **settings: Any) -> Iterator[EmbeddedSite]:
     """Make a stage's folder that of `Elections`. Of the site's settings, it takes the languages and the colour."""
     (folder / "elections").mkdir()
     (folder / "election").symlink_to((folder / "election").rename(folder / "elections" / "agm"))
@@ -123,6 +150,7 @@ def embedded_site(folder: Path, url: str, moment: int, **settings: str) -> Itera
         languages=["fr", "en", *filter(None, settings.pop("VOTER_LANGUAGES", "").split(","))],
         zone="Europe/Paris",
         notify=told.append,
+        look=settings.pop("LOOK", None),
         **({"accent": settings.pop("ACCENT")} if "ACCENT" in settings else {}),
     )
     assert not settings, "only the site has these settings"

@@ -99,6 +99,26 @@ def test_receipts_link_works_in_a_multilingual_django_site(host: Host, tmp_path:
             assert client.get("/about/").status_code == 302
 
 
+def add_banner(get_response):
+    def rewrite(request):
+        response = get_response(request)
+        response.content = response.content.decode().replace("</body>", "<p>A banner</p></body>")
+        return response
+
+    return rewrite
+
+
+@pytest.mark.parametrize("page", ["proof/", "nowhere", "trustee/"])
+def test_django_middleware_can_rewrite_a_page(host: Host, tmp_path: Path, page: str) -> None:
+    with configured(site_environment(tmp_path)):
+        routes = (path("votes/", host.votes.django(authenticate=lambda _: None)),)
+        middleware = ["django.middleware.common.CommonMiddleware", f"{__name__}.add_banner"]
+        with django.test.override_settings(ROOT_URLCONF=routes, MIDDLEWARE=middleware, ALLOWED_HOSTS=["*"]):
+            answer = django.test.Client().get(f"/votes/agm/{page}", headers={"Accept-Encoding": "gzip"})
+    assert b"A banner" in answer.content
+    assert int(answer["Content-Length"]) == len(answer.content)
+
+
 def test_process_serves_the_files_that_it_started_with(host: Host) -> None:
     for cached in (assets.content_of, rendering.template_sources, software.read_trustee_page):
         cached.cache_clear()

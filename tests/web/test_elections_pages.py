@@ -22,7 +22,7 @@ from evote import KeyPolicy
 from evote.manifest import Contest
 from evote.web._hosting.screens import assets
 from support.asgi import AsgiTransport
-from support.embedded import MEMBERS, URL, Host, host_site, hosting, page_of
+from support.embedded import MEMBERS, ORIGIN, URL, Host, host_site, hosting, page_of, sheet_of
 from support.hosted import CLOSES, OPENS, START, hosted_draft
 from support.waiting import DEADLINE
 
@@ -55,13 +55,21 @@ def test_page_escapes_text_and_loads_only_its_own_files(host: Host, page: str) -
     assert response.headers["Cross-Origin-Opener-Policy"] == "same-origin"
     assert response.headers["Cache-Control"] == "no-store"
     shown = page_of(response)
-    assert "--accent: #7a1f5c" in shown.style.text
-    assert assets.sri_digest(shown.style.text.encode()) in response.headers["Content-Security-Policy"]
+    sheet = sheet_of(ada, response)
+    assert "--accent: #7a1f5c" in sheet.text
+    assert sheet.headers["Cache-Control"] == "max-age=31536000"
+    assert "#7a1f5c" in ada.get(ORIGIN + shown.img["src"]).text
+    assert not shown.select("style, [style], [src^='data:'], [href^='data:']")
+    sources = {
+        word for one in response.headers["Content-Security-Policy"].split(";") for word in one.split()[1:]
+    }
+    assert sources == {"'self'", "'none'"}
+    assert "Content-Encoding" not in response.headers
     for tag in shown.select("script[src], link[integrity]"):
         file = ada.get((tag.get("src") or tag["href"]).removeprefix("/votes/"))
         assert assets.sri_digest(file.content) == tag["integrity"]
-    (font,) = re.findall(r'url\("/votes/([^"]+)"\)', shown.style.text)
-    assert ada.get(font).status_code == 200
+    (font,) = re.findall(r'url\("([^"]+)"\)', sheet.text)
+    assert ada.get(sheet.url.join(font)).status_code == 200
 
 
 def test_host_is_asked_only_for_personal_pages_and_keeps_its_own(host: Host) -> None:

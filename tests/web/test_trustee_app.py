@@ -101,8 +101,11 @@ def test_link_shows_only_instructions_and_the_file_when_trustees_use_their_own_c
             "your own choosing",
         )
     )
-    assert not page.select("script, form, input, textarea")
-    assert response.headers["content-security-policy"].startswith("default-src 'none'; style-src 'sha256-")
+    assert not page.select("script, form, input, textarea, style")
+    assert response.headers["content-security-policy"].startswith("default-src 'none'; style-src 'self';")
+    assert (
+        client.get(page.select_one("[rel=stylesheet]")["href"]).headers["content-type"].startswith("text/css")
+    )
     assert (
         sha256(PAGE.read_bytes()).hexdigest() not in response.text
     )  # it would only invite a useless comparison

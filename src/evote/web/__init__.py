@@ -22,6 +22,7 @@ if TYPE_CHECKING:
     from evote.web.background_ballot_publisher import logging_file_limit, publishing
     from evote.web.background_steps import advancing
     from evote.web.elections.api import Elections
+    from evote.web.elections.look import Look
     from evote.web.elections.lots import Tie
     from evote.web.elections.vote import Vote
     from evote.web.elections.voter_state import VoterState
@@ -35,6 +36,7 @@ __all__ = [
     "BureauOnly",
     "Elections",
     "Hook",
+    "Look",
     "NotSignedIn",
     "Notification",
     "RequestRefused",
@@ -55,6 +57,7 @@ _HOMES = {
     "evote.web.background_ballot_publisher": ["logging_file_limit", "publishing"],
     "evote.web.background_steps": ["advancing"],
     "evote.web.elections.api": ["Elections"],
+    "evote.web.elections.look": ["Look"],
     "evote.web.elections.lots": ["Tie"],
     "evote.web.elections.vote": ["Vote"],
     "evote.web.elections.voter_state": ["VoterState"],

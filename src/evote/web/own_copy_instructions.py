@@ -9,15 +9,13 @@ Spec: RMT-27
 
 from __future__ import annotations
 
-from base64 import b64encode
-from hashlib import sha256
 from html import escape
 from typing import Final
 
 from evote.languages import LANGUAGES, Language, translate
 from evote.phrases import Phrase
 
-_STYLE: Final = """
+INSTRUCTIONS_STYLE: Final = """
 :root { color: #17232b; background: #f6f5f1; font: 106.25%/1.55 system-ui, sans-serif; }
 main { max-width: 46rem; margin: 0 auto; padding: 1.5rem 17px 3rem; }
 h1, h2, h3 { margin: 0; line-height: 1.2; }
@@ -41,7 +39,7 @@ details[open] { padding-bottom: 2rem; border-bottom: 4px solid #0b4a63; }
 :focus-visible { outline: 3px solid #17232b; outline-offset: 3px; }
 """
 INSTRUCTIONS_POLICY: Final = (
-    f"default-src 'none'; style-src 'sha256-{b64encode(sha256(_STYLE.encode()).digest()).decode()}'; "
+    "default-src 'none'; style-src 'self'; "
     "img-src data:; form-action 'none'; base-uri 'none'; frame-ancestors 'none'"
 )
 """The content security policy of the instructions: no script, and no form."""
@@ -53,7 +51,7 @@ _DOCUMENT: Final = """<!doctype html>
 <meta name="viewport" content="width=device-width, initial-scale=1">
 <title>{title}</title>
 <link rel="icon" href="data:,">
-<style>{style}</style>
+<link rel="stylesheet" href="instructions.css">
 </head>
 <body>
 <main>
@@ -129,7 +127,6 @@ def render_instructions(language: Language) -> str:
     return _DOCUMENT.format(
         language=language,
         title=escape(translate(language, _TEXTS["title"])),
-        style=_STYLE,
         content="\n".join([*folded, _section(language, 1)]),
     )
 

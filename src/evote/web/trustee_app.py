@@ -48,7 +48,7 @@ from evote.web._board.exchange import BoardExchange
 from evote.web.app import SILENT, ResponseGuard
 from evote.web.errors import BodyTooLarge, BodyTooSlow, NotFound, Unavailable, handle_error
 from evote.web.file_response import OpenFileResponse
-from evote.web.own_copy_instructions import INSTRUCTIONS_POLICY, render_instructions
+from evote.web.own_copy_instructions import INSTRUCTIONS_POLICY, INSTRUCTIONS_STYLE, render_instructions
 from evote.web.route_dependencies import Hook
 from evote.web.served_interfaces import ServedExchange, ServedSeat
 
@@ -283,6 +283,12 @@ async def trustee_page(request: Request, service: Service) -> Response:
         headers = _PAGE_HEADERS | {"Content-Security-Policy": INSTRUCTIONS_POLICY}
         return HTMLResponse(render_instructions(_language(request)), headers=headers)
     return HTMLResponse(await service.call(read_trustee_page), headers=_PAGE_HEADERS)
+
+
+@trustee_router.get("/instructions.css")
+async def instructions_style() -> Response:
+    """The style of the instructions, as a file, since a host's own policy may forbid inline styles."""
+    return Response(INSTRUCTIONS_STYLE, media_type="text/css")
 
 
 @trustee_router.get("/trustee.html")

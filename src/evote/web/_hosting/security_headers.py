@@ -25,11 +25,13 @@ def content_policy(changes: dict[str, str]) -> str:
     return "; ".join(f"{name} {value}" for name, value in (SOURCES | changes).items())
 
 
-def page_policy(accent: str, static: str = "/static") -> str:
-    """Return the Content Security Policy of pages, which allows their inline style sheet by its digest."""
-    return content_policy({"style-src": f"'self' '{sri_digest(style_sheet(accent, static).encode())}'"})
+def page_policy(accent: str) -> str:
+    """Return the Content Security Policy of the site's pages, which allows their inline style sheet by its digest."""
+    return content_policy({"style-src": f"'self' '{sri_digest(style_sheet(accent).encode())}'"})
 
 
+EMBEDDED_POLICY = content_policy({"style-src": "'self'", "img-src": "'self'"})
+"""The policy of the pages of `Elections`. It allows nothing that a host's own `default-src 'self'` would forbid."""
 PUBLISHED_POLICY = content_policy(
     {"script-src": "'none'", "style-src": "'unsafe-inline'", "font-src": "data:"}
 )

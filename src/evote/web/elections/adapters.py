@@ -206,6 +206,8 @@ def django_urls(
                 response.cookies.load(value)
             else:
                 response[name] = value
+        if rest is None and response.get("Content-Type", "").startswith("text/html"):
+            del response["Content-Length"]  # as from any other view, since a middleware may rewrite the page
         for directive in (
             "no-store",
             "no-cache",

@@ -32,6 +32,7 @@ from evote.web.elections.callbacks import synchronous, verify_callback
 from evote.web.elections.database.votes import DatabaseVotes
 from evote.web.elections.database_urls import checked_databases
 from evote.web.elections.folder_votes import FolderVotes
+from evote.web.elections.look import Look, Theme
 from evote.web.elections.organiser.access import Organisers
 from evote.web.elections.router import Router
 from evote.web.elections.settings import Settings, checked_folder
@@ -44,11 +45,10 @@ from evote.web.elections.setup.arguments import (
 )
 from evote.web.elections.site_settings import (
     SiteSettings,
-    checked_accent,
     checked_languages,
+    checked_line,
     checked_link,
     checked_logo,
-    checked_site_name,
     verify_backups_argument,
 )
 from evote.web.elections.vote import Vote
@@ -90,11 +90,12 @@ class Elections:
         home: The address of the link back to your site.
         site_name: Your site's name, as plain text, at the top of every page; by default the host name of `url`.
         logo: The path of a picture on the same host as `url`, such as `/static/logo.svg`. It gets 88 by 40 pixels,
-            on white. Another host is refused, since it would see the voters arrive.
+            in the header. Another host is refused, since it would see the voters arrive.
         contact: Whom voters ask for help: an email address, or any short text.
         languages: The codes of the languages that voters may choose; by default all seven. The first is for a
             browser that asks for none of them.
         accent: The colour of links and buttons. One that is too pale to read is darkened, and a warning is logged.
+        look: Your other colours, your font, and your links in the header and footer.
         zone: The time zone in which hours are shown, as an IANA name or a `ZoneInfo`; by default `EVOTE_ZONE`, or
             else Paris.
         on_change: Called by `tick` and `run` with a vote's name and present status, when its stage, act, awaited
@@ -136,6 +137,7 @@ class Elections:
         contact: str = "",
         languages: Sequence[str] | None = None,
         accent: str = DEFAULT,
+        look: Look | None = None,
         zone: str | tzinfo = "",
         on_change: Callable[[str, ExchangeStatus], object] | None = None,
         notify: Callable[[Notification], object] | None = None,
@@ -158,11 +160,11 @@ class Elections:
             url=base_url(url),
             sign_in=checked_link("sign_in", sign_in),
             home=checked_link("home", home),
-            site_name=checked_site_name(site_name),
+            site_name=checked_line("site_name", site_name, may_be_empty=True),
             logo=checked_logo(logo),
             contact=str(contact),
             languages=checked_languages(languages),
-            accent=checked_accent(accent),
+            theme=Theme(look, accent),
             zone=zone_by_name(zone) if zone else display_zone(),
             clock=clock,
             key=HostKey.of(key, is_optional=is_localhost(url)),

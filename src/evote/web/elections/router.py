@@ -100,7 +100,7 @@ class Router:
         is_private = GRANTED in scope or is_personal(scope["path"])
         app: ASGIApp
         if name == STATIC:
-            app = static_response(library_files(), page, scope)
+            app = static_response(library_files() | self._settings.theme.files, page, scope)
         elif is_private and is_from_another_origin(Request(scope), self._settings.url):
             # The host's CORS middleware may have told the browser that this origin is welcome.
             app = ResponseGuard(error_response(AnotherOrigin()))

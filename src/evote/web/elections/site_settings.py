@@ -7,7 +7,7 @@ import re
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass, field
 from functools import cached_property
-from typing import Final, TypeGuard
+from typing import TYPE_CHECKING, Final, TypeGuard
 from urllib.parse import urlsplit
 from zoneinfo import ZoneInfo
 
@@ -21,6 +21,9 @@ from evote.office.remote.status import ExchangeStatus
 from evote.web._hosting.notifications import Notification
 from evote.web._hosting.screens.page_locale import screen_languages
 from evote.web._hosting.screens.theme_colour_contrast import nearest_readable, parse_colour
+
+if TYPE_CHECKING:
+    from evote.web.elections.look import Theme
 
 _NAME: Final = re.compile(r"[a-z0-9][a-z0-9_-]{0,63}")
 STATIC: Final = "_static"
@@ -43,7 +46,7 @@ class SiteSettings:
     logo: str
     contact: str
     languages: dict[str, str]
-    accent: str
+    theme: Theme
     zone: ZoneInfo
     clock: Clock
     key: HostKey
@@ -92,13 +95,13 @@ def checked_link(argument: str, link: object) -> str:
         raise ParameterError(
             "{argument} must be an address that begins with /, http:// or https://.", argument=argument
         )
-    return link
+    return "".join(link)  # a plain `str`, as below
 
 
-def checked_site_name(name: object) -> str:
-    """Return the site's name. A hidden character could reverse the vote's title beside it."""
-    if not (isinstance(name, str) and is_visible_title(name.strip())):
-        raise ParameterError("{argument} must be one line of plain text.", argument="site_name")
+def checked_line(argument: str, name: object, *, may_be_empty: bool = False) -> str:
+    """Return the name of the site or of a link. A hidden character could reverse the vote's title beside it."""
+    if not (isinstance(name, str) and is_visible_title(name.strip()) and (name.strip() or may_be_empty)):
+        raise ParameterError("{argument} must be one line of plain text.", argument=argument)
     return "".join(name).strip()  # a plain `str`: templates would not escape a framework's "safe" one
 
 
@@ -121,13 +124,18 @@ def checked_languages(codes: Sequence[str] | None) -> dict[str, str]:
     return {code: known[code] for code in codes}
 
 
-def checked_accent(colour: object) -> str:
-    """Return a readable colour as `#rrggbb`. It goes into the style sheet, so nothing else may pass."""
+def checked_colour(argument: str, colour: object) -> str:
+    """Return a colour as `#rrggbb`. It goes into the style sheet, so nothing else may pass."""
     try:
-        given = parse_colour(str(colour))
+        return parse_colour(str(colour))
     except ValueError as error:
-        raise ParameterError("{argument}: {reason}.", argument="accent", reason=str(error)) from None
-    if (readable := nearest_readable(given)) != given:
+        raise ParameterError("{argument}: {reason}.", argument=argument, reason=str(error)) from None
+
+
+def checked_accent(colour: object, background: str) -> str:
+    """Return the accent, dark enough to be read on the page's background."""
+    given = checked_colour("accent", colour)
+    if (readable := nearest_readable(given, background)) != given:
         notice(
             "Text in the accent {colour} would be too pale to read, so the pages use {readable}.",
             colour=given,

@@ -3,13 +3,11 @@
 
 from __future__ import annotations
 
-import base64
-import gzip
 import re
 import secrets
 from collections.abc import Mapping
 from dataclasses import dataclass
-from functools import cache, cached_property
+from functools import cached_property
 from typing import Any, Final
 from urllib.parse import quote, urlsplit
 
@@ -18,7 +16,6 @@ from starlette.requests import Request
 from starlette.responses import RedirectResponse, Response
 
 from evote._internal.clock import system_clock
-from evote.web._hosting.screens.assets import default_emblem, style_sheet
 from evote.web._hosting.screens.contexts import election_context
 from evote.web._hosting.screens.page_locale import FixedLocale
 from evote.web._hosting.screens.page_locale import gettext as _
@@ -26,8 +23,8 @@ from evote.web._hosting.screens.rendering import TEXT_SIZES, render_screen
 from evote.web._hosting.screens.vote_state import state_answer
 from evote.web._hosting.screens.vote_status import vote_status_of
 from evote.web._hosting.screens.voter_contests import VoterContest
-from evote.web._hosting.security_headers import CSP_HEADER, HEADERS, page_policy
-from evote.web.document_response import accepts_gzip
+from evote.web._hosting.security_headers import CSP_HEADER, EMBEDDED_POLICY, HEADERS
+from evote.web.elections.look import links_in
 from evote.web.elections.mounted_election import VOTER, MountedElection
 from evote.web.elections.recent_visits import SESSION_SECONDS
 from evote.web.elections.site_settings import SiteSettings
@@ -197,7 +194,12 @@ class Visit:
         return Markup("{} ({})").format(_("the organiser"), _as_link(contact))
 
     def page(self, screen: str, title: str, context: Mapping[str, Any], status: int) -> Response:
-        """Show a screen in the frame."""
+        """Show a screen in the frame, which also reads `heading` and `is_organiser` from the context.
+
+        Compressing it is left to the host, whose middleware may rewrite pages. The compressed length tells nothing, as
+        long as no page with a secret repeats anything of its request.
+        """
+        theme, language = self.settings.theme, self.locale.language
         settings, size = (
             self.settings,
             self.request.query_params.get("text") or self.request.cookies.get("text"),
@@ -205,8 +207,10 @@ class Visit:
         frame = {
             "screen": screen,
             "title": title,
-            "style": Markup(style_sheet(settings.accent, settings.static)),  # noqa: S704 - our file, a checked colour
-            "emblem": settings.logo or _emblem_url(settings.accent),
+            "theme": theme,
+            "emblem": settings.logo or f"{settings.static}/{theme.emblem}",
+            "header_links": links_in(language, theme.look.header_links),
+            "footer_links": links_in(language, theme.look.footer_links),
             "site": settings.site_name or urlsplit(settings.url).hostname,
             "home": settings.home,
             "contact": _as_link(settings.contact),
@@ -219,21 +223,17 @@ class Visit:
             "text_size": size if size in TEXT_SIZES else "1",
         }
         page = render_screen("embedded/frame.html", self, {**frame, **context}).encode()
-        headers = PAGE_HEADERS | {
-            CSP_HEADER: page_policy(settings.accent, settings.static),
-            "Content-Language": self.locale.language,
-        }
-        # No page with a secret repeats anything of its request, so its compressed length tells nothing.
-        if accepts_gzip(self.request.headers.get("accept-encoding", "")):
-            page, headers["Content-Encoding"] = gzip.compress(page, 6), "gzip"
+        headers = PAGE_HEADERS | {CSP_HEADER: EMBEDDED_POLICY, "Content-Language": language}
         response = Response(page, status, headers, "text/html")
         self._set_cookies(response)
         return response
 
     def _set_cookies(self, response: Response) -> None:
         is_secure = self.settings.url.startswith("https:")
+        path = f"{self.settings.path}/"
+        if (size := self.request.query_params.get("text", "")) in TEXT_SIZES:  # from a page without scripts
+            response.set_cookie("text", size, path=path)
         if self.request.query_params.get("lang") == self.locale.language:
-            path = f"{self.settings.path}/"
             response.set_cookie(
                 _LANGUAGE_COOKIE, self.locale.language, path=path, secure=is_secure, httponly=True
             )
@@ -253,8 +253,3 @@ def _accepted_languages(header: str) -> list[str]:
 
 def _as_link(contact: str) -> str:
     return Markup('<a href="mailto:{0}">{0}</a>').format(contact) if _EMAIL.fullmatch(contact) else contact
-
-
-@cache
-def _emblem_url(accent: str) -> str:
-    return f"data:image/svg+xml;base64,{base64.b64encode(default_emblem(accent)).decode()}"

@@ -90,9 +90,11 @@ def print_style_tag(static: str) -> Markup:
 
 
 @cache
-def style_sheet(accent: str, static: str = "/static") -> str:
+def style_sheet(accent: str, static: str = "/static", *further: str) -> str:
     """Return the CSS with the accent colour and the static address filled in, without comments and indentation."""
-    parts = (content_of(FOLDER / f"{name}.css").decode() for name in ("site", "questions", "results"))
+    parts = (
+        content_of(FOLDER / f"{name}.css").decode() for name in ("site", "questions", "results", *further)
+    )
     sheet = "".join(parts).replace(DEFAULT, accent)
     for name in TINTS:
         sheet = sheet.replace(tint(DEFAULT, name), tint(accent, name))

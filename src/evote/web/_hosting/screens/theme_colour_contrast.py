@@ -4,13 +4,18 @@
 from __future__ import annotations
 
 import re
+from collections.abc import Iterator
 from typing import Final
 
 from evote.errors import ParameterError
 
 DEFAULT: Final = "#0b4a63"
+INK: Final = "#17232b"
+WHITE: Final = "#ffffff"
+BLACK: Final = "#000000"
 TINTS: Final = {"soft": 0.07, "pale": 0.18, "mid": 0.45}
 _MIN_CONTRAST: Final = 4.5
+_PALEST_TEXT: Final = "#17683a"  # `--good` in site.css
 _DARKEST_BACKGROUND: Final = "#fbeae8"
 """The darkest background behind links, apart from the accent's own soft tint."""
 
@@ -39,23 +44,46 @@ def parse_colour(text: str) -> str:
     return "#" + (found[1] if len(found[1]) == 6 else "".join(digit * 2 for digit in found[1]))
 
 
-def nearest_readable(colour: str) -> str:
-    """Return the colour, darkened only as far as text in it needs."""
-    darker = (_mix(colour, "#000000", share / 100) for share in range(100, -1, -1))
-    return next(filter(_is_readable, darker))
+def nearest_readable(colour: str, background: str = WHITE) -> str:
+    """Return the colour, darkened only as far as text in it needs: on the page, in notices and on its own soft tint."""
+    return next(
+        shade
+        for shade in _shades(colour, BLACK)
+        if _is_readable(shade, background, _DARKEST_BACKGROUND, tint(shade, "soft"))
+    )
+
+
+def darkened(colour: str, *backgrounds: str) -> str:
+    """Return the colour, darkened only as far as text in it needs on these light backgrounds, and in notices."""
+    return next(one for one in _shades(colour, BLACK) if _is_readable(one, *backgrounds, _DARKEST_BACKGROUND))
+
+
+def nearest_background(colour: str) -> str:
+    """Return the colour, lightened only as far as the style sheet's own texts and borders need."""
+    return next(one for one in _shades(colour, WHITE) if _is_readable(_PALEST_TEXT, one))
+
+
+def first_readable(background: str, *inks: str) -> str:
+    """Return the first colour in which text can be read on a background. Either black or white always can."""
+    return next(ink for ink in inks if _is_readable(ink, background))
 
 
 def tint(colour: str, name: str) -> str:
     """Return a colour mixed with white, in the proportion that `TINTS` gives for `name`."""
-    return _mix(colour, "#ffffff", TINTS[name])
+    return mix(colour, WHITE, TINTS[name])
 
 
-def _is_readable(colour: str) -> bool:
-    background = min(_luminance(_DARKEST_BACKGROUND), _luminance(tint(colour, "soft")))
-    return (background + 0.05) / (_luminance(colour) + 0.05) >= _MIN_CONTRAST
+def _shades(colour: str, towards: str) -> Iterator[str]:
+    return (mix(colour, towards, share / 100) for share in range(100, -1, -1))
 
 
-def _mix(colour: str, other: str, share: float) -> str:
+def _is_readable(colour: str, *backgrounds: str) -> bool:
+    ratios = ((_luminance(background) + 0.05) / (_luminance(colour) + 0.05) for background in backgrounds)
+    return all(max(ratio, 1 / ratio) >= _MIN_CONTRAST for ratio in ratios)
+
+
+def mix(colour: str, other: str, share: float) -> str:
+    """Return a mixture with this share of the first colour."""
     pairs = zip(bytes.fromhex(colour[1:]), bytes.fromhex(other[1:]), strict=True)
     return "#" + bytes(round(level * share + other_level * (1 - share)) for level, other_level in pairs).hex()
 
