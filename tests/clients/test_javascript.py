@@ -27,7 +27,7 @@ from evote.encoding import decode_base64url
 from evote.manifest import Manifest
 from support.node import CLIENT, FRUGAL, ROOT, npm, run
 
-IN_DEFAULT_TIER = ("vectors", "audit", "credentials", "rankings", "order")
+IN_DEFAULT_TIER = ("vectors", "audit", "credentials", "rankings", "order", "headers")
 """These files run there whole. `client` also runs there, but without its long logs."""
 
 

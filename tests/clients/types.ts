@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // What the client's types must allow and refuse under strict TypeScript.
 
-import type { Contest, Prepared, ServiceError, Slot } from "@evote/client";
+import type { ClientOptions, Contest, Prepared, ServiceError, Slot } from "@evote/client";
 
 declare const ballot: Prepared, contest: Contest, error: ServiceError, slot: Slot;
 
@@ -12,5 +12,8 @@ else console.log(contest.questions.length);
 // @ts-expect-error: a contest of questions has no lists
 console.log(contest.lists.length);
 if (error.kind === "AlreadyVoted") console.log(error.receipt?.reference);
+export const signedIn: ClientOptions = { headers: async () => ({ Authorization: "Bearer token" }) };
+// @ts-expect-error: a token is no header
+export const bare: ClientOptions = { headers: () => "token" };
 // @ts-expect-error: there is no such kind
 console.log(error.kind === "AlredyVoted");

@@ -44,7 +44,7 @@ def toy_vote(tmp_path, monkeypatch, capsys) -> str:
 
 def test_pages_have_no_python_block_without_a_test() -> None:
     """A new block needs a test in this file."""
-    assert [len(blocks(page)) for page in (SCREENS, STORAGE)] == [7, 1]
+    assert [len(blocks(page)) for page in (SCREENS, STORAGE)] == [9, 1]
 
 
 @pytest.fixture

@@ -48,7 +48,7 @@ def fuzz(site, folder: Path, *options: str, examples: int = 15) -> subprocess.Co
 def test_schemathesis_finds_no_server_error(served_site, tmp_path, phases, examples) -> None:
     run = fuzz(served_site, tmp_path, "--phases", phases, examples=examples)
     assert run.returncode == 0, run.stdout + run.stderr
-    assert "Selected: 13/13" in run.stdout
+    assert "Selected: 14/14" in run.stdout
 
 
 @pytest.mark.e2e
@@ -74,7 +74,7 @@ def test_openapi_documents_every_path_and_response_with_schema_and_example(site)
     schemas = document["components"]["schemas"]
     assert "HTTPValidationError" not in schemas
     operations = [(path, method) for path, methods in document["paths"].items() for method in methods]
-    assert len(operations) == 13
+    assert len(operations) == 14
     for path, method in operations:
         operation = document["paths"][path][method]
         assert operation["description"]

@@ -29,6 +29,7 @@ export class BackgroundClient {
   /** @type {Map<number, VoteOptions & { resolve: (result: any) => void, reject: (error: Error) => void }>} */
   #waiting = new Map();
   #calls = 0;
+  #headers;
   /** @type {ReturnType<typeof setTimeout> | undefined} */
   #startup;
   /** Why the client has stopped. @type {DeviceError | undefined} */
@@ -39,13 +40,16 @@ export class BackgroundClient {
    * @param {import("./settings.js").ClientOptions & { worker?: Worker }} [options] `worker` replaces the built-in worker with a
    *   new one of yours, whose script imports `@evote/client/worker`. It works alone, and `close` terminates it.
    */
-  constructor(api, { worker, voter, holder, timeout } = {}) {
-    verifySettings(api, { voter, holder, timeout });
+  constructor(api, options = {}) {
+    if (typeof options !== "object") throw new TypeError("The second argument must be the options. A worker cannot use your `fetch`.");
+    const { worker, headers, ...settings } = options;
+    verifySettings(api, { ...settings, headers });
+    this.#headers = headers;
     if (typeof location === "undefined") {
       this.#end(new DeviceError("Unsupported", "BackgroundClient needs a browser. On a server, use Client."));
       return;
     }
-    const start = { call: 0, method: "start", given: [new URL(api, location.href).href, { voter, holder, timeout }] };
+    const start = { call: 0, method: "start", given: [new URL(api, location.href).href, { ...settings, hasHeaders: headers !== undefined }] };
     this.#connect(start, worker).catch(() => this.#end(unsupported()));
   }
 
@@ -53,6 +57,8 @@ export class BackgroundClient {
   verifyDevice = () => this.#call("verifyDevice", []);
   /** Load the election and verify it against the announced id. @type {Client["open"]} */
   open = async (expected, options) => this.#call("open", [pinnedId(expected) ?? { unpinned: true }], options);
+  /** List the signed-in person's ballots, with those held by proxy. @type {Client["contests"]} */
+  contests = (options) => this.#call("contests", [], options);
   /** Return the voter's id and weight, to show before they confirm. @type {Client["place"]} */
   place = (contest, options) => this.#call("place", [contest], options);
   /** Encrypt a choice without sending it. @type {Client["prepare"]} */
@@ -140,6 +146,16 @@ export class BackgroundClient {
     }
   }
 
+  /** A function cannot cross to a worker, so the worker asks for its result. @param {number} call The worker's number. */
+  async #sendHeaders(call) {
+    try {
+      const headers = await (typeof this.#headers === "function" ? this.#headers() : this.#headers);
+      this.#send({ call, method: "headers", given: [headers instanceof Headers ? Object.fromEntries(headers) : headers] });
+    } catch (error) {
+      this.#send({ call, method: "headers", given: [undefined, String(/** @type {any} */ (error)?.message ?? error)] });
+    }
+  }
+
   /** @param {DeviceError} reason */
   #end(reason) {
     this.#ended ??= reason;
@@ -183,8 +199,9 @@ export class BackgroundClient {
     return cancellable(options?.signal, ask, () => this.#abort(call));
   }
 
-  /** @param {{ call: number, progress?: [number, number], copied?: string, error?: any, result?: any, helper?: MessagePort }} answer */
-  #hear({ call, progress, copied, error, result, helper }) {
+  /** @param {{ call: number, progress?: [number, number], copied?: string, error?: any, result?: any, helper?: MessagePort, needsHeaders?: number }} answer */
+  #hear({ call, progress, copied, error, result, helper, needsHeaders }) {
+    if (needsHeaders) return void this.#sendHeaders(needsHeaders);
     if (helper) return this.#startHelper(helper);
     const waiting = this.#waiting.get(call);
     if (progress) return waiting?.progress?.(...progress);

@@ -113,11 +113,24 @@ const PLACE_LIFETIME = 10_000;
  * @property {boolean} rare Few voters have this weight: the result may reveal the vote.
  */
 
+/**
+ * A ballot that is the signed-in person's to cast. This is the service's word: only a receipt shows that a ballot arrived.
+ *
+ * @typedef {object} VoterContest
+ * @property {string} contest
+ * @property {"not voted" | "in progress" | "voted"} state
+ * @property {boolean} open Whether it can be cast now.
+ * @property {string} voter Id of the elector whose ballot it is.
+ * @property {string} name That elector's name.
+ * @property {string} [holder] For a ballot by proxy, the signed-in person's id. Cast it with a client that has this `voter` and `holder`.
+ */
+
 /** Casts and checks ballots on the calling thread. In a page, prefer `BackgroundClient`. */
 export class Client {
   #service;
   #voter;
   #holder;
+  #hasHeaders;
   #helpers;
   /** @type {Election | undefined} */
   #election;
@@ -137,12 +150,14 @@ export class Client {
    * @param {import("./settings.js").ClientOptions} [options]
    * @param {import("./powers.js").Helpers} [helpers] Internal: the further workers of a `BackgroundClient`.
    */
-  constructor(api, request = (...given) => fetch(...given), { voter, holder, timeout } = {}, helpers) {
-    verifySettings(api, { voter, holder, timeout });
+  constructor(api, request = (...given) => fetch(...given), options = {}, helpers) {
+    verifySettings(api, options);
+    const { voter, holder, timeout, headers } = options;
     if (typeof request !== "function") throw new TypeError("The second argument must be a fetch function. Options come third.");
-    this.#service = new Service(api, (...given) => request(...given), timeout); // browsers reject fetch called as a method
+    this.#service = new Service(api, (...given) => request(...given), timeout, headers); // browsers reject fetch called as a method
     this.#voter = voter;
     this.#holder = holder;
+    this.#hasHeaders = headers !== undefined;
     this.#helpers = helpers;
   }
 
@@ -164,6 +179,7 @@ export class Client {
    * @param {CallOptions} [options]
    * @returns {Promise<Opened>}
    * @throws {Refused} Something was altered: do not vote here.
+   * @throws {ServiceError} `NotSignedIn` or `AnotherVoter`: the service refuses the option `headers`.
    * @throws {TypeError} The id is missing or malformed.
    */
   async open(announced, { signal } = {}) {
@@ -177,10 +193,36 @@ export class Client {
     const [seal, manifest, keys] = await files;
     const election = await readUncertified({ seal, manifest, keys }, expected === undefined ? undefined : readHex(expected));
     await election.amend(await amendments);
+    if (this.#hasHeaders) await this.#verifySignIn(service);
     election.key.prepare();
     this.#election = election;
     this.#recent = undefined; // it was verified against the election that was open before
     return { id: hex(election.id), manifest: election.manifest, inForce: election.inForce };
+  }
+
+  /** Find a refused token before the voter chooses. Somebody who is not on the roll may still check a receipt. @param {Service} service */
+  async #verifySignIn(service) {
+    const { phase } = await service.json("election");
+    if ([...WITHOUT_RECEIPTS, "cancelled"].includes(phase)) return; // nobody can choose, and the roll may be erased
+    try {
+      await service.json("voter", undefined, this.#voter, this.#holder);
+    } catch (refused) {
+      if (!(refused instanceof ServiceError && refused.kind === "NotEligible")) throw refused;
+    }
+  }
+
+  /**
+   * List the signed-in person's ballots in a vote of `Elections`: their own, except those given away, and then those that they
+   * hold by proxy. It needs no `open`.
+   *
+   * @param {CallOptions} [options]
+   * @returns {Promise<VoterContest[]>}
+   * @throws {ServiceError} `NotSignedIn`, `AnotherVoter`, or `NotEligible`: they are not on the roll.
+   */
+  async contests({ signal } = {}) {
+    const { ballots } = await this.#service.until(signal).json("voter/ballots", undefined, this.#voter, this.#holder);
+    if (!Array.isArray(ballots)) throw notUnderstood(200);
+    return ballots;
   }
 
   get #opened() {

@@ -20,7 +20,23 @@ export function dispatcher(reply) {
   /** For each `vote`: what makes the client keep its ballot, if the page cancels too late to stop the receipt. @type {Map<number, () => void>} */
   const undos = new Map();
   const startHelper = (/** @type {MessagePort} */ helper) => reply({ helper }, [helper]);
+  /** Who waits for the page's headers, by a number of their own. @type {Map<number, (headers: any, failure?: string) => void>} */
+  const asking = new Map();
+  let asked = 0;
+  const askForHeaders = () =>
+    new Promise((resolve, reject) => {
+      const number = ++asked;
+      asking.set(number, (headers, failure) => {
+        asking.delete(number);
+        if (failure === undefined) resolve(headers);
+        else reject(new Error(failure));
+      });
+      reply({ needsHeaders: number });
+    });
+  const start = (/** @type {string} */ api, /** @type {any} */ { hasHeaders, ...settings }, helpers = 0) =>
+    new Client(api, undefined, { ...settings, headers: hasHeaders ? askForHeaders : undefined }, new Helpers(helpers, startHelper));
   return async ({ call, method, given }) => {
+    if (method === "headers") return asking.get(call)?.(given[0], given[1]);
     if (method === "abort") return running.has(call) ? running.get(call)?.abort() : undos.get(call)?.();
     if (method === "help") return servePowers(given[0]);
     const tell = (/** @type {object} */ answer) => reply({ call, ...answer });
@@ -32,7 +48,7 @@ export function dispatcher(reply) {
     running.set(call, controller);
     try {
       let result;
-      if (method === "start") client = new Client(given[0], undefined, given[1], new Helpers(given[2] ?? 0, startHelper));
+      if (method === "start") client = start(given[0], given[1], given[2]);
       else if (method === "prepare") result = await client.prepare(given[0], given[1], progress, { ...options, label: given[2] });
       else if (method === "useCode") result = await client.useCode(given[0], given[1], { ...options, extractable: given[2] });
       else result = await /** @type {any} */ (client)[method](...given, options);

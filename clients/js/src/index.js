@@ -26,6 +26,7 @@ export { qrText, readReference } from "./reference.js";
 /** @typedef {import("./questions.js").Answer} Answer */
 /** @typedef {import("./client.js").Opened} Opened */
 /** @typedef {import("./client.js").Place} Place */
+/** @typedef {import("./client.js").VoterContest} VoterContest */
 /** @typedef {import("./client.js").VoteOptions} VoteOptions */
 /** @typedef {import("./cancel.js").CallOptions} CallOptions */
 /** @typedef {import("./settings.js").ClientOptions} ClientOptions */

@@ -8,13 +8,15 @@ export class BackgroundClient {
      * @param {import("./settings.js").ClientOptions & { worker?: Worker }} [options] `worker` replaces the built-in worker with a
      *   new one of yours, whose script imports `@evote/client/worker`. It works alone, and `close` terminates it.
      */
-    constructor(api: string, { worker, voter, holder, timeout }?: import("./settings.js").ClientOptions & {
+    constructor(api: string, options?: import("./settings.js").ClientOptions & {
         worker?: Worker;
     });
     /** Check that this browser can vote. Call it before showing a form. @type {Client["verifyDevice"]} */
     verifyDevice: Client["verifyDevice"];
     /** Load the election and verify it against the announced id. @type {Client["open"]} */
     open: Client["open"];
+    /** List the signed-in person's ballots, with those held by proxy. @type {Client["contests"]} */
+    contests: Client["contests"];
     /** Return the voter's id and weight, to show before they confirm. @type {Client["place"]} */
     place: Client["place"];
     /** Encrypt a choice without sending it. @type {Client["prepare"]} */

@@ -80,6 +80,17 @@
  * @property {number} weight
  * @property {boolean} rare Few voters have this weight: the result may reveal the vote.
  */
+/**
+ * A ballot that is the signed-in person's to cast. This is the service's word: only a receipt shows that a ballot arrived.
+ *
+ * @typedef {object} VoterContest
+ * @property {string} contest
+ * @property {"not voted" | "in progress" | "voted"} state
+ * @property {boolean} open Whether it can be cast now.
+ * @property {string} voter Id of the elector whose ballot it is.
+ * @property {string} name That elector's name.
+ * @property {string} [holder] For a ballot by proxy, the signed-in person's id. Cast it with a client that has this `voter` and `holder`.
+ */
 /** Casts and checks ballots on the calling thread. In a page, prefer `BackgroundClient`. */
 export class Client {
     /**
@@ -88,7 +99,7 @@ export class Client {
      * @param {import("./settings.js").ClientOptions} [options]
      * @param {import("./powers.js").Helpers} [helpers] Internal: the further workers of a `BackgroundClient`.
      */
-    constructor(api: string, request?: typeof fetch, { voter, holder, timeout }?: import("./settings.js").ClientOptions, helpers?: import("./powers.js").Helpers);
+    constructor(api: string, request?: typeof fetch, options?: import("./settings.js").ClientOptions, helpers?: import("./powers.js").Helpers);
     /**
      * Check that this browser can vote. Call it before showing a form.
      *
@@ -104,9 +115,19 @@ export class Client {
      * @param {CallOptions} [options]
      * @returns {Promise<Opened>}
      * @throws {Refused} Something was altered: do not vote here.
+     * @throws {ServiceError} `NotSignedIn` or `AnotherVoter`: the service refuses the option `headers`.
      * @throws {TypeError} The id is missing or malformed.
      */
     open(announced: import("./settings.js").ExpectedElection, { signal }?: CallOptions): Promise<Opened>;
+    /**
+     * List the signed-in person's ballots in a vote of `Elections`: their own, except those given away, and then those that they
+     * hold by proxy. It needs no `open`.
+     *
+     * @param {CallOptions} [options]
+     * @returns {Promise<VoterContest[]>}
+     * @throws {ServiceError} `NotSignedIn`, `AnotherVoter`, or `NotEligible`: they are not on the roll.
+     */
+    contests({ signal }?: CallOptions): Promise<VoterContest[]>;
     /**
      * Encrypt and prove a choice. Nothing about the choice is sent.
      *
@@ -433,4 +454,27 @@ export type Place = {
      * Few voters have this weight: the result may reveal the vote.
      */
     rare: boolean;
+};
+/**
+ * A ballot that is the signed-in person's to cast. This is the service's word: only a receipt shows that a ballot arrived.
+ */
+export type VoterContest = {
+    contest: string;
+    state: "not voted" | "in progress" | "voted";
+    /**
+     * Whether it can be cast now.
+     */
+    open: boolean;
+    /**
+     * Id of the elector whose ballot it is.
+     */
+    voter: string;
+    /**
+     * That elector's name.
+     */
+    name: string;
+    /**
+     * For a ballot by proxy, the signed-in person's id. Cast it with a client that has this `voter` and `holder`.
+     */
+    holder?: string | undefined;
 };

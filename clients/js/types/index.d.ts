@@ -19,6 +19,7 @@ export type Choice = import("./questions.js").Choice;
 export type Answer = import("./questions.js").Answer;
 export type Opened = import("./client.js").Opened;
 export type Place = import("./client.js").Place;
+export type VoterContest = import("./client.js").VoterContest;
 export type VoteOptions = import("./client.js").VoteOptions;
 export type CallOptions = import("./cancel.js").CallOptions;
 export type ClientOptions = import("./settings.js").ClientOptions;

@@ -16,8 +16,9 @@ export class Service {
      * @param {string} api URL of the web API, including `/v1`.
      * @param {typeof fetch} request
      * @param {number} [timeout]
+     * @param {import("./settings.js").ClientOptions["headers"]} [headers]
      */
-    constructor(api: string, request: typeof fetch, timeout?: number);
+    constructor(api: string, request: typeof fetch, timeout?: number, headers?: import("./settings.js").ClientOptions["headers"]);
     /** @type {AbortSignal | undefined} */
     signal: AbortSignal | undefined;
     /** Return a view of this service whose requests a signal can cancel. @param {AbortSignal} [signal] */

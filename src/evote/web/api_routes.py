@@ -28,6 +28,8 @@ from evote.web.errors import NotFound
 from evote.web.file_response import OpenFileResponse
 from evote.web.route_dependencies import Body, CurrentService, Place, Signature, Voter
 
+BALLOTS: Final = "evote.ballots"
+"""The key, in a request's ASGI scope, of the function with which `Elections` lists a voter's ballots."""
 voter_router = APIRouter(tags=["voters"])
 ContestId = Annotated[str, Path(pattern=r"^[a-z0-9](?:[a-z0-9-]{0,62}[a-z0-9])?$", examples=["cspm-2"])]
 public_router = APIRouter(tags=["everybody"])
@@ -57,6 +59,19 @@ _DEVICE_FILE: Final[dict[int | str, dict[str, Any]]] = {
 async def status(service: CurrentService, voter: Voter) -> schemas.VoterAnswer:
     """Return the voter's state in each of their contests: not voted, in progress, voted."""
     return schemas.VoterAnswer.make(contests=await service.call(service.box.status, voter))
+
+
+@voter_router.get(
+    "/voter/ballots",
+    responses=schemas.error_responses(400, 401, 403, 404, 412),
+    response_model_exclude_none=True,
+)
+async def ballots(service: CurrentService, request: Request, voter: Voter) -> schemas.BallotsAnswer:
+    """Return the voter's own ballots except those given away, and then those that they hold by proxy."""
+    if BALLOTS not in request.scope:
+        raise NotFound("Only Elections lists a voter's ballots.")
+    found = await service.call(request.scope[BALLOTS], voter)
+    return schemas.BallotsAnswer.make(ballots=found)
 
 
 @voter_router.post(

@@ -91,6 +91,29 @@ class VoterAnswer(Part):
     contests: dict[str, VoterStatus]
 
 
+class BallotState(Part):
+    """A ballot, whether it can be cast now, and the elector whose it is. With `holder`, it is cast by proxy."""
+
+    contest: Identifier
+    state: VoterStatus
+    open: bool
+    voter: str
+    name: str
+    holder: str | None = None
+
+
+class BallotsAnswer(Part):
+    """The ballots that are the signed-in voter's to cast."""
+
+    model_config = _with_example(
+        ballots=[
+            {"contest": "cspm-2", "state": "not voted", "open": True, "voter": "1001", "name": "Ada Roy"}
+        ]
+    )
+
+    ballots: tuple[BallotState, ...]
+
+
 class SlotQuestion(Part):
     """The contest for which a slot is requested."""
 

@@ -72,7 +72,8 @@ class Elections:
     - `results/` and `published/`, for anybody: the result, the minutes and the record, once that has verified;
     - `trustee/`, for holders of a token: the trustees' page and API.
 
-    So is `url/_organiser/NAME/`, for those whom `may_organise` admits; without the name, it lists their votes.
+    So are `url/_organiser/NAME/`, for those whom `may_organise` admits; `url/_organiser/`, which lists their votes; and
+    `url/_static/client/index.js`, the JavaScript client of this release, for a voting page of your own.
 
     Any election that is put into a folder's subfolder `elections` is served, such as a second round or a restored one.
 

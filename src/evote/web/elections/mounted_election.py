@@ -12,8 +12,11 @@ from urllib.parse import quote
 from fastapi import FastAPI
 from starlette.requests import Request
 
+from evote.web._hosting.page_memo import one_page
 from evote.web._hosting.screens.shown_election import ShownElection
+from evote.web._hosting.screens.voter_contests import ballots_of
 from evote.web.elections.proof_queue import ProofQueue
+from evote.web.schemas import BallotState
 
 VOTER: Final = "evote.voter"
 """The key, in a request's ASGI scope, of the signed-in member's id; "" for nobody."""
@@ -67,6 +70,26 @@ class MountedElection(ShownElection):
 
     def connect_near_closing(self, voter: str) -> None:
         """Admit a member to the grace period, unless asking the box for their status does that."""
+
+    def ballot_states(self, voter: str) -> tuple[BallotState, ...]:
+        """Return for the web API what the member's first page lists, or raise `NotEligible`."""
+        if self.is_purged:
+            return ()
+        with one_page():
+            self.connect_near_closing(voter)
+            if not (ballots := list(ballots_of(voter, [self]))):
+                self.box.status(voter)  # which tells a stranger from a member who has given a proxy
+            return tuple(
+                BallotState.make(
+                    contest=one.contest.id,
+                    state=one.state,
+                    open=one.open,
+                    voter=one.voter,
+                    name=self.name_of(one.voter),
+                    holder=one.holder,
+                )
+                for one in ballots
+            )
 
     @property
     def api(self) -> str:

@@ -131,6 +131,7 @@ class Router:
             served, voter = self._served(name, scope), scope[VOTER]
             if served and voter:  # a ballot may have been on the screen for longer than a visit lasts
                 served.note_visit(voter)
+                scope[api_routes.BALLOTS] = served.ballot_states
             return served.web_api() if served else error_response(NotFound())
         except ELECTION_FAILURES as error:
             _log_failure(name, error)

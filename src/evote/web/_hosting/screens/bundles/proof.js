@@ -1634,11 +1634,21 @@ async function readCheckpoint(note2, key) {
 }
 
 // clients/js/src/settings.js
-function verifySettings(api, { voter, holder, timeout }) {
+function verifySettings(api, { voter, holder, timeout, headers, ...others }) {
+  const [unknown] = Object.keys(others);
+  if (unknown) throw new TypeError(`There is no option \`${unknown}\`. To send a token, use \`headers\`.`);
+  if (headers !== void 0 && typeof headers !== "function") checkedHeaders(headers);
   if (holder !== void 0 && voter === void 0) throw new TypeError("With `holder`, `voter` must name the giver of the proxy.");
   if (api === void 0 || api === null) throw new TypeError('The URL of the web API is missing, for example "/vote/v1".');
   if (timeout !== void 0 && !(typeof timeout === "number" && timeout > 0 && timeout <= 864e5))
     throw new TypeError("The timeout must be a positive number of milliseconds, at most a day.");
+}
+function checkedHeaders(headers) {
+  try {
+    if (headers instanceof Headers || headers.constructor.name === "Object") return new Headers(headers);
+  } catch {
+  }
+  throw new TypeError('`headers` must be an object such as { Authorization: "Bearer …" }, or a function that returns one.');
 }
 function pinnedId(expected) {
   if (typeof expected === "string" && /^[0-9a-f]{64}$/i.test(expected.replace(/\s/g, ""))) return expected;
@@ -1862,7 +1872,7 @@ async function applyAmendment(now2, { version, change, time: time2, reason }, ma
 }
 
 // clients/js/src/answers.js
-var FIELDS = { election: "amendments", slot: "unit", ballot: "reference", receipt: "reference", code: "ballots" };
+var FIELDS = { election: "amendments", slot: "unit", ballot: "reference", receipt: "reference", code: "ballots", voter: "contests", "voter/ballots": "ballots" };
 var WEB_PAGE = /^\s*<(!doctype|!-- |\?xml|html|head|body|meta|script|title|h1>)/i;
 var BINARY = /[\0-\x08\x0e-\x1f\ufffd]/;
 function objectIn(bytes2) {
@@ -1921,11 +1931,12 @@ var TIMEOUT = 1e4;
 var DEADLINE = 6e4;
 var UPLOAD_RATE = 4;
 var LONGEST_ANSWER = 4 << 20;
-var SIGNED_IN = ["slot", "ballot"];
+var SIGNED_IN = ["slot", "ballot", "voter", "voter/ballots"];
 var CHANGING = ["election", "record/checkpoint", "record/checkpoints/close"];
 var Service = class _Service {
   #api;
   #fetch;
+  #headers;
   /** Shared with the views that `until` returns. */
   #patience;
   /** @type {AbortSignal | undefined} */
@@ -1934,15 +1945,17 @@ var Service = class _Service {
    * @param {string} api URL of the web API, including `/v1`.
    * @param {typeof fetch} request
    * @param {number} [timeout]
+   * @param {import("./settings.js").ClientOptions["headers"]} [headers]
    */
-  constructor(api, request, timeout) {
+  constructor(api, request, timeout, headers) {
     this.#api = api.replace(/\/$/, "");
     this.#fetch = request;
+    this.#headers = headers;
     this.#patience = { timeout: timeout ?? TIMEOUT, onceHeard: timeout ?? DEADLINE, deadline: Math.max(timeout ?? 0, DEADLINE) };
   }
   /** Return a view of this service whose requests a signal can cancel. @param {AbortSignal} [signal] */
   until(signal) {
-    const view = new _Service(this.#api, this.#fetch);
+    const view = new _Service(this.#api, this.#fetch, void 0, this.#headers);
     view.#patience = this.#patience;
     view.signal = signal;
     return view;
@@ -1985,12 +1998,26 @@ var Service = class _Service {
     if (CHANGING.includes(path)) options.cache = "no-store";
     if (data) Object.assign(options, { method: "POST", body: data });
     for (let attempt = 1; ; attempt++) {
+      if (this.#headers && SIGNED_IN.includes(path)) Object.assign(options, { headers: await this.#signIn(headers), redirect: "manual" });
       const answer3 = await this.#ask(path, options, data?.length ?? 0);
       if (answer3.ok && !isForeign(path, answer3.bytes)) return answer3;
       const refused = answer3.ok ? notUnderstood(answer3.status) : refusal(answer3);
       if (attempt === ATTEMPTS || !PASSING.includes(answer3.status)) throw refused;
       await pause(attempt, this.signal);
     }
+  }
+  /** Return the page's present headers, together with a request's own. @param {Record<string, string>} own */
+  async #signIn(own) {
+    const ask = async () => typeof this.#headers === "function" ? this.#headers() : this.#headers;
+    const refuse = (error) => {
+      throw new ServiceError(401, "NotSignedIn", "", `The function \`headers\` failed: ${error?.message ?? error}`);
+    };
+    const headers = checkedHeaders(
+      /** @type {Headers} */
+      await cancellable(this.signal, () => ask().catch(refuse))
+    );
+    for (const [name, value] of Object.entries(own)) headers.set(name, value);
+    return Object.fromEntries(headers);
   }
   /**
    * Send a request once. An incomplete response has status 0.
@@ -2013,7 +2040,8 @@ var Service = class _Service {
       try {
         const answer3 = await this.#fetch(`${this.#api}/${path}`, { ...options, signal: waiting.signal });
         this.#patience.timeout = Math.max(timeout, this.#patience.onceHeard);
-        return { ok: answer3.ok, status: answer3.status, bytes: await bytesOf(answer3, heard, path === "record/close.json" ? CLOSING.limit : LONGEST_ANSWER) };
+        const status = answer3.type === "opaqueredirect" ? 302 : answer3.status;
+        return { ok: answer3.ok, status, bytes: await bytesOf(answer3, heard, path === "record/close.json" ? CLOSING.limit : LONGEST_ANSWER) };
       } catch (error) {
         if (error instanceof Refused || this.signal?.aborted) throw error;
         const timedOut = waiting.signal.aborted && /** @type {Error} */
@@ -2708,6 +2736,7 @@ var BackgroundClient = class {
   /** @type {Map<number, VoteOptions & { resolve: (result: any) => void, reject: (error: Error) => void }>} */
   #waiting = /* @__PURE__ */ new Map();
   #calls = 0;
+  #headers;
   /** @type {ReturnType<typeof setTimeout> | undefined} */
   #startup;
   /** Why the client has stopped. @type {DeviceError | undefined} */
@@ -2717,19 +2746,24 @@ var BackgroundClient = class {
    * @param {import("./settings.js").ClientOptions & { worker?: Worker }} [options] `worker` replaces the built-in worker with a
    *   new one of yours, whose script imports `@evote/client/worker`. It works alone, and `close` terminates it.
    */
-  constructor(api, { worker, voter, holder, timeout } = {}) {
-    verifySettings(api, { voter, holder, timeout });
+  constructor(api, options = {}) {
+    if (typeof options !== "object") throw new TypeError("The second argument must be the options. A worker cannot use your `fetch`.");
+    const { worker, headers, ...settings } = options;
+    verifySettings(api, { ...settings, headers });
+    this.#headers = headers;
     if (typeof location === "undefined") {
       this.#end(new DeviceError("Unsupported", "BackgroundClient needs a browser. On a server, use Client."));
       return;
     }
-    const start = { call: 0, method: "start", given: [new URL(api, location.href).href, { voter, holder, timeout }] };
+    const start = { call: 0, method: "start", given: [new URL(api, location.href).href, { ...settings, hasHeaders: headers !== void 0 }] };
     this.#connect(start, worker).catch(() => this.#end(unsupported()));
   }
   /** Check that this browser can vote. Call it before showing a form. @type {Client["verifyDevice"]} */
   verifyDevice = () => this.#call("verifyDevice", []);
   /** Load the election and verify it against the announced id. @type {Client["open"]} */
   open = async (expected, options) => this.#call("open", [pinnedId(expected) ?? { unpinned: true }], options);
+  /** List the signed-in person's ballots, with those held by proxy. @type {Client["contests"]} */
+  contests = (options) => this.#call("contests", [], options);
   /** Return the voter's id and weight, to show before they confirm. @type {Client["place"]} */
   place = (contest, options) => this.#call("place", [contest], options);
   /** Encrypt a choice without sending it. @type {Client["prepare"]} */
@@ -2810,6 +2844,18 @@ var BackgroundClient = class {
       port.close();
     }
   }
+  /** A function cannot cross to a worker, so the worker asks for its result. @param {number} call The worker's number. */
+  async #sendHeaders(call) {
+    try {
+      const headers = await (typeof this.#headers === "function" ? this.#headers() : this.#headers);
+      this.#send({ call, method: "headers", given: [headers instanceof Headers ? Object.fromEntries(headers) : headers] });
+    } catch (error) {
+      this.#send({ call, method: "headers", given: [void 0, String(
+        /** @type {any} */
+        error?.message ?? error
+      )] });
+    }
+  }
   /** @param {DeviceError} reason */
   #end(reason) {
     this.#ended ??= reason;
@@ -2848,8 +2894,9 @@ var BackgroundClient = class {
     });
     return cancellable(options?.signal, ask, () => this.#abort(call));
   }
-  /** @param {{ call: number, progress?: [number, number], copied?: string, error?: any, result?: any, helper?: MessagePort }} answer */
-  #hear({ call, progress, copied, error, result, helper }) {
+  /** @param {{ call: number, progress?: [number, number], copied?: string, error?: any, result?: any, helper?: MessagePort, needsHeaders?: number }} answer */
+  #hear({ call, progress, copied, error, result, helper, needsHeaders }) {
+    if (needsHeaders) return void this.#sendHeaders(needsHeaders);
     if (helper) return this.#startHelper(helper);
     const waiting = this.#waiting.get(call);
     if (progress) return waiting?.progress?.(...progress);
@@ -3220,6 +3267,7 @@ var Client = class {
   #service;
   #voter;
   #holder;
+  #hasHeaders;
   #helpers;
   /** @type {Election | undefined} */
   #election;
@@ -3238,12 +3286,14 @@ var Client = class {
    * @param {import("./settings.js").ClientOptions} [options]
    * @param {import("./powers.js").Helpers} [helpers] Internal: the further workers of a `BackgroundClient`.
    */
-  constructor(api, request = (...given) => fetch(...given), { voter, holder, timeout } = {}, helpers) {
-    verifySettings(api, { voter, holder, timeout });
+  constructor(api, request = (...given) => fetch(...given), options = {}, helpers) {
+    verifySettings(api, options);
+    const { voter, holder, timeout, headers } = options;
     if (typeof request !== "function") throw new TypeError("The second argument must be a fetch function. Options come third.");
-    this.#service = new Service(api, (...given) => request(...given), timeout);
+    this.#service = new Service(api, (...given) => request(...given), timeout, headers);
     this.#voter = voter;
     this.#holder = holder;
+    this.#hasHeaders = headers !== void 0;
     this.#helpers = helpers;
   }
   /**
@@ -3263,6 +3313,7 @@ var Client = class {
    * @param {CallOptions} [options]
    * @returns {Promise<Opened>}
    * @throws {Refused} Something was altered: do not vote here.
+   * @throws {ServiceError} `NotSignedIn` or `AnotherVoter`: the service refuses the option `headers`.
    * @throws {TypeError} The id is missing or malformed.
    */
   async open(announced, { signal } = {}) {
@@ -3277,10 +3328,34 @@ var Client = class {
     const [seal, manifest, keys] = await files;
     const election = await readUncertified({ seal, manifest, keys }, expected === void 0 ? void 0 : readHex(expected));
     await election.amend(await amendments);
+    if (this.#hasHeaders) await this.#verifySignIn(service);
     election.key.prepare();
     this.#election = election;
     this.#recent = void 0;
     return { id: hex(election.id), manifest: election.manifest, inForce: election.inForce };
+  }
+  /** Find a refused token before the voter chooses. Somebody who is not on the roll may still check a receipt. @param {Service} service */
+  async #verifySignIn(service) {
+    const { phase } = await service.json("election");
+    if ([...WITHOUT_RECEIPTS, "cancelled"].includes(phase)) return;
+    try {
+      await service.json("voter", void 0, this.#voter, this.#holder);
+    } catch (refused) {
+      if (!(refused instanceof ServiceError && refused.kind === "NotEligible")) throw refused;
+    }
+  }
+  /**
+   * List the signed-in person's ballots in a vote of `Elections`: their own, except those given away, and then those that they
+   * hold by proxy. It needs no `open`.
+   *
+   * @param {CallOptions} [options]
+   * @returns {Promise<VoterContest[]>}
+   * @throws {ServiceError} `NotSignedIn`, `AnotherVoter`, or `NotEligible`: they are not on the roll.
+   */
+  async contests({ signal } = {}) {
+    const { ballots } = await this.#service.until(signal).json("voter/ballots", void 0, this.#voter, this.#holder);
+    if (!Array.isArray(ballots)) throw notUnderstood(200);
+    return ballots;
   }
   get #opened() {
     if (!this.#election) throw new TypeError("Open the election first.");

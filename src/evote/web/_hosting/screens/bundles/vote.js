@@ -111,11 +111,21 @@ function qrText(reference, host) {
 }
 
 // clients/js/src/settings.js
-function verifySettings(api, { voter, holder, timeout }) {
+function verifySettings(api, { voter, holder, timeout, headers, ...others }) {
+  const [unknown] = Object.keys(others);
+  if (unknown) throw new TypeError(`There is no option \`${unknown}\`. To send a token, use \`headers\`.`);
+  if (headers !== void 0 && typeof headers !== "function") checkedHeaders(headers);
   if (holder !== void 0 && voter === void 0) throw new TypeError("With `holder`, `voter` must name the giver of the proxy.");
   if (api === void 0 || api === null) throw new TypeError('The URL of the web API is missing, for example "/vote/v1".');
   if (timeout !== void 0 && !(typeof timeout === "number" && timeout > 0 && timeout <= 864e5))
     throw new TypeError("The timeout must be a positive number of milliseconds, at most a day.");
+}
+function checkedHeaders(headers) {
+  try {
+    if (headers instanceof Headers || headers.constructor.name === "Object") return new Headers(headers);
+  } catch {
+  }
+  throw new TypeError('`headers` must be an object such as { Authorization: "Bearer …" }, or a function that returns one.');
 }
 function pinnedId(expected) {
   if (typeof expected === "string" && /^[0-9a-f]{64}$/i.test(expected.replace(/\s/g, ""))) return expected;
@@ -160,6 +170,7 @@ var BackgroundClient = class {
   /** @type {Map<number, VoteOptions & { resolve: (result: any) => void, reject: (error: Error) => void }>} */
   #waiting = /* @__PURE__ */ new Map();
   #calls = 0;
+  #headers;
   /** @type {ReturnType<typeof setTimeout> | undefined} */
   #startup;
   /** Why the client has stopped. @type {DeviceError | undefined} */
@@ -169,19 +180,24 @@ var BackgroundClient = class {
    * @param {import("./settings.js").ClientOptions & { worker?: Worker }} [options] `worker` replaces the built-in worker with a
    *   new one of yours, whose script imports `@evote/client/worker`. It works alone, and `close` terminates it.
    */
-  constructor(api, { worker: worker2, voter, holder, timeout } = {}) {
-    verifySettings(api, { voter, holder, timeout });
+  constructor(api, options = {}) {
+    if (typeof options !== "object") throw new TypeError("The second argument must be the options. A worker cannot use your `fetch`.");
+    const { worker: worker2, headers, ...settings2 } = options;
+    verifySettings(api, { ...settings2, headers });
+    this.#headers = headers;
     if (typeof location === "undefined") {
       this.#end(new DeviceError("Unsupported", "BackgroundClient needs a browser. On a server, use Client."));
       return;
     }
-    const start = { call: 0, method: "start", given: [new URL(api, location.href).href, { voter, holder, timeout }] };
+    const start = { call: 0, method: "start", given: [new URL(api, location.href).href, { ...settings2, hasHeaders: headers !== void 0 }] };
     this.#connect(start, worker2).catch(() => this.#end(unsupported()));
   }
   /** Check that this browser can vote. Call it before showing a form. @type {Client["verifyDevice"]} */
   verifyDevice = () => this.#call("verifyDevice", []);
   /** Load the election and verify it against the announced id. @type {Client["open"]} */
   open = async (expected, options) => this.#call("open", [pinnedId(expected) ?? { unpinned: true }], options);
+  /** List the signed-in person's ballots, with those held by proxy. @type {Client["contests"]} */
+  contests = (options) => this.#call("contests", [], options);
   /** Return the voter's id and weight, to show before they confirm. @type {Client["place"]} */
   place = (contest, options) => this.#call("place", [contest], options);
   /** Encrypt a choice without sending it. @type {Client["prepare"]} */
@@ -262,6 +278,18 @@ var BackgroundClient = class {
       port.close();
     }
   }
+  /** A function cannot cross to a worker, so the worker asks for its result. @param {number} call The worker's number. */
+  async #sendHeaders(call) {
+    try {
+      const headers = await (typeof this.#headers === "function" ? this.#headers() : this.#headers);
+      this.#send({ call, method: "headers", given: [headers instanceof Headers ? Object.fromEntries(headers) : headers] });
+    } catch (error) {
+      this.#send({ call, method: "headers", given: [void 0, String(
+        /** @type {any} */
+        error?.message ?? error
+      )] });
+    }
+  }
   /** @param {DeviceError} reason */
   #end(reason) {
     this.#ended ??= reason;
@@ -300,8 +328,9 @@ var BackgroundClient = class {
     });
     return cancellable(options?.signal, ask, () => this.#abort(call));
   }
-  /** @param {{ call: number, progress?: [number, number], copied?: string, error?: any, result?: any, helper?: MessagePort }} answer */
-  #hear({ call, progress, copied, error, result, helper }) {
+  /** @param {{ call: number, progress?: [number, number], copied?: string, error?: any, result?: any, helper?: MessagePort, needsHeaders?: number }} answer */
+  #hear({ call, progress, copied, error, result, helper, needsHeaders }) {
+    if (needsHeaders) return void this.#sendHeaders(needsHeaders);
     if (helper) return this.#startHelper(helper);
     const waiting = this.#waiting.get(call);
     if (progress) return waiting?.progress?.(...progress);

@@ -150,7 +150,7 @@ var readNumber = (bytes2) => bytes2.length ? BigInt(`0x${hex(bytes2)}`) : 0n;
 var writeNumber = (value, width) => readHex(value.toString(16).padStart(2 * width, "0"));
 
 // clients/js/src/answers.js
-var FIELDS = { election: "amendments", slot: "unit", ballot: "reference", receipt: "reference", code: "ballots" };
+var FIELDS = { election: "amendments", slot: "unit", ballot: "reference", receipt: "reference", code: "ballots", voter: "contests", "voter/ballots": "ballots" };
 var WEB_PAGE = /^\s*<(!doctype|!-- |\?xml|html|head|body|meta|script|title|h1>)/i;
 var BINARY = /[\0-\x08\x0e-\x1f\ufffd]/;
 function objectIn(bytes2) {
@@ -1808,11 +1808,21 @@ async function readCheckpoint(note, key) {
 }
 
 // clients/js/src/settings.js
-function verifySettings(api, { voter, holder, timeout }) {
+function verifySettings(api, { voter, holder, timeout, headers, ...others }) {
+  const [unknown] = Object.keys(others);
+  if (unknown) throw new TypeError(`There is no option \`${unknown}\`. To send a token, use \`headers\`.`);
+  if (headers !== void 0 && typeof headers !== "function") checkedHeaders(headers);
   if (holder !== void 0 && voter === void 0) throw new TypeError("With `holder`, `voter` must name the giver of the proxy.");
   if (api === void 0 || api === null) throw new TypeError('The URL of the web API is missing, for example "/vote/v1".');
   if (timeout !== void 0 && !(typeof timeout === "number" && timeout > 0 && timeout <= 864e5))
     throw new TypeError("The timeout must be a positive number of milliseconds, at most a day.");
+}
+function checkedHeaders(headers) {
+  try {
+    if (headers instanceof Headers || headers.constructor.name === "Object") return new Headers(headers);
+  } catch {
+  }
+  throw new TypeError('`headers` must be an object such as { Authorization: "Bearer …" }, or a function that returns one.');
 }
 function pinnedId(expected) {
   if (typeof expected === "string" && /^[0-9a-f]{64}$/i.test(expected.replace(/\s/g, ""))) return expected;
@@ -2061,11 +2071,12 @@ var TIMEOUT = 1e4;
 var DEADLINE = 6e4;
 var UPLOAD_RATE = 4;
 var LONGEST_ANSWER = 4 << 20;
-var SIGNED_IN = ["slot", "ballot"];
+var SIGNED_IN = ["slot", "ballot", "voter", "voter/ballots"];
 var CHANGING = ["election", "record/checkpoint", "record/checkpoints/close"];
 var Service = class _Service {
   #api;
   #fetch;
+  #headers;
   /** Shared with the views that `until` returns. */
   #patience;
   /** @type {AbortSignal | undefined} */
@@ -2074,15 +2085,17 @@ var Service = class _Service {
    * @param {string} api URL of the web API, including `/v1`.
    * @param {typeof fetch} request
    * @param {number} [timeout]
+   * @param {import("./settings.js").ClientOptions["headers"]} [headers]
    */
-  constructor(api, request, timeout) {
+  constructor(api, request, timeout, headers) {
     this.#api = api.replace(/\/$/, "");
     this.#fetch = request;
+    this.#headers = headers;
     this.#patience = { timeout: timeout ?? TIMEOUT, onceHeard: timeout ?? DEADLINE, deadline: Math.max(timeout ?? 0, DEADLINE) };
   }
   /** Return a view of this service whose requests a signal can cancel. @param {AbortSignal} [signal] */
   until(signal) {
-    const view = new _Service(this.#api, this.#fetch);
+    const view = new _Service(this.#api, this.#fetch, void 0, this.#headers);
     view.#patience = this.#patience;
     view.signal = signal;
     return view;
@@ -2125,12 +2138,26 @@ var Service = class _Service {
     if (CHANGING.includes(path)) options.cache = "no-store";
     if (data) Object.assign(options, { method: "POST", body: data });
     for (let attempt = 1; ; attempt++) {
+      if (this.#headers && SIGNED_IN.includes(path)) Object.assign(options, { headers: await this.#signIn(headers), redirect: "manual" });
       const answer = await this.#ask(path, options, data?.length ?? 0);
       if (answer.ok && !isForeign(path, answer.bytes)) return answer;
       const refused = answer.ok ? notUnderstood(answer.status) : refusal(answer);
       if (attempt === ATTEMPTS || !PASSING.includes(answer.status)) throw refused;
       await pause(attempt, this.signal);
     }
+  }
+  /** Return the page's present headers, together with a request's own. @param {Record<string, string>} own */
+  async #signIn(own) {
+    const ask = async () => typeof this.#headers === "function" ? this.#headers() : this.#headers;
+    const refuse = (error) => {
+      throw new ServiceError(401, "NotSignedIn", "", `The function \`headers\` failed: ${error?.message ?? error}`);
+    };
+    const headers = checkedHeaders(
+      /** @type {Headers} */
+      await cancellable(this.signal, () => ask().catch(refuse))
+    );
+    for (const [name, value] of Object.entries(own)) headers.set(name, value);
+    return Object.fromEntries(headers);
   }
   /**
    * Send a request once. An incomplete response has status 0.
@@ -2153,7 +2180,8 @@ var Service = class _Service {
       try {
         const answer = await this.#fetch(`${this.#api}/${path}`, { ...options, signal: waiting.signal });
         this.#patience.timeout = Math.max(timeout, this.#patience.onceHeard);
-        return { ok: answer.ok, status: answer.status, bytes: await bytesOf(answer, heard, path === "record/close.json" ? CLOSING.limit : LONGEST_ANSWER) };
+        const status = answer.type === "opaqueredirect" ? 302 : answer.status;
+        return { ok: answer.ok, status, bytes: await bytesOf(answer, heard, path === "record/close.json" ? CLOSING.limit : LONGEST_ANSWER) };
       } catch (error) {
         if (error instanceof Refused || this.signal?.aborted) throw error;
         const timedOut = waiting.signal.aborted && /** @type {Error} */
@@ -3043,6 +3071,7 @@ var Client = class {
   #service;
   #voter;
   #holder;
+  #hasHeaders;
   #helpers;
   /** @type {Election | undefined} */
   #election;
@@ -3061,12 +3090,14 @@ var Client = class {
    * @param {import("./settings.js").ClientOptions} [options]
    * @param {import("./powers.js").Helpers} [helpers] Internal: the further workers of a `BackgroundClient`.
    */
-  constructor(api, request = (...given) => fetch(...given), { voter, holder, timeout } = {}, helpers) {
-    verifySettings(api, { voter, holder, timeout });
+  constructor(api, request = (...given) => fetch(...given), options = {}, helpers) {
+    verifySettings(api, options);
+    const { voter, holder, timeout, headers } = options;
     if (typeof request !== "function") throw new TypeError("The second argument must be a fetch function. Options come third.");
-    this.#service = new Service(api, (...given) => request(...given), timeout);
+    this.#service = new Service(api, (...given) => request(...given), timeout, headers);
     this.#voter = voter;
     this.#holder = holder;
+    this.#hasHeaders = headers !== void 0;
     this.#helpers = helpers;
   }
   /**
@@ -3086,6 +3117,7 @@ var Client = class {
    * @param {CallOptions} [options]
    * @returns {Promise<Opened>}
    * @throws {Refused} Something was altered: do not vote here.
+   * @throws {ServiceError} `NotSignedIn` or `AnotherVoter`: the service refuses the option `headers`.
    * @throws {TypeError} The id is missing or malformed.
    */
   async open(announced, { signal } = {}) {
@@ -3100,10 +3132,34 @@ var Client = class {
     const [seal, manifest, keys] = await files;
     const election = await readUncertified({ seal, manifest, keys }, expected === void 0 ? void 0 : readHex(expected));
     await election.amend(await amendments);
+    if (this.#hasHeaders) await this.#verifySignIn(service);
     election.key.prepare();
     this.#election = election;
     this.#recent = void 0;
     return { id: hex(election.id), manifest: election.manifest, inForce: election.inForce };
+  }
+  /** Find a refused token before the voter chooses. Somebody who is not on the roll may still check a receipt. @param {Service} service */
+  async #verifySignIn(service) {
+    const { phase } = await service.json("election");
+    if ([...WITHOUT_RECEIPTS, "cancelled"].includes(phase)) return;
+    try {
+      await service.json("voter", void 0, this.#voter, this.#holder);
+    } catch (refused) {
+      if (!(refused instanceof ServiceError && refused.kind === "NotEligible")) throw refused;
+    }
+  }
+  /**
+   * List the signed-in person's ballots in a vote of `Elections`: their own, except those given away, and then those that they
+   * hold by proxy. It needs no `open`.
+   *
+   * @param {CallOptions} [options]
+   * @returns {Promise<VoterContest[]>}
+   * @throws {ServiceError} `NotSignedIn`, `AnotherVoter`, or `NotEligible`: they are not on the roll.
+   */
+  async contests({ signal } = {}) {
+    const { ballots } = await this.#service.until(signal).json("voter/ballots", void 0, this.#voter, this.#holder);
+    if (!Array.isArray(ballots)) throw notUnderstood(200);
+    return ballots;
   }
   get #opened() {
     if (!this.#election) throw new TypeError("Open the election first.");
@@ -3530,7 +3586,20 @@ function dispatcher(reply) {
   const running = /* @__PURE__ */ new Map();
   const undos = /* @__PURE__ */ new Map();
   const startHelper = (helper) => reply({ helper }, [helper]);
+  const asking = /* @__PURE__ */ new Map();
+  let asked = 0;
+  const askForHeaders = () => new Promise((resolve, reject) => {
+    const number = ++asked;
+    asking.set(number, (headers, failure) => {
+      asking.delete(number);
+      if (failure === void 0) resolve(headers);
+      else reject(new Error(failure));
+    });
+    reply({ needsHeaders: number });
+  });
+  const start = (api, { hasHeaders, ...settings }, helpers = 0) => new Client(api, void 0, { ...settings, headers: hasHeaders ? askForHeaders : void 0 }, new Helpers(helpers, startHelper));
   return async ({ call, method, given }) => {
+    if (method === "headers") return asking.get(call)?.(given[0], given[1]);
     if (method === "abort") return running.has(call) ? running.get(call)?.abort() : undos.get(call)?.();
     if (method === "help") return servePowers(given[0]);
     const tell = (answer) => reply({ call, ...answer });
@@ -3542,7 +3611,7 @@ function dispatcher(reply) {
     running.set(call, controller);
     try {
       let result;
-      if (method === "start") client = new Client(given[0], void 0, given[1], new Helpers(given[2] ?? 0, startHelper));
+      if (method === "start") client = start(given[0], given[1], given[2]);
       else if (method === "prepare") result = await client.prepare(given[0], given[1], progress, { ...options, label: given[2] });
       else if (method === "useCode") result = await client.useCode(given[0], given[1], { ...options, extractable: given[2] });
       else result = await /** @type {any} */
