@@ -84,6 +84,10 @@ def measure(workers: list[subprocess.Popen[str]], address: str, vote: Vote) -> b
             met.append(report("a cast on an address against one on a folder", ratio, 1))
         ratio = statistics.median(large / small for _, small, large in rounds)
         met.append(report(f"a {command} with {LARGE:,} electors against {SMALL:,}", ratio, 1.5))
+    _warm_up, *rounds = ([ask(worker, "overview") for worker in workers[1:]] for _ in range(1 + ROUNDS))
+    print(f"the organiser's page in ms, on the second address: {1000 * rounds[-1][1]:.1f}")
+    ratio = statistics.median(large / small for small, large in rounds)
+    met.append(report(f"the organiser's page with {LARGE:,} electors against {SMALL:,}", ratio, 1.5))
     (manifesto,) = vote.draft.attachments
     met.append(
         report("MB that a manifesto adds", ask(workers[2], f"download attachments/{manifesto.file}"), 20)

@@ -13,9 +13,11 @@ from collections.abc import Callable, Iterator
 from io import BytesIO
 from pathlib import Path
 from typing import Final
+from urllib.parse import urljoin
 from wsgiref.util import setup_testing_defaults
 
 from evote import Choice, PublicElection, Slot, encrypt_ballot
+from evote.storage.folder_or_address import is_address
 from evote.web import Elections
 
 URL: Final = "https://example.org/votes"
@@ -34,11 +36,15 @@ class Worker:
 
     def __init__(self, where: str) -> None:
         votes = Elections(where, url=URL, sign_in="/")
-        self._app = votes.wsgi(lambda *_: [], authenticate=lambda environ: environ["HTTP_MEMBER"])
+        self._app = votes.wsgi(
+            lambda *_: [],
+            authenticate=lambda environ: environ["HTTP_MEMBER"],
+            may_organise=(lambda *_: True) if is_address(where) else None,
+        )
         self._voters = map(str, itertools.count())
 
     def _chunks(self, path: str, member: str = "", body: bytes | None = None) -> Iterator[bytes]:
-        environ: dict[str, object] = {"PATH_INFO": f"/votes/agm/{path}", "HTTP_MEMBER": member}
+        environ: dict[str, object] = {"PATH_INFO": urljoin("/votes/agm/", path), "HTTP_MEMBER": member}
         if body is not None:
             environ |= {"REQUEST_METHOD": "POST", "CONTENT_TYPE": "application/json"}
             environ |= {"CONTENT_LENGTH": str(len(body)), "wsgi.input": BytesIO(body)}
@@ -74,6 +80,13 @@ class Worker:
         started = time.process_time()
         for voter in itertools.islice(self._voters, EACH):
             self._ask(f"ballot/{CONTEST}/", voter)
+        return (time.process_time() - started) / EACH
+
+    def overview(self) -> float:
+        """Return the processor seconds of the organiser's page."""
+        started = time.process_time()
+        for _ in range(EACH):
+            self._ask("../_organiser/agm/")
         return (time.process_time() - started) / EACH
 
     def peak(self) -> float:

@@ -3,10 +3,15 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator
+from pathlib import Path
+
 import httpx
 
+from evote.testing.simulated_trustees import SimulatedTrustees
 from support.embedded import member_of, page_of
 from support.embedded_database import DatabaseHost
+from support.hosted import GRACE_ENDS, OPENS, TRUSTEES, hosted_draft
 
 ROOT = "/_organiser/"
 
@@ -46,3 +51,30 @@ class StaffedHost(DatabaseHost):
 
 def text_of(response: httpx.Response) -> str:
     return " ".join(page_of(response).select_one("main").get_text(" ").split())
+
+
+def every_stage(host: StaffedHost, folder: Path) -> Iterator[str]:
+    """Take the vote `agm` through stages that, under `as_if_real`, offer every form between them."""
+    vote = host.create(draft=hosted_draft(early_closing=True))
+    host.play(trustees := SimulatedTrustees(folder / "trustees"))
+    for trustee in TRUSTEES:
+        vote.issue_token(trustee)
+    host.at(OPENS)
+    host.cast("1", "together")
+    host.cast("2", "renewal")
+    yield "open"
+
+    vote.cancel_vote(reason="A mistake.")
+    host.clock.now += 3600
+    host.votes.tick()
+    yield "gap"
+
+    vote.withdraw_decision()
+    vote.continue_vote(reason="A power cut.", restored=False)
+    host.at(GRACE_ENDS + 1)
+    host.play(trustees)
+    yield "tie"
+
+    vote.draw_by_hand("council", ["together", "renewal"], witnesses=["Ann"])
+    host.play(trustees)
+    yield "ended"

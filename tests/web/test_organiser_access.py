@@ -9,14 +9,13 @@ import httpx
 import pytest
 
 from evote import ParameterError
-from evote.testing.simulated_trustees import SimulatedTrustees
 from evote.web.elections.organiser.forms import FORMS
 from support.asgi import AsgiTransport
 from support.embedded import ORIGIN, Host, host_site
 from support.embedded_database import SERVER_HELD, DatabaseHost, dump
 from support.gaps import as_if_real  # noqa: F401 - a fixture
-from support.hosted import GRACE_ENDS, OPENS, hosted_draft
-from support.organiser import ROOT, StaffedHost, may_organise
+from support.hosted import OPENS, hosted_draft
+from support.organiser import ROOT, StaffedHost, every_stage, may_organise
 
 EVIL = "https://evil.example.net"
 TYPED = {"reason": "Why not.", "closes": "2024-07-01T12:00", "restored": "no", "format": "csv"}
@@ -68,26 +67,8 @@ def try_as_others(host: StaffedHost) -> set[str]:
 def test_every_route_refuses_all_but_the_vote_s_organiser_and_changes_nothing(host, tmp_path) -> None:
     far = hosted_draft(SERVER_HELD, opens=OPENS + 10**7, title="Canteen", origin="club.example.org/other")
     host.create("other", far)
-    vote = host.create(draft=hosted_draft(early_closing=True))
-    host.play(trustees := SimulatedTrustees(tmp_path / "trustees"))
-    host.at(OPENS)
-    host.cast("1", "together")
-    host.cast("2", "renewal")
-    tried = try_as_others(host)
-
-    vote.cancel_vote(reason="A mistake.")
-    host.clock.now += 3600
-    host.votes.tick()
-    tried |= try_as_others(host)
-    vote.withdraw_decision()
-    vote.continue_vote(reason="A power cut.", restored=False)
-
-    host.at(GRACE_ENDS + 1)
-    host.play(trustees)
-    tried |= try_as_others(host)
-    vote.draw_by_hand("council", ["together", "renewal"], witnesses=["Ann"])
-    host.play(trustees)
-    assert tried | try_as_others(host) == FORMS.keys()
+    tried = [try_as_others(host) for _ in every_stage(host, tmp_path)]
+    assert set().union(*tried) == FORMS.keys()
 
 
 def test_pages_do_not_exist_without_the_function(tmp_path) -> None:
