@@ -105,6 +105,13 @@ def voters_are_told_of_an_early_closing(host: Host) -> None:
     assert len(host.messages(DAN)) > told, "No voter is told."
 
 
+def voters_are_invited(host: Host) -> None:
+    told = len(host.messages(DAN))
+    host.exchange().invite()
+    host.wait(MINUTE)
+    assert len(host.messages(DAN)) > told, "Nobody is invited."
+
+
 def end_is_reported(host: Host) -> None:
     count(host)
     assert (VOTE, "ended") in host.observed.stages, "Nothing is reported."
@@ -143,6 +150,7 @@ ADDRESS_DUTIES = {
     "check": DUTIES["check"],
     "notify": DUTIES["check"],
     "announce": (voters_are_told_of_an_early_closing, "No voter is told"),
+    "mailings": (voters_are_invited, "Nobody is invited"),
     "report": (end_is_reported, "Nothing is reported"),
     "proofs": (proof_of_voting_is_sent, "No proof is sent"),
     "settle": (ended_vote_is_left_alone, "It still has jobs"),

@@ -252,7 +252,9 @@ def test_messages_tell_of_a_delay_or_a_partial_suspension(
         served_elections=lambda: [Mock(manifest=Mock(early_closing=None, checking_minutes=None))],
         vote_status_of=lambda _served: status,
         overall_status=lambda: status,
-        VoteState=lambda _elections: Mock(suspended={"A fault": ["Board"]} if phase == "open" else {}),
+        VoteState=lambda elections: Mock(
+            elections=elections, suspended={"A fault": ["Board"]} if phase == "open" else {}
+        ),
     ):
         assert re.fullmatch(expected, voting_hours.current_hours())
 

@@ -3,6 +3,7 @@
 
 from __future__ import annotations
 
+from collections import Counter
 from datetime import datetime
 from pathlib import Path
 from unittest.mock import patch
@@ -120,6 +121,33 @@ def test_decision_waits_for_the_trustees_and_can_be_taken_back(host, tmp_path) -
     assert host.votes["agm"].closes.timestamp() == CLOSES
     host.play(trustees)
     assert host.votes["agm"].closes.timestamp() == CLOSES + HOUR
+
+
+def test_buttons_invite_remind_and_announce_once(host) -> None:
+    host.open()
+    host.cast("1", "together")
+    for path in ("invitation/", "reminder/"):
+        form = host.filled(path)
+        assert [host.staff.post(f"{ROOT}agm/{path}", data=form).status_code for _ in range(2)] == [303, 409]
+    assert (host.text().count("It is being sent."), host.kinds("voters")) == (2, [])
+    host.votes.tick()
+    assert host.text().count(", and sent.") == 2
+    host.at(GRACE_ENDS + 1)
+    host.decide("result/")
+    host.votes.tick()
+    assert Counter(host.kinds("voters")) == {"invitation": 4, "reminder": 3, "result-for-voters": 4}
+
+
+def test_reminder_that_fails_names_nobody(tmp_path) -> None:
+    def notify(notification) -> None:
+        if notification.kind == "reminder":
+            raise ConnectionError("bo.duc@example.org was refused")
+
+    host = StaffedHost(f"sqlite:///{tmp_path}/votes.db", notify=notify)
+    host.open()
+    host.decide("reminder/")
+    host.votes.tick()
+    assert ("could not be sent" in host.text(), "duc" in host.text().lower()) == (True, False)
 
 
 def test_vote_is_extended_before_it_opens(host) -> None:

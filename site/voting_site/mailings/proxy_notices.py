@@ -5,7 +5,6 @@ from __future__ import annotations
 
 from django.db import transaction
 from django.db.models import QuerySet
-from django.utils.translation import gettext as _
 
 from evote import Office
 from evote._core.encoding.text_decoding import name_key
@@ -86,7 +85,7 @@ def _notify(served: SiteElection, account: Account, change: ProxyChange) -> None
     if not account.identifier:  # they were removed from the roll
         return
     with wording.in_its_language(control.invitation(), account):
-        topic, text = _("Proxy revoked") if change.is_revoked else _("Proxy recorded"), change.text(served)
+        topic, text = change.topic, change.text(served)
         if len(served.vote.folders) > 1:
             text = f"{served.manifest.title} – {text}"
         if routes := Letterhead.of(served.manifest).routes(account, topic, text):

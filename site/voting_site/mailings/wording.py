@@ -15,7 +15,9 @@ from django.utils.translation import override
 from evote._core.manifest.contests import AnyContest
 from evote._core.manifest.model import Election
 from evote.board.proxies import Proxy
+from evote.web._hosting.screens import mailing_wording as words
 from evote.web._hosting.screens.counting_notices import counting_notices
+from evote.web._hosting.screens.mailing_wording import Wording, closed_notice, lines, planned_hours
 from evote.web._hosting.screens.paper_notices import PaperNotices
 from evote.web._hosting.screens.restore_notices import restore_notice
 from evote.web._hosting.screens.time_formatting import from_timestamp
@@ -28,13 +30,11 @@ from voting_site.elections.registry import served_elections
 from voting_site.languages import if_offered
 from voting_site.letters import Letter, joined_pdf, letters_pdf
 from voting_site.mailings.voting_hours import (
-    closed_notice,
     continued_phases,
     current_hours,
     further_notices,
     online_hours,
     paper_lines,
-    planned_hours,
 )
 from voting_site.outbox.content import Route
 from voting_site.outbox.letterhead import Letterhead
@@ -72,21 +72,18 @@ def routes_for(mailing: Mailing, account: Account, *, is_personal: bool = True) 
     with in_its_language(mailing, account):
         if mailing.kind == Mailing.Kind.INVITATION:
             hours = _ByChannel(online_hours(event=elections[0].event), online_hours())
-            notices = _ByChannel(_lines(*further_notices()), _lines(*further_notices("hours-and-secrecy")))
+            notices = _ByChannel(lines(*further_notices()), lines(*further_notices("hours-and-secrecy")))
             wording = _invitation(
                 mailing, account, elections, hours, notices, issue_link(account), by_link=signs_in_by_link()
             )
         elif mailing.kind == Mailing.Kind.NO_RESULT and (ending := overall_status().ending):
             again = _("If the vote is held again, you will need to vote again.")
             subject = f"{ending.label} – {letterhead.event}"
-            wording = _Wording(subject, [ending.explanation, again], _lines(ending.text, current_vote().url))
+            wording = Wording(subject, [ending.explanation, again], lines(ending.text, current_vote().url))
         elif mailing.kind == Mailing.Kind.CLOSING:
             wording = _early_closing(letterhead.event)
         elif mailing.kind == Mailing.Kind.RESULTS:
-            text = _("The results of the vote are published: %(link)s") % {
-                "link": f"{current_vote().url}results/"
-            }
-            wording = _Wording(_("Results: %(event)s") % {"event": letterhead.event}, [text], text)
+            wording = words.results(letterhead.event, current_vote().url)
         else:
             link = issued_link(account) if is_personal else current_vote().url
             if mailing.kind == Mailing.Kind.RESTORE:
@@ -101,9 +98,7 @@ def invitation_preview(invitation: Mailing, draft: Election) -> Route:
     account, timetable = example_account(), draft.timetable
     with in_its_language(invitation, account):
         hours = planned_hours(from_timestamp(timetable.opens), from_timestamp(timetable.closes), draft.event)
-        notices = _lines(
-            *counting_notices([draft]), *(PaperNotices(draft.paper).lines if draft.paper else ())
-        )
+        notices = lines(*counting_notices([draft]), *(PaperNotices(draft.paper).lines if draft.paper else ()))
         by_link = draft.sign_in == "link"
         link = example_link(account, signs_in=by_link)
         wording = _invitation(
@@ -133,14 +128,6 @@ def correction_notice(account: Account) -> list[Route]:
     return Letterhead.current().routes(account, _("Your voting account has changed"), text)
 
 
-class _Wording(NamedTuple):
-    subject: str
-    paragraphs: list[str]
-    text_message: str
-    lead: Sequence[str] = ()
-    """The paragraphs before the organiser's text, which name the vote and give the link."""
-
-
 class _ByChannel(NamedTuple):
     email: str
     text_message: str
@@ -148,44 +135,42 @@ class _ByChannel(NamedTuple):
 
 def _closing_hours(*, after: str = "") -> _ByChannel:
     return _ByChannel(
-        _lines(current_hours(closing_only=True), after),
-        _lines(current_hours(closing_only=True, paper="hours"), after),
+        lines(current_hours(closing_only=True), after),
+        lines(current_hours(closing_only=True, paper="hours"), after),
     )
 
 
-def _routes(mailing: Mailing, account: Account, letterhead: Letterhead, wording: _Wording) -> list[Route]:
-    name = name_of_addressee(account)
-    heading = _lines("" if wording.lead else letterhead.event, name and _("For %(name)s") % {"name": name})
-    body = "\n\n".join(filter(None, (heading, *wording.lead, mailing.text, *wording.paragraphs)))
+def _routes(mailing: Mailing, account: Account, letterhead: Letterhead, wording: Wording) -> list[Route]:
+    body = wording.body(letterhead.event, name_of_addressee(account), mailing.text)
     subject = mailing.subject or wording.subject
     return letterhead.by_mail(account, subject, body) + letterhead.by_text(account, wording.text_message)
 
 
-def _early_closing(event: str) -> _Wording:
+def _early_closing(event: str) -> Wording:
     news, hours = _("The closing was brought forward."), _closing_hours()
     reason, link = _("Reason: %(reason)s") % {"reason": overall_status().closed_early}, current_vote().url
-    return _Wording(
-        f"{event} – {news}", [f"{news} {reason}", hours.email, link], _lines(news, hours.text_message, link)
+    return Wording(
+        f"{event} – {news}", [f"{news} {reason}", hours.email, link], lines(news, hours.text_message, link)
     )
 
 
-def _after_restore(event: str, account: Account, link: str) -> _Wording:
+def _after_restore(event: str, account: Account, link: str) -> Wording:
     if not continued_phases():
         notice = restore_notice("stopped", is_open=False)
         subject = _("Voting is interrupted")
-        return _Wording(f"{event} – {subject}", [notice], notice)
+        return Wording(f"{event} – {subject}", [notice], notice)
     is_open = "open" in continued_phases()
     if signs_in_by_link() and link != current_vote().url:
-        link = _lines(link, link_warning())
+        link = lines(link, link_warning())
     hours = _closing_hours(after=_proxies_given(account)) if is_open else _ByChannel("", "")
     notice = restore_notice("continued", is_open=is_open)
-    subject = _("Check that your vote is recorded: %(event)s") % {"event": event}
-    return _Wording(subject, [notice, hours.email, link], _lines(notice, hours.text_message, link))
+    subject = words.loss_subject(event)
+    return Wording(subject, [notice, hours.email, link], lines(notice, hours.text_message, link))
 
 
-def _reminder(mailing: Mailing, account: Account, elections: Sequence[Election], link: str) -> _Wording:
+def _reminder(mailing: Mailing, account: Account, elections: Sequence[Election], link: str) -> Wording:
     """Word a reminder or the news of a resumption or an extension. None depends on whether the voter has voted."""
-    subject, news = _("Reminder: %(event)s"), ""
+    subject, news = "", ""
     if mailing.kind == Mailing.Kind.RESUMPTION:
         subject = _("Voting has resumed: %(event)s")
         news = _("Voting has resumed after a suspension.")
@@ -193,25 +178,20 @@ def _reminder(mailing: Mailing, account: Account, elections: Sequence[Election],
         subject = _("Voting is extended: %(event)s")
         news = _("The vote has been extended.")
     event = elections[0].event
-    subject %= {"event": event}
     if signs_in_by_link() and link != current_vote().url:
-        link = _lines(link, link_warning())
-    opening = _lines(news, online_hours(closing_only=True, event=event))
-    text_message = _lines(news, online_hours(closing_only=True), link)
-    notices = _ByChannel(_lines(*further_notices()), _lines(*further_notices("hours")))
-    if given := _proxies_given(account):
-        text_message = _lines(text_message, given, notices.text_message)
-        return _Wording(subject, [given, notices.email], text_message, [opening, link])
-    held = _proxies_held(account)
-    code, ignore = (
-        _voting_code_notice(elections),
-        _("If you have cast all your ballots, ignore this message."),
-    )
-    return _Wording(
-        subject,
-        [held, code, notices.email, ignore],
-        _lines(text_message, held, code, notices.text_message),
-        [opening, _("To vote: %(link)s") % {"link": link}],
+        link = lines(link, link_warning())
+    opening = lines(news, online_hours(closing_only=True, event=event))
+    text_message = lines(news, online_hours(closing_only=True), link)
+    notices = _ByChannel(lines(*further_notices()), lines(*further_notices("hours")))
+    given, code = _proxies_given(account), words.voting_code_notice(elections)
+    held = "" if given else _proxies_held(account)
+    wording = words.reminder(event, opening, link, [held, code, notices.email])
+    subject = subject % {"event": event} or wording.subject
+    if given:
+        text_message = lines(text_message, given, notices.text_message)
+        return Wording(subject, [given, notices.email], text_message, [opening, link])
+    return wording._replace(
+        subject=subject, text_message=lines(text_message, held, code, notices.text_message)
     )
 
 
@@ -224,28 +204,23 @@ def _invitation(
     link: str,
     *,
     by_link: bool,
-) -> _Wording:
+) -> Wording:
     identifier = _("Your voter ID is %(identifier)s.") % {"identifier": account.identifier}
     number = _("To sign in, you will also need to fill in the field “%(name)s”.") % {
         "name": in_language(current_vote().number_name) or number_label_of(account)
     }
     if account.rpps and not account.professional_number:  # the field may be named after the Ordre number
         number = _("To sign in, you will also need your RPPS number.")
-    update = _("The election has changed: check its hours. This message replaces any earlier one.")
-    link = _lines(_("Your personal link: %(link)s") % {"link": link}, link_warning() if by_link else "")
-    given, code = _proxies_given(account), _voting_code_notice(elections)
+    link = lines(_("Your personal link: %(link)s") % {"link": link}, link_warning() if by_link else "")
+    given, code = _proxies_given(account), words.voting_code_notice(elections)
     paragraphs = [
         given or _proxies_held(account),
-        _lines("" if by_link else identifier, "" if by_link or mailing.gives_number else number, code),
+        lines("" if by_link else identifier, "" if by_link or mailing.gives_number else number, code),
         _topics(_own_contests(account, elections)),
         notices.email,
     ]
-    return _Wording(
-        _("Vote: %(event)s") % {"event": elections[0].event},
-        paragraphs,
-        _lines(hours.text_message, link, given, code, notices.text_message),
-        [_lines(update if mailing.is_update else "", hours.email), link],
-    )
+    wording = words.invitation(elections[0].event, hours.email, link, paragraphs, is_update=mailing.is_update)
+    return wording._replace(text_message=lines(hours.text_message, link, given, code, notices.text_message))
 
 
 def letters_for(invitation: Mailing, accounts: Sequence[Account]) -> bytes:
@@ -280,7 +255,7 @@ def _letters_in_one_language(invitation: Mailing, accounts: Sequence[Account]) -
             letters,
             event=letterhead.event,
             hours=current_hours(paper=None),  # its frame is too small for that
-            text="\n\n".join(filter(None, [invitation.text, _lines(*paper_lines())])),
+            text="\n\n".join(filter(None, [invitation.text, lines(*paper_lines())])),
             needs_voting_code=has_voting_codes(),
             test_notice=letterhead.test_notice,
         )
@@ -300,7 +275,7 @@ def _topics(contests: Sequence[AnyContest]) -> str:
     topics = topics_of((contest for contest in contests if contest.has_candidates), room=_MAX_TOPICS)
     if len(topics) > _MAX_TOPICS:
         topics[_MAX_TOPICS - 1 :] = [_("and %(count)s more") % {"count": len(topics) - _MAX_TOPICS + 1}]
-    return _lines(_("What is voted on:"), *(f"- {topic}" for topic in topics)) if topics else ""
+    return lines(_("What is voted on:"), *(f"- {topic}" for topic in topics)) if topics else ""
 
 
 def _proxies(account: Account) -> Iterator[tuple[Election, Proxy]]:
@@ -313,27 +288,16 @@ def _proxies(account: Account) -> Iterator[tuple[Election, Proxy]]:
 
 def _proxies_held(account: Account) -> str:
     """For a voter who has given no proxy, name those whose proxies they hold."""
-    text = _("You also vote in place of %(name)s, who gave you a proxy.")
     givers = dict.fromkeys(proxy.giver for _election, proxy in _proxies(account))
-    return _lines(*(text % {"name": full_name_of(giver) or giver} for giver in givers))
+    return lines(*(words.proxy_held(full_name_of(giver) or giver) for giver in givers))
 
 
 def _proxies_given(account: Account) -> str:
-    text = _("%(name)s holds your proxy, and votes in your place.")
-    return _lines(
+    return lines(
         *(
             f"{election.title} – " * (len(current_vote().folders) > 1)
-            + text % {"name": full_name_of(proxy.holder) or proxy.holder}
+            + words.proxy_given(full_name_of(proxy.holder) or proxy.holder)
             for election, proxy in _proxies(account)
             if proxy.giver == voter_id(account.user)
         )
     )
-
-
-def _voting_code_notice(elections: Sequence[Election]) -> str:
-    notice = _("You also need the voting code that the election committee sends by letter.")
-    return notice if any(election.issuer for election in elections) else ""
-
-
-def _lines(*lines: str) -> str:
-    return "\n".join(filter(None, lines))

@@ -22,6 +22,7 @@ if TYPE_CHECKING:
     from evote.web.background_ballot_publisher import logging_file_limit, publishing
     from evote.web.background_steps import advancing
     from evote.web.elections.api import Elections
+    from evote.web.elections.database.mailings import Mailing
     from evote.web.elections.look import Look
     from evote.web.elections.lots import Tie
     from evote.web.elections.vote import Vote
@@ -37,6 +38,7 @@ __all__ = [
     "Elections",
     "Hook",
     "Look",
+    "Mailing",
     "NotSignedIn",
     "Notification",
     "RequestRefused",
@@ -57,6 +59,7 @@ _HOMES = {
     "evote.web.background_ballot_publisher": ["logging_file_limit", "publishing"],
     "evote.web.background_steps": ["advancing"],
     "evote.web.elections.api": ["Elections"],
+    "evote.web.elections.database.mailings": ["Mailing"],
     "evote.web.elections.look": ["Look"],
     "evote.web.elections.lots": ["Tie"],
     "evote.web.elections.vote": ["Vote"],

@@ -82,6 +82,11 @@ class ProxyChange(NamedTuple):
     is_revoked: bool = False
     is_replaced: bool = False
 
+    @property
+    def topic(self) -> str:
+        """The news in two words, in the active language."""
+        return _("Proxy revoked") if self.is_revoked else _("Proxy recorded")
+
     def text(self, served: ShownElection) -> str:
         """Word it in the active language, without telling whether a ballot was cast: others may read the message."""
         voter, giver, holder = self.party

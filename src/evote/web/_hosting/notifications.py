@@ -7,7 +7,7 @@ Spec: RMT-15
 from __future__ import annotations
 
 import hashlib
-from collections.abc import Iterator, Mapping
+from collections.abc import Callable, Iterator, Mapping
 from contextlib import suppress
 from dataclasses import dataclass
 from pathlib import Path
@@ -62,7 +62,7 @@ class Notification:
 
     A condition is told once while it lasts, and at most once an hour if it comes back. A `gap` is told again each day.
     A notification for voters has one recipient. Everybody on the roll gets theirs, so that it does not show who has
-    voted, except for proxies and proofs. An extension is not announced. These kinds need explaining:
+    voted, except for reminders, proxies and proofs. An extension is not announced. These kinds need explaining:
 
     - `tie`: lots must be drawn, also when a drawing has led to another tie.
     - `link`: a key meeting is open, and a trustee has no token. One that you have revoked is not asked for again.
@@ -72,21 +72,26 @@ class Notification:
     - `proxy-recorded`, `proxy-revoked`: from the sealing to the end of voting, a proxy differs from what was
       announced. The giver and the holder each get their own.
     - `proof-of-voting`: at most hourly for each voter and contest. It holds no reference and no tracking code.
+    - `invitation`, `reminder`, `result-for-voters`: only after `Vote.invite`, `remind` or `announce_result`. Keep no
+      record of a reminder, since it shows who had not voted.
 
     Attributes:
         id: The same if it is repeated, which happens only after an exception, a hang, a crash or a restore.
         vote: The vote's name.
         kind: For the organiser, `result`, `tie`, or the kind of an `Alert`. For trustees, `link` (add a link
-            from `Vote.issue_token` to the text), `removed`, or the step of a `RemoteDuty`. For voters, `loss`,
-            `early-closing`, `cancelled`, `abandoned`, `proxy-recorded`, `proxy-revoked`, or `proof-of-voting`: one
-            voter has asked for it by email. Send its text unchanged, since a signed note is in it, and keep no record
-            of it, since it shows who has voted and when. If that voter has no address, return without raising.
-            Later releases may add kinds.
+            from `Vote.issue_token` to the text), `removed`, or the step of a `RemoteDuty`. For voters, `invitation`,
+            `reminder`, `result-for-voters`, `loss`, `early-closing`, `cancelled`, `abandoned`, `proxy-recorded`,
+            `proxy-revoked`, or `proof-of-voting`: one voter has asked for it by email. Send its text unchanged, since a
+            signed note is in it, and keep no record of it, since it shows who has voted and when. If that voter has
+            no address, return without raising. Later releases may add kinds.
         audience: Whom it is for.
         recipients: The ids of those trustees or voters, as in the key policy or on the roll; empty for the organiser.
-        text: Plain text that names the vote, in the first of the `languages`.
+        text: Plain text that names the vote.
         accounts: The same people by your own ids, as text. For a trustee, that is the id that you gave to
             `KeyPolicy.of`, such as `j.smith`, which the policy holds as `j-smith`.
+        language: The code of the language of `text` and `subject`: the one from `language_of`, or else the first of
+            the `languages`. The organiser and the trustees get English or French.
+        subject: One line that names the vote, for an email.
     """
 
     id: str
@@ -96,6 +101,8 @@ class Notification:
     recipients: tuple[str, ...]
     text: str
     accounts: tuple[str, ...] = ()
+    language: str = "en"
+    subject: str = ""
 
 
 @dataclass(frozen=True)
@@ -108,6 +115,7 @@ class Message:
         cause: Of a failure. Failures with one cause are told once.
         accounts: Given only for people whom the vote no longer knows by their `recipients`.
         gap: As for `Alert`.
+        wording: For voters, in place of `text`: returns the subject and the whole text, in the active language.
     """
 
     key: str
@@ -119,6 +127,7 @@ class Message:
     cause: str = ""
     accounts: tuple[str, ...] = ()
     gap: str = ""
+    wording: Callable[[], tuple[str, str]] | None = None
 
 
 UNDELIVERED: Final = Problem(

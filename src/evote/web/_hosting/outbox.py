@@ -20,8 +20,8 @@ from evote.web._hosting.deliveries import Progress, StoredDeliveries
 from evote.web._hosting.jobs.job import BusyError
 from evote.web._hosting.notifications import Message, is_explained
 
-Offer = Callable[[Message, str], bool]
-"""Delivers a message under an id, or raises. It returns False if the message must wait."""
+Offer = Callable[[Message, str], bool | None]
+"""Delivers a message under an id, or raises. It returns False if the message must wait, and None to skip a voter."""
 _SAVED_EVERY: Final = 100
 _MOST_FAILURES_IN_A_ROW: Final = 10
 _LONGEST_DELAY: Final = 3600
@@ -50,14 +50,17 @@ class _Delivery:
             self._position += not is_retry
             self._failed.append(number)  # already, since the call may never return
             try:
-                if not offer(*self._part(number)):
-                    return
+                is_delivered = offer(*self._part(number))
             except Exception as error:  # noqa: BLE001 - it delays nobody else
                 self.error = self.error or error
                 in_a_row += 1
             else:
                 self._failed.pop()
-                in_a_row = 0
+                if is_delivered is False:
+                    self._wait_before(number, is_retry=is_retry)
+                    return
+                if is_delivered:  # a skipped voter says nothing of the mail server
+                    in_a_row = 0
             if not renew():
                 self._note_late_return(number, has_failed=in_a_row > 0)
                 raise BusyError
@@ -66,6 +69,15 @@ class _Delivery:
             if count % _SAVED_EVERY == 0:
                 self._save(self.saved.rounds, retry_at=0)
         self.pause()
+
+    def _wait_before(self, number: int, *, is_retry: bool) -> None:
+        """Save the progress up to a recipient, so that nobody before them gets it again."""
+        if is_retry:
+            self._failed.appendleft(number)
+        else:
+            self._position = number
+        if (self._position, tuple(self._failed)) != (self.saved.position, self.saved.failed):
+            self._save(self.saved.rounds, retry_at=0)
 
     def _part(self, number: int) -> tuple[Message, str]:
         if self.size == 1:

@@ -10,13 +10,16 @@ from __future__ import annotations
 import math
 from collections import Counter
 from collections.abc import Callable, Iterable
-from contextlib import AbstractContextManager, suppress
+from contextlib import suppress
+from functools import partial
 from pathlib import Path
 from typing import Final
 
 from evote.office.box.voter_names import sorted_voter_ids
+from evote.phrases import Phrase
 from evote.web._hosting.announcements import (
     Announcement,
+    ProxyChange,
     ProxyParty,
     announcements,
     proxy_changes,
@@ -26,13 +29,13 @@ from evote.web._hosting.deliveries import Deliveries, StoredDeliveries
 from evote.web._hosting.jobs.job import JobRun
 from evote.web._hosting.jobs.notify import NotifyJob
 from evote.web._hosting.notifications import Message
-from evote.web._hosting.problems import Translated
-from evote.web._hosting.screens.page_locale import FixedLocale, using_locale
+from evote.web._hosting.screens.mailing_wording import loss_subject
 from evote.web._hosting.screens.page_locale import gettext as _
 from evote.web._hosting.screens.shown_election import ShownElection
 from evote.web._hosting.screens.time_formatting import time_with_zone
-from evote.web._hosting.screens.vote_status import vote_status_of
+from evote.web._hosting.screens.vote_status import VoteStatus, vote_status_of
 from evote.web._hosting.served_election import ELECTION_FAILURES
+from evote.web.elections.callbacks import voters_locale
 from evote.web.elections.host import EmbeddedHost
 from evote.web.elections.mounted_election import MountedElection
 from evote.web.elections.site_settings import SiteSettings
@@ -95,21 +98,20 @@ def proxy_messages(
     """Return what the parties to proxies have not been told yet."""
     _settle_undone_notices(served, deliveries)
     keys, messages = _ProxyKeys(served, deliveries), []
-    with voters_locale(settings):
-        changes = proxy_changes(served, keys.announced())
-        roll = served.names if changes else {}
-        for change in changes:
-            party = change.party
-            if party.voter in roll:
-                kind = "proxy-revoked" if change.is_revoked else "proxy-recorded"
-                named = ProxyParty(*(voter if voter in roll else "…" for voter in party))
-                text = change._replace(party=named).text(served)
-                messages.append(
-                    voter_message(
-                        settings, served.vote_name, keys.next_key(party), kind, text, (party.voter,)
-                    )
-                )
+    changes = proxy_changes(served, keys.announced())
+    roll, url = served.names if changes else {}, f"{settings.url}/{served.vote_name}/"
+    for change in changes:
+        party = change.party
+        if party.voter in roll:
+            kind = "proxy-revoked" if change.is_revoked else "proxy-recorded"
+            named = ProxyParty(*(voter if voter in roll else "…" for voter in party))
+            word = partial(_word_proxy, served, change._replace(party=named))
+            messages.append(voter_message(served, url, keys.next_key(party), kind, word, (party.voter,)))
     return messages
+
+
+def _word_proxy(served: MountedElection, change: ProxyChange) -> tuple[str, str]:
+    return f"{served.manifest.event} – {change.topic}", change.text(served)
 
 
 def note_proxy_offer(deliveries: StoredDeliveries, message: Message) -> None:
@@ -128,11 +130,6 @@ def _settle_undone_notices(served: MountedElection, deliveries: StoredDeliveries
         deliveries.begin(dict.fromkeys(undone, 0), undone)
 
 
-def voters_locale(settings: SiteSettings) -> AbstractContextManager[object]:
-    """Return the context in which messages to voters are worded."""
-    return using_locale(FixedLocale(settings.language, settings.zone, settings.language))
-
-
 def announcement_messages(
     settings: SiteSettings,
     name: str,
@@ -143,41 +140,53 @@ def announcement_messages(
 ) -> list[Message]:
     """Return a message to the whole roll for each announcement that is not told yet."""
     untold = [one for one in news if _key_of(one) not in deliveries.told_keys()]
-    with voters_locale(settings):
-        return [
-            voter_message(settings, name, _key_of(one), one.kind, _text_of(one, served), roll())
-            for one in untold
-        ]
+    if not untold:
+        return []
+    with voters_locale(settings):  # for its time zone
+        word = partial(_word_news, served.manifest.event, vote_status_of(served))
+    url = f"{settings.url}/{name}/"
+    return [voter_message(served, url, _key_of(one), one.kind, partial(word, one), roll()) for one in untold]
 
 
 def voter_message(
-    settings: SiteSettings, name: str, key: str, kind: str, text: str, voters: tuple[str, ...]
+    served: ShownElection,
+    url: str,
+    key: str,
+    kind: str,
+    word: Callable[[], tuple[str, str]],
+    voters: tuple[str, ...],
 ) -> Message:
-    """Return a message to voters, which ends with the address of their vote."""
-    text = f"{text}\n\n{settings.url}/{name}/"
-    return Message(key, kind, Translated(text, text), "voters", voters, is_event=True)
+    """Return a message to voters, which names their vote and ends with its address. `word` gives subject and text."""
+    event = served.manifest.event
+
+    def framed() -> tuple[str, str]:
+        subject, text = word()
+        return subject, f"{event}\n\n{text}\n\n{url}"
+
+    return Message(key, kind, Phrase(""), "voters", voters, is_event=True, wording=framed)
 
 
 def _key_of(news: Announcement) -> str:
     return f"{news.kind} {news.occasion}" if news.occasion else "no-result"
 
 
-def _text_of(news: Announcement, served: ShownElection) -> str:
-    status = vote_status_of(served)
+def _word_news(event: str, status: VoteStatus, news: Announcement) -> tuple[str, str]:
     if status.ending:
-        return status.ending.explanation + "\n" + _("If the vote is held again, you will need to vote again.")
+        again = _("If the vote is held again, you will need to vote again.")
+        return f"{status.ending.label} – {event}", f"{status.ending.explanation}\n{again}"
     if news.kind == "loss":
-        lines = [status.restore_notice]
+        subject, lines = loss_subject(event), [status.restore_notice]
     else:
         lines = [
             _("The closing was brought forward."),
             _("Reason: %(reason)s") % {"reason": status.closed_early},
         ]
+        subject = f"{event} – {lines[0]}"
     if status.phase == "open":
         lines.append(_("Voting closes on %(time)s.") % {"time": time_with_zone(status.closes)})
     elif news.kind != "loss":
         lines.append(_("Online voting is closed") + ".")
-    return "\n".join(lines)
+    return subject, "\n".join(lines)
 
 
 class _ProxyKeys:

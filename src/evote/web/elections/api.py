@@ -107,6 +107,8 @@ class Elections:
             the trustees or the voters. If it raises, that one is offered again, after a delay that doubles from 30
             seconds to an hour, and the others do not wait.
             With it, voters can ask for their proof of voting by email, so give it to the web workers too.
+        language_of: Given one of a notification's `accounts`, returns that voter's or trustee's language, such as
+            `fr` or `fr-CA`. For None, an exception, or a language that is not offered, they get the first one.
         key: The site's secret; by default `EVOTE_KEY`. Make it with `openssl rand -hex 32`, and keep it out of the
             votes' backups. **Without it, no vote in a database can go on.** A folder needs it only for a real vote with
             a server-held key, except on localhost. To replace it, give every process `OLD,NEW`, then `NEW,OLD`,
@@ -142,6 +144,7 @@ class Elections:
         zone: str | tzinfo = "",
         on_change: Callable[[str, ExchangeStatus], object] | None = None,
         notify: Callable[[Notification], object] | None = None,
+        language_of: Callable[[str], str | None] | None = None,
         key: str | None = None,
         databases: tuple[str, str] | None = None,
         backup_to: Path | str | None = None,
@@ -156,6 +159,7 @@ class Elections:
             raise ParameterError("Give a database's address, or a folder.", argument="folder")
         verify_callback("notify", notify)
         verify_callback("on_change", on_change)
+        verify_callback("language_of", language_of)
         verify_backups_argument(backups, has_backup_to=backup_to is not None)
         site = SiteSettings(
             url=base_url(url),
@@ -172,6 +176,7 @@ class Elections:
             backups=backups,
             notify=synchronous("notify", notify) if notify else None,
             on_change=synchronous("on_change", on_change) if on_change else None,
+            language_of=synchronous("language_of", language_of) if language_of else None,
             is_trial=is_localhost(url),
         )
         load_installation()

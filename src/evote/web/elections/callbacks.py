@@ -5,18 +5,21 @@ from __future__ import annotations
 
 import json
 import logging
+import re
 import sys
+import traceback
 from asyncio import CancelledError
-from collections.abc import Callable, Iterator
-from contextlib import contextmanager, suppress
+from collections.abc import Callable, Collection, Iterator
+from contextlib import AbstractContextManager, contextmanager, suppress
 from inspect import iscoroutine, iscoroutinefunction
 from threading import current_thread, main_thread
 
 from evote.errors import CouldNotCheck, ParameterError
-from evote.languages import translate, using_zone
+from evote.languages import LANGUAGES, translate, using_zone
 from evote.office.remote.status import ExchangeStatus
 from evote.phrases import Joined, Phrase
 from evote.web._hosting.notifications import Message, Notification
+from evote.web._hosting.screens.page_locale import FixedLocale, using_locale
 from evote.web.elections.site_settings import SiteSettings
 from evote.web.elections.trustee_accounts import TrusteeAccounts
 
@@ -29,10 +32,10 @@ def verify_callback(argument: str, callback: object) -> None:
         raise _refusal(argument)
 
 
-def synchronous(argument: str, callback: Callable[..., object]) -> Callable[..., None]:
+def synchronous(argument: str, callback: Callable[..., object]) -> Callable[..., object]:
     """Return the callback, changed to raise an `Exception` if it returns a coroutine or is interrupted."""
 
-    def call(*values: object) -> None:
+    def call(*values: object) -> object:
         try:
             result = callback(*values)
         except (CancelledError, SystemExit) as error:  # these would end a job's thread in silence
@@ -44,6 +47,7 @@ def synchronous(argument: str, callback: Callable[..., object]) -> Callable[...,
         if iscoroutine(result):
             result.close()
             raise _refusal(argument)
+        return result
 
     return call
 
@@ -97,14 +101,50 @@ def make_notification(
     read_accounts: Callable[[], TrusteeAccounts],
 ) -> Notification:
     """Word a message of the vote `name` for the host."""
-    sentences = with_remedy(message.kind, message.text, name, message.gap)
-    text = f"{title}\n\n{translate(settings.language, sentences)}"
-    if message.kind == "failure":  # the cause may name files and servers, so it stays out of mail
-        text += " " + translate(settings.language, Phrase("To see it, call {call}.", call="votes.check()"))
     accounts = message.accounts or message.recipients
     if message.audience == "trustees" and not message.accounts:
         accounts = tuple(map(read_accounts().host_id_of, message.recipients))
-    return Notification(message_id, name, message.kind, message.audience, message.recipients, text, accounts)
+    if message.wording:
+        language = _language_for(settings, accounts, settings.languages)
+        with voters_locale(settings, language):
+            subject, text = message.wording()
+    else:
+        language = _language_for(settings, accounts, LANGUAGES)
+        sentences = with_remedy(message.kind, message.text, name, message.gap)
+        subject, text = title, f"{title}\n\n{translate(language, sentences)}"
+        if message.kind == "failure":  # the cause may name files and servers, so it stays out of mail
+            text += " " + translate(language, Phrase("To see it, call {call}.", call="votes.check()"))
+    subject = " ".join(subject.splitlines())
+    return Notification(
+        message_id,
+        name,
+        message.kind,
+        message.audience,
+        message.recipients,
+        text,
+        accounts,
+        language,
+        subject,
+    )
+
+
+def voters_locale(settings: SiteSettings, language: str = "") -> AbstractContextManager[object]:
+    """Return the context in which messages to voters are worded; by default in the site's first language."""
+    language = language or settings.language
+    return using_locale(FixedLocale(language, settings.zone, language))
+
+
+def _language_for(settings: SiteSettings, accounts: tuple[str, ...], written: Collection[str]) -> str:
+    """Return a recipient's language if the site offers it and the text exists in it; or else the site's first."""
+    wish = ""
+    if settings.language_of and len(accounts) == 1:
+        try:
+            wish = re.split("[-_]", str(settings.language_of(accounts[0])).lower())[0]
+        except Exception as error:  # noqa: BLE001 - a trustee may have no account, and must still get their link
+            log.warning("language_of raised %s, so the first language is used.", type(error).__name__)
+    return next(
+        (one for one in (wish, settings.language) if one in settings.languages and one in written), "en"
+    )
 
 
 def call_notify(notify: Callable[[Notification], object] | None, notification: Notification) -> None:
@@ -113,11 +153,20 @@ def call_notify(notify: Callable[[Notification], object] | None, notification: N
         if notify:
             notify(notification)
     except Exception as error:  # the host's own code, whose author needs the traceback
-        log.exception("notify failed for the vote %s, and will be called again.", notification.vote)
-        raise notify_failed_error(error) from error
+        if notification.audience != "voters":
+            log.exception("notify failed for the vote %s, and will be called again.", notification.vote)
+            raise _notify_failed_error(error) from error
+        log.error(  # noqa: TRY400 - the exception's text may name the voter, and its lines do not
+            "notify raised %s for a voter's %s in the vote %s, and will be called again.\n%s",
+            type(error).__name__,
+            notification.kind,
+            notification.vote,
+            "".join(traceback.format_tb(error.__traceback__)),
+        )
+        raise _notify_failed_error(error) from None
 
 
-def notify_failed_error(error: Exception) -> CouldNotCheck:
+def _notify_failed_error(error: Exception) -> CouldNotCheck:
     """Return what stands for an exception of `notify`, whose text may name a voter, and so is never stored."""
     return CouldNotCheck(
         "notify has raised {kind}; the log evote.web says where. For a person who cannot be reached, have it return.",

@@ -12,7 +12,6 @@ from __future__ import annotations
 import json
 import logging
 import math
-import traceback
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from contextlib import AbstractContextManager, contextmanager, nullcontext
 from typing import Final, Literal, NamedTuple
@@ -24,8 +23,8 @@ from evote.web._hosting import job_runner
 from evote.web._hosting.notifications import Notification
 from evote.web._hosting.screens.page_locale import gettext as _
 from evote.web._hosting.screens.time_formatting import from_timestamp, time_with_zone
-from evote.web.elections.announce_job import voter_message, voters_locale
-from evote.web.elections.callbacks import make_notification, notify_failed_error
+from evote.web.elections.announce_job import voter_message
+from evote.web.elections.callbacks import call_notify, make_notification
 from evote.web.elections.mounted_election import MountedElection
 from evote.web.elections.proof_queue import PREFIX
 from evote.web.elections.site_settings import SiteSettings
@@ -174,7 +173,7 @@ class ProofSender:
 
     def _deliver(self, served: MountedElection, name: str, entry: _Entry) -> None:
         if (name, entry) not in self._delivered and (notification := self._notification(served, name, entry)):
-            self._call_notify(notification)
+            call_notify(self._settings.notify, notification)
         self._delivered.add((name, entry))
 
     def _notification(self, served: MountedElection, name: str, entry: _Entry) -> Notification | None:
@@ -186,24 +185,14 @@ class ProofSender:
             return None
         settings, vote = self._settings, served.vote_name
         note = AttendanceNote.from_note(signed, served.public)
-        with voters_locale(settings):
-            text = _text(served, note, signed)
-        message = voter_message(settings, vote, name, "proof-of-voting", text, (note.voter,))
+
+        def word() -> tuple[str, str]:
+            return f"{served.manifest.event} – " + _("Your proof of voting"), _text(served, note, signed)
+
+        url = f"{settings.url}/{vote}/"
+        message = voter_message(served, url, name, "proof-of-voting", word, (note.voter,))
         message_id = served.derive_secret("id of a proof", f"{name} {entry.minute}")[:32]
         return make_notification(settings, vote, served.manifest.event, message, message_id, TrusteeAccounts)
-
-    def _call_notify(self, notification: Notification) -> None:
-        try:
-            if self._settings.notify:
-                self._settings.notify(notification)
-        except Exception as error:  # noqa: BLE001 - the host's own code; its text may name the voter, its lines do not
-            log.error(  # noqa: TRY400
-                "notify raised %s for a proof of voting in the vote %s, and will be called again.\n%s",
-                type(error).__name__,
-                notification.vote,
-                "".join(traceback.format_tb(error.__traceback__)),
-            )
-            raise notify_failed_error(error) from None
 
 
 def _mark_delivered(served: MountedElection, sent: Mapping[str, _Entry]) -> None:

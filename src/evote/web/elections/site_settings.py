@@ -54,6 +54,7 @@ class SiteSettings:
     notify: Callable[[Notification], object] | None
     on_change: Callable[[str, ExchangeStatus], object] | None
     is_trial: bool  # on localhost, or in a `Sandbox`
+    language_of: Callable[[str], object] | None = None
     adapt_draft: Callable[[Draft], Draft] | None = None  # only `Sandbox` sets it
     weakened_origins: set[str] = field(default_factory=set, compare=False)  # given a toy key by a `Sandbox`
 

@@ -8,7 +8,7 @@ from collections.abc import Callable, Iterable, Mapping, Sequence
 from contextlib import AbstractContextManager, suppress
 from datetime import datetime
 from pathlib import Path
-from typing import Any
+from typing import TYPE_CHECKING, Any
 from uuid import UUID
 
 from evote._core.manifest.draft import Draft
@@ -19,7 +19,7 @@ from evote._core.record.amendments import Amendment
 from evote._core.record.attendance import AttendanceProof
 from evote.board.issuer_notes import AcceptedNotes
 from evote.board.proxies import Proxy
-from evote.errors import EvoteError, ParameterError
+from evote.errors import EvoteError, ParameterError, StateError
 from evote.languages import Language, using_zone
 from evote.office.archive.hold import read_hold
 from evote.office.archive.purge import hold_purge
@@ -39,6 +39,9 @@ from evote.web.elections.setup.change import change_staged
 from evote.web.elections.trustee_accounts import read_accounts, write_accounts
 from evote.web.elections.voter_state import VoterState
 from evote.web.elections.votes import Prepare, Votes, deleted_error, not_sealed_error
+
+if TYPE_CHECKING:
+    from evote.web.elections.database.mailings import Mailing
 
 
 class Vote(Exchange):
@@ -317,7 +320,7 @@ class Vote(Exchange):
     def yet_to_vote(self) -> list[str]:
         """Return the sorted ids of the members who are `can-vote`; none from the closing time on.
 
-        Use it for reminders. Neither show nor log it: it tells who has voted, and two such lists tell when.
+        To remind them, call `remind`. Neither show nor log it: it tells who has voted, and two such lists tell when.
 
         Raises:
             CouldNotCheck: The register cannot be read.
@@ -333,6 +336,40 @@ class Vote(Exchange):
             TooEarly: The vote is not sealed yet.
         """
         raise not_sealed_error(self._name)
+
+    # Mailings
+
+    def invite(self) -> bool:
+        """Have the scheduler pass `notify` each member's `invitation`, with the hours, the link and the election id.
+
+        Call it again after a `change` that leads to a new election id, as adding a member does. Everybody then gets
+        one that replaces the former. `mailings` tells how far it has come.
+
+        Returns:
+            False if it was already asked for, so that nothing more is sent.
+
+        Raises:
+            StateError: The vote is not sealed, suspended, held by a gap, over, or a copy; or there is no `notify`.
+        """
+        return self._ask_for("invitation")
+
+    def remind(self) -> bool:
+        """Do the same with a `reminder` while the vote is open, for each member who is `can-vote` at their turn.
+
+        It returns False within four hours of the last one, and while that is `sending`.
+        """
+        return self._ask_for("reminder")
+
+    def announce_result(self) -> bool:
+        """Do the same with a `result-for-voters`, which links to the published result, until the file is closed."""
+        return self._ask_for("result")
+
+    def mailings(self) -> dict[str, Mailing]:
+        """Return where the `invitation`, the `reminder` and the `result` stand. A long roll makes it no slower."""
+        raise _no_mailings_error()
+
+    def _ask_for(self, name: str) -> bool:
+        raise _no_mailings_error()
 
     # After the count
 
@@ -432,6 +469,10 @@ class Vote(Exchange):
             CouldNotCheck: A database, the spare or the backups cannot be reached; call this again later.
         """
         raise file_closing.not_ended_error()
+
+
+def _no_mailings_error() -> StateError:
+    return StateError("Only a sealed vote in a database sends invitations, reminders and its result.")
 
 
 def fill_and_submit(staged: Vote, roll: PreparedRoll | None, prepare: Prepare) -> None:

@@ -14,7 +14,7 @@ from dataclasses import replace
 from functools import partial
 from typing import TYPE_CHECKING, Final
 
-from evote.errors import EvoteError
+from evote.errors import EvoteError, StateError
 from evote.office.remote.saved_problems import Problem
 from evote.office.remote.status import ExchangeStatus, alert_of
 from evote.phrases import Phrase
@@ -27,7 +27,10 @@ from evote.web._hosting.notifications import UNDELIVERED, Message
 from evote.web._hosting.outbox import Outbox
 from evote.web.elections.announce_job import note_proxy_offer
 from evote.web.elections.callbacks import call_notify, make_notification
+from evote.web.elections.database import mailings
 from evote.web.elections.database.job_rows import REPORTED, RowDeliveries
+from evote.web.elections.database.mailing_round import MailingRound
+from evote.web.elections.database.on_board import OnBoard
 from evote.web.elections.database.proof_rows import ProofRows
 from evote.web.elections.database.stage import FOR_CHECK, Stage
 from evote.web.elections.proof_by_mail import ProofSender
@@ -147,7 +150,9 @@ class _NotifyJob(MessageJob):
         if not all(map(deliveries.is_told, events)):
             raise self._wait()
 
-    def _offer(self, stage: Stage, deliveries: RowDeliveries, message: Message, message_id: str) -> bool:
+    def _offer(
+        self, stage: Stage, deliveries: RowDeliveries, message: Message, message_id: str
+    ) -> bool | None:
         def deliver() -> bool:
             title = self._titles.get(stage.name, stage.name)
             notification = make_notification(
@@ -187,6 +192,61 @@ class _AnnounceJob(_NotifyJob):
             raise self._wait() from None
         self._deliver(run, stage, deliveries, messages)
         return math.inf
+
+
+class _MailingJob(_NotifyJob):
+    """Delivers the mailings that were asked for. It runs apart, so that none delays the news of a cancellation."""
+
+    name = mailings.JOB
+
+    def __init__(self, runner: DatabaseJobs) -> None:
+        super().__init__(runner)
+        self._rounds: dict[
+            str, dict[str, MailingRound]
+        ] = {}  # by vote and key, so that a retry sorts no roll
+
+    def forget(self, vote: str) -> None:
+        super().forget(vote)
+        self._rounds.pop(vote, None)
+
+    def run(self, run: Run[str]) -> float:
+        stage = self._runner.stage(run.vote)
+        deliveries = self._load(stage)
+        try:
+            rounds = self._rounds[run.vote] = self._due(stage, deliveries)
+            messages = [one.message for one in rounds.values()]
+        except EvoteError:  # the job `advance` reports it
+            raise self._wait() from None
+        if messages:
+            self._deliver(run, stage, deliveries, messages)
+        return math.inf
+
+    def _due(self, stage: Stage, deliveries: RowDeliveries) -> dict[str, MailingRound]:
+        requests = mailings.read_requests(stage).values()
+        untold = (one for one in requests if not deliveries.is_told(one.message))
+        due = [one for one in untold if mailings.course_of(stage, one) == "due"]
+        if not (due and isinstance(stage, OnBoard)):
+            return {}
+        stage.organiser.look_for_gaps()  # or this job could be the first to run after a restore
+        known = self._rounds.get(stage.name, {}).values()
+        kept = {one.request.key: one for one in known if one.stage is stage and one.request in due}
+        return {one.key: kept.get(one.key) or MailingRound(stage, one) for one in due}
+
+    def _leave(self, _deliveries: RowDeliveries, untold: list[Message]) -> None:
+        """A mailing never counts as told without its calls."""
+        if untold:
+            raise self._wait() if self._has_other("notify") else StateError(mailings.NO_NOTIFY)
+
+    def _offer(
+        self, stage: Stage, deliveries: RowDeliveries, message: Message, message_id: str
+    ) -> bool | None:
+        mailing, (voter,) = self._rounds.get(stage.name, {}).get(message.key), message.recipients
+        if not (mailing and mailing.is_due(self._runner.now())):
+            return False
+        if not mailing.concerns(voter):
+            return None
+        worded = replace(message, wording=partial(mailing.word, voter))
+        return super()._offer(stage, deliveries, worded, mailing.secret_id(message_id))
 
 
 class _ReportJob(MessageJob, BaseReportJob[str]):
@@ -262,4 +322,4 @@ class _ProofJob(MessageJob):
 
 def message_jobs(runner: DatabaseJobs) -> list[MessageJob]:
     """Return them all, in the order in which `tick` runs them."""
-    return [job(runner) for job in (_ReportJob, _NotifyJob, _AnnounceJob, _ProofJob)]
+    return [job(runner) for job in (_ReportJob, _NotifyJob, _AnnounceJob, _MailingJob, _ProofJob)]

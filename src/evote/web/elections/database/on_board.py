@@ -70,6 +70,7 @@ from evote.web.elections.database.stage import (
 )
 from evote.web.elections.health import alert_problems, status_problems
 from evote.web.elections.link_requests import missing_links
+from evote.web.elections.votes import not_sealed_error
 from evote.web.served_interfaces import ServedExchange
 
 if TYPE_CHECKING:
@@ -127,6 +128,12 @@ class OnBoard(SealedStage):
         if self._served is None or self._served.id != election:
             self._served = BoardElection(self)
         return self._served
+
+    def sealed(self) -> BoardElection:
+        """Return the same, or raise `TooEarly`."""
+        if not (served := self.served()):
+            raise not_sealed_error(self.name)
+        return served
 
     def verify_not_a_copy(self) -> None:
         """Raise `StateError` if the vote belongs to a site at another url."""

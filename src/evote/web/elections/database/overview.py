@@ -27,6 +27,7 @@ from evote.web._hosting.contest_titles import titles_of
 from evote.web._hosting.contest_turnout import ContestTurnout, contest_turnout
 from evote.web.elections.database import new_links
 from evote.web.elections.database.closed_file import ClosedFile, closure_times
+from evote.web.elections.database.mailings import Mailing, mailings_of
 from evote.web.elections.database.on_board import OnBoard
 from evote.web.elections.database.stage import Stage
 from evote.web.elections.lots import Tie, describe_tie
@@ -241,16 +242,17 @@ class Overview:
         return new_links.unsent_links(self._stage.rows)
 
     @cached_property
-    def mailings(self) -> dict:
+    def mailings(self) -> dict[str, Mailing]:
         """The messages to the voters that the organiser can ask for."""
-        return {}
+        return mailings_of(self._stage)
 
     @cached_property
     def allowed(self) -> list[Action]:
         """What staff may decide now. Anything else needs the site's key, and so is the operator's."""
         if self.is_file_closed or any(alert.kind == "copy" for alert in self.status.alerts):
             return []
-        return [*self._decisions(), *self._new_links(), *self._afterwards()]
+        mailings = (Action(name) for name, mailing in self.mailings.items() if mailing.can_send)
+        return [*self._decisions(), *mailings, *self._new_links(), *self._afterwards()]
 
     def _decisions(self) -> Iterator[Action]:
         status = self.status

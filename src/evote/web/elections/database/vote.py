@@ -49,6 +49,7 @@ from evote.web.elections.database import closed_file, proxies
 from evote.web.elections.database.archive import archive_vote, list_to_sign, open_archive
 from evote.web.elections.database.change import change_vote
 from evote.web.elections.database.closed_file import ClosedFile, file_closed_error
+from evote.web.elections.database.mailings import Mailing, ask_for, mailings_of
 from evote.web.elections.database.new_links import request_link
 from evote.web.elections.database.on_board import OnBoard
 from evote.web.elections.database.overview import Overview
@@ -394,6 +395,12 @@ class DatabaseVote(Vote):
             return voter_state.casters_of(served, uncast)
 
         return self._act(read)
+
+    def mailings(self) -> dict[str, Mailing]:
+        return self._act(mailings_of)
+
+    def _ask_for(self, name: str) -> bool:
+        return self._act(lambda stage: ask_for(stage, name))
 
     def turnout(self) -> dict[str, int]:
         if not (served := self._act(lambda stage: stage.served())):

@@ -4,7 +4,6 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
-from datetime import datetime
 from typing import Any, Final, NamedTuple
 
 from evote.languages import hour_in_words
@@ -15,6 +14,7 @@ from evote.web._hosting.contest_turnout import ContestTurnout
 from evote.web._hosting.page_memo import one_page
 from evote.web._hosting.screens.results_page import downloads
 from evote.web._hosting.served_election import ELECTION_FAILURES
+from evote.web.elections.database.mailings import Mailing
 from evote.web.elections.database.overview import Action, Overview
 from evote.web.elections.database.vote import DatabaseVote
 from evote.web.elections.database.votes import DatabaseVotes
@@ -34,7 +34,7 @@ _MAILINGS: Final = {
     "result": Phrase("Result"),
 }
 _DELIVERIES: Final = {
-    "": Phrase("Not sent."),
+    "": Phrase("Asked for on {time}, but stopped or out of date. Not everybody may have it."),
     "sending": Phrase("Asked for on {time}. It is being sent."),
     "failing": Phrase("Asked for on {time}. Some messages could not be sent; the server keeps trying."),
     "sent": Phrase("Asked for on {time}, and sent."),
@@ -96,10 +96,17 @@ def overview_context(vote: DatabaseVote, overview: Overview, path: str) -> dict[
             yield Row(alert.text, _FOR_OPERATOR if is_for_operator else "", buttons(remedies))
         yield from (Row(problem.text, _FOR_OPERATOR) for problem in overview.scheduler_problems)
 
+    def due() -> Iterator[Row]:
+        for action in overview.due():
+            if action.name == "lots":
+                yield Row(overview.ties[action.subject].title, "", buttons([action]))
+            elif action.name == "archive" and action in overview.allowed:
+                yield Row(Phrase("Make the archive, unless you have:"), "", buttons([action]))
+
     mailings = [
-        Row(_MAILINGS[kind], _DELIVERIES[one.state].filled(time=_time(one.asked)), named(kind))
-        for kind, one in overview.mailings.items()
-        if one.state or one.can_send
+        Row(_MAILINGS[name], _delivery(mailing), named(name))
+        for name, mailing in overview.mailings.items()
+        if mailing.asked or mailing.can_send
     ]
     trustees = [
         Row(one.name, Joined(" ", _progress(overview, one)), buttons([Action("link", one.id)]))
@@ -114,27 +121,25 @@ def overview_context(vote: DatabaseVote, overview: Overview, path: str) -> dict[
         "sentences": [*overview.sentences()],
         "turn": _FOR_OPERATOR if waits_for_operator else _TURNS[overview.turn],
         "alerts": [*alerts()],
-        "due": [
-            Row(overview.ties[action.subject].title, "", buttons([action]))
-            for action in overview.due()
-            if action.name == "lots"
-        ],
+        "due": [*due()],
         "sections": [
             (Phrase("Turnout"), [Row(one.title, _turnout(one)) for one in overview.turnout]),
-            (Phrase("Trustees"), trustees),
             (Phrase("Messages to the voters"), mailings),
+            (Phrase("Trustees"), trustees),
         ],
         "side": [
+            (Phrase("Documents"), [*documents, *named("attendance")]),
             (Phrase("Decisions"), named("withdraw", "extend", "close-early", "cancel", "close-file")),
-            (Phrase("Documents"), [*documents, *named("attendance", "archive")]),
         ],
         "address": (Phrase("The voters' page"), vote.url),
         "election": (Phrase("Election id"), overview.election_id),
     }
 
 
-def _time(moment: datetime | None) -> Phrase | str:
-    return hour_in_words(int(moment.timestamp())) if moment else ""
+def _delivery(mailing: Mailing) -> Phrase:
+    if not mailing.asked:
+        return Phrase("Not sent.")
+    return _DELIVERIES[mailing.state].filled(time=hour_in_words(int(mailing.asked.timestamp())))
 
 
 def _turnout(row: ContestTurnout) -> Phrase:
